@@ -35,7 +35,7 @@ struct Match {
 }
 
 impl Match {
-    /// What they do is recorded in the folder, if one is named.
+    /// What they do is recorded in the directory, if one is named.
     fn begin(balls: u64, record: Option<&Path>) -> Self {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
         let runtime = runtime.expect("there are threads");
@@ -44,7 +44,7 @@ impl Match {
         let start = async |id| {
             let actor = Volley { serves: (id == 1).then_some((Id::from(0), balls)), returned: returned.clone() };
             let node = Node::builder(actor).id(id).processes(2).transport(hub.transport());
-            let node = record.into_iter().fold(node, |node, folder| node.recorded_as("volley").record_in(folder));
+            let node = record.into_iter().fold(node, |node, directory| node.recorded_as("volley").record_in(directory));
             node.start().await.expect("a node starts")
         };
         // Who serves starts last, so that the other is there.
@@ -89,13 +89,13 @@ fn rate(group: &mut BenchmarkGroup<'_, WallTime>, name: &str, balls: u64, record
 
 fn recording(criterion: &mut Criterion) {
     let program = std::env::current_exe().expect("a program knows where it is");
-    let beside = program.parent().expect("it lies in a folder");
+    let beside = program.parent().expect("it lies in a directory");
     let mut group = criterion.benchmark_group("recording");
     group.throughput(Throughput::Elements(MESSAGES)).sample_size(20);
     for balls in [1, 16, 256] {
-        let folder = tempdir_in(beside).expect("a folder beside the program");
+        let directory = tempdir_in(beside).expect("a directory beside the program");
         let without = rate(&mut group, "not recorded", balls, None);
-        let with = rate(&mut group, "recorded", balls, Some(folder.path()));
+        let with = rate(&mut group, "recorded", balls, Some(directory.path()));
         let (ratio, cost) = (without / with, 1e6 / with - 1e6 / without);
         println!(
             "{balls} in flight: {without:.0} messages/s, recorded {with:.0}: {ratio:.2} ×, {cost:.2} µs a message\n"

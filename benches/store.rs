@@ -17,15 +17,15 @@ const KEYS: u64 = 1000;
 
 type Map = BTreeMap<u64, Vec<u8>>;
 
-fn folder() -> TempDir {
+fn directory() -> TempDir {
     let program = std::env::current_exe().expect("a program knows where it is");
-    tempdir_in(program.parent().expect("it lies in a folder")).expect("a folder beside the program")
+    tempdir_in(program.parent().expect("it lies in a directory")).expect("a directory beside the program")
 }
 
 /// The least that durability costs: a page that was there before is written and synced.
 fn page(group: &mut BenchmarkGroup<'_, WallTime>) {
-    let folder = folder();
-    let file = File::create(folder.path().join("page")).expect("it can be made");
+    let directory = directory();
+    let file = File::create(directory.path().join("page")).expect("it can be made");
     file.write_all_at(&[1; 4096], 0).and_then(|()| file.sync_all()).expect("it can be written");
     let mut byte = 0u8;
     group.bench_function("a page alone", |bench| {
@@ -38,8 +38,8 @@ fn page(group: &mut BenchmarkGroup<'_, WallTime>) {
 
 /// Saves of a map of [`KEYS`] values of 100 bytes, of which one changes each time.
 fn map<F: Form<Map>>(group: &mut BenchmarkGroup<'_, WallTime>, name: &str, keys: u64) {
-    let folder = folder();
-    let mut store = create::<Map, F>(folder.path());
+    let directory = directory();
+    let mut store = create::<Map, F>(directory.path());
     let mut map: Map = (0..keys).map(|key| (key, vec![0; 100])).collect();
     let mut step = 0u64;
     group.bench_function(name, |bench| {
@@ -51,13 +51,13 @@ fn map<F: Form<Map>>(group: &mut BenchmarkGroup<'_, WallTime>, name: &str, keys:
     });
 }
 
-fn create<S, F: Form<S>>(folder: &Path) -> Disk<S, F>
+fn create<S, F: Form<S>>(directory: &Path) -> Disk<S, F>
 where
     Disk<S, F>: Store<S>,
     S: serde::Serialize + serde::de::DeserializeOwned,
 {
     let owner = Owner { cluster: "bench".into(), node: Id::from(0), algorithm: "bench".into() };
-    Disk::create(folder.join("store"), &owner).expect("it can be made")
+    Disk::create(directory.join("store"), &owner).expect("it can be made")
 }
 
 fn saves(criterion: &mut Criterion) {

@@ -5,10 +5,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let folder = PathBuf::from(std::env::var("CARGO_MANIFEST_DIR")?).join("../models/mutants");
-    println!("cargo::rerun-if-changed={}", folder.display());
+    let directory = PathBuf::from(std::env::var("CARGO_MANIFEST_DIR")?).join("../models/mutants");
+    println!("cargo::rerun-if-changed={}", directory.display());
     let mut names = Vec::new();
-    for algorithm in entries(&folder)?.iter().filter(|path| path.is_dir()) {
+    for algorithm in entries(&directory)?.iter().filter(|path| path.is_dir()) {
         for diff in entries(algorithm)?.iter().filter(|path| path.extension().is_some_and(|ending| ending == "diff")) {
             names.push((stem(algorithm), stem(diff)));
         }
@@ -17,9 +17,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-fn entries(folder: &Path) -> Result<Vec<PathBuf>, Box<dyn Error>> {
+fn entries(directory: &Path) -> Result<Vec<PathBuf>, Box<dyn Error>> {
     let mut entries =
-        fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>, Box<dyn Error>>>()?;
+        fs::read_dir(directory)?.map(|entry| Ok(entry?.path())).collect::<Result<Vec<_>, Box<dyn Error>>>()?;
     entries.sort();
     Ok(entries)
 }

@@ -55,15 +55,15 @@ impl Teller {
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Fallible<()> {
-    let (folder, hub, mut ring) = (tempfile::tempdir()?, Hub::default(), Ring::default());
+    let (directory, hub, mut ring) = (tempfile::tempdir()?, Hub::default(), Ring::default());
     (0..3).for_each(|id| ring.add(id.into(), id as u64, 100));
     let placement = Placement::new(3, move |account: &u8| *ring.owner(hash([*account])).expect("there are servers"));
     let start = async |id: usize, is_new| -> Fallible<Teller> {
-        let (folder, owner) = (
-            folder.path().join(id.to_string()),
+        let (directory, owner) = (
+            directory.path().join(id.to_string()),
             Owner { cluster: "bank".into(), node: id.into(), algorithm: "accounts".into() },
         );
-        let store = if is_new { Disk::<_, Changes>::create(folder, &owner) } else { Disk::open(folder, &owner) };
+        let store = if is_new { Disk::<_, Changes>::create(directory, &owner) } else { Disk::open(directory, &owner) };
         let below = Both::new(
             PerfectLinks::new(),
             TwoPhase::new(Duration::from_secs(5), Duration::from_millis(100)).scalable(),

@@ -41,14 +41,14 @@ async fn take(
 
 /// Runs a server. It prints its address, reads all servers' addresses, and then answers each input line with its text.
 #[tokio::main(flavor = "current_thread")]
-async fn serve(id: usize, folder: &Path) -> Fallible {
+async fn serve(id: usize, directory: &Path) -> Fallible {
     let port = Tcp::bind("127.0.0.1:0").await?;
     println!("{}", port.address());
     let read_line = || tokio::task::spawn_blocking(|| stdin().lines().next()?.ok());
     let addresses = read_line().await?.ok_or("no addresses")?;
     // The period is short, so that a server that was down needs a snapshot.
     let node = Node::builder(Logged::bytes(3).period(200)).id(id).addresses(addresses.split(' ')).transport(port);
-    let node = node.store(Store::open(folder.join(id.to_string()), &owner(id))?).start().await?;
+    let node = node.store(Store::open(directory.join(id.to_string()), &owner(id))?).start().await?;
     // Each start has a new client ID, so yrs never reuses a sequence number either.
     let document = Doc::new();
     let (text, mut indications, mut line) = (document.get_or_insert_text("text"), node.indications(), read_line());
@@ -91,10 +91,10 @@ fn owner(id: usize) -> Owner {
 struct Server(Child, Lines<BufReader<ChildStdout>>);
 
 impl Server {
-    fn start(id: usize, folder: &Path) -> Fallible<Self> {
+    fn start(id: usize, directory: &Path) -> Fallible<Self> {
         let mut child = Command::new(std::env::current_exe()?)
             .arg(id.to_string())
-            .arg(folder)
+            .arg(directory)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()?;
@@ -119,14 +119,14 @@ impl Drop for Server {
 }
 
 fn main() -> Fallible {
-    if let [_, id, folder] = &Vec::from_iter(std::env::args())[..] {
-        return serve(id.parse()?, Path::new(folder));
+    if let [_, id, directory] = &Vec::from_iter(std::env::args())[..] {
+        return serve(id.parse()?, Path::new(directory));
     }
-    let folder = tempfile::tempdir()?;
+    let directory = tempfile::tempdir()?;
     let (mut servers, mut addresses, mut typed) = (Vec::new(), Vec::new(), 0);
-    (0..3).try_for_each(|id| Store::create(folder.path().join(id.to_string()), &owner(id)).map(drop))?;
+    (0..3).try_for_each(|id| Store::create(directory.path().join(id.to_string()), &owner(id)).map(drop))?;
     for id in 0..3 {
-        servers.push(Server::start(id, folder.path())?);
+        servers.push(Server::start(id, directory.path())?);
         addresses.push(servers[id].hear()?);
     }
     servers.iter_mut().try_for_each(|server| server.tell(&addresses.join(" ")).map(drop))?;
@@ -136,7 +136,7 @@ fn main() -> Fallible {
             servers[turn % 2].tell(&format!("type {letter}{}", turn % 10))?.hear()?;
             typed += 2;
         }
-        let mut back = Server::start(away, folder.path())?;
+        let mut back = Server::start(away, directory.path())?;
         addresses[away] = back.hear()?;
         back.tell(&addresses.join(" "))?;
         for server in &mut servers {

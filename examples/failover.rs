@@ -35,13 +35,13 @@ async fn main() -> Fallible<()> {
     };
 
     // The node storage holds no data here. It only lets a node detect that it has restarted and lost its state.
-    let (folder, hub) = (tempfile::tempdir()?, Hub::default());
+    let (directory, hub) = (tempfile::tempdir()?, Hub::default());
     let start = async |id: usize, is_new| -> Fallible<_> {
-        let (folder, owner) = (
-            folder.path().join(id.to_string()),
+        let (directory, owner) = (
+            directory.path().join(id.to_string()),
             Owner { cluster: "pair".into(), node: id.into(), algorithm: "views".into() },
         );
-        let store = if is_new { Disk::<_>::create(folder, &owner) } else { Disk::open(folder, &owner) };
+        let store = if is_new { Disk::<_>::create(directory, &owner) } else { Disk::open(directory, &owner) };
         let actor = Stack::new(
             PrimaryBackup::new(2, View::new(0, [0, 1]), KeyValue::default())?,
             PerfectLinks::new().in_order(),

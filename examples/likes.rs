@@ -46,13 +46,13 @@ impl Mergeable for Likes {
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn Error>> {
-    let (folder, hub) = (tempfile::tempdir()?, Hub::default());
+    let (directory, hub) = (tempfile::tempdir()?, Hub::default());
     let start = async |id: usize, is_new| -> Result<_, Box<dyn Error>> {
-        let (folder, owner) = (
-            folder.path().join(id.to_string()),
+        let (directory, owner) = (
+            directory.path().join(id.to_string()),
             Owner { cluster: "post".into(), node: id.into(), algorithm: "likes".into() },
         );
-        let store = if is_new { Disk::<_, Changes>::create(folder, &owner) } else { Disk::open(folder, &owner) };
+        let store = if is_new { Disk::<_, Changes>::create(directory, &owner) } else { Disk::open(directory, &owner) };
         let replica = Stack::new(Replica::on_log(Likes::default()), Logged::new(3).period(4));
         Ok(Node::builder(replica).id(id).processes(3).transport(hub.transport()).store(store?).start().await?)
     };

@@ -243,9 +243,9 @@ fn replicated_data_survives_its_servers() {
 /// Every Rust block in the docs must be a complete program from this directory.
 #[test]
 fn programs_on_pages_are_those_that_run() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the project's folder");
-    let sources = |folder: &Path, extension: &str| -> Vec<(String, String)> {
-        let files = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("a file").path());
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the project's directory");
+    let sources = |directory: &Path, extension: &str| -> Vec<(String, String)> {
+        let files = fs::read_dir(directory).expect("a directory").map(|entry| entry.expect("a file").path());
         let files = files.filter(|file| file.extension().is_some_and(|found| found == extension));
         files.map(|file| (file.display().to_string(), fs::read_to_string(&file).expect("text"))).collect()
     };

@@ -69,11 +69,11 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let duplicating = Network::unordered().loss(Limit::Unlimited).duplication(1);
     println!("{}", check(&system(duplicating)).violates("no number twice", 4));
 
-    let folder = tempfile::tempdir()?; // in production, use a permanent directory
+    let directory = tempfile::tempdir()?; // in production, use a permanent directory
     let owner = Owner { cluster: "theatre".into(), node: Id::from(0), algorithm: "tickets".into() };
-    Disk::<u8>::create(folder.path(), &owner)?; // only once: a node never creates its own storage
+    Disk::<u8>::create(directory.path(), &owner)?; // only once: a node never creates its own storage
     for expected in 0..3 {
-        let store = store::open(folder.path(), &owner)?;
+        let store = store::open(directory.path(), &owner)?;
         let office = Node::builder(Office).addresses(["127.0.0.1:0"]).store(store).start().await?;
         let number = office.call((), |_, _| true).await?;
         office.shutdown().await?;

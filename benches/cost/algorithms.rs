@@ -82,7 +82,7 @@ pub fn all() -> Vec<Algorithm> {
         .collect()
 }
 
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 const INTERVAL: Duration = Duration::from_millis(100);
 
 /// More proposals than any load keeps open.
@@ -315,9 +315,9 @@ fn crdts() -> Vec<Algorithm> {
 
 fn commits() -> Vec<Algorithm> {
     vec![
-        Algorithm::new("two_phase", |load| run(|_| TwoPhase::new(PATIENCE, INTERVAL), Commits, changes, load)),
+        Algorithm::new("two_phase", |load| run(|_| TwoPhase::new(TIMEOUT, INTERVAL), Commits, changes, load)),
         Algorithm::new("two_phase/scalable", |load| {
-            run(|_| TwoPhase::new(PATIENCE, INTERVAL).scalable(), Commits, changes, load)
+            run(|_| TwoPhase::new(TIMEOUT, INTERVAL).scalable(), Commits, changes, load)
         }),
         Algorithm::new("three_phase", |load| {
             run(|_| Stack::new(ThreePhase, Both::new(detector(), PerfectLinks::new())), Commits, whole, load)
@@ -332,11 +332,11 @@ fn commits() -> Vec<Algorithm> {
         }),
         Algorithm::new("paxos_commit", |load| {
             let below = || Both::new(PerfectLinks::new(), Many::new(Paxos::new(majority())).forgetting());
-            run(|_| Stack::new(PaxosCommit::new(N, PATIENCE..2 * PATIENCE), below()), Commits, changes, load)
+            run(|_| Stack::new(PaxosCommit::new(N, TIMEOUT..2 * TIMEOUT), below()), Commits, changes, load)
         }),
         Algorithm::new("paxos_commit/scalable", |load| {
             let below = || Both::new(PerfectLinks::new(), Many::new(Paxos::new(majority())).forgetting());
-            run(|_| Stack::new(PaxosCommit::new(N, PATIENCE..2 * PATIENCE).scalable(), below()), Commits, changes, load)
+            run(|_| Stack::new(PaxosCommit::new(N, TIMEOUT..2 * TIMEOUT).scalable(), below()), Commits, changes, load)
         }),
     ]
 }
@@ -346,11 +346,11 @@ fn transactions() -> Vec<Algorithm> {
         Placement::new(N, |key: &Value| (key.0 as usize % N).into())
     }
     fn scalable(control: impl Control, workload: Transfers, load: Load) -> Option<Cost> {
-        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * PATIENCE, INTERVAL).scalable());
+        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * TIMEOUT, INTERVAL).scalable());
         run(|_| Stack::new(Sharded::new(placement(), control.clone()).scalable(), below()), workload, changes, load)
     }
     fn sharded(control: impl Control, workload: Transfers, load: Load) -> Option<Cost> {
-        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * PATIENCE, INTERVAL));
+        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * TIMEOUT, INTERVAL));
         run(|_| Stack::new(Sharded::new(placement(), control.clone()), below()), workload, changes, load)
     }
     vec![

@@ -25,7 +25,7 @@ const RUNS: usize = 3;
 
 type Nodes<A> = Vec<Handle<<A as synod::event::Module>::Request, <A as synod::event::Module>::Indication>>;
 
-async fn start<A: Runnable<Storage: synod::patch::Patch> + Clone>(actor: A, folder: &std::path::Path) -> Nodes<A> {
+async fn start<A: Runnable<Storage: synod::patch::Patch> + Clone>(actor: A, directory: &std::path::Path) -> Nodes<A> {
     let mut ports = Vec::new();
     for _ in 0..SERVERS {
         ports.push(Tcp::bind("127.0.0.1:0").await.expect("a free port"));
@@ -34,7 +34,7 @@ async fn start<A: Runnable<Storage: synod::patch::Patch> + Clone>(actor: A, fold
     let mut nodes = Vec::new();
     for (id, port) in ports.into_iter().enumerate() {
         let owner = Owner { cluster: "bench".into(), node: Id::from(id), algorithm: "bench".into() };
-        let store = Disk::<A::Storage, Changes>::create(folder.join(id.to_string()), &owner).expect("a new store");
+        let store = Disk::<A::Storage, Changes>::create(directory.join(id.to_string()), &owner).expect("a new store");
         let node = Node::builder(actor.clone()).id(id).addresses(&addresses).transport(port).store(store);
         nodes.push(node.start().await.expect("a node starts"));
     }
@@ -47,8 +47,8 @@ where
     A: Runnable<Storage: synod::patch::Patch> + Clone,
     F: Future<Output = ()> + Send + 'static,
 {
-    let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("a folder on the disk");
-    let nodes = start(actor, folder.path()).await;
+    let directory = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("a directory on the disk");
+    let nodes = start(actor, directory.path()).await;
     for (node, number) in nodes.iter().zip(0..) {
         let mut of_others = node.indications();
         tokio::spawn(async move { while of_others.next().await.is_some() {} });
@@ -78,7 +78,7 @@ fn value() -> Bytes {
 }
 
 async fn deliveries(clients: usize) -> f64 {
-    // The same patience as the store's servers have, and about as long a log.
+    // The same election timeout as the store's servers have, and about as long a log.
     let actor = Agreed::forgetting(SERVERS, 100_000, 100_000)
         .election_timeout(Duration::from_secs(1)..Duration::from_secs(2))
         .heartbeat_interval(Duration::from_millis(100));

@@ -27,7 +27,7 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 
 /// How long anything may take that takes no time worth mentioning.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Sixteen bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -263,7 +263,7 @@ impl Cluster for Servers {
             }
             let leader = network.server(LEADER as u64);
             leader.initialize((0..SERVERS as u64).collect::<BTreeSet<_>>()).await.expect("it stores nothing yet");
-            let elected = leader.wait(Some(PATIENCE)).current_leader(LEADER as u64, "nobody else stands").await;
+            let elected = leader.wait(Some(TIMEOUT)).current_leader(LEADER as u64, "nobody else stands").await;
             elected.expect("all vote for it");
         });
         Servers { runtime, network, stores }
@@ -284,7 +284,7 @@ impl Cluster for Servers {
     }
 
     fn compare(&self, from: u64) {
-        let in_time = self.runtime.block_on(async { timeout(PATIENCE, self.catch_up()).await });
+        let in_time = self.runtime.block_on(async { timeout(TIMEOUT, self.catch_up()).await });
         in_time.expect("a server does not hear of all");
         // Before the commands are the configuration and the entry with which the leader began its term.
         let log = |server: usize| self.stores[server].lock().log[from as usize + 2..].to_vec();

@@ -47,7 +47,7 @@ pub struct Arguments {
     /// The program of the other side
     #[arg(long, value_name = "FILE", default_value = "etcd")]
     etcd: PathBuf,
-    /// Keeps the data beneath this folder while it runs [default: the one of this program]
+    /// Keeps the data beneath this directory while it runs [default: the one of this program]
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
 }
@@ -91,7 +91,7 @@ impl Arguments {
     }
 
     /// Where the data is kept.
-    pub fn folder(&self) -> Result<PathBuf, Error> {
+    pub fn directory(&self) -> Result<PathBuf, Error> {
         let own = || -> Result<PathBuf, Error> {
             let program = std::env::current_exe()?;
             Ok(program.parent().ok_or("cannot find the directory of this program")?.to_path_buf())
@@ -100,14 +100,15 @@ impl Arguments {
     }
 
     /// What is measured, and where.
-    pub fn summary(&self, folder: &Path) -> Result<String, Error> {
+    pub fn summary(&self, directory: &Path) -> Result<String, Error> {
         let Arguments { seconds, rounds, keys, value, engine, .. } = self;
-        let medium = if meters::is_in_memory(folder)? { "in MEMORY, where syncing costs nothing:" } else { "on disk:" };
+        let medium =
+            if meters::is_in_memory(directory)? { "in MEMORY, where syncing costs nothing:" } else { "on disk:" };
         let cores = std::thread::available_parallelism()?;
-        let folder = folder.display();
+        let directory = directory.display();
         Ok(format!(
             "{rounds} × {seconds} s, {keys} keys of {value} bytes, {cores} cores, synod on {engine}, data {medium} \
-             {folder}"
+             {directory}"
         ))
     }
 }

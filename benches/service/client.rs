@@ -13,7 +13,7 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 /// How long a node may take to answer.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A connection.
 pub struct Connection {
@@ -41,6 +41,6 @@ impl Connection {
             let status = response.status();
             Ok((status, response.into_body().collect().await?.to_bytes()))
         };
-        timeout(PATIENCE, answer).await.map_err(|_| format!("no answer within {PATIENCE:?}"))?
+        timeout(TIMEOUT, answer).await.map_err(|_| format!("no answer within {TIMEOUT:?}"))?
     }
 }

@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep};
 const NODES: usize = 3;
 
 /// How long the nodes may take until they serve.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Nodes that run.
 pub struct Cluster {
@@ -27,37 +27,37 @@ pub struct Cluster {
     addresses: Vec<SocketAddr>,
     nodes: Vec<Process>,
     /// Removed when it is dropped, after the nodes.
-    _folder: TempDir,
+    _directory: TempDir,
 }
 
 impl Cluster {
     /// Makes a cluster, and waits until each of its nodes serves.
     pub async fn start(Program { side, file, .. }: &Program, engine: &str, data: &Path) -> Result<Self, Error> {
-        let folder = tempfile::Builder::new().prefix("service-bench-").tempdir_in(data)?;
+        let directory = tempfile::Builder::new().prefix("service-bench-").tempdir_in(data)?;
         let ports = free_ports(2 * NODES)?;
         let (clients, peers) = ports.split_at(NODES);
         let mut nodes = Vec::new();
         for id in 0..NODES {
             let mut command = Command::new(file);
             match side {
-                Side::Synod => synod(&mut command, (file, engine), folder.path(), (clients, peers), id)?,
-                Side::Etcd => etcd(&mut command, folder.path(), (clients, peers), id),
+                Side::Synod => synod(&mut command, (file, engine), directory.path(), (clients, peers), id)?,
+                Side::Etcd => etcd(&mut command, directory.path(), (clients, peers), id),
             }
-            nodes.push(Process::start(&mut command, &folder.path().join(format!("log-{id}")))?);
+            nodes.push(Process::start(&mut command, &directory.path().join(format!("log-{id}")))?);
         }
-        let mut cluster = Cluster { side: *side, addresses: clients.to_vec(), nodes, _folder: folder };
+        let mut cluster = Cluster { side: *side, addresses: clients.to_vec(), nodes, _directory: directory };
         cluster.serves().await?;
         Ok(cluster)
     }
 
     /// Waits until each node says that clients are served.
     async fn serves(&mut self) -> Result<(), Error> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         for (node, address) in self.nodes.iter_mut().zip(&self.addresses) {
             while !is_healthy(self.side, *address).await {
                 node.is_up()?;
                 if Instant::now() > deadline {
-                    return Err(format!("{} on {address} does not serve within {PATIENCE:?}", self.side).into());
+                    return Err(format!("{} on {address} does not serve within {TIMEOUT:?}", self.side).into());
                 }
                 sleep(Duration::from_millis(20)).await;
             }
@@ -101,13 +101,13 @@ async fn is_healthy(side: Side, address: SocketAddr) -> bool {
 fn synod(
     command: &mut Command,
     (program, engine): (&Path, &str),
-    folder: &Path,
+    directory: &Path,
     (clients, peers): (&[SocketAddr], &[SocketAddr]),
     id: usize,
 ) -> Result<(), Error> {
-    let (config, data) = (folder.join(format!("node-{id}.toml")), folder.join(format!("data-{id}")));
+    let (config, data) = (directory.join(format!("node-{id}.toml")), directory.join(format!("data-{id}")));
     let addresses: Vec<String> = peers.iter().map(SocketAddr::to_string).collect();
-    let (http, data) = (clients[id].to_string(), data.to_str().ok_or("the folder's name is not text")?);
+    let (http, data) = (clients[id].to_string(), data.to_str().ok_or("the directory's name is not text")?);
     let text = format!(
         "cluster = \"bench\"\nid = {id}\naddresses = {addresses:?}\ndata = {data:?}\n[application]\nhttp = {http:?}\n\
          engine = {engine:?}\n"
@@ -122,10 +122,10 @@ fn synod(
 }
 
 /// A node of etcd, as it is unless told otherwise.
-fn etcd(command: &mut Command, folder: &Path, (clients, peers): (&[SocketAddr], &[SocketAddr]), id: usize) {
+fn etcd(command: &mut Command, directory: &Path, (clients, peers): (&[SocketAddr], &[SocketAddr]), id: usize) {
     let (client, peer) = (format!("http://{}", clients[id]), format!("http://{}", peers[id]));
     let members: Vec<String> = peers.iter().enumerate().map(|(id, peer)| format!("node-{id}=http://{peer}")).collect();
-    command.arg("--data-dir").arg(folder.join(format!("data-{id}")));
+    command.arg("--data-dir").arg(directory.join(format!("data-{id}")));
     command.args(["--name", &format!("node-{id}"), "--logger", "zap", "--log-level", "error"]);
     command.args(["--listen-client-urls", &client, "--advertise-client-urls", &client]);
     command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);

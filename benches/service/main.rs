@@ -81,8 +81,8 @@ async fn ended() -> Result<(), Error> {
 
 async fn measure(arguments: &Arguments) -> Result<(), Error> {
     let programs = arguments.programs()?;
-    let folder = arguments.folder()?;
-    println!("{}", arguments.summary(&folder)?);
+    let directory = arguments.directory()?;
+    println!("{}", arguments.summary(&directory)?);
     for connections in &arguments.connections {
         let rate = limit::rate(*connections, arguments.value.get(), arguments.warm_up()).await?;
         println!("the HTTP client alone, {connections} connections to a trivial server: {rate:.0} requests/s");
@@ -91,7 +91,7 @@ async fn measure(arguments: &Arguments) -> Result<(), Error> {
     for round in 0..arguments.rounds.get() {
         for program in &programs {
             println!("round {}, {}, load {}", round + 1, program.says, meters::machine_load());
-            let cluster = Cluster::start(program, &arguments.engine, &folder).await?;
+            let cluster = Cluster::start(program, &arguments.engine, &directory).await?;
             for (cell, figures) in on(&cluster, arguments, round).await? {
                 println!("{}", table::line(&cell, &figures, None));
                 cells.entry(cell).or_default().push(figures);

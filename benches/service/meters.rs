@@ -86,10 +86,10 @@ pub fn machine_load() -> String {
     text.split(' ').next().unwrap_or_default().to_string()
 }
 
-/// Whether a folder is in memory, and not on a disk.
-pub fn is_in_memory(folder: &Path) -> Result<bool, Error> {
+/// Whether a directory is in memory, and not on a disk.
+pub fn is_in_memory(directory: &Path) -> Result<bool, Error> {
     const TMPFS: FsWord = 0x0102_1994;
-    let there = statfs(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    let there = statfs(directory).map_err(|error| format!("{}: {error}", directory.display()))?;
     Ok(there.f_type == TMPFS)
 }
 

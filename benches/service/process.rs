@@ -9,7 +9,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// How long a node may take to end.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A process.
 pub struct Process {
@@ -50,10 +50,10 @@ impl Process {
 
     /// Waits until it has ended.
     pub fn ended(mut self) -> Result<(), Error> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while self.child.try_wait()?.is_none() {
             if Instant::now() > deadline {
-                return Err(format!("a node has not ended within {PATIENCE:?}, and was killed").into());
+                return Err(format!("a node has not ended within {TIMEOUT:?}, and was killed").into());
             }
             thread::sleep(Duration::from_millis(20));
         }

@@ -77,7 +77,7 @@ impl Program {
     /// Our side, as it is built from the sources as they stand.
     pub fn built() -> Result<Self, Error> {
         let own = std::env::current_exe()?;
-        let folder = own.parent().ok_or("cannot find the directory of this program")?;
+        let directory = own.parent().ok_or("cannot find the directory of this program")?;
         let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
         let arguments = ["build", "--release", "--quiet", "-p", "synod-kv"];
         println!("building synod; pass --synod FILE to use an existing binary");
@@ -85,7 +85,7 @@ impl Program {
         if !built.success() {
             return Err("cannot build synod".into());
         }
-        Program::synod(&folder.with_file_name("release").join("synod-kv"))
+        Program::synod(&directory.with_file_name("release").join("synod-kv"))
     }
 
     /// Our side.

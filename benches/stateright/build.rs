@@ -36,7 +36,7 @@ fn main() {
     write(&out.join("examples.rs"), &modules);
 }
 
-/// The folder of stateright's package.
+/// The directory of stateright's package.
 fn stateright() -> PathBuf {
     let output = Command::new(variable("CARGO"))
         .args(["metadata", "--format-version=1", "--locked", "--filter-platform", &variable("TARGET")])
@@ -48,7 +48,7 @@ fn stateright() -> PathBuf {
     let packages = metadata["packages"].as_array().expect("metadata list the packages");
     let package = packages.iter().find(|package| package["name"] == "stateright").expect("stateright is a dependency");
     let manifest = package["manifest_path"].as_str().expect("a package has a manifest");
-    Path::new(manifest).parent().expect("a manifest is in a folder").to_path_buf()
+    Path::new(manifest).parent().expect("a manifest is in a directory").to_path_buf()
 }
 
 fn variable(name: &str) -> String {

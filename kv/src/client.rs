@@ -15,7 +15,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
 /// How long to wait for an answer, and for more of one that is long.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How long to wait before a node is asked again.
 const PAUSE: Duration = Duration::from_millis(200);
@@ -127,7 +127,7 @@ async fn ask(place: &str, method: Method, path: &str, address: Option<&str>) -> 
     loop {
         match ask_once(place, method.clone(), path, address).await? {
             (StatusCode::OK, content) => return Ok(content),
-            (StatusCode::SERVICE_UNAVAILABLE, _) if since.elapsed() < PATIENCE => sleep(PAUSE).await,
+            (StatusCode::SERVICE_UNAVAILABLE, _) if since.elapsed() < TIMEOUT => sleep(PAUSE).await,
             (status, content) => {
                 let said = String::from_utf8_lossy(&content);
                 return Err(Refusal(format!(
@@ -148,7 +148,7 @@ async fn ask_once(
     let endpoint = Endpoint::new(place)?;
     let named = endpoint.address;
     let failed = |error: &dyn std::fmt::Display| Refusal(format!("cannot reach {named}: {error}"));
-    let late = |_| Refusal(format!("{named} did not respond within {} s", PATIENCE.as_secs()));
+    let late = |_| Refusal(format!("{named} did not respond within {} s", TIMEOUT.as_secs()));
     let body = address.map_or(Vec::new(), |address| json!({ "address": address }).to_string().into_bytes());
     let request =
         Request::builder().method(method).uri(path).header("host", named).header("content-length", body.len());
@@ -159,9 +159,9 @@ async fn ask_once(
         tokio::spawn(connection);
         sender.send_request(request).await.map_err(|error| failed(&error))
     };
-    let mut answer = timeout(PATIENCE, answering).await.map_err(late)??;
+    let mut answer = timeout(TIMEOUT, answering).await.map_err(late)??;
     let mut content = Vec::new();
-    while let Some(frame) = timeout(PATIENCE, answer.frame()).await.map_err(late)? {
+    while let Some(frame) = timeout(TIMEOUT, answer.frame()).await.map_err(late)? {
         if let Ok(data) = frame.map_err(|error| failed(&error))?.into_data() {
             content.extend_from_slice(&data);
         }

@@ -31,7 +31,7 @@ pub fn run(args: &Cluster, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     }
     // Removed when it is dropped, after the nodes have ended.
     let temporary = if args.data.is_none() { Some(tempfile::tempdir().map_err(refusal)?) } else { None };
-    let data = args.data.as_deref().or(temporary.as_ref().map(|folder| folder.path()));
+    let data = args.data.as_deref().or(temporary.as_ref().map(|directory| directory.path()));
     let data = data.ok_or_else(|| Refusal("no data directory; pass --data DIR".to_string()))?;
     let is_new = is_new(data, nodes)?;
     match args.engine {
@@ -52,13 +52,13 @@ async fn serve<K: Backend>(args: &Cluster, data: &Path, is_new: bool, out: &mut 
     let mut members = Vec::new();
     for (id, (peers, web)) in ports.into_iter().enumerate() {
         let node = Config::new(id, addresses.clone());
-        let settings = Settings::new(node, folder(data, id), String::new(), K::ENGINE)?;
-        let (folder, owner) = (&settings.data, settings.owner());
-        let store = if is_new { Store::<K>::create(folder, &owner) } else { Store::<K>::open(folder, &owner) };
+        let settings = Settings::new(node, directory(data, id), String::new(), K::ENGINE)?;
+        let (directory, owner) = (&settings.data, settings.owner());
+        let store = if is_new { Store::<K>::create(directory, &owner) } else { Store::<K>::open(directory, &owner) };
         let store = store.map_err(unopened::<K>)?;
         let known = match is_new {
-            true => Members::create(folder, addresses.len(), &addresses, Changes::default()),
-            false => Members::open(folder, &addresses),
+            true => Members::create(directory, addresses.len(), &addresses, Changes::default()),
+            false => Members::open(directory, &addresses),
         };
         let known = known.map_err(|refused| Refusal(refused.0))?;
         members.push(Member::<K>::start(&settings, (store, known), peers, web, metrics.clone()).await?);
@@ -108,7 +108,7 @@ async fn open_ports(args: &Cluster, id: usize) -> Result<(Tcp, TcpListener), Ref
 /// everything must not come back.
 fn is_new(data: &Path, nodes: usize) -> Result<bool, Refusal> {
     let wrong = |what: String| Err(Refusal(format!("{}: {what}", data.display())));
-    let there = |id: &usize| folder(data, *id).exists();
+    let there = |id: &usize| directory(data, *id).exists();
     let is_lost_and_found =
         |entry: &io::Result<DirEntry>| entry.as_ref().is_ok_and(|it| it.file_name() == "lost+found");
     if there(&nodes) {
@@ -124,6 +124,6 @@ fn is_new(data: &Path, nodes: usize) -> Result<bool, Refusal> {
     }
 }
 
-fn folder(data: &Path, id: usize) -> PathBuf {
+fn directory(data: &Path, id: usize) -> PathBuf {
     data.join(format!("node-{id}"))
 }

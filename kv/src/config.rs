@@ -41,7 +41,7 @@ pub struct Limits {
     /// How many connections there may be.
     pub connections: NonZeroUsize,
     /// How long a client may take to send the headers of a request, again for its body, and to take any of the answer.
-    pub patience: Duration,
+    pub client_timeout: Duration,
     /// How long a client waits for an answer.
     pub timeout: Duration,
 }
@@ -75,7 +75,7 @@ struct Application {
     timeout: f64,
     #[serde(default = "connections")]
     connections: NonZeroUsize,
-    #[serde(default = "patience", alias = "patience")]
+    #[serde(default = "client_timeout", alias = "patience")]
     client_timeout: f64,
     quota_bytes: Option<NonZeroU64>,
     history_bytes: Option<u64>,
@@ -138,7 +138,7 @@ fn connections() -> NonZeroUsize {
 }
 
 /// How long a client may take for its part, in seconds, unless said otherwise.
-fn patience() -> f64 {
+fn client_timeout() -> f64 {
     30.0
 }
 
@@ -147,7 +147,7 @@ impl Settings {
     pub fn load(file: &Path) -> Result<Self, Refusal> {
         let wrong = |reason: String| Refusal(format!("{}: {reason}", file.display()));
         let mut node = Config::load(file).map_err(refusal)?;
-        node.record.folder = node.record.folder.map(|folder| at(file, &folder));
+        node.record.folder = node.record.folder.map(|directory| at(file, &directory));
         if let Some(tls) = &mut node.transport.tls {
             for pem in [&mut tls.authorities, &mut tls.certificate, &mut tls.key] {
                 *pem = at(file, pem);
@@ -162,8 +162,8 @@ impl Settings {
             time.ok_or_else(|| wrong(format!("application.{key}: must be a positive number of seconds, not {seconds}")))
         };
         let timeout = time("timeout", application.timeout)?;
-        let patience = time("client_timeout (alias: patience)", application.client_timeout)?;
-        let limits = Limits { connections: application.connections, patience, timeout };
+        let client_timeout = time("client_timeout (alias: patience)", application.client_timeout)?;
+        let limits = Limits { connections: application.connections, client_timeout, timeout };
         let data =
             node.data.clone().ok_or_else(|| wrong("data: missing; set it to the node's data directory".to_string()))?;
         let data = at(file, &data);
@@ -186,8 +186,8 @@ impl Settings {
     /// Returns the defaults, for a node that shares its process with the other nodes.
     pub fn new(node: Config, data: PathBuf, http: String, engine: Engine) -> Result<Self, Refusal> {
         Majority::try_from(node.addresses.len()).map_err(refusal)?;
-        let [patience, timeout] = [patience(), timeout()].map(Duration::from_secs_f64);
-        let limits = Limits { connections: connections(), patience, timeout };
+        let [client_timeout, timeout] = [client_timeout(), timeout()].map(Duration::from_secs_f64);
+        let limits = Limits { connections: connections(), client_timeout, timeout };
         let memory = memory::limit() / node.addresses.len() as u64;
         let (quota, history, security) = (quota(memory, engine), history(memory), Security::default());
         Ok(Settings { node, data, http, limits, engine, quota, history, security })
@@ -211,8 +211,8 @@ impl Settings {
     }
 }
 
-/// A path in a configuration file, whole. It begins at the folder of the file; where nothing is there, but something at
-/// the folder in which the program was started, that is meant.
+/// A path in a configuration file, whole. It begins at the directory of the file; where nothing is there, but something
+/// at the directory in which the program was started, that is meant.
 fn at(file: &Path, path: &Path) -> PathBuf {
     let whole = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
     let (beside, here) = (whole(&file.parent().unwrap_or(Path::new("")).join(path)), whole(path));

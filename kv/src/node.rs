@@ -191,9 +191,9 @@ pub fn unopened<K: Backend>(error: Error) -> Refusal {
         && (&found.cluster, found.node) == (&wanted.cluster, wanted.node)
         && let Some(other) = engine(found)
     {
-        let folder = error.folder.display();
+        let directory = error.folder.display();
         return Refusal(format!(
-            "the store in {folder} was written by the engine {other}, which {} cannot read: select {other} again or \
+            "the store in {directory} was written by the engine {other}, which {} cannot read: select {other} again or \
              use a new data directory",
             K::ENGINE
         ));

@@ -23,13 +23,13 @@ fn told(file: &str, words: &str) -> Option<usize> {
     text.lines().find_map(|line| line.strip_prefix(words))?.split_whitespace().next()?.parse().ok()
 }
 
-/// Measures for as long as the node runs, whose store is in this folder.
-pub async fn measure((cluster, node): (String, usize), folder: PathBuf) {
+/// Measures for as long as the node runs, whose store is in this directory.
+pub async fn measure((cluster, node): (String, usize), directory: PathBuf) {
     let disk = gauge!("synod_disk_bytes", "cluster" => cluster, "node" => node.to_string());
     loop {
-        let folder = folder.clone();
+        let directory = directory.clone();
         // A disk that does not answer keeps nobody waiting but this.
-        if let Ok((of_program, bytes)) = spawn_blocking(move || (of_program(), bytes_in(&folder))).await {
+        if let Ok((of_program, bytes)) = spawn_blocking(move || (of_program(), bytes_in(&directory))).await {
             for (name, now) in of_program {
                 if let Some(now) = now {
                     gauge!(name).set(now as f64);
@@ -49,9 +49,9 @@ fn of_program() -> [(&'static str, Option<usize>); 3] {
     ]
 }
 
-/// How long the files in a folder are together.
-fn bytes_in(folder: &Path) -> u64 {
-    let files = fs::read_dir(folder).into_iter().flatten().flatten();
+/// How long the files in a directory are together.
+fn bytes_in(directory: &Path) -> u64 {
+    let files = fs::read_dir(directory).into_iter().flatten().flatten();
     files.filter_map(|file| file.metadata().ok()).filter(fs::Metadata::is_file).map(|file| file.len()).sum()
 }
 

@@ -37,15 +37,15 @@ fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> 
 
 /// What to do where there is no store: only a node that never had one gets a new one.
 async fn vanished(args: &Serve, settings: &Settings) -> Result<Refusal, Refusal> {
-    let (id, folder, config) = (settings.node.id, settings.data.display(), args.config.display());
+    let (id, directory, config) = (settings.node.id, settings.data.display(), args.config.display());
     Ok(Refusal(match is_known(settings, StoreNumber::MIN).await? {
         true => format!(
-            "no store found in {folder}, but the cluster already knows node {id}: set data in {config} to its data \
+            "no store found in {directory}, but the cluster already knows node {id}: set data in {config} to its data \
              directory or, if that is lost, replace the node (see '{} members --help')",
             program()
         ),
         false => {
-            format!("no store found in {folder}; initialize a new node with: {} init --config {config}", program())
+            format!("no store found in {directory}; initialize a new node with: {} init --config {config}", program())
         }
     }))
 }

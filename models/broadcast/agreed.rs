@@ -93,7 +93,7 @@ fn forgetting(n: usize) -> Vec<Agreed<Payload, Indication<Payload>>> {
     patient(vec![Agreed::forgetting(n, 1, 0); n])
 }
 
-/// The processes lose patience with their leader one after the other.
+/// The election timeouts of the processes expire one after the other.
 fn patient<I>(group: Vec<Agreed<Payload, I>>) -> Vec<Agreed<Payload, I>> {
     let in_turn = |(turn, process): (u32, Agreed<_, _>)| {
         process.election_timeout(8 * turn * DELAY..8 * turn * DELAY).heartbeat_interval(4 * DELAY)

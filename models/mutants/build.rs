@@ -48,12 +48,12 @@ fn main() -> Result<()> {
     fs::create_dir_all(&out)?;
     println!("cargo::rerun-if-changed={}", here.display());
     let (mut modules, mut table) = (String::new(), Vec::new());
-    for folder in sorted(&here)?.iter().filter(|path| path.is_dir()) {
-        let diffs: Vec<_> = sorted(folder)?.into_iter().filter(|path| has_extension(path, "diff")).collect();
+    for directory in sorted(&here)?.iter().filter(|path| path.is_dir()) {
+        let diffs: Vec<_> = sorted(directory)?.into_iter().filter(|path| has_extension(path, "diff")).collect();
         if diffs.is_empty() {
             continue;
         }
-        let original = Original::find(root, name(folder)?)?;
+        let original = Original::find(root, name(directory)?)?;
         let copies = copies(&original, &diffs, &out.join(original.algorithm), &mut table)?;
         writeln!(modules, "pub mod {} {{\n{copies}}}", original.algorithm)?;
     }

@@ -31,10 +31,10 @@ fn read(path: &Path) -> String {
     text.replace("\r\n", "\n")
 }
 
-/// The files of a folder, and of those below it.
-fn files_below(folder: &Path) -> Vec<PathBuf> {
-    let Ok(entries) = fs::read_dir(project().join(folder)) else { return Vec::new() };
-    let mut paths: Vec<_> = entries.map(|entry| folder.join(entry.expect("an entry").file_name())).collect();
+/// The files of a directory, and of those below it.
+fn files_below(directory: &Path) -> Vec<PathBuf> {
+    let Ok(entries) = fs::read_dir(project().join(directory)) else { return Vec::new() };
+    let mut paths: Vec<_> = entries.map(|entry| directory.join(entry.expect("an entry").file_name())).collect();
     paths.sort();
     let files = |path: PathBuf| if project().join(&path).is_dir() { files_below(&path) } else { vec![path] };
     paths.into_iter().flat_map(files).collect()
@@ -49,14 +49,14 @@ fn mutants(algorithm: &Algorithm) -> Vec<PathBuf> {
 /// The file with the algorithm's header.
 fn first_file(algorithm: &Algorithm) -> PathBuf {
     let family = Path::new("src").join(algorithm.family);
-    let folder = family.join(algorithm.name).join("mod.rs");
-    if project().join(&folder).exists() { folder } else { family.join(format!("{}.rs", algorithm.name)) }
+    let directory = family.join(algorithm.name).join("mod.rs");
+    if project().join(&directory).exists() { directory } else { family.join(format!("{}.rs", algorithm.name)) }
 }
 
 /// The files of the algorithm's source.
 fn sources(algorithm: &Algorithm) -> Vec<PathBuf> {
     let first = first_file(algorithm);
-    if first.ends_with("mod.rs") { files_below(first.parent().expect("a folder")) } else { vec![first] }
+    if first.ends_with("mod.rs") { files_below(first.parent().expect("a directory")) } else { vec![first] }
 }
 
 /// A comment `// Without this: mutants NAME, NAME.`

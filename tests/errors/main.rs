@@ -10,25 +10,25 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The library, and the folder with what it depends on.
+/// The library, and the directory with what it depends on.
 fn library() -> (PathBuf, PathBuf) {
     let test = env::current_exe().expect("this program");
-    let folder = test.parent().expect("it stands beside its dependencies");
-    let files = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("a file").path());
+    let directory = test.parent().expect("it stands beside its dependencies");
+    let files = fs::read_dir(directory).expect("a directory").map(|entry| entry.expect("a file").path());
     let is_library = |file: &PathBuf| {
         let name = file.file_name().and_then(OsStr::to_str).unwrap_or_default();
         name.starts_with("libsynod-") && name.ends_with(".rlib")
     };
     // Other builds may have left theirs.
     let built = |file: &PathBuf| fs::metadata(file).and_then(|file| file.modified()).expect("a time");
-    (files.filter(is_library).max_by_key(built).expect("the library is built"), folder.into())
+    (files.filter(is_library).max_by_key(built).expect("the library is built"), directory.into())
 }
 
 /// What the compiler says to a program.
 fn said_to(program: &str) -> String {
     let (library, dependencies) = library();
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("errors").join(program);
-    let out = tempfile::tempdir().expect("a folder");
+    let out = tempfile::tempdir().expect("a directory");
     let compiled = Command::new(env::var_os("RUSTC").unwrap_or("rustc".into()))
         .args(["--edition=2024", "--crate-type=lib", "--emit=metadata", "--out-dir"])
         .arg(out.path())

@@ -73,9 +73,9 @@ async fn a_scan_finds_the_value_of_a_node_that_is_gone() {
 /// The coordinator takes part, and is gone before it has voted: two-phase commit would wait for ever.
 #[tokio::test]
 async fn a_transaction_is_decided_without_its_coordinator() {
-    let patience = Duration::from_millis(50)..Duration::from_millis(300);
+    let timeout = Duration::from_millis(50)..Duration::from_millis(300);
     let below = || Both::new(PerfectLinks::new(), Many::new(Paxos::new(Majority::new(3))).forgetting());
-    let nodes = start(3, |_| Stack::new(PaxosCommit::new(3, patience.clone()), below())).await;
+    let nodes = start(3, |_| Stack::new(PaxosCommit::new(3, timeout.clone()), below())).await;
     let transaction = Transaction { coordinator: Id::from(0), number: 1 };
     nodes[0].request(commit::Request::Commit { number: 1, participants: ProcessSet::all(3) }).await.unwrap();
     for node in &nodes[1..] {

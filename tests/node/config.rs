@@ -190,8 +190,8 @@ fn what_nobody_can_mean_is_refused() {
 /// Editors save the same text in several ways.
 #[test]
 fn a_file_is_read_however_it_was_saved() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("node.toml");
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("node.toml");
     let load = |bytes: &[u8]| {
         std::fs::write(&file, bytes).unwrap();
         Config::load(&file).map_err(|error| error.to_string())
@@ -221,15 +221,15 @@ fn a_file_is_read_however_it_was_saved() {
 
 #[test]
 fn a_file_is_named() {
-    let folder = std::env::temp_dir().join(format!("synod-config-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).unwrap();
-    let file = folder.join("node.toml");
+    let directory = std::env::temp_dir().join(format!("synod-config-{}", std::process::id()));
+    std::fs::create_dir_all(&directory).unwrap();
+    let file = directory.join("node.toml");
     std::fs::write(&file, format!("{LEAST}batch = 0\n")).unwrap();
     let error = Config::load(&file).unwrap_err().to_string();
     assert!(error.starts_with(&format!("{}, line 4, batch: ", file.display())), "{error}");
-    let absent = Config::load(folder.join("absent.toml")).unwrap_err().to_string();
+    let absent = Config::load(directory.join("absent.toml")).unwrap_err().to_string();
     assert!(absent.starts_with("cannot read ") && absent.contains("absent.toml: "), "{absent}");
-    std::fs::remove_dir_all(&folder).unwrap();
+    std::fs::remove_dir_all(&directory).unwrap();
 }
 
 /// The file in the documentation is a configuration, with the values that it says are usual.

@@ -78,9 +78,9 @@ async fn what_rests_on_nothing_new_does_not_wait() {
 /// The record says of each message that its step was durable.
 #[tokio::test]
 async fn a_node_with_a_record_sends_nothing_early() {
-    let (kept, wire, folder) = (Kept::new(), Wire::new(), tempfile::tempdir().unwrap());
+    let (kept, wire, directory) = (Kept::new(), Wire::new(), tempfile::tempdir().unwrap());
     kept.hold();
-    let node = builder(&wire, &kept).sending_early(is_even).recorded_as("puppet").record_in(folder.path());
+    let node = builder(&wire, &kept).sending_early(is_even).recorded_as("puppet").record_in(directory.path());
     let node = node.start().await.unwrap();
     let request = spawn_request(&node, two_and_more());
     until(|| kept.begun() == 1).await;

@@ -15,8 +15,8 @@ fn owner(cluster: &str, node: usize) -> Owner {
 }
 
 /// Starts node 1 of a cluster with a store that was made for this owner; gives in which incarnation.
-async fn start(config: Config, owner: &Owner, folder: &Path) -> Result<u64, Error> {
-    let store: Disk<u64> = Disk::create(folder.join("store"), owner).unwrap();
+async fn start(config: Config, owner: &Owner, directory: &Path) -> Result<u64, Error> {
+    let store: Disk<u64> = Disk::create(directory.join("store"), owner).unwrap();
     let node = Node::builder(Puppet::default()).config(config).transport(Wire::new()).store(store).start().await?;
     let incarnation = node.status().incarnation;
     soon(node.shutdown()).await.unwrap();
@@ -35,14 +35,14 @@ fn config(cluster: Option<&str>) -> Config {
 async fn another_nodes_store_is_refused_before_anything_is_counted() {
     let others = [(owner("dairy", 2), Some("dairy")), (owner("bakery", 1), Some("dairy")), (owner("synod", 0), None)];
     for (owner, cluster) in others {
-        let folder = tempfile::tempdir().unwrap();
-        let error = start(config(cluster), &owner, folder.path()).await.unwrap_err();
+        let directory = tempfile::tempdir().unwrap();
+        let error = start(config(cluster), &owner, directory.path()).await.unwrap_err();
         let own = cluster.unwrap_or("synod");
         let said = format!(
             "the storage belongs to {owner}, but this is node 1 of cluster {own:?}; use this node's own storage"
         );
         assert_eq!(error.to_string(), said);
-        let mut store: Disk<u64> = Disk::open(folder.path().join("store"), &owner).unwrap();
+        let mut store: Disk<u64> = Disk::open(directory.path().join("store"), &owner).unwrap();
         assert_eq!(store.start().unwrap(), (1, None));
     }
 }
@@ -51,8 +51,8 @@ async fn another_nodes_store_is_refused_before_anything_is_counted() {
 #[tokio::test]
 async fn a_nodes_own_store_is_not() {
     for (owner, cluster) in [(owner("dairy", 1), Some("dairy")), (owner("dairy", 1), None), (owner("synod", 1), None)] {
-        let folder = tempfile::tempdir().unwrap();
-        assert_eq!(start(config(cluster), &owner, folder.path()).await.unwrap(), 1);
+        let directory = tempfile::tempdir().unwrap();
+        assert_eq!(start(config(cluster), &owner, directory.path()).await.unwrap(), 1);
     }
     // This one does not know whose it is.
     assert_eq!(Store::<u64>::owner(&Kept::new().store()), None);

@@ -23,24 +23,24 @@ async fn free(n: usize) -> Vec<String> {
     ports.iter().map(|port| port.address().to_string()).collect()
 }
 
-async fn member(id: usize, addresses: &[String], folder: &Path) -> Result<Member, Error> {
-    let folder = folder.join(id.to_string());
+async fn member(id: usize, addresses: &[String], directory: &Path) -> Result<Member, Error> {
+    let directory = directory.join(id.to_string());
     let owner = Owner { cluster: "dairy".to_string(), node: Id::from(id), algorithm: "paxos".to_string() };
     let store: Result<Disk<_>, _> =
-        if folder.exists() { Disk::open(&folder, &owner) } else { Disk::create(&folder, &owner) };
+        if directory.exists() { Disk::open(&directory, &owner) } else { Disk::create(&directory, &owner) };
     let node = Node::builder(Paxos::new(Majority::new(addresses.len()))).cluster("dairy").id(id).addresses(addresses);
     node.store(store.unwrap()).start().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_was_decided_stays_decided_when_all_nodes_are_started_again() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let addresses = free(3).await;
     for (incarnation, proposal) in [(1, "milk"), (2, "coffee"), (3, "tea")] {
         let mut members = Vec::new();
         for id in 0..3 {
             // On the same ports: they are free again, and the stores are closed.
-            members.push(member(id, &addresses, folder.path()).await.unwrap());
+            members.push(member(id, &addresses, directory.path()).await.unwrap());
         }
         // What is sent before a connection breaks may be lost: applications of Paxos propose again.
         let decided = soon(async {
@@ -63,9 +63,9 @@ async fn what_was_decided_stays_decided_when_all_nodes_are_started_again() {
 
 #[tokio::test]
 async fn a_port_that_is_taken_is_named() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let taken = Tcp::bind("127.0.0.1:0").await.unwrap();
     let address = taken.address().to_string();
-    let error = member(0, std::slice::from_ref(&address), folder.path()).await.err().unwrap();
+    let error = member(0, std::slice::from_ref(&address), directory.path()).await.err().unwrap();
     assert!(matches!(error, Error::Transport(_)) && error.to_string().contains(&address), "{error}");
 }

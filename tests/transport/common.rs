@@ -15,7 +15,7 @@ use tokio::time::{sleep, timeout};
 pub const CLUSTER: &str = "dairy";
 
 /// How long a test waits for what must happen.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Settings under which tests are quick and a loaded machine is no reason to give anything up.
 pub fn quick() -> Settings {
@@ -100,11 +100,11 @@ impl Node {
                 }
             }
         };
-        timeout(PATIENCE, attempts).await.expect("the message arrives")
+        timeout(TIMEOUT, attempts).await.expect("the message arrives")
     }
 
     pub async fn next(&mut self) -> Inbound<String> {
-        timeout(PATIENCE, self.letters.recv()).await.expect("a letter arrives").expect("the transport runs")
+        timeout(TIMEOUT, self.letters.recv()).await.expect("a letter arrives").expect("the transport runs")
     }
 
     pub fn traffic(&self) -> Traffic {
@@ -127,7 +127,7 @@ pub async fn until(what: &str, is_so: impl Fn() -> bool) {
             sleep(Duration::from_millis(1)).await;
         }
     };
-    timeout(PATIENCE, wait).await.unwrap_or_else(|_| panic!("in vain: {what}"));
+    timeout(TIMEOUT, wait).await.unwrap_or_else(|_| panic!("in vain: {what}"));
 }
 
 /// A port that is open on IPv4.
@@ -171,7 +171,7 @@ impl Hand {
 
     /// Is dialled, and answers as this node.
     pub async fn accept(listener: &TcpListener, node: u8) -> Hand {
-        let dialled = timeout(PATIENCE, listener.accept()).await.expect("in time");
+        let dialled = timeout(TIMEOUT, listener.accept()).await.expect("in time");
         let (mut stream, _) = dialled.expect("the node dials");
         stream.read_exact(&mut [0; 19]).await.expect("the node says hello");
         stream.write_all(&welcome(CLUSTER, node, 1)).await.expect("the node reads");
@@ -188,7 +188,7 @@ impl Hand {
     pub async fn message(&mut self) -> String {
         let mut frame = Vec::new();
         while frame.is_empty() {
-            let length = timeout(PATIENCE, self.0.read_u32()).await.expect("in time").expect("the node writes");
+            let length = timeout(TIMEOUT, self.0.read_u32()).await.expect("in time").expect("the node writes");
             frame = vec![0; length as usize];
             self.0.read_exact(&mut frame).await.expect("all of it");
         }
@@ -197,7 +197,7 @@ impl Hand {
 
     pub async fn answer(&mut self) -> (u8, u8) {
         let mut head = [0; 10];
-        timeout(PATIENCE, self.0.read_exact(&mut head)).await.expect("in time").expect("the node answers");
+        timeout(TIMEOUT, self.0.read_exact(&mut head)).await.expect("in time").expect("the node answers");
         assert_eq!(head[..9], *b"SYNOD\n\0\x02\0");
         let mut answer = vec![0; head[9].into()];
         self.0.read_exact(&mut answer).await.expect("all of it");
@@ -208,7 +208,7 @@ impl Hand {
     pub async fn hung_up(&mut self) {
         let mut bytes = [0; 1_024];
         let reading = async { while matches!(self.0.read(&mut bytes).await, Ok(length) if length > 0) {} };
-        timeout(PATIENCE, reading).await.expect("the node hangs up");
+        timeout(TIMEOUT, reading).await.expect("the node hangs up");
     }
 }
 

@@ -229,9 +229,9 @@ async fn what_cannot_be_used_is_told_at_the_start() {
 /// Files that the settings name are read when the transport starts, and what is wrong is said of the file.
 #[tokio::test]
 async fn the_settings_name_the_files() {
-    let (folder, authority) = (tempfile::tempdir().expect("a folder"), Authority::new());
+    let (directory, authority) = (tempfile::tempdir().expect("a directory"), Authority::new());
     let file = |name: &str, content: &str| {
-        let path = folder.path().join(name);
+        let path = directory.path().join(name);
         std::fs::write(&path, content).expect("a file");
         path
     };
@@ -253,7 +253,7 @@ async fn the_settings_name_the_files() {
 
     let good = zero.tls.expect("it was put there");
     let wrong = [
-        (TlsFiles { authorities: folder.path().join("absent.pem"), ..good.clone() }, "absent.pem", "I/O error"),
+        (TlsFiles { authorities: directory.path().join("absent.pem"), ..good.clone() }, "absent.pem", "I/O error"),
         (TlsFiles { certificate: file("empty.pem", ""), ..good.clone() }, "empty.pem", "no items"),
         (TlsFiles { key: file("text.key", "milk"), ..good.clone() }, "text.key", "no items"),
         (files(1, authority.sign(1)), "1.pem", "is not valid for node-0.dairy"),

@@ -55,17 +55,17 @@ pub fn cargo(command: &str) -> Command {
     if !is_dev_build {
         cargo.arg("--release");
     }
-    if let Some(folder) = built_in() {
-        cargo.arg("--target-dir").arg(folder);
+    if let Some(directory) = built_in() {
+        cargo.arg("--target-dir").arg(directory);
     }
     cargo
 }
 
-/// Returns cargo's folder in which this program was built, if it still exists.
+/// Returns cargo's directory in which this program was built, if it still exists.
 pub fn built_in() -> Option<PathBuf> {
     let program = env::current_exe().ok()?;
-    let folder = program.parent()?.parent()?;
-    folder.join("CACHEDIR.TAG").exists().then(|| folder.to_path_buf())
+    let directory = program.parent()?.parent()?;
+    directory.join("CACHEDIR.TAG").exists().then(|| directory.to_path_buf())
 }
 
 /// Runs the other program in place of this one: signals and the exit code are passed on.

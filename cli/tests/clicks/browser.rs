@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 use tempfile::TempDir;
 
 /// The time for which the browser waits for an element to appear, in milliseconds.
-const PATIENCE: u64 = 60_000;
+const TIMEOUT: u64 = 60_000;
 
 /// The key of an element in answers.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
@@ -23,13 +23,13 @@ pub struct Browser {
 
 impl Browser {
     pub fn start() -> Self {
-        let files = tempfile::tempdir().expect("a folder");
+        let files = tempfile::tempdir().expect("a directory");
         // chromedriver sometimes exits with "Address already in use", although it picks the port itself.
         let (driver, port) = (0..5).find_map(|_| start_driver(&files)).expect("chromedriver starts in five attempts");
         let mut browser = Browser { driver, port, session: String::new(), _files: files };
         // There is no sandbox for root, and the pages are our own.
         let arguments = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--window-size=1280,900"];
-        let options = json!({ "goog:chromeOptions": { "args": arguments }, "timeouts": { "implicit": PATIENCE } });
+        let options = json!({ "goog:chromeOptions": { "args": arguments }, "timeouts": { "implicit": TIMEOUT } });
         let session = browser.ask("POST", "", &json!({ "capabilities": { "alwaysMatch": options } }));
         browser.session = format!("/{}", session["sessionId"].as_str().expect("a session"));
         browser

@@ -10,9 +10,9 @@ use std::path::Path;
 /// How many keys are written.
 const KEYS: usize = 20;
 
-/// What `synod replay` says of the folder, and its exit code.
-fn replay(algorithm: &str, folder: &Path) -> (Option<i32>, String) {
-    let ended = synod(["replay", algorithm]).arg(folder).output().expect("the program starts");
+/// What `synod replay` says of the directory, and its exit code.
+fn replay(algorithm: &str, directory: &Path) -> (Option<i32>, String) {
+    let ended = synod(["replay", algorithm]).arg(directory).output().expect("the program starts");
     assert_eq!(String::from_utf8_lossy(&ended.stderr), "");
     (ended.status.code(), String::from_utf8(ended.stdout).expect("text"))
 }
@@ -41,8 +41,8 @@ fn records_of_replicas_are_run_again_and_a_line_that_was_altered_is_found() {
 
 #[test]
 fn a_record_of_a_node_that_came_later_is_run_again() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let record = folder.path().join("record");
+    let directory = tempfile::tempdir().expect("a directory");
+    let record = directory.path().join("record");
     let recorded = format!("[record]\nfolder = {record:?}\n");
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| recorded.clone());
     let mut addresses = nodes.addresses();
@@ -64,8 +64,8 @@ fn a_record_of_a_node_that_came_later_is_run_again() {
 }
 
 fn record_and_alter(engine: Engine, algorithm: &str) {
-    let folder = tempfile::tempdir().expect("a folder");
-    let record = folder.path().join("record");
+    let directory = tempfile::tempdir().expect("a directory");
+    let record = directory.path().join("record");
     let mut nodes = Nodes::configured(engine, 3, |_| format!("[record]\nfolder = {record:?}\n"));
     let mut addresses = nodes.addresses();
     use_all(&addresses);

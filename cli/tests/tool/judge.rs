@@ -35,8 +35,8 @@ fn judge(arguments: &str, history: &str) -> Ended {
 
 #[test]
 fn what_has_no_explanation_is_shown() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let picture = folder.path().join("why.svg");
+    let directory = tempfile::tempdir().expect("a directory");
+    let picture = directory.path().join("why.svg");
     let found = judge(&format!("--svg {}", picture.display()), STALE);
     let wanted = "\
 not linearizable: 5 operations by 4 clients
@@ -116,8 +116,8 @@ fn a_file_that_is_none_is_refused_in_one_line() {
 
 #[test]
 fn the_former_names_still_work() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let file = folder.path().join("history.edn");
+    let directory = tempfile::tempdir().expect("a directory");
+    let file = directory.path().join("history.edn");
     std::fs::write(&file, STALE).expect("a file");
     let former = super::run(&format!("judge {} --positions 1", file.display()));
     assert_eq!((former.code, former.stdout), (Some(3), judge("--max-states 1", STALE).stdout));

@@ -13,13 +13,17 @@ fn blocks(language: &str) -> Vec<&'static str> {
     blocks.collect()
 }
 
-/// Runs a script in a folder of its own, in which `synod` is this program; gives what it prints.
-fn run(script: &str, folder: &Path, variable: (&str, &str)) -> String {
-    let program = Path::new(env!("CARGO_BIN_EXE_synod")).parent().expect("it stands in a folder");
+/// Runs a script in a directory of its own, in which `synod` is this program; gives what it prints.
+fn run(script: &str, directory: &Path, variable: (&str, &str)) -> String {
+    let program = Path::new(env!("CARGO_BIN_EXE_synod")).parent().expect("it stands in a directory");
     let others = env::var_os("PATH").unwrap_or_default();
     let path = env::join_paths([program.to_path_buf()].into_iter().chain(env::split_paths(&others)));
     let mut shell = Command::new("sh");
-    shell.args(["-c", script]).current_dir(folder).env("PATH", path.expect("folders")).env(variable.0, variable.1);
+    shell
+        .args(["-c", script])
+        .current_dir(directory)
+        .env("PATH", path.expect("directories"))
+        .env(variable.0, variable.1);
     let ended = ended(shell.output().expect("there is a shell"));
     assert!([Some(0), Some(3)].contains(&ended.code), "{script}\n{}\n{}", ended.stdout, ended.stderr);
     assert!(!ended.stderr.contains("error: ") && !ended.stdout.is_empty(), "{script}\n{}", ended.stderr);
@@ -31,9 +35,9 @@ fn run(script: &str, folder: &Path, variable: (&str, &str)) -> String {
 fn every_command_runs() {
     let scripts = blocks("sh");
     assert!(scripts.len() > 1, "{scripts:?}");
-    let folder = tempfile::tempdir().expect("a folder");
+    let directory = tempfile::tempdir().expect("a directory");
     for script in scripts {
-        run(script, folder.path(), ("LC_ALL", "C"));
+        run(script, directory.path(), ("LC_ALL", "C"));
     }
 }
 
@@ -43,9 +47,9 @@ fn the_pods_of_the_job_do_a_share_each() {
     let [job] = blocks("yaml")[..] else { panic!("there is one manifest") };
     let script = job.split_once("- |\n").expect("it has a script").1;
     let completions = job.split_once("completions: ").expect("so many").1.lines().next().expect("a number");
-    let folder = tempfile::tempdir().expect("a folder");
-    let pod = |index: u64| run(script, folder.path(), ("JOB_COMPLETION_INDEX", &index.to_string()));
+    let directory = tempfile::tempdir().expect("a directory");
+    let pod = |index: u64| run(script, directory.path(), ("JOB_COMPLETION_INDEX", &index.to_string()));
     let logs: String = (0..completions.parse().expect("a number")).map(pod).collect();
-    std::fs::write(folder.path().join("logs"), logs).expect("there is room");
-    run("synod join logs", folder.path(), ("LC_ALL", "C"));
+    std::fs::write(directory.path().join("logs"), logs).expect("there is room");
+    run("synod join logs", directory.path(), ("LC_ALL", "C"));
 }

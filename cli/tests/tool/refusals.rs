@@ -89,11 +89,11 @@ fn random_walks_that_nobody_can_make_are_refused() {
 
 #[test]
 fn a_file_that_cannot_be_written_is_refused_before_the_search() {
-    let folder = env!("CARGO_TARGET_TMPDIR");
+    let directory = env!("CARGO_TARGET_TMPDIR");
     // A search of this system takes far longer than a test may.
     let slow = "trace paxos/four_ballots --property agreement --svg";
-    assert!(refusal(&format!("{slow} {folder}")).contains(&format!("cannot write {folder}: ")));
-    assert!(refusal(&format!("{slow} {folder}/no/such/folder.svg")).contains("no/such/folder.svg: "));
+    assert!(refusal(&format!("{slow} {directory}")).contains(&format!("cannot write {directory}: ")));
+    assert!(refusal(&format!("{slow} {directory}/no/such/directory.svg")).contains("no/such/directory.svg: "));
 }
 
 #[test]

@@ -12,12 +12,12 @@ use synod::runtime::store::Memory;
 use synod::runtime::transport::memory::Hub;
 
 /// Three nodes decide, and record it.
-async fn record(folder: &Path) {
+async fn record(directory: &Path) {
     let hub = Hub::new();
     let mut nodes = Vec::new();
     for id in 0..3 {
         let node = Node::builder(Paxos::<String, _>::new(Majority::new(3))).id(id).processes(3);
-        let node = node.transport(hub.transport()).store(Memory::new()).recorded_as("paxos").record_in(folder);
+        let node = node.transport(hub.transport()).store(Memory::new()).recorded_as("paxos").record_in(directory);
         nodes.push(node.start().await.expect("it starts"));
     }
     let decided = nodes[0].call(Propose("milk".to_string()), |_, _| true);
@@ -28,21 +28,21 @@ async fn record(folder: &Path) {
 }
 
 fn recorded() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
+    let directory = tempfile::tempdir().expect("a directory");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().expect("a runtime");
-    let bounded = async { tokio::time::timeout(Duration::from_secs(30), record(folder.path())).await };
+    let bounded = async { tokio::time::timeout(Duration::from_secs(30), record(directory.path())).await };
     runtime.block_on(bounded).expect("a decision takes no 30 s");
-    folder
+    directory
 }
 
-fn replay(folder: &Path, more: &str) -> Ended {
-    run(&format!("replay paxos {} {more}", folder.display()))
+fn replay(directory: &Path, more: &str) -> Ended {
+    run(&format!("replay paxos {} {more}", directory.display()))
 }
 
 #[test]
 fn the_records_of_all_nodes_are_judged_by_actor_and_spec() {
-    let folder = recorded();
-    let ended = replay(folder.path(), "");
+    let directory = recorded();
+    let ended = replay(directory.path(), "");
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""), "{}", ended.stdout);
     let lines: Vec<_> = ended.stdout.lines().collect();
     assert_eq!(lines.len(), 4, "{}", ended.stdout);
@@ -50,21 +50,21 @@ fn the_records_of_all_nodes_are_judged_by_actor_and_spec() {
         assert!(line.starts_with(&format!("node {node}: 1 incarnation, ")) && line.ends_with("the replay matches"));
     }
     assert!(lines[3].starts_with("spec: ") && lines[3].ends_with(" merged from 3 nodes, with no crash: allowed"));
-    let json = replay(folder.path(), "--json").json();
+    let json = replay(directory.path(), "--json").json();
     assert_eq!((json.len(), &json[3]["spec"]), (4, &"allowed".into()));
 }
 
 #[test]
 fn an_alias_names_the_algorithm() {
-    let folder = recorded();
-    let ended = run(&format!("replay Basic-Paxos {}", folder.path().display()));
+    let directory = recorded();
+    let ended = run(&format!("replay Basic-Paxos {}", directory.path().display()));
     assert!(ended.stdout.ends_with(": allowed\n"), "{}{}", ended.stdout, ended.stderr);
 }
 
 #[test]
 fn steps_beyond_the_limit_are_no_success() {
-    let folder = recorded();
-    let ended = replay(folder.path(), "--steps 2");
+    let directory = recorded();
+    let ended = replay(directory.path(), "--steps 2");
     assert_eq!(ended.code, Some(3), "{}{}", ended.stdout, ended.stderr);
     assert!(
         ended.stdout.contains("\nspec: the first 2 of ") && ended.stdout.ends_with(": allowed\n"),
@@ -75,8 +75,8 @@ fn steps_beyond_the_limit_are_no_success() {
 
 #[test]
 fn fewer_records_are_judged_by_the_actor_alone() {
-    let folder = recorded();
-    let one = folder.path().join("node-1.life-1.part-0.ndjson");
+    let directory = recorded();
+    let one = directory.path().join("node-1.life-1.part-0.ndjson");
     let ended = replay(&one, "");
     assert_eq!(ended.code, Some(0));
     let spec = "spec: not judged: the recordings of nodes 0 and 2 are missing (3 nodes in total)\n";
@@ -85,12 +85,12 @@ fn fewer_records_are_judged_by_the_actor_alone() {
 
 #[test]
 fn a_difference_is_named_with_its_line() {
-    let folder = recorded();
-    let file = folder.path().join("node-0.life-1.part-0.ndjson");
+    let directory = recorded();
+    let file = directory.path().join("node-0.life-1.part-0.ndjson");
     let text = fs::read_to_string(&file).expect("a record");
     let line = 1 + text.lines().position(|line| line.contains("\"told\":[\"milk\"]")).expect("it told somebody");
     fs::write(&file, text.replace("\"told\":[\"milk\"]", "\"told\":[\"cheese\"]")).expect("it can be written");
-    let ended = replay(folder.path(), "");
+    let ended = replay(directory.path(), "");
     assert_eq!(ended.code, Some(1), "{}{}", ended.stdout, ended.stderr);
     let place = format!("{}, line {line}: ", file.display());
     assert!(ended.stdout.contains(&place) && ended.stdout.contains("told[0]: recorded \"cheese\""), "{}", ended.stdout);
@@ -98,8 +98,8 @@ fn a_difference_is_named_with_its_line() {
 
 #[test]
 fn what_cannot_be_replayed_is_refused_in_a_line() {
-    let folder = recorded();
-    let file = folder.path().join("node-0.life-1.part-0.ndjson").display().to_string();
+    let directory = recorded();
+    let file = directory.path().join("node-0.life-1.part-0.ndjson").display().to_string();
     let text = fs::read_to_string(&file).expect("a record");
     let refusal = |arguments: &str| {
         let ended = run(arguments);
@@ -127,14 +127,14 @@ fn what_cannot_be_replayed_is_refused_in_a_line() {
 /// The beginning was removed, because the record had become too large.
 #[test]
 fn what_cannot_be_judged_is_no_success() {
-    let folder = recorded();
-    let file = folder.path().join("node-0.life-1.part-0.ndjson");
+    let directory = recorded();
+    let file = directory.path().join("node-0.life-1.part-0.ndjson");
     let text = fs::read_to_string(&file).expect("a record");
     let (head, rest) = text.split_once('\n').expect("a head");
     let (_, rest) = rest.split_once('\n').expect("a start");
     let head = head.replace("\"part\":0,\"line\":0", "\"part\":1,\"line\":1");
     fs::write(&file, format!("{head}\n{rest}")).expect("it can be written");
-    let ended = replay(folder.path(), "");
+    let ended = replay(directory.path(), "");
     assert_eq!(ended.code, Some(3), "{}{}", ended.stdout, ended.stderr);
     assert!(ended.stdout.contains("1 more not judged"), "{}", ended.stdout);
 }

@@ -51,14 +51,14 @@ fn walks_of_all_shares_are_counted_together() {
 
 #[test]
 fn what_cannot_be_divided_or_joined_is_refused_with_the_reason() {
-    let folder = env!("CARGO_TARGET_TMPDIR");
+    let directory = env!("CARGO_TARGET_TMPDIR");
     for (arguments, why) in [
         ("check paxos/one_process --shard 1/2", "--shard 1/2 requires --walks: an exhaustive search cannot be split"),
         ("simulate paxos/one_process --shard 1/2", "--shard 1/2 requires --runs: "),
         ("simulate paxos/one_process --runs 5 --events 9", "'--events <N>'"),
         ("check paxos/one_process --walks 5 --shard 3/2", "the shard number must be between 1 and 2"),
         ("join no/such/file.json", "cannot read no/such/file.json: "),
-        (&format!("join {folder}"), "cannot read "),
+        (&format!("join {directory}"), "cannot read "),
     ] {
         let ended = run(arguments);
         assert_eq!((ended.code, ended.stdout.as_str()), (Some(2), ""), "{arguments}: {}", ended.stderr);

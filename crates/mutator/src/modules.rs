@@ -177,10 +177,10 @@ mod tests {
 
     #[test]
     fn the_files_of_an_algorithm_are_those_that_it_declares() {
-        let project = tempfile::tempdir().expect("a folder");
-        let folder = project.path().join("src/broadcast/flood");
-        fs::create_dir_all(folder.join("relay/window")).expect("folders");
-        fs::create_dir_all(folder.join("tests")).expect("folders");
+        let project = tempfile::tempdir().expect("a directory");
+        let directory = project.path().join("src/broadcast/flood");
+        fs::create_dir_all(directory.join("relay/window")).expect("directories");
+        fs::create_dir_all(directory.join("tests")).expect("directories");
         for (file, text) in [
             ("mod.rs", "\u{feff}mod relay;\r\n#[cfg(test)]\r\nmod tests;\r\nmod here {}\r\n"),
             ("relay.rs", "pub mod window;"),
@@ -189,7 +189,7 @@ mod tests {
             ("tests/more.rs", ""),
             ("undeclared.rs", "this is no Rust"),
         ] {
-            fs::write(folder.join(file), text).expect("a file");
+            fs::write(directory.join(file), text).expect("a file");
         }
         let family = Path::new("src/broadcast");
         let sources = Source::read_module(project.path(), family, "flood").expect("it can be read");

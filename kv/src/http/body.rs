@@ -14,39 +14,39 @@ use tokio::time::timeout;
 const MARK: &[u8] = "\u{feff}".as_bytes();
 
 /// The value in the body of a request; where there is none, what the client is told.
-pub async fn value(request: Request, patience: Duration) -> Result<Bytes, Refused> {
-    whole("value", request, patience).await
+pub async fn value(request: Request, client_timeout: Duration) -> Result<Bytes, Refused> {
+    whole("value", request, client_timeout).await
 }
 
 /// The text in the body of a request, as it may come from a file.
-pub async fn text(request: Request, patience: Duration) -> Result<Bytes, Refused> {
-    let text = whole("body", request, patience).await?;
+pub async fn text(request: Request, client_timeout: Duration) -> Result<Bytes, Refused> {
+    let text = whole("body", request, client_timeout).await?;
     Ok(if text.starts_with(MARK) { text.slice(MARK.len()..) } else { text })
 }
 
 /// Reads the body ahead of a handler that takes it through an extractor, which has no time limit.
-pub async fn buffered(State(patience): State<Duration>, request: Request) -> Result<Request, Refused> {
+pub async fn buffered(State(client_timeout): State<Duration>, request: Request) -> Result<Request, Refused> {
     if request.body().is_end_stream() {
         return Ok(request);
     }
     let (head, body) = request.into_parts();
-    let body = text(Request::from_parts(head.clone(), body), patience).await?;
+    let body = text(Request::from_parts(head.clone(), body), client_timeout).await?;
     Ok(Request::from_parts(head, Body::from(body)))
 }
 
-async fn whole(what: &str, request: Request, patience: Duration) -> Result<Bytes, Refused> {
+async fn whole(what: &str, request: Request, client_timeout: Duration) -> Result<Bytes, Refused> {
     is_whole_and_plain(request.headers())?;
     let too_long = || refuse(StatusCode::PAYLOAD_TOO_LARGE, &format!("the {what} must not exceed {VALUE_MAX} bytes"));
     // A client that waits for "100 Continue" is told so as soon as its body is read, so it must not be.
     if request.body().size_hint().lower() > VALUE_MAX as u64 {
         return Err(too_long());
     }
-    match timeout(patience, Limited::new(request.into_body(), VALUE_MAX).collect()).await {
+    match timeout(client_timeout, Limited::new(request.into_body(), VALUE_MAX).collect()).await {
         Ok(Ok(value)) => Ok(value.to_bytes()),
         Ok(Err(error)) if error.is::<LengthLimitError>() => Err(too_long()),
         Ok(Err(error)) => Err(refuse(StatusCode::BAD_REQUEST, &format!("cannot read the {what}: {error}"))),
         Err(_) => {
-            let late = format!("the {what} did not arrive within {} s", patience.as_secs_f64());
+            let late = format!("the {what} did not arrive within {} s", client_timeout.as_secs_f64());
             Err(refuse(StatusCode::REQUEST_TIMEOUT, &late))
         }
     }

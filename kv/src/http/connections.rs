@@ -150,7 +150,7 @@ impl Client {
         };
         tokio::select! {
             // Boxed, so that plaintext connections do not reserve its memory.
-            done = timeout(self.server.limits.patience, Box::pin(tls.current().accept(stream))) => {
+            done = timeout(self.server.limits.client_timeout, Box::pin(tls.current().accept(stream))) => {
                 let stream = done.ok()?.inspect_err(|error| tracing::debug!("client TLS handshake failed: {error}"));
                 Some(Box::new(stream.ok()?))
             }
@@ -164,8 +164,8 @@ impl Client {
         let Client { server, seat, ends } = &self;
         let _connected = Connected::new(&server.answers);
         let Some(stream) = self.secure(stream).await else { return };
-        let (turn, patience) = (Turn::new(seat.clone()), server.limits.patience);
-        let stream = Stream::new(stream, turn.clone(), patience);
+        let (turn, client_timeout) = (Turn::new(seat.clone()), server.limits.client_timeout);
+        let stream = Stream::new(stream, turn.clone(), client_timeout);
         let router = TowerToHyperService::new(server.router.clone());
         let (leave, leaves) = watch::channel(false);
         let service = service_fn(|request| {
@@ -206,7 +206,7 @@ impl Client {
         let mut connection = pin!(
             http1::Builder::new()
                 .timer(TokioTimer::new())
-                .header_read_timeout(patience)
+                .header_read_timeout(client_timeout)
                 // A client that has said all it has to say may close its side, and is answered.
                 .half_close(true)
                 .serve_connection(TokioIo::new(stream), service)

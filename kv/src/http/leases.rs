@@ -25,7 +25,7 @@ struct Asked {
 /// Grants a lease.
 pub async fn grant<K: Backend>(State(context): State<Context<K>>, request: Request) -> Result<Json<Value>, Refused> {
     let named = Named::by(request.headers())?;
-    let body = text(request, context.patience).await?;
+    let body = text(request, context.client_timeout).await?;
     let asked = serde_json::from_slice(&body).ok().filter(|Asked { seconds }| SECONDS.contains(seconds));
     let Some(Asked { seconds }) = asked else {
         let why = "the body must give the lease's TTL, from 1 to 86400 seconds: {\"seconds\": 10}";

@@ -58,7 +58,7 @@ struct Context<K> {
     integrity: Arc<Integrity>,
     metrics: PrometheusHandle,
     /// How long a client may take to send a body.
-    patience: Duration,
+    client_timeout: Duration,
     quota: Arc<Quota>,
     watchers: Arc<Watchers>,
 }
@@ -69,7 +69,7 @@ impl<K> Clone for Context<K> {
             backend: self.backend.clone(),
             integrity: self.integrity.clone(),
             metrics: self.metrics.clone(),
-            patience: self.patience,
+            client_timeout: self.client_timeout,
             quota: self.quota.clone(),
             watchers: self.watchers.clone(),
         }
@@ -88,7 +88,7 @@ pub async fn serve<K: Backend>(
     let end = async move { _ = ending.wait_for(|end| *end).await };
     let status = backend.node().status();
     let answers = Answers::new(&status.cluster, status.id, limits.timeout);
-    let context = Context { backend, integrity, metrics, patience: limits.patience, quota, watchers };
+    let context = Context { backend, integrity, metrics, client_timeout: limits.client_timeout, quota, watchers };
     let server = connections::Server { router: router(context.clone()), access, tls, answers, limits };
     tokio::select! {
         () = connections::serve(web, server, end) => {}
@@ -98,7 +98,7 @@ pub async fn serve<K: Backend>(
 }
 
 fn router<K: Backend>(context: Context<K>) -> Router {
-    let buffered = map_request_with_state(context.patience, body::buffered);
+    let buffered = map_request_with_state(context.client_timeout, body::buffered);
     Router::new()
         .route("/kv/{*key}", get(store::get::<K>).put(store::put::<K>).delete(store::delete::<K>))
         .route("/kv", get(list::list::<K>))

@@ -59,7 +59,7 @@ pub async fn put<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, 
     let brought = async {
         let (key, wanted) = asked(key, request.uri(), request.headers())?;
         let special = Special::by(request.headers())?;
-        Ok::<_, Refused>((key, wanted, special, Bytes::from(value(request, context.patience).await?)))
+        Ok::<_, Refused>((key, wanted, special, Bytes::from(value(request, context.client_timeout).await?)))
     };
     match brought.await {
         Ok((key, wanted, Some(special), value)) => answered(special.write(&context, key, &wanted, Some(value)).await),
@@ -140,7 +140,7 @@ async fn write<K: Backend>(
     wanted: &Wanted,
     command: impl Fn(Condition) -> Command,
 ) -> Result<Answer, Refused> {
-    let deadline = Instant::now() + context.patience;
+    let deadline = Instant::now() + context.client_timeout;
     let mut condition = wanted.guess();
     loop {
         match perform(context, command(condition)).await? {

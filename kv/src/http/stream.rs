@@ -24,7 +24,7 @@ pub struct Stream {
     /// What is to be written in place of what hyper has said by itself.
     own: Vec<u8>,
     /// How long a client may take to take any of an answer, and to close when the node has.
-    patience: Duration,
+    client_timeout: Duration,
     /// Runs once the node has closed its side.
     closing: Option<Pin<Box<Sleep>>>,
     /// How many more bytes are thrown away.
@@ -32,10 +32,10 @@ pub struct Stream {
 }
 
 impl Stream {
-    pub fn new(stream: Box<dyn Connection>, turn: Turn, patience: Duration) -> Self {
+    pub fn new(stream: Box<dyn Connection>, turn: Turn, client_timeout: Duration) -> Self {
         let mut inner = Box::pin(TimeoutStream::new(stream));
-        inner.as_mut().set_write_timeout_pinned(Some(patience));
-        Stream { inner, turn, own: Vec::new(), patience, closing: None, rest: REST_MAX }
+        inner.as_mut().set_write_timeout_pinned(Some(client_timeout));
+        Stream { inner, turn, own: Vec::new(), client_timeout, closing: None, rest: REST_MAX }
     }
 
     /// Throws away what comes, until nothing comes any more or it has been enough.
@@ -106,7 +106,7 @@ impl AsyncWrite for Stream {
                 if !self.turn.is_unheard() {
                     return Poll::Ready(Ok(()));
                 }
-                Box::pin(sleep(self.patience))
+                Box::pin(sleep(self.client_timeout))
             }
         };
         let closed = self.poll_rest(&mut closing, cx);

@@ -70,7 +70,7 @@ fn there<'d, D: Deserializer<'d>>(deserializer: D) -> Result<Option<Value>, D::E
 /// Carries out a transaction: 200, and what has come of it.
 pub async fn transact<K: Backend>(State(context): State<Context<K>>, request: Request) -> Result<Response, Refused> {
     let named = Named::by(request.headers())?;
-    let body = text(request, context.patience).await?;
+    let body = text(request, context.client_timeout).await?;
     if !body.trim_ascii_start().starts_with(b"{") {
         return Err(wrong(&format!("the body must be a JSON transaction, for example: {EXAMPLE}")));
     }

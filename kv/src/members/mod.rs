@@ -61,19 +61,19 @@ struct View {
 }
 
 impl Members {
-    /// The members of a new cluster with these founders, for a node that has a new store in `folder`; or, of a node
+    /// The members of a new cluster with these founders, for a node that has a new store in `directory`; or, of a node
     /// that joins, what it was told by the others.
-    pub fn create(folder: &Path, founders: usize, configured: &[String], changes: Changes) -> Result<Self, Refused> {
-        Self::saved(folder, MembersFile::new(founders, configured, changes), None)
+    pub fn create(directory: &Path, founders: usize, configured: &[String], changes: Changes) -> Result<Self, Refused> {
+        Self::saved(directory, MembersFile::new(founders, configured, changes), None)
     }
 
-    /// The members that the node in `folder` knows. The configuration has to name the same nodes; a store of an earlier
-    /// version knows none, and takes these.
-    pub fn open(folder: &Path, configured: &[String]) -> Result<Self, Refused> {
-        let Some(saved) = MembersFile::read(&folder.join(FILE))? else {
+    /// The members that the node in `directory` knows. The configuration has to name the same nodes; a store of an
+    /// earlier version knows none, and takes these.
+    pub fn open(directory: &Path, configured: &[String]) -> Result<Self, Refused> {
+        let Some(saved) = MembersFile::read(&directory.join(FILE))? else {
             let mut book = MembersFile::new(configured.len(), configured, Changes::default());
             book.initial_level = 0;
-            return Self::saved(folder, book, None);
+            return Self::saved(directory, book, None);
         };
         let known = saved.addresses();
         let founders = (0..saved.founders).collect();
@@ -88,11 +88,11 @@ impl Members {
         }
         let mut book = saved.clone();
         book.configure(configured);
-        Self::saved(folder, book, Some(saved))
+        Self::saved(directory, book, Some(saved))
     }
 
-    fn saved(folder: &Path, book: MembersFile, saved: Option<MembersFile>) -> Result<Self, Refused> {
-        let (file, book, saved) = (folder.join(FILE), Mutex::new(book), Mutex::new(saved));
+    fn saved(directory: &Path, book: MembersFile, saved: Option<MembersFile>) -> Result<Self, Refused> {
+        let (file, book, saved) = (directory.join(FILE), Mutex::new(book), Mutex::new(saved));
         let members = Members { file, book, saved, gossip: Mutex::default(), refused: AtomicBool::new(false) };
         members.save().map(|()| members)
     }

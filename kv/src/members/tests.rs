@@ -9,8 +9,8 @@ fn addresses(ports: &[u16]) -> Vec<String> {
 
 #[test]
 fn a_configuration_changes_where_nodes_are_and_not_who_is_there() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let open = |ports: &[u16]| Members::open(folder.path(), &addresses(ports));
+    let directory = tempfile::tempdir().expect("a directory");
+    let open = |ports: &[u16]| Members::open(directory.path(), &addresses(ports));
     let members = open(&[1, 2, 3]).expect("a store of an earlier version");
     let store = members.store();
     assert_eq!(open(&[1, 2, 4]).expect("node 2 has moved").addresses(), addresses(&[1, 2, 4]));
@@ -37,8 +37,8 @@ fn a_configuration_changes_where_nodes_are_and_not_who_is_there() {
 
 #[test]
 fn whom_a_node_has_met_it_knows_after_a_restart() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let open = || Members::open(folder.path(), &addresses(&[1, 2])).expect("a folder that can be written");
+    let directory = tempfile::tempdir().expect("a directory");
+    let open = || Members::open(directory.path(), &addresses(&[1, 2])).expect("a directory that can be written");
     let [first, second] = [7, 8].map(|number| StoreNumber::new(number).expect("a positive number"));
     assert!(open().meet(Id::from(1), first));
     assert!(!open().meet(Id::from(1), second) && open().meet(Id::from(1), first));
@@ -47,15 +47,15 @@ fn whom_a_node_has_met_it_knows_after_a_restart() {
 
 #[test]
 fn a_file_that_is_damaged_or_newer_is_left_alone() {
-    let folder = tempfile::tempdir().expect("a folder");
-    Members::open(folder.path(), &addresses(&[1])).expect("a new one");
-    let file = folder.path().join(FILE);
+    let directory = tempfile::tempdir().expect("a directory");
+    Members::open(directory.path(), &addresses(&[1])).expect("a new one");
+    let file = directory.path().join(FILE);
     let text = fs::read_to_string(&file).expect("it was written");
     for (wrong, why) in
         [(text[..20].to_string(), "EOF"), (text.replace("\"format\": 1", "\"format\": 2"), "format is 2")]
     {
         fs::write(&file, &wrong).expect("it is there");
-        let Refused(said) = Members::open(folder.path(), &addresses(&[1])).expect_err("it is not understood");
+        let Refused(said) = Members::open(directory.path(), &addresses(&[1])).expect_err("it is not understood");
         assert!(said.contains("synod.members") && said.contains(why) && said.lines().count() == 1, "{said}");
         assert_eq!(fs::read_to_string(&file).expect("it is there"), wrong);
     }

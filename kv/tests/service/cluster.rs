@@ -15,10 +15,10 @@ struct Started {
     curl: String,
 }
 
-fn start(folder: &Path, nodes: usize, more: &[&str]) -> Started {
-    let log = folder.join("log");
+fn start(directory: &Path, nodes: usize, more: &[&str]) -> Started {
+    let log = directory.join("log");
     let mut command = synod(["cluster", "--nodes", &nodes.to_string(), "--data"]);
-    let mut cluster = Running::start(command.arg(folder.join("data")).args(more), &log);
+    let mut cluster = Running::start(command.arg(directory.join("data")).args(more), &log);
     let addresses = (0..nodes).map(|_| cluster.address().unwrap_or_else(|| panic!("{}", tail(&log)))).collect();
     let curl = cluster.line().expect("something to try");
     Started { cluster, addresses, curl }
@@ -26,8 +26,8 @@ fn start(folder: &Path, nodes: usize, more: &[&str]) -> Started {
 
 #[test]
 fn what_it_prints_can_be_tried_and_the_next_start_has_the_data() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let Started { mut cluster, addresses, curl } = start(folder.path(), 3, &[]);
+    let directory = tempfile::tempdir().expect("a directory");
+    let Started { mut cluster, addresses, curl } = start(directory.path(), 3, &[]);
     let [first, .., last] = addresses[..] else { panic!("three nodes") };
     assert_eq!(curl, format!("curl -X PUT -d hello http://{first}/kv/greeting && curl http://{last}/kv/greeting"));
     // Where there is no curl, what it would do.
@@ -40,9 +40,9 @@ fn what_it_prints_can_be_tried_and_the_next_start_has_the_data() {
     }
     cluster.signal(Signal::INT);
     assert_eq!(cluster.ended().code(), Some(0));
-    assert_eq!(tail(&folder.path().join("log")), "");
+    assert_eq!(tail(&directory.path().join("log")), "");
 
-    let Started { mut cluster, addresses, .. } = start(folder.path(), 3, &[]);
+    let Started { mut cluster, addresses, .. } = start(directory.path(), 3, &[]);
     let mut client = Client::connect(addresses[1]).expect("it serves");
     assert_eq!(client.get("/kv/greeting").expect("an answer").text(), "hello");
     drop(client);
@@ -52,24 +52,24 @@ fn what_it_prints_can_be_tried_and_the_next_start_has_the_data() {
 
 #[test]
 fn ports_can_be_chosen() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let directory = tempfile::tempdir().expect("a directory");
     let base = free_port();
     let Started { mut cluster, addresses, .. } =
-        start(folder.path(), 1, &["--base-port", &base.to_string(), "--engine", "abd"]);
+        start(directory.path(), 1, &["--base-port", &base.to_string(), "--engine", "abd"]);
     assert_eq!(addresses[0].port(), base);
     cluster.signal(Signal::INT);
     cluster.ended();
-    let text = refused(synod(["cluster", "--nodes", "1", "--data"]).arg(folder.path().join("data")));
+    let text = refused(synod(["cluster", "--nodes", "1", "--data"]).arg(directory.path().join("data")));
     assert!(text.contains("was written by the engine abd"), "{text}");
 }
 
 #[test]
 fn a_cluster_of_which_nodes_are_missing_is_refused() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let mut started = start(folder.path(), 3, &[]);
+    let directory = tempfile::tempdir().expect("a directory");
+    let mut started = start(directory.path(), 3, &[]);
     started.cluster.signal(Signal::INT);
     started.cluster.ended();
-    let data = folder.path().join("data");
+    let data = directory.path().join("data");
     let refused = |nodes: &str| refused(synod(["cluster", "--nodes", nodes, "--data"]).arg(&data));
     assert!(refused("2").contains("more than the 2"));
     assert!(refused("5").contains("3 nodes"));

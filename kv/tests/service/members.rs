@@ -261,11 +261,11 @@ fn paxos_has_the_members_that_founded_it() {
 fn back_up_and_restore(engine: Engine) {
     let mut nodes = Nodes::start(engine, 3);
     let addresses = nodes.addresses();
-    let (large, folder) = ("x".repeat(700_000), tempfile::tempdir().expect("a folder"));
+    let (large, directory) = ("x".repeat(700_000), tempfile::tempdir().expect("a directory"));
     for (key, value) in [("milk", "2 pints"), ("large", &large), ("larger", &large)] {
         assert!(write(addresses[0], key, value));
     }
-    let file = folder.path().join("backup");
+    let file = directory.path().join("backup");
     let backup = || {
         let mut command = synod(["backup", "--at", &addresses[1].to_string()]);
         command.arg(&file);
@@ -276,10 +276,10 @@ fn back_up_and_restore(engine: Engine) {
 
     let config = nodes.config(0);
     let text = fs::read_to_string(&config).expect("it was written");
-    let restored = folder.path().join("restored");
+    let restored = directory.path().join("restored");
     let new = text.replace(&format!("{:?}", nodes.data(0)), &format!("{restored:?}"));
     let restore = |text: &str| {
-        let config = folder.path().join("node.toml");
+        let config = directory.path().join("node.toml");
         fs::write(&config, text).expect("a file");
         let mut command = synod(["restore", "--config"]);
         command.arg(config).arg(&file);
@@ -291,7 +291,11 @@ fn back_up_and_restore(engine: Engine) {
     let end = addresses_at + own[addresses_at..].find('\n').expect("a line");
     let alone = format!("{}addresses = [\"127.0.0.1:{}\"]{}", &own[..addresses_at], free_port(), &own[end..]);
     assert!(done(&mut restore(&alone)).contains("with 3 keys"));
-    serves(&folder.path().join("node.toml"), &folder.path().join("log"), &[("milk", "2 pints"), ("large", &large)]);
+    serves(
+        &directory.path().join("node.toml"),
+        &directory.path().join("log"),
+        &[("milk", "2 pints"), ("large", &large)],
+    );
 
     let bytes = fs::read(&file).expect("it was written");
     fs::write(&file, &bytes[..bytes.len() / 2]).expect("it is there");
@@ -311,17 +315,17 @@ fn serves(config: &Path, log: &Path, values: &[(&str, &str)]) {
 
 #[test]
 fn paths_begin_at_the_configuration_wherever_the_program_is_started() {
-    let [folder, elsewhere] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
-    let config = folder.path().join("node.toml");
+    let [directory, elsewhere] = [(); 2].map(|()| tempfile::tempdir().expect("a directory"));
+    let config = directory.path().join("node.toml");
     let port = free_port();
     let text = format!(
         "cluster = \"c\"\nid = 0\naddresses = [\"127.0.0.1:{port}\"]\ndata = \"data\"\n[application]\nhttp = \
          \"127.0.0.1:0\"\n"
     );
     fs::write(&config, text).expect("a file");
-    let said = done(synod(["init", "--config", "node.toml"]).current_dir(folder.path()));
-    assert!(said.contains(&folder.path().join("data").display().to_string()), "{said}");
-    let log = folder.path().join("log");
+    let said = done(synod(["init", "--config", "node.toml"]).current_dir(directory.path()));
+    assert!(said.contains(&directory.path().join("data").display().to_string()), "{said}");
+    let log = directory.path().join("log");
     let mut serve = synod(["serve", "--config"]);
     let mut node = crate::nodes::Running::start(serve.arg(&config).current_dir(elsewhere.path()), &log);
     assert!(node.address().is_some(), "{}", tail(&log));

@@ -1,4 +1,4 @@
-//! Nodes as processes of the built program, each with its configuration in a folder that is removed at the end.
+//! Nodes as processes of the built program, each with its configuration in a directory that is removed at the end.
 
 use crate::http::Client;
 use rustix::process::{Pid, Signal, kill_process};
@@ -14,17 +14,17 @@ use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
 /// How long anything may take that is expected to happen.
-pub const PATIENCE: Duration = Duration::from_secs(30);
+pub const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Looks until there is something, and gives up after [`PATIENCE`].
+/// Looks until there is something, and gives up after [`WAIT_TIMEOUT`].
 #[track_caller]
 pub fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
         if let Some(found) = look() {
             return found;
         }
-        assert!(Instant::now() < deadline, "{what}: not within {PATIENCE:?}");
+        assert!(Instant::now() < deadline, "{what}: not within {WAIT_TIMEOUT:?}");
         std::thread::sleep(Duration::from_millis(5));
     }
 }
@@ -88,7 +88,7 @@ impl Running {
 
     /// The next line that it prints, if it prints another in time.
     pub fn line(&mut self) -> Option<String> {
-        self.lines.recv_timeout(PATIENCE).ok()
+        self.lines.recv_timeout(WAIT_TIMEOUT).ok()
     }
 
     /// The address in the next line, if there is one.
@@ -147,7 +147,7 @@ const TIMEOUT: f64 = 2.0;
 
 /// The nodes of a cluster, of which any may be down.
 pub struct Nodes {
-    folder: TempDir,
+    directory: TempDir,
     nodes: Vec<Option<Running>>,
     /// The program with which nodes are started.
     pub program: PathBuf,
@@ -221,14 +221,14 @@ impl Nodes {
     }
 
     fn configure((engine, timeout): (Engine, f64), views: &[Vec<u16>], more: impl Fn(usize) -> String) -> Self {
-        let (folder, engine) = (tempfile::tempdir().expect("a folder"), engine.name());
+        let (directory, engine) = (tempfile::tempdir().expect("a directory"), engine.name());
         for (id, view) in views.iter().enumerate() {
             let addresses: Vec<String> = view.iter().map(|port| format!("127.0.0.1:{port}")).collect();
-            let data = folder.path().join(format!("data-{id}"));
+            let data = directory.path().join(format!("data-{id}"));
             let config = configuration(id, &addresses, &data, engine, timeout);
-            fs::write(folder.path().join(format!("node-{id}.toml")), config + &more(id)).expect("a file");
+            fs::write(directory.path().join(format!("node-{id}.toml")), config + &more(id)).expect("a file");
         }
-        Nodes { folder, nodes: views.iter().map(|_| None).collect(), program: crate::PROGRAM.into(), preload: None }
+        Nodes { directory, nodes: views.iter().map(|_| None).collect(), program: crate::PROGRAM.into(), preload: None }
     }
 
     fn init(&self) {
@@ -273,22 +273,22 @@ impl Nodes {
         id
     }
 
-    /// The folder of a node's store.
+    /// The directory of a node's store.
     pub fn data(&self, id: usize) -> PathBuf {
-        self.folder.path().join(format!("data-{id}"))
+        self.directory.path().join(format!("data-{id}"))
     }
 
     /// The directory in which a node with a preloaded library runs.
     pub fn working_directory(&self, id: usize) -> PathBuf {
-        self.folder.path().join(format!("cwd-{id}"))
+        self.directory.path().join(format!("cwd-{id}"))
     }
 
     pub fn config(&self, id: usize) -> PathBuf {
-        self.folder.path().join(format!("node-{id}.toml"))
+        self.directory.path().join(format!("node-{id}.toml"))
     }
 
     pub fn log(&self, id: usize) -> PathBuf {
-        self.folder.path().join(format!("node-{id}.log"))
+        self.directory.path().join(format!("node-{id}.log"))
     }
 
     /// Waits until the log of one of these nodes says this.

@@ -12,7 +12,7 @@ fn a_store_is_made_once_and_never_by_accident() {
     let serve = |config| refused(synod(["serve", "--config"]).arg(config));
     let init = |config| refused(synod(["init", "--config"]).arg(config));
     let config = nodes.config(0);
-    let data = config.parent().expect("it is in a folder").join("data-0");
+    let data = config.parent().expect("it is in a directory").join("data-0");
 
     // Another process has it.
     serve(&config);
@@ -56,8 +56,8 @@ fn a_store_that_the_other_engine_has_written_is_refused() {
 
 #[test]
 fn a_configuration_that_is_wrong_is_refused_with_the_key() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let (config, data) = (folder.path().join("node.toml"), folder.path().join("data"));
+    let directory = tempfile::tempdir().expect("a directory");
+    let (config, data) = (directory.path().join("node.toml"), directory.path().join("data"));
     let good = "cluster = \"c\"\nid = 0\naddresses = [\"127.0.0.1:0\"]\ndata = \"data\"\n[application]\nhttp = \
      \"127.0.0.1:0\"\n";
     let wrong = [

@@ -23,14 +23,14 @@ impl Authority {
         )
     }
 
-    /// Signs for a node, puts the files into the folder, and gives the table that names them.
-    fn table(&self, folder: &Path, node: usize, trusted: &Authority) -> String {
+    /// Signs for a node, puts the files into the directory, and gives the table that names them.
+    fn table(&self, directory: &Path, node: usize, trusted: &Authority) -> String {
         let key = KeyPair::generate().expect("a key");
         let mut params = CertificateParams::new([certificate_name("test", node.into())]).expect("a name of DNS");
         params.not_after = date_time_ymd(self.1 - 1, 1, 1);
         let certificate = params.signed_by(&key, &self.0).expect("it signs").pem();
         let file = |kind: &str, content: &str| {
-            let path = folder.join(format!("{node}.{kind}"));
+            let path = directory.join(format!("{node}.{kind}"));
             fs::write(&path, content).expect("a file");
             path
         };
@@ -42,11 +42,12 @@ impl Authority {
 
 #[test]
 fn a_cluster_talks_under_tls_and_does_not_believe_a_stranger() {
-    let (folder, ours, theirs) = (tempfile::tempdir().expect("a folder"), Authority::new(2100), Authority::new(2100));
+    let (directory, ours, theirs) =
+        (tempfile::tempdir().expect("a directory"), Authority::new(2100), Authority::new(2100));
     // Node 2 trusts our authority, and is itself known to another alone.
     let table = |id: usize| match id {
-        2 => theirs.table(folder.path(), id, &ours),
-        _ => ours.table(folder.path(), id, &ours),
+        2 => theirs.table(directory.path(), id, &ours),
+        _ => ours.table(directory.path(), id, &ours),
     };
     let mut nodes = Nodes::configured(Engine::Raft, 3, table);
     let [zero, one, two] = [0, 1, 2].map(|id| nodes.address(id));
@@ -67,17 +68,17 @@ fn a_cluster_talks_under_tls_and_does_not_believe_a_stranger() {
 
 #[test]
 fn what_is_wrong_with_a_file_is_said_in_one_line_that_names_it() {
-    let (folder, authority) = (tempfile::tempdir().expect("a folder"), Authority::new(2100));
-    let (config, data) = (folder.path().join("node.toml"), folder.path().join("data"));
+    let (directory, authority) = (tempfile::tempdir().expect("a directory"), Authority::new(2100));
+    let (config, data) = (directory.path().join("node.toml"), directory.path().join("data"));
     let good = format!(
         "cluster = \"test\"\nid = 0\naddresses = [\"127.0.0.1:0\"]\ndata = {data:?}\n\
          [application]\nhttp = \"127.0.0.1:0\"\n{}",
-        authority.table(folder.path(), 0, &authority)
+        authority.table(directory.path(), 0, &authority)
     );
     fs::write(&config, &good).expect("a file");
     done(synod(["init", "--config"]).arg(&config));
-    authority.table(folder.path(), 1, &authority);
-    fs::write(folder.path().join("empty"), "").expect("a file");
+    authority.table(directory.path(), 1, &authority);
+    fs::write(directory.path().join("empty"), "").expect("a file");
     let wrong = [
         (good.replace("0.key", "absent.key"), "absent.key", "No such file"),
         (good.replace("0.authorities", "empty"), "empty", "no items found"),
@@ -94,8 +95,8 @@ fn what_is_wrong_with_a_file_is_said_in_one_line_that_names_it() {
 
 #[test]
 fn renewed_certificates_are_loaded_and_their_expiry_is_exported() {
-    let (folder, old, new) = (tempfile::tempdir().expect("a folder"), Authority::new(2090), Authority::new(2100));
-    let mut nodes = Nodes::configured(Engine::Raft, 2, |id| old.table(folder.path(), id, &old));
+    let (directory, old, new) = (tempfile::tempdir().expect("a directory"), Authority::new(2090), Authority::new(2100));
+    let mut nodes = Nodes::configured(Engine::Raft, 2, |id| old.table(directory.path(), id, &old));
     let first = nodes.addresses()[0];
     let expiry = |usage: &str| {
         let metrics = Client::connect(first).and_then(|mut client| client.get("/metrics")).expect("an answer").text();
@@ -108,14 +109,14 @@ fn renewed_certificates_are_loaded_and_their_expiry_is_exported() {
     let in_years = |years: [i32; 2]| years.map(|year| Some(date_time_ymd(year, 1, 1).unix_timestamp()));
     assert_eq!(both(), in_years([2089, 2090]));
 
-    fs::write(folder.path().join("0.key"), "half a key").expect("a file");
+    fs::write(directory.path().join("0.key"), "half a key").expect("a file");
     nodes.tell(&[0], "the previous certificates stay in use");
     nodes.kill(1);
     let second = nodes.resume(1);
     until("the old certificates still work", || is_healthy(second).then_some(()));
 
     nodes.kill(1);
-    (0..2).for_each(|id| _ = new.table(folder.path(), id, &new));
+    (0..2).for_each(|id| _ = new.table(directory.path(), id, &new));
     until("the new expiry is exported", || (both() == in_years([2099, 2100])).then_some(()));
     let second = nodes.resume(1);
     until("node 0 uses the new certificates without a restart", || is_healthy(second).then_some(()));

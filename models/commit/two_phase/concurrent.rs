@@ -1,6 +1,6 @@
 //! Small systems of two-phase commit with two transactions, in which progress is required.
 
-use super::{INTERVAL, PATIENCE, checked, checked_scalable, group, properties};
+use super::{INTERVAL, TIMEOUT, checked, checked_scalable, group, properties};
 use crate::runs::{independent, two_transactions};
 use crate::{Committing, Outcomes};
 use synod::commit::two_phase::TwoPhase;
@@ -20,7 +20,7 @@ systems! {
 }
 
 fn scalable() -> Vec<Scalable> {
-    vec![TwoPhase::new(PATIENCE, INTERVAL).scalable().max_inflight_decisions(1); 2]
+    vec![TwoPhase::new(TIMEOUT, INTERVAL).scalable().max_inflight_decisions(1); 2]
 }
 
 fn crossed<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {

@@ -1,6 +1,6 @@
 //! Checks the documented cost of a fault-free transaction, and the documented effects of single steps.
 
-use super::{INTERVAL, PATIENCE, commit_of, transaction, vote};
+use super::{INTERVAL, TIMEOUT, commit_of, transaction, vote};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use synod::by_hand::Cluster;
@@ -21,7 +21,7 @@ struct Cost {
 }
 
 fn cluster(n: usize) -> Cluster<TwoPhase> {
-    Cluster::new(vec![TwoPhase::new(PATIENCE, INTERVAL); n])
+    Cluster::new(vec![TwoPhase::new(TIMEOUT, INTERVAL); n])
 }
 
 /// Lets process 0 commit a transaction of these participants, and everyone apply the decision. Every message takes one

@@ -128,7 +128,7 @@ const IN_ORDER: u64 = 4 + 4 + 4 + 3 + 3 + 2 + 1;
 const UNANIMOUS: u64 = 2 * 2 + (5 * 5 - 1) + 3 * 3;
 
 fn group(n: usize) -> Vec<TwoPhase> {
-    vec![TwoPhase::new(PATIENCE, INTERVAL); n]
+    vec![TwoPhase::new(TIMEOUT, INTERVAL); n]
 }
 
 fn three() -> Vec<TwoPhase> {
@@ -141,7 +141,7 @@ fn others(n: usize) -> Vec<usize> {
 }
 
 /// The timeout of a coordinator that waits for votes, and of a participant that waits for the prepare message.
-pub const PATIENCE: Duration = Duration::from_secs(10);
+pub const TIMEOUT: Duration = Duration::from_secs(10);
 /// The retransmission interval.
 pub const INTERVAL: Duration = Duration::from_secs(3);
 const DELAY: Duration = Duration::from_secs(1);
@@ -308,20 +308,17 @@ pub fn one_waits(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 fn scalable_commit() -> System<Scalable, Outcomes> {
-    let system = checked_scalable(super::system(vec![TwoPhase::new(PATIENCE, INTERVAL).scalable(); 3]));
+    let system = checked_scalable(super::system(vec![TwoPhase::new(TIMEOUT, INTERVAL).scalable(); 3]));
     properties::both_ends(one_transaction(system.network(any_network()).crash_recovery(2), &[1, 2]))
 }
 
 /// A decision beyond the window has no timer, so it depends on the acknowledgement of the earlier one.
 fn window() -> System<Scalable, Outcomes> {
     let system =
-        checked_scalable(super::system(vec![
-            TwoPhase::new(PATIENCE, INTERVAL).scalable().max_inflight_decisions(1);
-            2
-        ]))
-        .network(Network::unordered().fair_loss().copies(1))
-        .script(0, Script::at_any_time([commit_of(0, [1]), commit_of(1, [1])]))
-        .script(1, Script::at_any_time([vote(first(), Vote::Yes)]));
+        checked_scalable(super::system(vec![TwoPhase::new(TIMEOUT, INTERVAL).scalable().max_inflight_decisions(1); 2]))
+            .network(Network::unordered().fair_loss().copies(1))
+            .script(0, Script::at_any_time([commit_of(0, [1]), commit_of(1, [1])]))
+            .script(1, Script::at_any_time([vote(first(), Vote::Yes)]));
     properties::aborts(properties::everyone_decides(system))
 }
 

@@ -14,7 +14,7 @@ use synod::quorum::Majority;
 use synod::stack::Stack;
 use synod::system::{Life, Parts, Script, System, View};
 
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A proposer that retries after every timeout.
 pub type Duellist = Stack<ProposalRetry<Value>, Paxos<Value, Majority>>;
@@ -22,7 +22,7 @@ pub type Duellist = Stack<ProposalRetry<Value>, Paxos<Value, Majority>>;
 /// Two such proposers on perfect links, with bounds on the spread of ballots and the messages in flight. A livelock
 /// found within these bounds also exists without them.
 pub fn duel() -> System<Duellist, Decisions> {
-    let duellists = vec![Stack::new(ProposalRetry::new(PATIENCE..PATIENCE), Paxos::new(Majority::new(2))); 2];
+    let duellists = vec![Stack::new(ProposalRetry::new(TIMEOUT..TIMEOUT), Paxos::new(Majority::new(2))); 2];
     crate::system(duellists)
         .script(0, Script::at_any_time([Propose(1)]))
         .script(1, Script::at_any_time([Propose(2)]))

@@ -31,13 +31,13 @@ pub(super) fn servers() -> Vec<Server> {
     super::servers(3).into_iter().map(|server| patient(server, 8..16)).collect()
 }
 
-/// The first of these servers has lost its patience before any other does.
+/// The first of these servers times out before any other does.
 pub(super) fn first_leads(servers: Vec<Server>) -> Vec<Server> {
-    let patience = |id| if id == 0 { 8..8 } else { 16..24 };
-    (0..).zip(servers).map(|(id, server)| patient(server, patience(id))).collect()
+    let timeout = |id| if id == 0 { 8..8 } else { 16..24 };
+    (0..).zip(servers).map(|(id, server)| patient(server, timeout(id))).collect()
 }
 
-/// The servers lose their patience one after the other, at times that are known. All timers run out in step with one
+/// The servers time out one after the other, at times that are known. All timers run out in step with one
 /// another: so few states differ by the time alone.
 pub(super) fn in_turn(servers: Vec<Server>) -> Vec<Server> {
     let in_turn = |(turn, server): (u32, Server)| patient(server, 8 * turn..8 * turn).heartbeat_interval(4 * DELAY);

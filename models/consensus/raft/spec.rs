@@ -75,37 +75,37 @@ fn the_leader_is_replaced() -> Conformance {
 }
 
 fn replication_of_three() -> Conformance {
-    let patience = &[2; 3];
+    let timeouts = &[2; 3];
     let system = System::new(servers(3)).script(0, propose(1)).script(1, propose(2)).crash_recovery(2);
-    let conformance = in_the_words_of("MCRaft", voters(0..3), patient(system, patience));
-    larger(conformance, voters(0..3), patience, 2).constant("Script", words::scripts([Some(1), Some(2), None]))
+    let conformance = in_the_words_of("MCRaft", voters(0..3), patient(system, timeouts));
+    larger(conformance, voters(0..3), timeouts, 2).constant("Script", words::scripts([Some(1), Some(2), None]))
 }
 
 fn snapshots_of_three() -> Conformance {
-    let patience = &[2; 3];
+    let timeouts = &[2; 3];
     let system = |servers| {
         let system = System::new(servers).script(0, propose(1)).script(1, propose(2)).crash_recovery(2);
-        patient(system, patience)
+        patient(system, timeouts)
     };
-    larger(compacting("MCRaftSnapshots", voters(0..3), 0..3, system), voters(0..3), patience, 2)
+    larger(compacting("MCRaftSnapshots", voters(0..3), 0..3, system), voters(0..3), timeouts, 2)
         .constant("Compacting", set((0..3).map(number)))
         .constant("Script", words::scripts([Some(1), Some(2), None]))
 }
 
 fn one_of_three_is_replaced() -> Conformance {
-    let patience = &[2, 2, 2, 0];
+    let timeouts = &[2, 2, 2, 0];
     let system = System::new(beginning_with(voters(0..3), 4)).script(0, exchange(voters(1..4))).crash_recovery(1);
-    let conformance = in_the_words_of("MCRaftMembership", voters(0..3), patient(system, patience));
-    larger(conformance, voters(0..3), patience, 1).constant("Script", words::exchange(voters(1..4), 4))
+    let conformance = in_the_words_of("MCRaftMembership", voters(0..3), patient(system, timeouts));
+    larger(conformance, voters(0..3), timeouts, 1).constant("Script", words::exchange(voters(1..4), 4))
 }
 
 fn reads_of_three() -> Conformance {
-    let patience = &[2; 3];
+    let timeouts = &[2; 3];
     let [first, second] = [1, 2].map(|number| Request::Read { number, query: 1 });
     let requests = [vec![Request::Propose { number: 3, command: 1 }, first.clone()], vec![first, second], Vec::new()];
     let system = System::new(checking_quorum(3)).sending_early(Server::may_precede_save);
-    let system = patient(requesting(system, &requests).crash_recovery(1), patience);
-    larger(with_readers("MCRaftEarly", voters(0..3), ProcessSet::all(2), system), voters(0..3), patience, 1)
+    let system = patient(requesting(system, &requests).crash_recovery(1), timeouts);
+    larger(with_readers("MCRaftEarly", voters(0..3), ProcessSet::all(2), system), voters(0..3), timeouts, 1)
         .constant("Readers", words::voters(ProcessSet::all(2)))
         .constant("Script", words::requests(&requests))
 }
@@ -136,19 +136,19 @@ fn exchange(configuration: Configuration) -> Script<Request<u8>, Indication<usiz
     Script::at_any_time([Request::Reconfigure { number: 1, configuration }])
 }
 
-/// How often a process has lost patience with its leader, by the timers that have fired.
-fn lost_patience(fired: &SmallMap<Timer, u8>) -> u8 {
+/// Returns the number of election timeouts among the timers that have fired.
+fn election_timeouts(fired: &SmallMap<Timer, u8>) -> u8 {
     fired.get(&Timer::Election).copied().unwrap_or(0)
 }
 
-/// On any network, each server loses patience so often; other timers fire as often as that of the least patient.
-fn patient(system: System<Server>, patience: &'static [u8]) -> System<Server> {
+/// On any network, server `i` has at most `timeouts[i]` election timeouts. The largest bound applies to other timers.
+fn patient(system: System<Server>, timeouts: &'static [u8]) -> System<Server> {
     system
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
-        .firings(patience.iter().copied().max().unwrap_or(0))
+        .firings(timeouts.iter().copied().max().unwrap_or(0))
         .explore_while("how often who loses patience is given")
         .processes(move |p: Processes<'_, Server>| {
-            p.iter().all(|(id, p)| lost_patience(&p.fired) <= patience[usize::from(id)])
+            p.iter().all(|(id, p)| election_timeouts(&p.fired) <= timeouts[usize::from(id)])
         })
 }
 
@@ -190,18 +190,18 @@ fn compacting(
 /// `u8::MAX` times.
 pub fn replicating(servers: Vec<Server>, requests: &[Vec<Request<u8>>], crashes: u8) -> Conformance {
     let voters = voters(0..servers.len());
-    let patience = vec![u8::MAX; servers.len()];
+    let timeouts = vec![u8::MAX; servers.len()];
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     let system = System::new(servers).network(network).crash_recovery(crashes).firings(u8::MAX);
     let conformance = in_the_words_of("MCRaft", voters, requesting(system, requests));
-    larger(conformance, voters, &patience, crashes).constant("Script", words::requests(requests))
+    larger(conformance, voters, &timeouts, crashes).constant("Script", words::requests(requests))
 }
 
-/// With more servers than in the configuration of TLC, that lose patience more often, and more crashes.
-fn larger(conformance: Conformance, initial: Configuration, patience: &[u8], crashes: u8) -> Conformance {
+/// With more servers than in the configuration of TLC, more election timeouts, and more crashes.
+fn larger(conformance: Conformance, initial: Configuration, timeouts: &[u8], crashes: u8) -> Conformance {
     conformance
-        .constant("N", number(patience.len()))
+        .constant("N", number(timeouts.len()))
         .constant("Voters", words::voters(initial.voters()))
-        .constant("Patience", by_process(patience.iter().map(|times| number(*times))))
+        .constant("Patience", by_process(timeouts.iter().map(|times| number(*times))))
         .constant("MaxCrashes", number(crashes))
 }

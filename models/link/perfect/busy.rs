@@ -23,7 +23,7 @@ pub struct Next;
 
 const SECOND: Duration = Duration::from_secs(1);
 /// The retransmission interval, in seconds.
-const PATIENCE: u8 = 2;
+const TIMEOUT: u8 = 2;
 
 impl Talker {
     fn talk(&self, sent: &mut Payload, out: &mut Outputs<Self>) {
@@ -68,15 +68,15 @@ type Busy = Stack<Talker, PerfectLinks<Payload>>;
 /// Returns a system in which process 0 sends four messages, one per second, with a retransmission interval of two
 /// seconds. One message or one acknowledgment may be lost.
 pub fn busy() -> System<Busy, ()> {
-    let links = || PerfectLinks::new().interval(SECOND * PATIENCE.into()..SECOND * PATIENCE.into());
+    let links = || PerfectLinks::new().interval(SECOND * TIMEOUT.into()..SECOND * TIMEOUT.into());
     let process = |messages| Stack::new(Talker { messages }, links());
     System::new([process(4), process(0)])
         .network(Network::unordered().loss(1).copies(1))
         .timing(Timing::Synchronous { unit: SECOND })
         .durable(|state, saved| saved.and_then(|saved| saved.below.as_deref()) == Some(&state.below.incarnation))
         .always("what is lost is sent again while others are sent")
-        .given(processes(|p: Processes<'_, Busy>| sent(p) > PATIENCE + 1))
-        .processes(|p: Processes<'_, Busy>| received(p) + u64::from(PATIENCE) + 1 >= sent(p).into())
+        .given(processes(|p: Processes<'_, Busy>| sent(p) > TIMEOUT + 1))
+        .processes(|p: Processes<'_, Busy>| received(p) + u64::from(TIMEOUT) + 1 >= sent(p).into())
         .finally("everything arrives")
         .processes(|p: Processes<'_, Busy>| received(p) == 4)
         .sometimes("a message arrives before an earlier one")

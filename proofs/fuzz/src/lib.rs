@@ -15,7 +15,7 @@
 #![forbid(unsafe_code)]
 
 pub mod config;
-pub mod folder;
+pub mod directory;
 pub mod frames;
 pub mod handshake;
 pub mod history;

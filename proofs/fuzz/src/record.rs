@@ -1,6 +1,6 @@
 //! Node recordings, which are read, replayed and merged.
 
-use crate::folder::temporary;
+use crate::directory::temporary;
 use crate::memory::within;
 use crate::one_line;
 use std::fs;
@@ -29,7 +29,7 @@ fn talk(processes: usize) -> Talk {
 }
 
 thread_local! {
-    static FOLDER: TempDir = temporary();
+    static DIRECTORY: TempDir = temporary();
 }
 
 /// Separates files in the input. No line of a record has it.
@@ -47,20 +47,20 @@ const BROADCAST: usize = 64 << 20;
 ///
 /// Panics if it is said in none or in several, or takes more memory than the files explain.
 pub fn read(input: &[u8]) {
-    FOLDER.with(|folder| {
+    DIRECTORY.with(|directory| {
         let files: Vec<&[u8]> = input.split(|byte| *byte == SEPARATOR).take(10).collect();
         for (number, file) in files.iter().enumerate() {
-            fs::write(folder.path().join(format!("{number}.ndjson")), file).expect("it can be written");
+            fs::write(directory.path().join(format!("{number}.ndjson")), file).expect("it can be written");
         }
-        within(BROADCAST + GROWTH * input.len(), || judge(folder.path()));
+        within(BROADCAST + GROWTH * input.len(), || judge(directory.path()));
         for number in 0..files.len() {
-            fs::remove_file(folder.path().join(format!("{number}.ndjson"))).expect("it is there");
+            fs::remove_file(directory.path().join(format!("{number}.ndjson"))).expect("it is there");
         }
     });
 }
 
-fn judge(folder: &Path) {
-    match Records::open([folder]) {
+fn judge(directory: &Path) {
+    match Records::open([directory]) {
         Ok(records) if records.algorithm == "eager" => replay(&records, talk),
         Ok(records) => replay(&records, consensus),
         Err(error) => one_line(&error.to_string()),
@@ -99,8 +99,8 @@ pub fn seeds() -> Vec<Vec<u8>> {
         say(talking.path()).await;
     });
     let mut seeds = Vec::new();
-    for folder in [deciding.path(), talking.path()] {
-        let files = files(folder);
+    for directory in [deciding.path(), talking.path()] {
+        let files = files(directory);
         seeds.push(files.join(&SEPARATOR));
         let text = String::from_utf8(files[0].clone()).expect("it is text");
         for many in ["65", "1000", "18446744073709551615"] {
@@ -113,18 +113,18 @@ pub fn seeds() -> Vec<Vec<u8>> {
     seeds
 }
 
-fn files(folder: &Path) -> Vec<Vec<u8>> {
-    let entries = fs::read_dir(folder).expect("a folder");
+fn files(directory: &Path) -> Vec<Vec<u8>> {
+    let entries = fs::read_dir(directory).expect("a directory");
     let mut paths: Vec<_> = entries.map(|entry| entry.expect("an entry").path()).collect();
     paths.sort();
     paths.iter().map(|path| fs::read(path).expect("a file")).collect()
 }
 
-async fn decide(folder: &Path) {
+async fn decide(directory: &Path) {
     let (hub, last) = (Hub::default(), Memory::new());
     let start = async |id: usize, store: Memory<Acceptor<String>>| {
         let node = Node::builder(consensus(3)).id(id).processes(3).transport(hub.transport()).store(store);
-        node.recorded_as("paxos").record_in(folder).start().await.expect("it starts")
+        node.recorded_as("paxos").record_in(directory).start().await.expect("it starts")
     };
     let proposer = start(0, Memory::new()).await;
     let acceptor = start(1, Memory::new()).await;
@@ -137,12 +137,12 @@ async fn decide(folder: &Path) {
     }
 }
 
-async fn say(folder: &Path) {
+async fn say(directory: &Path) {
     let hub = Hub::default();
     let mut nodes = Vec::new();
     for id in [0, 1] {
         let node = Node::builder(talk(2)).id(id).processes(2).transport(hub.transport()).store(Memory::new());
-        nodes.push(node.recorded_as("eager").record_in(folder).start().await.expect("it starts"));
+        nodes.push(node.recorded_as("eager").record_in(directory).start().await.expect("it starts"));
     }
     for word in ["tea", "milk"] {
         nodes[0].request(Broadcast(word.to_string())).await.expect("it is taken");

@@ -1,6 +1,6 @@
 //! A node's storage, read from a file with arbitrary contents.
 
-use crate::folder::temporary;
+use crate::directory::temporary;
 use crate::memory::within;
 use crate::one_line;
 use redb::{Database, TableDefinition};
@@ -46,7 +46,7 @@ enum Input {
 
 /// What stores look like.
 struct Stores {
-    folder: TempDir,
+    directory: TempDir,
     new: Vec<u8>,
     killed: Vec<u8>,
     closed: Vec<u8>,
@@ -69,9 +69,9 @@ const STEPS: Range<u8> = 2..6;
 
 impl Stores {
     fn make() -> Self {
-        let folder = temporary();
-        let mut stores = Stores { folder, new: Vec::new(), killed: Vec::new(), closed: Vec::new() };
-        drop(Maps::create(stores.folder.path(), &owner()).expect("it can be made"));
+        let directory = temporary();
+        let mut stores = Stores { directory, new: Vec::new(), killed: Vec::new(), closed: Vec::new() };
+        drop(Maps::create(stores.directory.path(), &owner()).expect("it can be made"));
         stores.new = fs::read(stores.file()).expect("it is there");
         let mut store = stores.open().expect("it opens");
         store.start().expect("it starts");
@@ -83,11 +83,11 @@ impl Stores {
     }
 
     fn file(&self) -> PathBuf {
-        self.folder.path().join("synod.store")
+        self.directory.path().join("synod.store")
     }
 
     fn open(&self) -> Result<Maps, synod::runtime::store::disk::Error> {
-        Maps::open(self.folder.path(), &owner())
+        Maps::open(self.directory.path(), &owner())
     }
 
     /// The bytes of the file that an input describes.
@@ -113,7 +113,7 @@ impl Stores {
 
     /// A database with this journal.
     fn database(&self, entries: &[(u64, u8, u64, Vec<u8>)]) -> Vec<u8> {
-        let file = self.folder.path().join("database");
+        let file = self.directory.path().join("database");
         let database = Database::create(&file).expect("it can be made");
         let transaction = database.begin_write().expect("it can be written to");
         let mut table = transaction.open_table(TABLE).expect("a table");

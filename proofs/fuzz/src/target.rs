@@ -8,7 +8,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, set_hook};
 use std::path::PathBuf;
 use std::{env, fs, process};
 
-/// Names the folder into which a target writes its seeds before it starts.
+/// Names the directory into which a target writes its seeds before it starts.
 const SEEDS: &str = "SYNOD_FUZZ_SEEDS";
 
 thread_local! {
@@ -21,10 +21,10 @@ thread_local! {
 ///
 /// Panics if the seeds cannot be written.
 pub fn begin(seeds: fn() -> Vec<Vec<u8>>) {
-    if let Some(folder) = env::var_os(SEEDS).map(PathBuf::from) {
-        fs::create_dir_all(&folder).expect("the folder can be made");
+    if let Some(directory) = env::var_os(SEEDS).map(PathBuf::from) {
+        fs::create_dir_all(&directory).expect("the directory can be made");
         for (number, seed) in seeds().iter().enumerate() {
-            fs::write(folder.join(format!("seed-{number}")), seed).expect("a seed can be written");
+            fs::write(directory.join(format!("seed-{number}")), seed).expect("a seed can be written");
         }
     }
     set_hook(Box::new(|panic| LAST_PANIC.set(panic.to_string())));

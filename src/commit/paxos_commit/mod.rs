@@ -49,15 +49,15 @@ use std::time::Duration;
 #[derive(Clone, Debug)]
 pub struct PaxosCommit {
     processes: usize,
-    patience: Range<Duration>,
+    timeout: Range<Duration>,
 }
 
 impl PaxosCommit {
-    /// Creates the layer for one process in a cluster of size `processes`. `patience` is both the timeout for a
+    /// Creates the layer for one process in a cluster of size `processes`. `timeout` is both the limit for a
     /// transaction's votes and the retransmission interval. Panics if `processes` is 0.
-    pub fn new(processes: usize, patience: Range<Duration>) -> Self {
+    pub fn new(processes: usize, timeout: Range<Duration>) -> Self {
         assert!(processes > 0, "the number of processes must be at least 1, but is 0");
-        PaxosCommit { processes, patience }
+        PaxosCommit { processes, timeout }
     }
 }
 
@@ -198,7 +198,7 @@ impl PaxosCommit {
                 Voter::Decided(decision) if !record.is_applied => {
                     out.indicate(Indication::Decided { transaction, decision })
                 }
-                _ => out.set_timer(transaction, self.patience.clone()),
+                _ => out.set_timer(transaction, self.timeout.clone()),
             }
         }
         State { log, votes: BTreeMap::new() }
@@ -274,11 +274,11 @@ impl PaxosCommit {
             // lost.
             for participant in record.busy().filter(|_| me == transaction.coordinator) {
                 send(participant, Message::Prepare(transaction, participants), out);
-                out.set_timer(transaction, self.patience.clone());
+                out.set_timer(transaction, self.timeout.clone());
             }
             return None;
         }
-        out.set_timer(transaction, self.patience.clone());
+        out.set_timer(transaction, self.timeout.clone());
         for seat in participants.iter().map(|participant| (transaction, participant)) {
             if !state.votes.contains_key(&seat) {
                 propose(seat, Vote::No, out);
@@ -308,7 +308,7 @@ impl PaxosCommit {
             state.log.records.insert(transaction, record);
             match record.voter {
                 Voter::Decided(_) if !record.is_applied => out.cancel_timer(transaction),
-                _ => out.set_timer(transaction, self.patience.clone()),
+                _ => out.set_timer(transaction, self.timeout.clone()),
             }
         }
         (record != before).then_some(transaction..=transaction)

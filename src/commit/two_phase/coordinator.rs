@@ -68,7 +68,7 @@ impl TwoPhase {
         out.save(state.log.clone());
         let votes = participants.iter().map(|participant| (participant, None)).collect();
         state.rounds.insert(transaction, Round::Voting { votes });
-        out.set_timer(Timer::Votes(transaction), exactly(self.patience));
+        out.set_timer(Timer::Votes(transaction), exactly(self.timeout));
         out.wire_all(participants.iter(), &Message::Prepare { transaction });
         if participants.is_empty() {
             self.conclude(id, state, transaction, Decision::Commit, out);

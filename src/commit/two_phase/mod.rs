@@ -74,17 +74,17 @@ use std::time::Duration;
 /// those of other processes.
 #[derive(Clone, Debug)]
 pub struct TwoPhase {
-    patience: Duration,
+    timeout: Duration,
     interval: Duration,
 }
 
 impl TwoPhase {
-    /// Creates a process with the vote timeout `patience` and the retransmission interval `interval`.
+    /// Creates a process with the vote `timeout` and the retransmission interval `interval`.
     ///
-    /// `patience` should be well above one round trip plus the time that an application takes to vote. A premature
+    /// `timeout` should be well above one round trip plus the time that an application takes to vote. A premature
     /// timeout is safe, but aborts the transaction.
-    pub fn new(patience: Duration, interval: Duration) -> Self {
-        TwoPhase { patience, interval }
+    pub fn new(timeout: Duration, interval: Duration) -> Self {
+        TwoPhase { timeout, interval }
     }
 }
 

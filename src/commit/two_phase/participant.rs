@@ -54,7 +54,7 @@ impl TwoPhase {
 
     fn wait_to_vote(&self, state: &mut State, transaction: Transaction, unvoted: Unvoted, out: &mut Out<Self>) {
         state.unvoted.insert(transaction, unvoted);
-        out.set_timer(Timer::Unvoted(transaction), exactly(self.patience));
+        out.set_timer(Timer::Unvoted(transaction), exactly(self.timeout));
     }
 
     /// Votes yes, once that is durable. From then on the process is in doubt.

@@ -8,7 +8,7 @@ use super::{Found, Order, Search, Specification};
 use std::collections::HashSet;
 
 /// The least and the greatest number of moves without progress after which the search has stalled.
-const PATIENCE: (usize, usize) = (64, 16_384);
+const STALL_LIMITS: (usize, usize) = (64, 16_384);
 
 #[derive(Default)]
 pub(super) struct Sparing {
@@ -17,7 +17,7 @@ pub(super) struct Sparing {
     /// The last response that this round has reached: its time and its operation.
     reached: Option<(u64, u32)>,
     moves: usize,
-    patience: usize,
+    stall_limit: usize,
 }
 
 impl Sparing {
@@ -32,23 +32,23 @@ impl Sparing {
             (self.reached, self.moves) = (next, 0);
         }
         self.moves += 1;
-        self.moves > self.patience
+        self.moves > self.stall_limit
     }
 }
 
 impl<S: Specification> Search<'_, '_, S> {
     /// Returns whether it finds an order.
     pub(super) fn explore_sparingly(&mut self, first: &S::State, allowance: &mut u64) -> bool {
-        let (mut sparing, mut furthest) = (Sparing { patience: PATIENCE.0, ..Sparing::default() }, None);
+        let (mut sparing, mut furthest) = (Sparing { stall_limit: STALL_LIMITS.0, ..Sparing::default() }, None);
         let mut state = first.clone();
         while self.explore(state, allowance, Some(&mut sparing)) != Found::Order {
             let Some(reached @ (_, obstacle)) = sparing.reached.take() else { return false };
             if !sparing.obstacles.insert(obstacle) {
-                sparing.patience *= 2;
+                sparing.stall_limit *= 2;
             } else if Some(reached) > furthest {
-                (furthest, sparing.patience) = (Some(reached), PATIENCE.0);
+                (furthest, sparing.stall_limit) = (Some(reached), STALL_LIMITS.0);
             }
-            if sparing.patience > PATIENCE.1 || *allowance == 0 {
+            if sparing.stall_limit > STALL_LIMITS.1 || *allowance == 0 {
                 return false;
             }
             state = self.retreat(Some(obstacle)).unwrap_or_else(|| first.clone());

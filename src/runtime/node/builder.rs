@@ -257,8 +257,8 @@ impl<A: Module, T, S> Builder<A, T, S> {
     }
 
     /// Sets the directory for the recording. [`Builder::recorded_as`] must be called too.
-    pub fn record_in(mut self, folder: impl Into<PathBuf>) -> Self {
-        self.parts.config.record.folder = Some(folder.into());
+    pub fn record_in(mut self, directory: impl Into<PathBuf>) -> Self {
+        self.parts.config.record.folder = Some(directory.into());
         self
     }
 }
@@ -395,9 +395,9 @@ fn begin_record<A: Module>(
     scribe: Option<Scribe<A>>,
     identity: &Identity,
 ) -> Result<Option<Tape<A>>, Error> {
-    let (Some(folder), Some(scribe)) = (&config.record.folder, scribe) else { return Ok(None) };
-    let begun = Tape::begin(scribe, folder, &config.record, identity);
-    let named = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", folder.display()));
+    let (Some(directory), Some(scribe)) = (&config.record.folder, scribe) else { return Ok(None) };
+    let begun = Tape::begin(scribe, directory, &config.record, identity);
+    let named = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", directory.display()));
     begun.map(Some).map_err(|error| Error::Record(Arc::new(named(error))))
 }
 

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 /// The files that one life of a node writes.
 #[derive(Debug)]
 pub(super) struct Parts {
-    folder: PathBuf,
+    directory: PathBuf,
     limit: u64,
     keep: usize,
     head: Head,
@@ -20,11 +20,12 @@ pub(super) struct Parts {
 
 impl Parts {
     /// Starts the first part of an incarnation, creating the directory if necessary. Never overwrites a file.
-    pub fn begin(folder: &Path, settings: &Settings, head: Head) -> io::Result<Self> {
-        fs::create_dir_all(folder)?;
+    pub fn begin(directory: &Path, settings: &Settings, head: Head) -> io::Result<Self> {
+        fs::create_dir_all(directory)?;
         let keep = settings.parts.get();
-        let (file, written) = part(folder, &head)?;
-        let parts = Parts { folder: folder.to_path_buf(), limit: settings.part_bytes.get(), keep, head, file, written };
+        let (file, written) = part(directory, &head)?;
+        let parts =
+            Parts { directory: directory.to_path_buf(), limit: settings.part_bytes.get(), keep, head, file, written };
         parts.prune()?;
         Ok(parts)
     }
@@ -35,7 +36,7 @@ impl Parts {
         if first > self.head.line && self.written + length > self.limit {
             self.head.part += 1;
             self.head.line = first;
-            (self.file, self.written) = part(&self.folder, &self.head)?;
+            (self.file, self.written) = part(&self.directory, &self.head)?;
             self.prune()?;
         }
         self.file.write_all(lines)?;
@@ -43,28 +44,28 @@ impl Parts {
         Ok(())
     }
 
-    pub fn folder(&self) -> &Path {
-        &self.folder
+    pub fn directory(&self) -> &Path {
+        &self.directory
     }
 
     /// Removes the node's oldest parts beyond those that are kept.
     fn prune(&self) -> io::Result<()> {
         let mut there = Vec::new();
-        for entry in fs::read_dir(&self.folder)? {
+        for entry in fs::read_dir(&self.directory)? {
             let name = entry?.file_name();
             let place = name.to_str().and_then(|name| place(name, self.head.node));
             there.extend(place.map(|place| (place, name)));
         }
         there.sort();
         let surplus = there.len().saturating_sub(self.keep);
-        there[..surplus].iter().try_for_each(|(_, name)| fs::remove_file(self.folder.join(name)))
+        there[..surplus].iter().try_for_each(|(_, name)| fs::remove_file(self.directory.join(name)))
     }
 }
 
 /// A new part, with its head, and how long that is.
-fn part(folder: &Path, head: &Head) -> io::Result<(File, u64)> {
+fn part(directory: &Path, head: &Head) -> io::Result<(File, u64)> {
     let name = format!("node-{}.life-{}.part-{}.ndjson", head.node, head.incarnation, head.part);
-    let mut file = private_file().append(true).create_new(true).open(folder.join(name))?;
+    let mut file = private_file().append(true).create_new(true).open(directory.join(name))?;
     let mut line = serde_json::to_vec(head)?;
     line.push(b'\n');
     file.write_all(&line)?;
@@ -89,25 +90,25 @@ mod tests {
         Head { record: FORMAT, algorithm, cluster, node, incarnation, part: 0, line: 0 }
     }
 
-    fn names(folder: &Path) -> Vec<String> {
+    fn names(directory: &Path) -> Vec<String> {
         let name = |entry: io::Result<fs::DirEntry>| entry.unwrap().file_name().into_string().unwrap();
-        let mut names: Vec<String> = fs::read_dir(folder).unwrap().map(name).collect();
+        let mut names: Vec<String> = fs::read_dir(directory).unwrap().map(name).collect();
         names.sort();
         names
     }
 
     #[test]
     fn parts_are_bounded_in_size_and_in_number() {
-        let folder = tempfile::tempdir().unwrap();
+        let directory = tempfile::tempdir().unwrap();
         let settings =
             Settings { folder: None, part_bytes: NonZeroU64::new(200).unwrap(), parts: NonZeroUsize::new(3).unwrap() };
-        fs::write(folder.path().join("node-0.life-x.part-0.ndjson"), "somebody else's").unwrap();
-        let other = Parts::begin(folder.path(), &settings, head(10, 1)).unwrap();
-        let mut parts = Parts::begin(folder.path(), &settings, head(0, 9)).unwrap();
+        fs::write(directory.path().join("node-0.life-x.part-0.ndjson"), "somebody else's").unwrap();
+        let other = Parts::begin(directory.path(), &settings, head(10, 1)).unwrap();
+        let mut parts = Parts::begin(directory.path(), &settings, head(0, 9)).unwrap();
         parts.write(&[b'x'; 150], 0).unwrap();
         drop(parts);
         // As a number, 10 is later than 9.
-        let mut parts = Parts::begin(folder.path(), &settings, head(0, 10)).unwrap();
+        let mut parts = Parts::begin(directory.path(), &settings, head(0, 10)).unwrap();
         parts.write(&[b'x'; 1000], 0).unwrap();
         parts.write(&[b'y'; 10], 4).unwrap();
         parts.write(&[b'z'; 10], 5).unwrap();
@@ -118,21 +119,21 @@ mod tests {
             "node-0.life-x.part-0.ndjson",
             "node-10.life-1.part-0.ndjson",
         ];
-        assert_eq!(names(folder.path()), expected);
+        assert_eq!(names(directory.path()), expected);
         parts.write(&[b'z'; 200], 6).unwrap();
-        assert!(!folder.path().join(expected[2]).exists() && folder.path().join(expected[0]).exists());
-        let second = fs::read_to_string(folder.path().join(expected[1])).unwrap();
+        assert!(!directory.path().join(expected[2]).exists() && directory.path().join(expected[0]).exists());
+        let second = fs::read_to_string(directory.path().join(expected[1])).unwrap();
         let (first_line, rest) = second.split_once('\n').unwrap();
         assert_eq!(serde_json::from_str::<Head>(first_line).unwrap(), Head { part: 1, line: 4, ..head(0, 10) });
         assert_eq!(rest, "yyyyyyyyyyzzzzzzzzzz");
-        assert_eq!(other.folder(), folder.path());
+        assert_eq!(other.directory(), directory.path());
     }
 
     #[test]
     fn nothing_is_written_over() {
-        let folder = tempfile::tempdir().unwrap();
-        Parts::begin(folder.path(), &Settings::default(), head(0, 1)).unwrap();
-        let again = Parts::begin(folder.path(), &Settings::default(), head(0, 1));
+        let directory = tempfile::tempdir().unwrap();
+        Parts::begin(directory.path(), &Settings::default(), head(0, 1)).unwrap();
+        let again = Parts::begin(directory.path(), &Settings::default(), head(0, 1));
         assert_eq!(again.unwrap_err().kind(), io::ErrorKind::AlreadyExists);
     }
 }

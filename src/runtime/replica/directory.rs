@@ -214,7 +214,7 @@ impl Directory {
             written.write_all(&serde_json::to_vec_pretty(&content)?)?;
             written.sync_all()?;
             fs::rename(&new, &file)?;
-            crate::runtime::store::disk::sync_folder(&self.path)
+            crate::runtime::store::disk::sync_directory(&self.path)
         };
         write().map_err(|error| io::Error::new(error.kind(), format!("cannot write {}: {error}", file.display())))?;
         *saved = Some(content);

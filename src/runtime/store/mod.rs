@@ -23,8 +23,11 @@ use std::path::Path;
 /// # Errors
 ///
 /// See [`Disk::open`].
-pub fn open<S: Serialize + DeserializeOwned>(folder: impl AsRef<Path>, owner: &Owner) -> Result<Disk<S>, disk::Error> {
-    Disk::open(folder, owner)
+pub fn open<S: Serialize + DeserializeOwned>(
+    directory: impl AsRef<Path>,
+    owner: &Owner,
+) -> Result<Disk<S>, disk::Error> {
+    Disk::open(directory, owner)
 }
 
 /// Stable storage for one process, with values of type `S`.

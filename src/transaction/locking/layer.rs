@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 
 /// A sharded transactional store with keys `K`, values `V` and concurrency control `C`. This layer runs on
-/// `Both::new(links, TwoPhase::new(patience, interval))`.
+/// `Both::new(links, TwoPhase::new(timeout, interval))`.
 #[derive(Clone, Debug)]
 pub struct Sharded<K, V, C> {
     placement: Placement<K>,

@@ -7,7 +7,7 @@
 //!
 //! **Model**: that of [two-phase commit](crate::commit::two_phase): processes crash and recover, and the network may
 //! lose, duplicate and reorder. On plain links a loss aborts the transaction; so does waiting for locks longer than the
-//! commit's vote timeout (`patience`).
+//! commit's vote timeout.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!

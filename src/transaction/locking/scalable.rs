@@ -10,7 +10,7 @@ use crate::transaction::{Ended, Submit, Transaction};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A shard layer with a lock table. It runs on `Both::new(links, TwoPhase::new(patience, interval).scalable())`.
+/// A shard layer with a lock table. It runs on `Both::new(links, TwoPhase::new(timeout, interval).scalable())`.
 #[derive(Clone, Debug)]
 pub struct Scalable<K, V, C>(Sharded<K, V, C>);
 

@@ -1,7 +1,8 @@
 //! What nodes have left that were built from commit 2b2d7bf: today's program finds all of it.
 //!
-//! Each folder is of node 0 of three. The tool made its store with `synod init` and ran it with `synod serve`, with
-//! `cluster = "kitchen"`, a folder for `[record]`, and `engine` as the folder is called. In its first life, clients did
+//! Each directory is of node 0 of three. The tool made its store with `synod init` and ran it with `synod serve`, with
+//! `cluster = "kitchen"`, a directory for `[record]`, and `engine` as the directory is called. In its first life,
+//! clients did
 //!
 //! ```sh
 //! curl -X PUT -d hello $NODE_0/kv/greeting
@@ -34,7 +35,7 @@ use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
 use synod::service::key_value::{Command, KeyValue, Output, keyspace_server, replica, server};
 use synod::stateright::actor::Id;
 
-fn folder(engine: &str) -> PathBuf {
+fn directory(engine: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("node/earlier").join(engine)
 }
 
@@ -55,7 +56,7 @@ fn bytes(printed: &str) -> Vec<u8> {
 /// What the actor finds in its third life.
 fn found<A: Runnable<Storage: Patch>>(_: &A, engine: &str, algorithm: &str) -> A::Storage {
     let place = tempfile::tempdir().unwrap();
-    let printed = std::fs::read_to_string(folder(engine).join("synod.store.od")).unwrap();
+    let printed = std::fs::read_to_string(directory(engine).join("synod.store.od")).unwrap();
     std::fs::write(place.path().join("synod.store"), bytes(&printed)).unwrap();
     let owner = Owner { cluster: "kitchen".to_string(), node: Id::from(0), algorithm: algorithm.to_string() };
     let mut store: Disk<A::Storage, Changes> = Disk::open(place.path(), &owner).unwrap();
@@ -68,7 +69,7 @@ fn found<A: Runnable<Storage: Patch>>(_: &A, engine: &str, algorithm: &str) -> A
 
 /// Runs both lives again.
 fn replays<A: Runnable<Storage: Patch>>(engine: &str, actor: impl Fn(usize) -> A) {
-    let records = Records::open([folder(engine)]).unwrap();
+    let records = Records::open([directory(engine)]).unwrap();
     assert_eq!((records.cluster.as_str(), records.nodes.len()), ("kitchen", 1));
     let replayed = replay_with(&records.nodes[0], actor, Saving::changes()).unwrap();
     assert_eq!((replayed.lives, replayed.unjudged, replayed.difference), (2, 0, None));

@@ -4,17 +4,17 @@ use super::*;
 use std::fs;
 use synod::runtime::replay::{Error, merge, replay};
 
-async fn a_record(folder: &Path) -> (PathBuf, Vec<String>) {
-    let node = puppet(&Wire::new(), &Kept::new(), folder).await;
+async fn a_record(directory: &Path) -> (PathBuf, Vec<String>) {
+    let node = puppet(&Wire::new(), &Kept::new(), directory).await;
     for number in 1..4 {
         node.request(vec![Do::Save(number), Do::Say(number)]).await.unwrap();
     }
     node.shutdown().await.unwrap();
-    lines(folder, 0, 1)
+    lines(directory, 0, 1)
 }
 
-fn error(folder: &Path) -> Error {
-    match Records::open([folder]) {
+fn error(directory: &Path) -> Error {
+    match Records::open([directory]) {
         Ok(records) => replay(&records.nodes[0], |_| Puppet::default()).expect_err("it cannot be read"),
         Err(error) => error,
     }
@@ -31,14 +31,14 @@ fn with_line(file: &Path, all: &[String], number: usize, text: &str) -> Error {
 /// Wherever a crash cuts the last line, what is before it is judged.
 #[tokio::test]
 async fn a_torn_last_line_is_passed_over() {
-    let folder = tempfile::tempdir().unwrap();
-    let (file, all) = a_record(folder.path()).await;
+    let directory = tempfile::tempdir().unwrap();
+    let (file, all) = a_record(directory.path()).await;
     let text = fs::read(&file).unwrap();
     let head = all[0].len() + 1;
     let mut steps = Vec::new();
     for length in head..=text.len() {
         fs::write(&file, &text[..length]).unwrap();
-        let replayed = puppet_replayed(folder.path());
+        let replayed = puppet_replayed(directory.path());
         assert_eq!(replayed.difference, None, "cut to {length} bytes");
         steps.push(replayed.steps);
     }
@@ -47,8 +47,8 @@ async fn a_torn_last_line_is_passed_over() {
 
 #[tokio::test]
 async fn what_is_missing_or_wrong_in_the_middle_is_an_error() {
-    let folder = tempfile::tempdir().unwrap();
-    let (file, all) = a_record(folder.path()).await;
+    let directory = tempfile::tempdir().unwrap();
+    let (file, all) = a_record(directory.path()).await;
     let line = |number, text: &str| with_line(&file, &all, number, text);
     assert!(matches!(line(3, "{\"step\":"), Error::Line { place, .. } if place.line == 4));
     assert!(matches!(line(3, "\u{fffd}"), Error::Line { place, .. } if place.line == 4));
@@ -61,15 +61,15 @@ async fn what_is_missing_or_wrong_in_the_middle_is_an_error() {
     let mut lines = all.clone();
     lines.remove(3);
     rewrite(&file, &lines);
-    let gap = error(folder.path());
+    let gap = error(directory.path());
     assert!(matches!(&gap, Error::Gap { place, expected: 2, found: 3 } if place.line == 4), "{gap}");
 }
 
 /// What is wrong is said in one line, and cannot speak to a terminal.
 #[tokio::test]
 async fn what_a_record_says_is_escaped_in_errors() {
-    let folder = tempfile::tempdir().unwrap();
-    let (file, all) = a_record(folder.path()).await;
+    let directory = tempfile::tempdir().unwrap();
+    let (file, all) = a_record(directory.path()).await;
     let line = |number, text: &str| with_line(&file, &all, number, text).to_string();
     for said in [line(0, r#"{"a\nb\u001b":1}"#), line(2, r#"{"a\nb\u001b":1}"#)] {
         assert!(said.contains(r"a\nb\u{1b}") && !said.contains(char::is_control), "{said:?}");
@@ -79,8 +79,8 @@ async fn what_a_record_says_is_escaped_in_errors() {
 /// The number of processes is what the actor is made for, and sends to.
 #[test]
 fn a_number_of_processes_that_cannot_be_is_no_panic_and_takes_no_memory() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("node.ndjson");
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("node.ndjson");
     let start = |processes: u64, rest: &str| {
         let head = r#"{"record":1,"algorithm":"paxos","cluster":"c","node":0,"incarnation":1,"part":0,"line":0}"#;
         let start = format!(r#"{{"start":{{"line":0,"processes":{processes}{rest}}}}}"#);
@@ -105,8 +105,8 @@ fn a_number_of_processes_that_cannot_be_is_no_panic_and_takes_no_memory() {
 
 #[tokio::test]
 async fn what_is_no_record_of_the_same_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let (file, all) = a_record(folder.path()).await;
+    let directory = tempfile::tempdir().unwrap();
+    let (file, all) = a_record(directory.path()).await;
     let head = |text: &str| with_line(&file, &all, 0, text);
     let newer = head(r#"{"record":2,"something":"else"}"#);
     assert!(matches!(newer, Error::OtherFormat { version: 2, .. }));
@@ -114,17 +114,17 @@ async fn what_is_no_record_of_the_same_is_refused() {
     assert!(matches!(head("hello"), Error::NoRecord { .. }));
     assert!(matches!(head("{}"), Error::NoRecord { .. }));
     fs::write(&file, [0xff, 0xfe]).unwrap();
-    assert!(matches!(error(folder.path()), Error::NoRecord { .. }));
+    assert!(matches!(error(directory.path()), Error::NoRecord { .. }));
     fs::write(&file, "").unwrap();
-    assert!(matches!(error(folder.path()), Error::NoRecord { .. }));
+    assert!(matches!(error(directory.path()), Error::NoRecord { .. }));
     rewrite(&file, &all);
-    let copy = folder.path().join("copy.ndjson");
+    let copy = directory.path().join("copy.ndjson");
     fs::copy(&file, &copy).unwrap();
-    assert!(matches!(error(folder.path()), Error::Mixed { .. }));
+    assert!(matches!(error(directory.path()), Error::Mixed { .. }));
     fs::write(&copy, format!("{}\n", all[0].replace("puppet", "paxos"))).unwrap();
-    assert!(matches!(error(folder.path()), Error::Mixed { .. }));
+    assert!(matches!(error(directory.path()), Error::Mixed { .. }));
     fs::remove_file(&copy).unwrap();
     fs::remove_file(&file).unwrap();
-    assert!(matches!(error(folder.path()), Error::Nothing));
+    assert!(matches!(error(directory.path()), Error::Nothing));
     assert!(matches!(Records::open([&file]), Err(Error::Unreadable { .. })));
 }

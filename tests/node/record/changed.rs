@@ -12,9 +12,9 @@ fn alone(_: usize) -> Replica {
 }
 
 /// A store of one process, in which each of these keys is written once.
-async fn written(keys: &[&str], folder: &Path) {
+async fn written(keys: &[&str], directory: &Path) {
     let node = Node::builder(alone(1)).processes(1).transport(Hub::default().transport()).store(Memory::new());
-    let node = node.recorded_with("key_value", Saving::changes()).record_in(folder).start().await.unwrap();
+    let node = node.recorded_with("key_value", Saving::changes()).record_in(directory).start().await.unwrap();
     let mut desk = RequestQueue::new(Id::from(0), 1);
     for &key in keys {
         let (_, request) = desk.submit(key.into(), Operation::Write(Some(Bytes::from("2 pints"))), key);
@@ -27,15 +27,15 @@ async fn written(keys: &[&str], folder: &Path) {
 
 #[tokio::test]
 async fn what_has_changed_is_recorded_and_compared() {
-    let (folder, keys) = (tempfile::tempdir().unwrap(), ["milk", "tea", "coffee"]);
-    written(&keys, folder.path()).await;
-    let (file, mut lines) = lines(folder.path(), 0, 1);
+    let (directory, keys) = (tempfile::tempdir().unwrap(), ["milk", "tea", "coffee"]);
+    written(&keys, directory.path()).await;
+    let (file, mut lines) = lines(directory.path(), 0, 1);
     let changed = |line: &String| line.split_once("\"changed\":").map(|(_, changed)| changed.to_string());
     let changes: Vec<_> = lines.iter().filter_map(changed).collect();
     let named = |change: &String| keys.iter().filter(|key| change.contains(&format!("\"{key}\""))).count();
     assert!(changes.len() >= keys.len() && changes.iter().all(|change| named(change) == 1), "{changes:?}");
 
-    let records = Records::open([folder.path()]).unwrap();
+    let records = Records::open([directory.path()]).unwrap();
     let (replayed, _) = history_with(&records.nodes[0], alone, Saving::changes()).unwrap();
     assert_eq!((replayed.lives, replayed.difference), (1, None));
     let unknown = replay(&records.nodes[0], alone).unwrap_err().to_string();

@@ -37,9 +37,9 @@ fn hold_against_system(merged: &Merged<Acceptors>) -> (usize, Vec<Option<Value>>
 #[tokio::test]
 async fn what_three_nodes_record_is_a_run_of_their_system() {
     for (fate, last) in [(Fate::Lost, LastBatch::Lost), (Fate::KeptAllTheSame, LastBatch::Durable)] {
-        let folder = tempfile::tempdir().unwrap();
-        three_with_a_crash(fate, folder.path()).await;
-        let (_, histories) = all_replayed(folder.path());
+        let directory = tempfile::tempdir().unwrap();
+        three_with_a_crash(fate, directory.path()).await;
+        let (_, histories) = all_replayed(directory.path());
         assert_eq!(histories[1].lives[0].last, last);
         let merged = merge(&histories).unwrap();
         assert_eq!(merged.crashes, 1);
@@ -58,9 +58,9 @@ async fn what_three_nodes_record_is_a_run_of_their_system() {
 
 #[tokio::test]
 async fn the_first_steps_are_a_run_too() {
-    let folder = tempfile::tempdir().unwrap();
-    three_with_a_crash(Fate::Lost, folder.path()).await;
-    let (_, histories) = all_replayed(folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    three_with_a_crash(Fate::Lost, directory.path()).await;
+    let (_, histories) = all_replayed(directory.path());
     let first = |steps| merge(&histories).unwrap().first(steps);
     let size = |merged: &Merged<Acceptors>| (merged.requests.iter().map(Vec::len).sum::<usize>(), merged.crashes);
     let whole = merge(&histories).unwrap();
@@ -74,9 +74,9 @@ async fn the_first_steps_are_a_run_too() {
 
 #[tokio::test]
 async fn a_message_that_nobody_sent_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    three_with_a_crash(Fate::Lost, folder.path()).await;
-    let histories = || all_replayed(folder.path()).1;
+    let directory = tempfile::tempdir().unwrap();
+    three_with_a_crash(Fate::Lost, directory.path()).await;
+    let histories = || all_replayed(directory.path()).1;
     let refusal = |histories: &[History<Acceptors>]| match merge(histories) {
         Err(Unmerged::Impossible { reason, .. }) => reason,
         other => panic!("it is merged, or else: {other:?}"),
@@ -99,9 +99,9 @@ async fn a_message_that_nobody_sent_is_refused() {
 
 #[tokio::test]
 async fn what_is_missing_is_said() {
-    let folder = tempfile::tempdir().unwrap();
-    three_with_a_crash(Fate::Lost, folder.path()).await;
-    let histories = || all_replayed(folder.path()).1;
+    let directory = tempfile::tempdir().unwrap();
+    three_with_a_crash(Fate::Lost, directory.path()).await;
+    let histories = || all_replayed(directory.path()).1;
     let missing = |histories: &[History<Acceptors>]| match merge(histories) {
         Err(Unmerged::Incomplete(missing)) => missing,
         other => panic!("it is merged, or else: {other:?}"),
@@ -163,21 +163,21 @@ fn a_circle_is_refused() {
 /// The node's own record does not tell whether its last batch was made durable; others, and the application, may know.
 #[tokio::test]
 async fn an_open_batch_has_happened() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let (hub, stores) = (Hub::default(), [Kept::new(), Kept::new(), Kept::new()]);
-    let members = three_decide(&hub, &stores, folder.path()).await;
+    let members = three_decide(&hub, &stores, directory.path()).await;
     for member in &members {
         soon(member.shutdown()).await.unwrap();
     }
     // As if it had been killed after its last batch, which told the others of the decision.
-    let (file, mut all) = lines(folder.path(), 0, 1);
+    let (file, mut all) = lines(directory.path(), 0, 1);
     let last = all.iter().rposition(|line| line.starts_with(r#"{"commit""#)).unwrap();
     let told = all.iter().rposition(|line| line.contains(r#""told":["tea"]"#)).unwrap();
     let end = all.iter().skip(told).position(|line| line.starts_with(r#"{"commit""#)).unwrap() + told;
     assert!(end <= last);
     all.truncate(end + 1);
     rewrite(&file, &all);
-    let (_, histories) = all_replayed(folder.path());
+    let (_, histories) = all_replayed(directory.path());
     assert_eq!(histories[0].lives[0].last, LastBatch::Open);
     let merged = merge(&histories).unwrap();
     let (_, decided) = hold_against_system(&merged);

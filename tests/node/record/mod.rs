@@ -27,9 +27,9 @@ fn acceptors(processes: usize) -> Acceptors {
     Paxos::new(Majority::new(processes))
 }
 
-async fn member(id: usize, hub: &Hub<Message<Value>>, kept: &Kept<Acceptor<Value>>, folder: &Path) -> Member {
+async fn member(id: usize, hub: &Hub<Message<Value>>, kept: &Kept<Acceptor<Value>>, directory: &Path) -> Member {
     let node = Node::builder(acceptors(3)).id(id).processes(3).transport(hub.transport()).store(kept.store());
-    node.recorded_as("paxos").record_in(folder).start().await.unwrap()
+    node.recorded_as("paxos").record_in(directory).start().await.unwrap()
 }
 
 /// Proposes until there is a decision, as applications of Paxos do.
@@ -47,10 +47,10 @@ async fn decides(member: &Member, value: &str) -> Value {
 }
 
 /// Starts three processes, and waits until all have decided on tea.
-async fn three_decide(hub: &Hub<Message<Value>>, stores: &[Kept<Acceptor<Value>>; 3], folder: &Path) -> Vec<Member> {
+async fn three_decide(hub: &Hub<Message<Value>>, stores: &[Kept<Acceptor<Value>>; 3], directory: &Path) -> Vec<Member> {
     let mut members = Vec::new();
     for (id, store) in stores.iter().enumerate() {
-        members.push(member(id, hub, store, folder).await);
+        members.push(member(id, hub, store, directory).await);
     }
     assert_eq!(decides(&members[0], "tea").await, "tea");
     for other in &members[1..] {
@@ -60,14 +60,14 @@ async fn three_decide(hub: &Hub<Message<Value>>, stores: &[Kept<Acceptor<Value>>
 }
 
 /// Three processes decide; one of them crashes in a save, whose fate this is, and comes back; another proposes again.
-async fn three_with_a_crash(fate: Fate, folder: &Path) {
+async fn three_with_a_crash(fate: Fate, directory: &Path) {
     let (hub, stores) = (Hub::default(), [Kept::new(), Kept::new(), Kept::new()]);
-    let mut members = three_decide(&hub, &stores, folder).await;
+    let mut members = three_decide(&hub, &stores, directory).await;
     let failing = stores[1].clone().fates([fate]);
     soon(members[0].request(Propose("milk".to_string()))).await.unwrap();
     until(|| members[1].status().stopped.is_some()).await;
     until(|| !failing.is_open()).await;
-    members[1] = member(1, &hub, &stores[1], folder).await;
+    members[1] = member(1, &hub, &stores[1], directory).await;
     assert_eq!(decides(&members[1], "coffee").await, "tea");
     // No majority has needed the third, which may be far behind.
     let last = stores[1].value().and_then(|acceptor| acceptor.promised);
@@ -78,25 +78,25 @@ async fn three_with_a_crash(fate: Fate, folder: &Path) {
 }
 
 /// What came of each node's record, and what it has done.
-fn all_replayed(folder: &Path) -> (Vec<Replayed>, Vec<History<Acceptors>>) {
-    let records = Records::open([folder]).unwrap();
+fn all_replayed(directory: &Path) -> (Vec<Replayed>, Vec<History<Acceptors>>) {
+    let records = Records::open([directory]).unwrap();
     records.nodes.iter().map(|record| history(record, acceptors).unwrap()).unzip()
 }
 
 /// A puppet of two, whose peer is in the hands of the test.
-async fn puppet(wire: &Wire, kept: &Kept<u64>, folder: &Path) -> Handle<Vec<Do>, Said> {
+async fn puppet(wire: &Wire, kept: &Kept<u64>, directory: &Path) -> Handle<Vec<Do>, Said> {
     let node = Node::builder(Puppet::default()).processes(2).seed(7).transport(wire.clone()).store(kept.store());
-    node.recorded_as("puppet").record_in(folder).start().await.unwrap()
+    node.recorded_as("puppet").record_in(directory).start().await.unwrap()
 }
 
-fn puppet_replayed(folder: &Path) -> Replayed {
-    let records = Records::open([folder]).unwrap();
+fn puppet_replayed(directory: &Path) -> Replayed {
+    let records = Records::open([directory]).unwrap();
     synod::runtime::replay::replay(&records.nodes[0], |_| Puppet::default()).unwrap()
 }
 
 /// The file of a life's part, and its lines.
-fn lines(folder: &Path, node: usize, life: u64) -> (PathBuf, Vec<String>) {
-    let file = folder.join(format!("node-{node}.life-{life}.part-0.ndjson"));
+fn lines(directory: &Path, node: usize, life: u64) -> (PathBuf, Vec<String>) {
+    let file = directory.join(format!("node-{node}.life-{life}.part-0.ndjson"));
     let text = std::fs::read_to_string(&file).unwrap();
     (file, text.lines().map(str::to_string).collect())
 }

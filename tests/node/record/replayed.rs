@@ -6,9 +6,9 @@ use synod::runtime::node::Error;
 #[tokio::test]
 async fn what_three_processes_record_is_what_their_actor_does() {
     for (fate, crashed) in [(Fate::Lost, "lost"), (Fate::KeptAllTheSame, "kept")] {
-        let folder = tempfile::tempdir().unwrap();
-        three_with_a_crash(fate, folder.path()).await;
-        let (replayed, _) = all_replayed(folder.path());
+        let directory = tempfile::tempdir().unwrap();
+        three_with_a_crash(fate, directory.path()).await;
+        let (replayed, _) = all_replayed(directory.path());
         for (node, lives) in [(0, 1), (1, 2), (2, 1)] {
             let Replayed { node: id, lives: judged, unjudged, difference, steps, .. } = &replayed[node];
             assert_eq!((*id, *judged, *unjudged, difference), (node, lives, 0, &None), "{crashed}");
@@ -20,14 +20,14 @@ async fn what_three_processes_record_is_what_their_actor_does() {
 /// Line after line of a record that says something else than what was.
 #[tokio::test]
 async fn the_first_difference_is_named() {
-    let folder = tempfile::tempdir().unwrap();
-    three_with_a_crash(Fate::Lost, folder.path()).await;
-    let (file, before) = lines(folder.path(), 0, 1);
+    let directory = tempfile::tempdir().unwrap();
+    three_with_a_crash(Fate::Lost, directory.path()).await;
+    let (file, before) = lines(directory.path(), 0, 1);
     let told = before.iter().position(|line| line.contains(r#""told":["tea"]"#)).unwrap();
     let mut tampered = before.clone();
     tampered[told] = before[told].replace(r#""told":["tea"]"#, r#""told":["tee"]"#);
     rewrite(&file, &tampered);
-    let difference = all_replayed(folder.path()).0[0].difference.clone().expect("it differs");
+    let difference = all_replayed(directory.path()).0[0].difference.clone().expect("it differs");
     assert_eq!((difference.place.file.clone(), difference.place.line), (file.clone(), told + 1));
     let said = difference.to_string();
     assert!(said.contains(r#"told[0]: recorded "tee", replayed "tea""#), "{said}");
@@ -39,7 +39,7 @@ async fn the_first_difference_is_named() {
     let mut tampered = before.clone();
     tampered[sent] = format!("{}\"changes\":[{}", &before[sent][..start], &before[sent][end + 1..]);
     rewrite(&file, &tampered);
-    let difference = all_replayed(folder.path()).0[0].difference.clone().expect("it differs");
+    let difference = all_replayed(directory.path()).0[0].difference.clone().expect("it differs");
     assert_eq!((difference.place.line, difference.about.as_str()), (sent + 1, "sent[0]"));
     assert_eq!(difference.recorded, "nothing");
 }
@@ -47,14 +47,14 @@ async fn the_first_difference_is_named() {
 /// Somebody restored an old backup, or emptied the disk.
 #[tokio::test]
 async fn a_restart_without_what_was_durable_is_a_difference() {
-    let folder = tempfile::tempdir().unwrap();
-    three_with_a_crash(Fate::Lost, folder.path()).await;
-    let (file, mut lines) = lines(folder.path(), 1, 2);
+    let directory = tempfile::tempdir().unwrap();
+    three_with_a_crash(Fate::Lost, directory.path()).await;
+    let (file, mut lines) = lines(directory.path(), 1, 2);
     let (start, rest) = lines[1].split_once("\"storage\":").unwrap();
     let (_, rest) = rest.split_once(",\"out\"").unwrap();
     lines[1] = format!("{start}\"out\"{rest}");
     rewrite(&file, &lines);
-    let difference = all_replayed(folder.path()).0[1].difference.clone().expect("it differs");
+    let difference = all_replayed(directory.path()).0[1].difference.clone().expect("it differs");
     assert_eq!((difference.place.line, difference.about.as_str()), (2, "the durable value"));
     assert_eq!(difference.recorded, "nothing");
     assert!(difference.came.starts_with("Acceptor"), "{difference}");
@@ -63,9 +63,9 @@ async fn a_restart_without_what_was_durable_is_a_difference() {
 /// Timers, choices, messages, a process that is added, and restarts.
 #[tokio::test]
 async fn everything_that_can_happen_is_recorded() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let (wire, kept) = (Wire::new(), Kept::new());
-    let node = puppet(&wire, &kept, folder.path()).await;
+    let node = puppet(&wire, &kept, directory.path()).await;
     node.request(vec![Do::Arm(1, 1, 2), Do::Arm(2, 60_000, 60_000), Do::Save(3), Do::Send(1, 4)]).await.unwrap();
     node.request(vec![Do::Choose(vec![1, 2, 3]), Do::Cancel(2), Do::Say(5)]).await.unwrap();
     wire.arrives(1, 17).await;
@@ -77,13 +77,13 @@ async fn everything_that_can_happen_is_recorded() {
     }
     assert!(told.contains(&Said::Fired(1)) && told.contains(&Said::Received(1, 17)), "{told:?}");
     node.shutdown().await.unwrap();
-    let again = puppet(&Wire::new(), &kept, folder.path()).await;
+    let again = puppet(&Wire::new(), &kept, directory.path()).await;
     soon(again.indications().next()).await;
     again.shutdown().await.unwrap();
 
-    let replayed = puppet_replayed(folder.path());
+    let replayed = puppet_replayed(directory.path());
     assert_eq!((replayed.difference, replayed.lives), (None, 2));
-    let (_, lines) = lines(folder.path(), 0, 1);
+    let (_, lines) = lines(directory.path(), 0, 1);
     for part in [
         r#""in":{"timer":"1"}"#,
         r#""in":{"choice":{"key":"one","#,
@@ -99,11 +99,11 @@ async fn everything_that_can_happen_is_recorded() {
     }
     assert!(lines.last().unwrap().starts_with(r#"{"end":"#));
     // Another seed, another choice: the value would not stand at its place.
-    let (file, mut tampered) = (folder.path().join("node-0.life-1.part-0.ndjson"), lines);
+    let (file, mut tampered) = (directory.path().join("node-0.life-1.part-0.ndjson"), lines);
     let choice = tampered.iter().position(|line| line.contains(r#""choice":"#)).unwrap();
     tampered[choice] = tampered[choice].replace("\"value\":\"", "\"value\":\"9");
     rewrite(&file, &tampered);
-    let difference = puppet_replayed(folder.path()).difference.expect("it differs");
+    let difference = puppet_replayed(directory.path()).difference.expect("it differs");
     assert_eq!((difference.place.line, difference.about.as_str()), (choice + 1, "the choice"));
 }
 
@@ -111,39 +111,39 @@ async fn everything_that_can_happen_is_recorded() {
 #[tokio::test]
 async fn a_failure_is_recorded_with_its_input() {
     for fatal in [Do::Panic, Do::SendRequest] {
-        let folder = tempfile::tempdir().unwrap();
+        let directory = tempfile::tempdir().unwrap();
         let kept = Kept::new();
-        let node = puppet(&Wire::new(), &kept, folder.path()).await;
+        let node = puppet(&Wire::new(), &kept, directory.path()).await;
         node.request(vec![Do::Save(1)]).await.unwrap();
         assert!(node.request(vec![Do::Save(2), fatal.clone()]).await.is_err());
         until(|| !kept.is_open()).await;
-        let (file, mut lines) = lines(folder.path(), 0, 1);
+        let (file, mut lines) = lines(directory.path(), 0, 1);
         let last = lines.last().unwrap().clone();
         assert!(last.contains(&format!("{fatal:?}")) && !last.contains("\"out\""), "{last}");
-        assert_eq!(puppet_replayed(folder.path()).difference, None);
+        assert_eq!(puppet_replayed(directory.path()).difference, None);
         *lines.last_mut().unwrap() =
             last.replace("}}}", "},\"out\":{\"saved\":2}}}").replace("]}}", "]},\"out\":{\"saved\":2}}}");
         rewrite(&file, &lines);
-        let difference = puppet_replayed(folder.path()).difference.expect("it differs");
+        let difference = puppet_replayed(directory.path()).difference.expect("it differs");
         assert_eq!((difference.place.line, difference.about.as_str()), (lines.len(), "the outcome"), "{difference}");
         *lines.last_mut().unwrap() = last.replace(&format!("{fatal:?}"), "Panic").replace("\"Panic\"", "{\"Say\":1}");
         rewrite(&file, &lines);
-        let difference = puppet_replayed(folder.path()).difference.expect("it differs");
+        let difference = puppet_replayed(directory.path()).difference.expect("it differs");
         assert_eq!((difference.recorded.as_str(), difference.came.as_str()), ("a failure", "success"));
     }
 }
 
 #[tokio::test]
 async fn a_record_is_never_written_over_nor_forgotten() {
-    let folder = tempfile::tempdir().unwrap();
-    let node = puppet(&Wire::new(), &Kept::new(), folder.path()).await;
+    let directory = tempfile::tempdir().unwrap();
+    let node = puppet(&Wire::new(), &Kept::new(), directory.path()).await;
     node.shutdown().await.unwrap();
     let again = || Node::builder(Puppet::default()).processes(2).transport(Wire::new()).store(Kept::new().store());
-    let again_recorded = again().recorded_as("puppet").record_in(folder.path()).start().await;
+    let again_recorded = again().recorded_as("puppet").record_in(directory.path()).start().await;
     let Err(Error::Record(refused)) = again_recorded else {
         panic!("a store that was emptied gives the same life again")
     };
-    assert!(refused.to_string().starts_with(&format!("{}: ", folder.path().display())), "{refused}");
-    let unnamed = again().record_in(folder.path()).start().await.map(drop).unwrap_err();
+    assert!(refused.to_string().starts_with(&format!("{}: ", directory.path().display())), "{refused}");
+    let unnamed = again().record_in(directory.path()).start().await.map(drop).unwrap_err();
     assert!(unnamed.to_string().starts_with("configuration, record.folder: "), "{unnamed}");
 }

@@ -30,7 +30,7 @@ use tokio::net::TcpListener;
 use tokio::task::spawn_blocking;
 
 /// The time for which an answer waits for the search that it has started. Most searches take less.
-const PATIENCE: Duration = Duration::from_millis(700);
+const TIMEOUT: Duration = Duration::from_millis(700);
 
 /// Pages load nothing from other hosts, and run no script but `page.js`.
 const POLICY: &str = "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'self'; img-src data:; \
@@ -103,7 +103,7 @@ impl Site {
         match *asked {
             "stop" => {
                 self.searches.stop(&name);
-                self.searches.wait(&name, PATIENCE);
+                self.searches.wait(&name, TIMEOUT);
             }
             "search" | ".runtocompletion" => self.searches.start(&name, chosen.case, None),
             _ => return Err(nothing()),
@@ -147,7 +147,7 @@ impl Site {
             return known;
         }
         self.searches.start(name, case, wanted);
-        self.searches.wait(name, PATIENCE);
+        self.searches.wait(name, TIMEOUT);
         self.searches.known(name)
     }
 

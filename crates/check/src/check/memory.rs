@@ -19,11 +19,11 @@ pub fn available() -> Option<u64> {
     groups.iter().filter_map(|group| group_allows(group)).chain([machine]).min()
 }
 
-/// Returns the folders of the control groups of a process, given the kernel's list of them (version 1 or 2). A limit
-/// applies to all groups within, so the groups around them are included. Inside a container the list may name folders
-/// that cannot be seen there; the outermost folder is the container's own.
+/// Returns the directories of the control groups of a process, given the kernel's list of them (version 1 or 2). A
+/// limit applies to all groups within, so the groups around them are included. Inside a container the list may name
+/// directories that cannot be seen there; the outermost directory is the container's own.
 fn groups(listed: &str) -> Vec<PathBuf> {
-    let mut folders = Vec::new();
+    let mut directories = Vec::new();
     for line in listed.lines() {
         let [_, controllers, group] = line.splitn(3, ':').collect::<Vec<_>>()[..] else { continue };
         let root = match controllers {
@@ -32,10 +32,11 @@ fn groups(listed: &str) -> Vec<PathBuf> {
             _ => continue,
         };
         let group = format!("{root}{}", group.trim_end_matches('/'));
-        folders
-            .extend(Path::new(&group).ancestors().take_while(|folder| folder.starts_with(root)).map(Path::to_path_buf));
+        directories.extend(
+            Path::new(&group).ancestors().take_while(|directory| directory.starts_with(root)).map(Path::to_path_buf),
+        );
     }
-    folders
+    directories
 }
 
 /// Returns the rest of the limit of a control group. Cached files count as used, except those that were not read
@@ -80,18 +81,18 @@ mod tests {
 
     #[test]
     fn what_a_group_still_allows_is_understood() {
-        let folder = std::env::temp_dir().join(format!("synod-memory-{}", std::process::id()));
-        fs::create_dir_all(&folder).expect("a folder");
-        let write = |file: &str, text: &str| fs::write(folder.join(file), text).expect("a file");
+        let directory = std::env::temp_dir().join(format!("synod-memory-{}", std::process::id()));
+        fs::create_dir_all(&directory).expect("a directory");
+        let write = |file: &str, text: &str| fs::write(directory.join(file), text).expect("a file");
         write("memory.max", "max\n");
         write("memory.current", "500\n");
-        assert_eq!(group_allows(&folder), None, "no limit");
+        assert_eq!(group_allows(&directory), None, "no limit");
         write("memory.max", "1000\n");
-        assert_eq!(group_allows(&folder), Some(500));
+        assert_eq!(group_allows(&directory), Some(500));
         write("memory.stat", "anon 400\ninactive_file_other 7\ninactive_file 100\n");
-        assert_eq!(group_allows(&folder), Some(600));
+        assert_eq!(group_allows(&directory), Some(600));
         write("memory.current", "2000\n");
-        assert_eq!(group_allows(&folder), Some(0));
-        fs::remove_dir_all(&folder).expect("it is there");
+        assert_eq!(group_allows(&directory), Some(0));
+        fs::remove_dir_all(&directory).expect("it is there");
     }
 }

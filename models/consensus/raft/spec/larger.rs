@@ -6,13 +6,13 @@ use synod_testkit::conformance::{Report, Walks};
 
 /// All servers vote. The first ones start one election each, and the first receives `commands`.
 fn cluster(count: usize, candidates: usize, commands: &[u8], crashes: u8) -> Conformance {
-    let patience: &[u8] = (0..count).map(|id| u8::from(id < candidates)).collect::<Vec<_>>().leak();
+    let timeouts: &[u8] = (0..count).map(|id| u8::from(id < candidates)).collect::<Vec<_>>().leak();
     let mut requests = vec![Vec::new(); count];
     requests[0] = commands.iter().zip(1..).map(|(&command, number)| Request::Propose { number, command }).collect();
     let system =
         System::new(servers(count)).script(0, Script::at_any_time(requests[0].clone())).crash_recovery(crashes);
-    let conformance = in_the_words_of("MCRaft", voters(0..count), patient(system, patience));
-    larger(conformance, voters(0..count), patience, crashes).constant("Script", words::requests(&requests))
+    let conformance = in_the_words_of("MCRaft", voters(0..count), patient(system, timeouts));
+    larger(conformance, voters(0..count), timeouts, crashes).constant("Script", words::requests(&requests))
 }
 
 fn assert_conforms_and_commits(report: &Report) {

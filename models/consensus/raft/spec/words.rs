@@ -40,7 +40,7 @@ pub fn state(initial: Configuration, readers: ProcessSet, view: View<'_, Server,
         ("round", volatile(&|state| round(&state.role), round(&Role::Follower))),
         ("msgs", said(view.messages.iter())),
         ("asked", by_process(view.processes.iter().map(|(_, process)| number(process.asked)))),
-        ("timeouts", by_process(view.processes.iter().map(|(_, process)| number(lost_patience(&process.fired))))),
+        ("timeouts", by_process(view.processes.iter().map(|(_, process)| number(election_timeouts(&process.fired))))),
         ("crashes", number(view.spent.crashes)),
     ])
 }

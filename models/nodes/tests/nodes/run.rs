@@ -12,7 +12,7 @@ const TICK: Duration = Duration::from_millis(10);
 
 /// An asynchronous algorithm makes progress only if its timeouts are long enough for the machine. So they are doubled
 /// whenever no operation completes for this long, times their scale.
-const PATIENCE: Duration = Duration::from_millis(1_500);
+const TIMEOUT: Duration = Duration::from_millis(1_500);
 const TIME_SCALE_MAX: u32 = 32;
 
 /// The node that a fault of the network hits.
@@ -167,7 +167,7 @@ impl Run {
                 ));
             }
             let scale = self.clients.cluster.time_scale();
-            if !self.is_synchronous && scale < TIME_SCALE_MAX && progressed.elapsed() > PATIENCE * scale {
+            if !self.is_synchronous && scale < TIME_SCALE_MAX && progressed.elapsed() > TIMEOUT * scale {
                 self.clients.cluster.double_timeouts();
             }
             self.poll()?;

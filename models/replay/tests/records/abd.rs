@@ -18,8 +18,8 @@ fn write(number: u64, value: &str) -> Request<String> {
 }
 
 /// Two write the same, one of them again after a crash, and the third reads.
-fn with_a_crash<A: Keeping>(make: fn(usize) -> A, folder: &Path) {
-    let mut cluster = Cluster::start("abd", make, folder);
+fn with_a_crash<A: Keeping>(make: fn(usize) -> A, directory: &Path) {
+    let mut cluster = Cluster::start("abd", make, directory);
     for id in [0, 1] {
         cluster.request(id, write(7, "tea"));
         assert_eq!(cluster.told(id), Indication::Written { number: 7 });
@@ -39,19 +39,19 @@ fn register<V>(processes: usize) -> Abd<V, Majority> {
 
 #[test]
 fn what_three_nodes_did_is_allowed_by_the_spec() {
-    let folders = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
-    with_a_crash(register, folders[0].path());
-    with_a_crash(|n| Stubborn::new(register(n)), folders[1].path());
-    for folder in folders {
+    let directories = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
+    with_a_crash(register, directories[0].path());
+    with_a_crash(|n| Stubborn::new(register(n)), directories[1].path());
+    for directory in directories {
         let actions = ["NextBegin", "NextAnswer", "NextCollect", "NextStore", "NextCount", "NextCrash"];
-        is_allowed(&judged(&judge(), folder.path()), &actions);
+        is_allowed(&judged(&judge(), directory.path()), &actions);
     }
 }
 
 #[test]
 fn who_does_not_wait_for_an_answer_is_judged_by_the_actor_alone() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut cluster = Cluster::start("abd", register, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    let mut cluster = Cluster::start("abd", register, directory.path());
     for id in [1, 2] {
         cluster.request(id, write(1, "tea"));
         cluster.told(id);
@@ -62,7 +62,7 @@ fn who_does_not_wait_for_an_answer_is_judged_by_the_actor_alone() {
     cluster.request(0, write(2, "milk"));
     cluster.shut_down();
     let reason = "an application did not wait for a response, but the specification requires it";
-    is_not_judged(&judged(&judge(), folder.path()), reason);
+    is_not_judged(&judged(&judge(), directory.path()), reason);
 }
 
 /// What a process does not save does not count for the spec.
@@ -71,12 +71,12 @@ fn who_does_not_save_its_version_is_refused() {
     fn make<V>(processes: usize) -> version_not_saved::Abd<V, Majority> {
         version_not_saved::Abd::many_writers(Majority::new(processes))
     }
-    let folder = tempfile::tempdir().unwrap();
-    let cluster = Cluster::start("abd", make, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    let cluster = Cluster::start("abd", make, directory.path());
     cluster.request(0, write(1, "tea"));
     cluster.told(0);
     cluster.shut_down();
     let mutant = Actor::new("abd", make)
         .with_numbered_spec(make, number, |run| hold(version_not_saved::spec::sharing, make, run));
-    is_refused(&judged(&mutant, folder.path()), "deliver", "Collect");
+    is_refused(&judged(&mutant, directory.path()), "deliver", "Collect");
 }

@@ -19,8 +19,8 @@ fn say<A: Talking>(cluster: &Cluster<'_, A>, id: usize, word: &str) {
 }
 
 /// Two of three broadcast, one of them the same word twice; then the third is killed, and they go on.
-fn talk<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, folder: &Path) {
-    let mut cluster = Cluster::start(algorithm, make, folder);
+fn talk<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, directory: &Path) {
+    let mut cluster = Cluster::start(algorithm, make, directory);
     say(&cluster, 0, "tea");
     say(&cluster, 1, "milk");
     say(&cluster, 0, "tea");
@@ -45,9 +45,9 @@ fn judge(algorithm: &str) -> Box<dyn Judge> {
 }
 
 fn is_allowed_in<A: Talking>(judge: &dyn Judge, make: fn(usize) -> A, actions: &[&str]) {
-    let folder = tempfile::tempdir().unwrap();
-    talk(judge.algorithm(), make, folder.path());
-    is_allowed(&judged(judge, folder.path()), actions);
+    let directory = tempfile::tempdir().unwrap();
+    talk(judge.algorithm(), make, directory.path());
+    is_allowed(&judged(judge, directory.path()), actions);
 }
 
 #[test]
@@ -84,8 +84,8 @@ fn rounds_of_paxos_are_allowed_by_their_spec() {
 }
 
 /// What one broadcasts, another delivers.
-fn one_word<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, folder: &Path) {
-    let cluster = Cluster::start(algorithm, make, folder);
+fn one_word<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, directory: &Path) {
+    let cluster = Cluster::start(algorithm, make, directory);
     say(&cluster, 0, "tea");
     cluster.told(1);
     cluster.shut_down();
@@ -94,11 +94,11 @@ fn one_word<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, folder: &
 #[test]
 fn who_does_not_deliver_its_own_is_refused() {
     use wrong::best_effort::forgets_itself::BestEffort;
-    let folder = tempfile::tempdir().unwrap();
-    one_word("best_effort", BestEffort::<String>::new, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    one_word("best_effort", BestEffort::<String>::new, directory.path());
     let mutant =
         alone("best_effort", BestEffort::new, BestEffort::new, wrong::best_effort::forgets_itself::spec::broadcasting);
-    is_refused(&judged(&mutant, folder.path()), "request", "Broadcast");
+    is_refused(&judged(&mutant, directory.path()), "request", "Broadcast");
 }
 
 #[test]
@@ -107,10 +107,10 @@ fn who_relays_nothing_is_refused() {
     fn make<P: Data>(processes: usize) -> Linked<Eager<P>> {
         on_links(Eager::new(processes))
     }
-    let folder = tempfile::tempdir().unwrap();
-    one_word("eager", make, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    one_word("eager", make, directory.path());
     let mutant = over_links("eager", make, make, Eager::new, wrong::eager::relays_nothing::spec::broadcasting);
-    is_refused(&judged(&mutant, folder.path()), "deliver", "Receive");
+    is_refused(&judged(&mutant, directory.path()), "deliver", "Receive");
 }
 
 #[test]
@@ -119,10 +119,10 @@ fn who_delivers_without_a_quorum_is_refused() {
     fn make<P>(processes: usize) -> Uniform<P> {
         Uniform::new(Majority::new(processes))
     }
-    let folder = tempfile::tempdir().unwrap();
-    one_word("uniform", make, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    one_word("uniform", make, directory.path());
     let mutant = alone("uniform", make, make, wrong::uniform::delivers_at_once::spec::broadcasting);
-    is_refused(&judged(&mutant, folder.path()), "request", "Broadcast");
+    is_refused(&judged(&mutant, directory.path()), "request", "Broadcast");
 }
 
 #[test]
@@ -131,21 +131,21 @@ fn who_depends_on_nothing_that_it_heard_is_refused() {
     fn make<P: Data>(processes: usize) -> Stack<Causal<P>, Eager<Clocked<P>>> {
         Stack::new(Causal::new(), Eager::new(processes))
     }
-    let folder = tempfile::tempdir().unwrap();
-    let cluster = Cluster::start("causal", make, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    let cluster = Cluster::start("causal", make, directory.path());
     say(&cluster, 0, "tea?");
     cluster.told(1);
     say(&cluster, 1, "yes");
     cluster.told(2);
     cluster.shut_down();
     let mutant = alone("causal", make, make, wrong::causal::depends_on_its_own_alone::spec::broadcasting);
-    is_refused(&judged(&mutant, folder.path()), "request", "Broadcast");
+    is_refused(&judged(&mutant, directory.path()), "request", "Broadcast");
 }
 
 #[test]
 fn who_was_started_again_is_judged_by_the_actor_alone() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut cluster = Cluster::start("eager", |n| on_links(Eager::new(n)), folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    let mut cluster = Cluster::start("eager", |n| on_links(Eager::new(n)), directory.path());
     say(&cluster, 0, "tea");
     cluster.told(2);
     cluster.kill(2);
@@ -154,5 +154,5 @@ fn who_was_started_again_is_judged_by_the_actor_alone() {
     cluster.told(2);
     cluster.shut_down();
     let reason = "a node restarted, but the specification assumes crash-stop failures";
-    is_not_judged(&judged(&*judge("eager"), folder.path()), reason);
+    is_not_judged(&judged(&*judge("eager"), directory.path()), reason);
 }

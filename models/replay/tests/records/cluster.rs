@@ -12,7 +12,7 @@ use tokio::runtime::{Builder, Runtime};
 pub struct Cluster<'f, A: Runnable> {
     algorithm: &'static str,
     make: fn(usize) -> A,
-    folder: &'f Path,
+    directory: &'f Path,
     hub: Hub<A::Wire>,
     stores: Vec<Memory<A::Storage>>,
     nodes: Vec<Option<(Runtime, Handle<A::Request, A::Indication>)>>,
@@ -24,9 +24,9 @@ async fn soon<T>(what: impl Future<Output = T>) -> T {
 
 impl<'f, A: Runnable> Cluster<'f, A> {
     /// Starts three nodes.
-    pub fn start(algorithm: &'static str, make: fn(usize) -> A, folder: &'f Path) -> Self {
+    pub fn start(algorithm: &'static str, make: fn(usize) -> A, directory: &'f Path) -> Self {
         let stores = (0..3).map(|_| Memory::new()).collect();
-        let mut cluster = Cluster { algorithm, make, folder, hub: Hub::new(), stores, nodes: Vec::new() };
+        let mut cluster = Cluster { algorithm, make, directory, hub: Hub::new(), stores, nodes: Vec::new() };
         cluster.nodes = (0..3).map(|id| Some(cluster.node(id))).collect();
         cluster
     }
@@ -34,7 +34,7 @@ impl<'f, A: Runnable> Cluster<'f, A> {
     fn node(&self, id: usize) -> (Runtime, Handle<A::Request, A::Indication>) {
         let runtime = Builder::new_multi_thread().worker_threads(1).enable_time().build().unwrap();
         let node = Node::builder((self.make)(3)).id(id).processes(3).transport(self.hub.transport());
-        let node = node.store(self.stores[id].clone()).recorded_as(self.algorithm).record_in(self.folder);
+        let node = node.store(self.stores[id].clone()).recorded_as(self.algorithm).record_in(self.directory);
         // Earlier releases restarted crash-stop algorithms, so records of that exist.
         let node = node.allow_restart();
         let handle = runtime.block_on(node.start()).unwrap();

@@ -14,8 +14,8 @@ use synod::runtime::replay::Records;
 use synod_models::conformance::Report;
 use synod_replay::{Judge, Judgement, Verdict};
 
-fn judged(judge: &dyn Judge, folder: &Path) -> Judgement {
-    judge.judge(&Records::open([folder]).unwrap(), usize::MAX).unwrap()
+fn judged(judge: &dyn Judge, directory: &Path) -> Judgement {
+    judge.judge(&Records::open([directory]).unwrap(), usize::MAX).unwrap()
 }
 
 /// The spec allows what all nodes did, and they took these of its actions.

@@ -14,8 +14,8 @@ fn propose(value: &str) -> Propose<String> {
 }
 
 /// One decides, another is killed and comes back, and proposes another value.
-fn with_a_crash(folder: &Path) {
-    let mut cluster = Cluster::start("paxos", |n| Paxos::<String, _>::new(Majority::new(n)), folder);
+fn with_a_crash(directory: &Path) {
+    let mut cluster = Cluster::start("paxos", |n| Paxos::<String, _>::new(Majority::new(n)), directory);
     cluster.request(0, propose("tea"));
     let tea = Decide("tea".to_string());
     assert_eq!((cluster.told(0), cluster.told(1)), (tea.clone(), tea));
@@ -34,9 +34,9 @@ fn with_a_crash(folder: &Path) {
 
 #[test]
 fn what_three_nodes_did_is_allowed_by_the_spec() {
-    let folder = tempfile::tempdir().unwrap();
-    with_a_crash(folder.path());
-    let judgement = judged(&judge(), folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    with_a_crash(directory.path());
+    let judgement = judged(&judge(), directory.path());
     let actions = ["NextPropose", "NextPrepare", "NextPromise", "NextAccept", "NextAccepted", "NextLearn", "NextCrash"];
     is_allowed(&judgement, &actions);
     assert_eq!(judgement.nodes.iter().map(|node| node.lives).collect::<Vec<_>>(), [1, 2, 1]);
@@ -45,19 +45,19 @@ fn what_three_nodes_did_is_allowed_by_the_spec() {
 
 #[test]
 fn of_a_long_run_the_first_steps_are_held_against_the_spec() {
-    let folder = tempfile::tempdir().unwrap();
-    with_a_crash(folder.path());
-    let judgement = judge().judge(&Records::open([folder.path()]).unwrap(), 5).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    with_a_crash(directory.path());
+    let judgement = judge().judge(&Records::open([directory.path()]).unwrap(), 5).unwrap();
     assert!(judgement.is_ok() && judgement.is_incomplete(), "{judgement:?}");
     assert!(matches!(judgement.spec, Verdict::Judged { steps: 5, taken: 6.., crashes: 0, .. }), "{judgement:?}");
 }
 
 #[test]
 fn what_fewer_nodes_did_is_judged_by_the_actor_alone() {
-    let folder = tempfile::tempdir().unwrap();
-    with_a_crash(folder.path());
-    std::fs::remove_file(folder.path().join("node-2.life-1.part-0.ndjson")).unwrap();
-    let judgement = judged(&judge(), folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    with_a_crash(directory.path());
+    std::fs::remove_file(directory.path().join("node-2.life-1.part-0.ndjson")).unwrap();
+    let judgement = judged(&judge(), directory.path());
     assert_eq!(judgement.nodes.len(), 2);
     is_not_judged(&judgement, "the recording of node 2 is missing (3 nodes in total)");
 }
@@ -69,13 +69,13 @@ fn forgetful<V>(processes: usize) -> vote_not_told::Paxos<V, Majority> {
 /// Actors that do what they recorded, which is not what the spec allows.
 #[test]
 fn what_a_mutant_did_is_refused_by_the_spec() {
-    let folder = tempfile::tempdir().unwrap();
-    let cluster = Cluster::start("paxos", forgetful::<String>, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    let cluster = Cluster::start("paxos", forgetful::<String>, directory.path());
     cluster.request(0, propose("tea"));
     assert_eq!(cluster.told(0), Decide("tea".to_string()));
     cluster.request(0, propose("milk"));
     cluster.shut_down();
     let mutant = Actor::new("paxos", forgetful::<Json>)
         .with_spec(|run| hold(vote_not_told::spec::in_the_words_of, forgetful, run));
-    is_refused(&judged(&mutant, folder.path()), "request", "Propose");
+    is_refused(&judged(&mutant, directory.path()), "request", "Propose");
 }

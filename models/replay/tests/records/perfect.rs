@@ -19,8 +19,8 @@ fn send<A: Linking>(cluster: &Cluster<'_, A>, from: usize, to: usize, message: &
 }
 
 /// They send to one another, and one is killed and comes back.
-fn with_a_crash<A: Linking>(make: fn(usize) -> A, folder: &Path) {
-    let mut cluster = Cluster::start("perfect", make, folder);
+fn with_a_crash<A: Linking>(make: fn(usize) -> A, directory: &Path) {
+    let mut cluster = Cluster::start("perfect", make, directory);
     send(&cluster, 0, 1, "tea");
     send(&cluster, 1, 2, "milk");
     cluster.kill(1);
@@ -31,10 +31,10 @@ fn with_a_crash<A: Linking>(make: fn(usize) -> A, folder: &Path) {
 
 #[test]
 fn what_three_nodes_did_is_allowed_by_the_spec() {
-    let folder = tempfile::tempdir().unwrap();
-    with_a_crash(|_| PerfectLinks::new(), folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    with_a_crash(|_| PerfectLinks::new(), directory.path());
     let actions = ["NextSend", "NextReceive", "NextAcknowledge", "NextCrash", "NextRecover"];
-    is_allowed(&judged(&judge(), folder.path()), &actions);
+    is_allowed(&judged(&judge(), directory.path()), &actions);
 }
 
 #[test]
@@ -42,9 +42,9 @@ fn who_does_not_save_its_incarnation_is_refused() {
     fn make<M>(_: usize) -> incarnation_not_saved::PerfectLinks<M> {
         incarnation_not_saved::PerfectLinks::new()
     }
-    let folder = tempfile::tempdir().unwrap();
-    with_a_crash(make, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    with_a_crash(make, directory.path());
     let mutant = Actor::new("perfect", make)
         .with_numbered_spec(make, number, |run| hold(incarnation_not_saved::spec::sending, make, run));
-    is_refused(&judged(&mutant, folder.path()), "recover", "Recover");
+    is_refused(&judged(&mutant, directory.path()), "recover", "Recover");
 }

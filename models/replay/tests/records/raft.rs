@@ -48,8 +48,8 @@ fn propose(cluster: &Cluster<'_, Raft<Story>>, id: usize, number: &mut u64, comm
 }
 
 /// A story is told by three nodes, of which one is killed and comes back.
-fn with_a_crash(folder: &Path) {
-    let mut cluster = Cluster::start("raft", server, folder);
+fn with_a_crash(directory: &Path) {
+    let mut cluster = Cluster::start("raft", server, directory);
     let mut number = 0;
     assert_eq!(propose(&cluster, 0, &mut number, "once "), "once ");
     assert_eq!(propose(&cluster, 1, &mut number, "upon "), "once upon ");
@@ -61,41 +61,44 @@ fn with_a_crash(folder: &Path) {
 
 #[test]
 fn what_three_nodes_did_is_allowed_by_the_spec() {
-    let folder = tempfile::tempdir().unwrap();
-    with_a_crash(folder.path());
-    let judgement = judged(&judge(), folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    with_a_crash(directory.path());
+    let judgement = judged(&judge(), directory.path());
     is_allowed(&judgement, &["NextTimeout", "NextStand", "NextLead", "NextSay", "NextCommit", "NextRequest"]);
 }
 
 /// A follower says that it was told something else than what it passed on.
 #[test]
 fn an_altered_record_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    with_a_crash(folder.path());
-    let file = folder.path().join("node-1.life-1.part-0.ndjson");
+    let directory = tempfile::tempdir().unwrap();
+    with_a_crash(directory.path());
+    let file = directory.path().join("node-1.life-1.part-0.ndjson");
     let record = std::fs::read_to_string(&file).unwrap();
     let altered = record.replacen(r#""command":"upon ""#, r#""command":"down ""#, 1);
     assert_ne!(record, altered);
     std::fs::write(&file, altered).unwrap();
-    let judgement = judged(&judge(), folder.path());
+    let judgement = judged(&judge(), directory.path());
     assert!(judgement.nodes[1].difference.is_some() && !judgement.is_ok(), "{judgement:?}");
 }
 
 #[test]
 fn reads_are_unknown_to_the_spec() {
-    let folder = tempfile::tempdir().unwrap();
-    let cluster = Cluster::start("raft", server, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    let cluster = Cluster::start("raft", server, directory.path());
     cluster.request(0, Request::Read { number: 1, query: String::new() });
     cluster.shut_down();
-    is_not_judged(&judged(&judge(), folder.path()), "recordings with reads are not checked against the specification");
+    is_not_judged(
+        &judged(&judge(), directory.path()),
+        "recordings with reads are not checked against the specification",
+    );
 }
 
 #[test]
 fn leaders_that_look_for_a_quorum_are_unknown_to_the_spec() {
-    let folder = tempfile::tempdir().unwrap();
-    let cluster = Cluster::start("raft", |count| server(count).check_quorum(), folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    let cluster = Cluster::start("raft", |count| server(count).check_quorum(), directory.path());
     assert_eq!(propose(&cluster, 0, &mut 0, "once"), "once");
     cluster.shut_down();
     let reason = "recordings with check_quorum are not checked against the specification";
-    is_not_judged(&judged(&judge(), folder.path()), reason);
+    is_not_judged(&judged(&judge(), directory.path()), reason);
 }

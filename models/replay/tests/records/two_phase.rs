@@ -39,9 +39,9 @@ fn make(_: usize) -> TwoPhase {
 
 /// A transaction is committed, the next of the same coordinator refused; another coordinator is killed before it
 /// decides.
-fn three_transactions(folder: &Path) {
+fn three_transactions(directory: &Path) {
     let [first, second, other] = [transaction(0, 1), transaction(0, 2), transaction(1, 7)];
-    let mut cluster = Cluster::start("two_phase", make, folder);
+    let mut cluster = Cluster::start("two_phase", make, directory);
     vote(&cluster, 1, first, Vote::Yes);
     commit(&cluster, first);
     vote(&cluster, 2, first, Vote::Yes);
@@ -61,9 +61,9 @@ fn three_transactions(folder: &Path) {
 
 #[test]
 fn what_three_nodes_did_is_allowed_by_the_spec() {
-    let folder = tempfile::tempdir().unwrap();
-    three_transactions(folder.path());
-    let judgement = judged(&judge(), folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    three_transactions(directory.path());
+    let judgement = judged(&judge(), directory.path());
     let actions = ["NextBegin", "NextCount", "NextAcknowledged", "NextSay", "NextQuestion", "NextLearn", "NextCrash"];
     is_allowed(&judgement, &actions);
     is_allowed(&judgement, &["NextRecover"]);
@@ -75,23 +75,23 @@ fn who_does_not_wait_for_votes_is_refused() {
     fn make(_: usize) -> missing_vote_ignored::TwoPhase {
         missing_vote_ignored::TwoPhase::new(Duration::from_secs(20), Duration::from_millis(50))
     }
-    let folder = tempfile::tempdir().unwrap();
-    let cluster = Cluster::start("two_phase", make, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    let cluster = Cluster::start("two_phase", make, directory.path());
     let transaction = transaction(0, 1);
     commit(&cluster, transaction);
     vote(&cluster, 1, transaction, Vote::Yes);
     decides(&cluster, 0, transaction, Decision::Commit);
     cluster.shut_down();
     let mutant = Actor::new("two_phase", make).with_spec(|run| hold(missing_vote_ignored::spec::committing, make, run));
-    is_refused(&judged(&mutant, folder.path()), "deliver", "Count");
+    is_refused(&judged(&mutant, directory.path()), "deliver", "Count");
 }
 
 #[test]
 fn what_the_spec_does_not_know_is_not_judged() {
-    let folder = tempfile::tempdir().unwrap();
-    let cluster = Cluster::start("two_phase", make, folder.path());
+    let directory = tempfile::tempdir().unwrap();
+    let cluster = Cluster::start("two_phase", make, directory.path());
     cluster.request(0, Request::Commit { number: 1, participants: [0, 1].map(Id::from).into_iter().collect() });
     cluster.shut_down();
     let reason = "transaction 1 of node 0 has its coordinator as a participant, which the specification does not model";
-    is_not_judged(&judged(&judge(), folder.path()), reason);
+    is_not_judged(&judged(&judge(), directory.path()), reason);
 }

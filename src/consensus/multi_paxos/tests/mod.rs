@@ -216,7 +216,7 @@ fn requests_are_answered_without_a_heartbeat_at_the_stated_cost() {
 }
 
 #[test]
-fn a_server_with_an_empty_log_takes_the_lead_and_nobody_loses_patience_meanwhile() {
+fn a_server_with_an_empty_log_takes_the_lead_and_no_server_times_out_meanwhile() {
     let mut cluster = Checked::new(paxos(3, 2).snapshots(Compaction { after: 20, keep: 0, ahead: 0 }));
     cluster.settle(0, ELECTION, &[2]);
     (1..=25).for_each(|number| _ = cluster.settle(0, propose(number), &[2]));

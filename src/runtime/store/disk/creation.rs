@@ -1,7 +1,7 @@
 //! Creates new storage in its own directory, durably or not at all.
 
 use super::database::Contained;
-use super::folder::{create_private_folder, private_file, sync_folder};
+use super::directory::{create_private_directory, private_file, sync_directory};
 use super::medium::Medium;
 use super::{FILE, Fault, Owner, head, journal, locked};
 use std::fs::{self, File};
@@ -17,28 +17,28 @@ const LOST_AND_FOUND: &str = "lost+found";
 /// Creates a store and opens it. The file is locked from the beginning, so nobody else can open it before or after it
 /// is whole.
 pub(super) fn create<T>(
-    folder: &Path,
+    directory: &Path,
     owner: &Owner,
     open: impl FnOnce(Medium) -> Result<T, Fault>,
 ) -> Result<T, Fault> {
     let head = head::encode(owner)?;
     let mut made = Made::default();
-    made.folder(folder)?;
+    made.directory(directory)?;
     // Named before any other file of a store, by which fewer people would know it.
-    if folder.join(FILE).exists() {
+    if directory.join(FILE).exists() {
         return Err(Fault::NotEmpty { found: FILE.into() });
     }
-    for entry in fs::read_dir(folder)? {
+    for entry in fs::read_dir(directory)? {
         let name = entry?.file_name();
         if name != LOST_AND_FOUND {
             return Err(Fault::NotEmpty { found: name.into() });
         }
     }
-    let medium = locked(made.file(folder.join(UNFINISHED))?, folder, true)?;
+    let medium = locked(made.file(directory.join(UNFINISHED))?, directory, true)?;
     write_new(medium.clone(), &head)?;
     let opened = open(medium)?;
-    made.rename(folder.join(FILE))?;
-    made.sync_names(folder)?;
+    made.rename(directory.join(FILE))?;
+    made.sync_names(directory)?;
     made.keep();
     Ok(opened)
 }
@@ -51,25 +51,25 @@ pub(super) fn write_new(medium: Medium, head: &[u8]) -> Result<(), Fault> {
     Ok(medium.sync_data()?)
 }
 
-/// The files and folders created so far. They are removed again unless the creation succeeds.
+/// The files and directories created so far. They are removed again unless the creation succeeds.
 #[derive(Default)]
 struct Made {
-    /// The folders, each within the one before.
-    folders: Vec<PathBuf>,
+    /// The directories, each within the one before.
+    directories: Vec<PathBuf>,
     file: Option<PathBuf>,
 }
 
 impl Made {
-    /// Creates a folder, and those above it that do not exist.
-    fn folder(&mut self, folder: &Path) -> io::Result<()> {
-        let is_missing = |folder: &&Path| !folder.as_os_str().is_empty() && !folder.exists();
-        let missing: Vec<_> = folder.ancestors().take_while(is_missing).collect();
-        for (height, folder) in missing.into_iter().enumerate().rev() {
-            // The folders above may be shared with other users.
-            match if height == 0 { create_private_folder(folder) } else { fs::create_dir(folder) } {
-                Ok(()) => self.folders.push(folder.into()),
+    /// Creates a directory, and those above it that do not exist.
+    fn directory(&mut self, directory: &Path) -> io::Result<()> {
+        let is_missing = |directory: &&Path| !directory.as_os_str().is_empty() && !directory.exists();
+        let missing: Vec<_> = directory.ancestors().take_while(is_missing).collect();
+        for (height, directory) in missing.into_iter().enumerate().rev() {
+            // The directories above may be shared with other users.
+            match if height == 0 { create_private_directory(directory) } else { fs::create_dir(directory) } {
+                Ok(()) => self.directories.push(directory.into()),
                 // Another process was faster, or the name ends in "..".
-                Err(_) if folder.is_dir() => {}
+                Err(_) if directory.is_dir() => {}
                 Err(error) => return Err(error),
             }
         }
@@ -94,27 +94,27 @@ impl Made {
         Ok(())
     }
 
-    /// Makes the names of the new folders and of the file in the last one durable.
-    fn sync_names(&self, folder: &Path) -> io::Result<()> {
-        let folder = folder.canonicalize()?;
-        sync_folder(&folder)?;
-        for made in &self.folders {
-            match made.canonicalize()?.parent().map_or(Ok(()), sync_folder) {
-                // A user may be allowed to write to a folder, and not to read it.
+    /// Makes the names of the new directories and of the file in the last one durable.
+    fn sync_names(&self, directory: &Path) -> io::Result<()> {
+        let directory = directory.canonicalize()?;
+        sync_directory(&directory)?;
+        for made in &self.directories {
+            match made.canonicalize()?.parent().map_or(Ok(()), sync_directory) {
+                // A user may be allowed to write to a directory, and not to read it.
                 Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {}
                 synced => synced?,
             }
         }
-        if let (true, Some(above)) = (self.folders.is_empty(), folder.parent()) {
-            // Another process may have created the folder just now. If it has always existed, the folder above it may
-            // refuse.
-            sync_folder(above).ok();
+        if let (true, Some(above)) = (self.directories.is_empty(), directory.parent()) {
+            // Another process may have created the directory just now. If it has always existed, the directory above it
+            // may refuse.
+            sync_directory(above).ok();
         }
         Ok(())
     }
 
     fn keep(mut self) {
-        (self.folders, self.file) = Default::default();
+        (self.directories, self.file) = Default::default();
     }
 }
 
@@ -123,9 +123,9 @@ impl Drop for Made {
         if let Some(file) = &self.file {
             fs::remove_file(file).ok();
         }
-        for folder in self.folders.iter().rev() {
-            // The folder stays if somebody else has put a file there.
-            fs::remove_dir(folder).ok();
+        for directory in self.directories.iter().rev() {
+            // The directory stays if somebody else has put a file there.
+            fs::remove_dir(directory).ok();
         }
     }
 }

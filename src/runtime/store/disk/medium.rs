@@ -1,7 +1,7 @@
 //! The storage medium: a file, or a simulated file in tests. It holds both the [header](super::head) and the database.
 //! Sibling files may hold the [log](super::log) and the [pieces](super::pieces).
 
-use super::folder::{private_file, sync_folder};
+use super::directory::{private_file, sync_directory};
 use super::head::{self, Boot};
 use redb::StorageBackend;
 use redb::backends::FileBackend;
@@ -30,21 +30,21 @@ pub(super) trait Ground: StorageBackend {
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium>;
 }
 
-/// A file in a folder.
+/// A file in a directory.
 #[derive(Debug)]
-pub(super) struct InFolder {
+pub(super) struct InDirectory {
     file: FileBackend,
-    folder: PathBuf,
+    directory: PathBuf,
     is_writable: bool,
 }
 
-impl InFolder {
-    pub fn new(file: File, folder: PathBuf, is_writable: bool) -> Result<Self, redb::Error> {
-        Ok(InFolder { file: FileBackend::new(file)?, folder, is_writable })
+impl InDirectory {
+    pub fn new(file: File, directory: PathBuf, is_writable: bool) -> Result<Self, redb::Error> {
+        Ok(InDirectory { file: FileBackend::new(file)?, directory, is_writable })
     }
 }
 
-impl StorageBackend for InFolder {
+impl StorageBackend for InDirectory {
     fn len(&self) -> io::Result<u64> {
         self.file.len()
     }
@@ -66,20 +66,20 @@ impl StorageBackend for InFolder {
     }
 }
 
-impl Ground for InFolder {
+impl Ground for InDirectory {
     fn boot(&self) -> Boot {
         let name = fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default();
         u128::from_str_radix(&name.trim().replace('-', ""), 16).map_or(Boot::UNNAMED, Boot)
     }
 
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium> {
-        let path = self.folder.join(name);
+        let path = self.directory.join(name);
         let file = private_file().read(true).write(self.is_writable).create(wanted).truncate(false).open(path)?;
         // Also if it exists: the process that created it may have been killed before this sync.
         if wanted {
-            sync_folder(&self.folder)?;
+            sync_directory(&self.directory)?;
         }
-        Ok(Arc::new(InFolder::new(file, self.folder.clone(), self.is_writable).map_err(io::Error::other)?))
+        Ok(Arc::new(InDirectory::new(file, self.directory.clone(), self.is_writable).map_err(io::Error::other)?))
     }
 }
 

@@ -53,9 +53,9 @@
 
 mod creation;
 mod database;
+mod directory;
 mod entry;
 mod error;
-mod folder;
 mod form;
 mod head;
 mod journal;
@@ -69,8 +69,8 @@ mod saving;
 mod tests;
 mod writing;
 
+pub(in crate::runtime) use directory::{private_file, sync_directory};
 pub use error::{Error, Fault};
-pub(in crate::runtime) use folder::{private_file, sync_folder};
 pub use form::{Changes, Form, Whole};
 
 use super::{History, Store};
@@ -78,7 +78,7 @@ use database::Contained;
 use entry::Extent;
 use head::Boot;
 use log::Log;
-use medium::{InFolder, Medium, Rehearsal};
+use medium::{InDirectory, Medium, Rehearsal};
 use pieces::{Pieces, Place};
 use reader::Read;
 use redb::Database;
@@ -93,7 +93,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use writing::Writing;
 
-/// The name of the store's file in its folder.
+/// The name of the store's file in its directory.
 const FILE: &str = "synod.store";
 
 /// The owner of a node's storage. Opening it as any other owner fails.
@@ -133,19 +133,19 @@ impl Display for Owner {
 /// use synod::runtime::store::{Disk, Owner};
 /// use synod::stateright::actor::Id;
 ///
-/// # let folder = tempfile::tempdir()?;
+/// # let directory = tempfile::tempdir()?;
 /// let owner = Owner { cluster: "kitchen".into(), node: Id::from(0), algorithm: "shopping".into() };
-/// let mut store: Disk<String> = Disk::create(folder.path(), &owner)?;
+/// let mut store: Disk<String> = Disk::create(directory.path(), &owner)?;
 /// assert_eq!(store.start()?, (1, None));
 /// store.save(&"milk".to_string())?;
 /// drop(store);
 ///
-/// let mut store: Disk<String> = Disk::open(folder.path(), &owner)?;
+/// let mut store: Disk<String> = Disk::open(directory.path(), &owner)?;
 /// assert_eq!(store.start()?, (2, Some("milk".to_string())));
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 pub struct Disk<S, F = Whole> {
-    folder: PathBuf,
+    directory: PathBuf,
     owner: Owner,
     medium: Medium,
     /// The database; `None` once a call has failed.
@@ -186,10 +186,10 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     ///
     /// Fails with [`Fault::NotEmpty`], [`Fault::NameTooLong`], or an error of [`open`](Disk::open). Anything that the
     /// call created is then removed.
-    pub fn create(folder: impl AsRef<Path>, owner: &Owner) -> Result<Self, Error> {
-        let folder = folder.as_ref();
-        let created = creation::create(folder, owner, |medium| Self::open_on(medium, folder, owner));
-        created.map_err(|fault| Error { folder: folder.into(), fault })
+    pub fn create(directory: impl AsRef<Path>, owner: &Owner) -> Result<Self, Error> {
+        let directory = directory.as_ref();
+        let created = creation::create(directory, owner, |medium| Self::open_on(medium, directory, owner));
+        created.map_err(|fault| Error { folder: directory.into(), fault })
     }
 
     /// Opens this node's existing storage, and verifies all of it. The storage stays locked until it is dropped.
@@ -199,10 +199,10 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Fails with [`Fault::Vanished`], [`Fault::InUse`], [`Fault::Foreign`], [`Fault::Newer`], [`Fault::Unsynced`],
     /// [`Fault::Torn`] or [`Fault::Mistyped`], without changing the files. Fails with [`Fault::Full`] or [`Fault::Io`]
     /// if the operating system reports an error.
-    pub fn open(folder: impl AsRef<Path>, owner: &Owner) -> Result<Self, Error> {
-        let folder = folder.as_ref();
-        let opened = existing(folder, true).and_then(|medium| Self::open_on(medium, folder, owner));
-        opened.map_err(|fault| Error { folder: folder.into(), fault })
+    pub fn open(directory: impl AsRef<Path>, owner: &Owner) -> Result<Self, Error> {
+        let directory = directory.as_ref();
+        let opened = existing(directory, true).and_then(|medium| Self::open_on(medium, directory, owner));
+        opened.map_err(|fault| Error { folder: directory.into(), fault })
     }
 
     /// Returns the last saved value of a stopped node's storage, after verifying all of it. Nothing is written, so the
@@ -211,14 +211,14 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// # Errors
     ///
     /// Fails like [`open`](Disk::open), except that storage whose `fsync` has failed is read too.
-    pub fn read(folder: impl AsRef<Path>, owner: &Owner) -> Result<Option<S>, Error> {
-        let folder = folder.as_ref();
-        let read =
-            existing(folder, false).and_then(|medium| rehearse::<S, F>(&medium, own_head(&medium, owner)?.witnessed));
-        read.map(|read| read.value).map_err(|fault| Error { folder: folder.into(), fault })
+    pub fn read(directory: impl AsRef<Path>, owner: &Owner) -> Result<Option<S>, Error> {
+        let directory = directory.as_ref();
+        let read = existing(directory, false)
+            .and_then(|medium| rehearse::<S, F>(&medium, own_head(&medium, owner)?.witnessed));
+        read.map(|read| read.value).map_err(|fault| Error { folder: directory.into(), fault })
     }
 
-    fn open_on(medium: Medium, folder: &Path, owner: &Owner) -> Result<Self, Fault> {
+    fn open_on(medium: Medium, directory: &Path, owner: &Owner) -> Result<Self, Fault> {
         let head = own_head(&medium, owner)?;
         match head.unsynced {
             None => {}
@@ -230,7 +230,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         }
         let Read { extent, value: found, places, log } = rehearse::<S, F>(&medium, head.witnessed)?;
         Ok(Disk {
-            folder: folder.into(),
+            directory: directory.into(),
             owner: head.owner,
             database: Some(Contained::open(medium.clone())?),
             medium,
@@ -265,7 +265,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     fn try_with<T>(&mut self, act: impl FnOnce(&mut Self, &Database) -> Result<T, Fault>) -> Result<T, Error> {
         self.attempt(act).map_err(|fault| {
             self.full = matches!(fault, Fault::Full(_));
-            Error { folder: self.folder.clone(), fault }
+            Error { folder: self.directory.clone(), fault }
         })
     }
 
@@ -341,23 +341,23 @@ impl<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>> Store<S> for 
 
 impl<S, F> Debug for Disk<S, F> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Disk").field("folder", &self.folder).field("extent", &self.extent).finish_non_exhaustive()
+        f.debug_struct("Disk").field("folder", &self.directory).field("extent", &self.extent).finish_non_exhaustive()
     }
 }
 
-/// Opens and locks the store's file in a folder.
-fn existing(folder: &Path, is_writable: bool) -> Result<Medium, Fault> {
-    match OpenOptions::new().read(true).write(is_writable).open(folder.join(FILE)) {
-        Ok(file) => locked(file, folder, is_writable),
+/// Opens and locks the store's file in a directory.
+fn existing(directory: &Path, is_writable: bool) -> Result<Medium, Fault> {
+    match OpenOptions::new().read(true).write(is_writable).open(directory.join(FILE)) {
+        Ok(file) => locked(file, directory, is_writable),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Err(Fault::Vanished),
         Err(error) => Err(error.into()),
     }
 }
 
 /// Returns the medium of a file, locked so that nobody else can open it until it is closed.
-fn locked(file: File, folder: &Path, is_writable: bool) -> Result<Medium, Fault> {
+fn locked(file: File, directory: &Path, is_writable: bool) -> Result<Medium, Fault> {
     match file.try_lock() {
-        Ok(()) => Ok(Arc::new(InFolder::new(file, folder.into(), is_writable)?)),
+        Ok(()) => Ok(Arc::new(InDirectory::new(file, directory.into(), is_writable)?)),
         Err(TryLockError::WouldBlock) => Err(Fault::InUse),
         Err(TryLockError::Error(error)) => Err(error.into()),
     }

@@ -120,12 +120,12 @@ fn failed<W>(shared: &Shared<W>, peer: &Peer, target: &str, failures: u64, failu
 /// Connects to the first address behind the name at which the peer answers.
 async fn connect<W>(shared: &Shared<W>, peer: &Peer, target: &str) -> Result<Connection, Failure> {
     let late = |_| Failure::from(io::Error::new(io::ErrorKind::TimedOut, "connection attempt timed out"));
-    let patience = shared.settings.handshake;
-    let addresses = timeout(patience, tokio::net::lookup_host(target)).await.map_err(late)??;
+    let handshake_timeout = shared.settings.handshake;
+    let addresses = timeout(handshake_timeout, tokio::net::lookup_host(target)).await.map_err(late)??;
     let mut last = io::Error::new(io::ErrorKind::NotFound, "the host name resolves to no address").into();
     for address in addresses {
         let attempt = async { greet(shared, peer, TcpStream::connect(address).await?).await };
-        match timeout(patience, attempt).await.map_err(late).and_then(|answered| answered) {
+        match timeout(handshake_timeout, attempt).await.map_err(late).and_then(|answered| answered) {
             Ok(connection) => return Ok(connection),
             Err(failure) => last = failure,
         }

@@ -31,7 +31,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
     let mut fragments = Vec::new();
     let mut is_first = knows_control.borrow().is_none();
     let silence = shared.settings.silence;
-    let mut patience = pin!(sleep(silence));
+    let mut idle_timeout = pin!(sleep(silence));
     let mark = |mark| {
         let before = if shared.is_reported.load(Relaxed) { peer.line.received.messages() } else { 0 };
         peer.intake.mark(before, mark, &peer.queue);
@@ -103,9 +103,9 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
                 },
                 // One clock for all reads: to wind one up for each would cost more than the read. It may have been
                 // wound up for an earlier one.
-                () = &mut patience => match since + silence {
+                () = &mut idle_timeout => match since + silence {
                     late if late <= Instant::now() => return Ended::Refused(Refusal::Silent),
-                    late => patience.as_mut().reset(late),
+                    late => idle_timeout.as_mut().reset(late),
                 }
             }
         }

@@ -139,7 +139,7 @@ impl Tcp {
     }
 
     /// Asks `peer` at `address` whether it has recorded a storage ID other than `store` for this node. The query
-    /// changes nothing. Returns `false` if the peer does not answer within the timeout `patience`.
+    /// changes nothing. Returns `false` if the peer does not answer within `reply_timeout`.
     ///
     /// # Errors
     ///
@@ -149,7 +149,7 @@ impl Tcp {
         (cluster, node): (&str, Id),
         store: StoreNumber,
         (peer, address): (Id, &str),
-        patience: Duration,
+        reply_timeout: Duration,
     ) -> Result<bool, Error> {
         let identity = Identity { cluster: cluster.to_owned(), node, incarnation: incarnation(store, 0) };
         let protection = super::protection(settings, &identity)?;
@@ -158,7 +158,7 @@ impl Tcp {
             let mut channel = protection.connect(stream, &identity, peer).await?;
             handshake::present(&mut channel.stream, &identity, peer).await
         };
-        Ok(matches!(timeout(patience, asked).await, Ok(Err(Failure::RefusedByPeer(Refusal::Store)))))
+        Ok(matches!(timeout(reply_timeout, asked).await, Ok(Err(Failure::RefusedByPeer(Refusal::Store)))))
     }
 }
 

@@ -1,4 +1,4 @@
-//! Refusals of stores in real folders, and of folders for new stores.
+//! Refusals of stores in real directories, and of directories for new stores.
 
 use super::creation::UNFINISHED;
 use super::*;
@@ -9,30 +9,30 @@ use tempfile::{TempDir, tempdir};
 
 type Maps = Disk<Map, Whole>;
 
-/// The variable that tells a process that it is the second, and the folder of the store.
+/// The variable that tells a process that it is the second, and the directory of the store.
 const SECOND: &str = "SYNOD_TEST_STORE_IN_USE";
 
-/// The variable that tells a process that the size of its files is limited, and the folder of the store.
+/// The variable that tells a process that the size of its files is limited, and the directory of the store.
 #[cfg(unix)]
 const LIMITED: &str = "SYNOD_TEST_STORE_LIMITED";
 
 fn made() -> TempDir {
-    let folder = tempdir().expect("a folder for the test");
-    let mut store = Maps::create(folder.path().join("store"), &owner()).expect("it can be made");
+    let directory = tempdir().expect("a directory for the test");
+    let mut store = Maps::create(directory.path().join("store"), &owner()).expect("it can be made");
     store.start().expect("it can start");
     store.save(&value(1)).expect("it can save");
-    folder
+    directory
 }
 
-fn content(folder: &TempDir) -> Vec<u8> {
-    fs::read(folder.path().join("store").join(FILE)).expect("it can be read")
+fn content(directory: &TempDir) -> Vec<u8> {
+    fs::read(directory.path().join("store").join(FILE)).expect("it can be read")
 }
 
 /// Returns the fault when the store is opened, and asserts that the store is unchanged.
-fn refused(folder: &TempDir, owner: &Owner) -> Fault {
-    let before = content(folder);
-    let error = Maps::open(folder.path().join("store"), owner).expect_err("it is refused");
-    assert_eq!(content(folder), before);
+fn refused(directory: &TempDir, owner: &Owner) -> Fault {
+    let before = content(directory);
+    let error = Maps::open(directory.path().join("store"), owner).expect_err("it is refused");
+    assert_eq!(content(directory), before);
     let text = error.to_string();
     assert!(text.starts_with("node storage in ") && !text.contains('\n'), "{text}");
     error.fault
@@ -40,22 +40,22 @@ fn refused(folder: &TempDir, owner: &Owner) -> Fault {
 
 #[test]
 fn a_store_is_found_again() {
-    let folder = made();
-    let mut store = Maps::open(folder.path().join("store"), &owner()).expect("it opens");
+    let directory = made();
+    let mut store = Maps::open(directory.path().join("store"), &owner()).expect("it opens");
     assert_eq!(store.incarnation(), 1);
     assert_eq!(store.start().expect("it can start"), (2, Some(value(1))));
 }
 
 #[test]
 fn another_nodes_store_is_refused() {
-    let folder = made();
+    let directory = made();
     let others = [
         Owner { node: Id::from(2), ..owner() },
         Owner { cluster: "cellar".into(), ..owner() },
         Owner { algorithm: "cleaning".into(), ..owner() },
     ];
     for wanted in others {
-        let fault = refused(&folder, &wanted);
+        let fault = refused(&directory, &wanted);
         assert!(matches!(&fault, Fault::Foreign { found, .. } if **found == owner()), "{fault}");
         let said = format!("belongs to node 1 of cluster \"kitchen\" (cooking), not to {wanted};");
         assert!(fault.to_string().starts_with(&said), "{fault}");
@@ -70,27 +70,27 @@ fn whose_a_store_is_can_be_shown() {
 
 #[test]
 fn a_later_format_is_refused() {
-    let folder = made();
-    let mut bytes = content(&folder);
+    let directory = made();
+    let mut bytes = content(&directory);
     bytes[12] = 5;
     let checksum = crc32fast::hash(&bytes[..16]);
     bytes[16..20].copy_from_slice(&checksum.to_le_bytes());
-    fs::write(folder.path().join("store").join(FILE), bytes).expect("it can be written");
-    assert!(matches!(refused(&folder, &owner()), Fault::Newer { found: 5, known: 4 }));
+    fs::write(directory.path().join("store").join(FILE), bytes).expect("it can be written");
+    assert!(matches!(refused(&directory, &owner()), Fault::Newer { found: 5, known: 4 }));
 }
 
 /// Linux names its boots.
 #[cfg(target_os = "linux")]
 #[test]
 fn a_store_whose_disk_has_failed_to_sync_is_refused_until_the_machine_is_restarted() {
-    let folder = made();
-    let place = folder.path().join("store");
+    let directory = made();
+    let place = directory.path().join("store");
     let note = |boot: fn(Boot) -> Boot| {
         let medium = existing(&place, true).expect("it is there");
         head::note_unsynced(&*medium, Some(boot(medium.boot()))).expect("it can be written");
     };
     note(|boot| boot);
-    let fault = refused(&folder, &owner());
+    let fault = refused(&directory, &owner());
     assert!(matches!(fault, Fault::Unsynced) && fault.to_string().contains("restart the machine"), "{fault}");
     note(|boot| Boot(boot.0 ^ 1));
     assert_eq!(Maps::open(&place, &owner()).expect("it opens").start().expect("it can start"), (2, Some(value(1))));
@@ -98,72 +98,72 @@ fn a_store_whose_disk_has_failed_to_sync_is_refused_until_the_machine_is_restart
 
 #[test]
 fn a_damaged_store_is_refused() {
-    let folder = made();
-    let bytes = content(&folder);
-    fs::write(folder.path().join("store").join(FILE), &bytes[..bytes.len() / 2]).expect("it can be written");
-    assert!(matches!(refused(&folder, &owner()), Fault::Torn { .. }));
-    fs::write(folder.path().join("store").join(FILE), b"a letter").expect("it can be written");
-    assert!(matches!(refused(&folder, &owner()), Fault::Torn { .. }));
+    let directory = made();
+    let bytes = content(&directory);
+    fs::write(directory.path().join("store").join(FILE), &bytes[..bytes.len() / 2]).expect("it can be written");
+    assert!(matches!(refused(&directory, &owner()), Fault::Torn { .. }));
+    fs::write(directory.path().join("store").join(FILE), b"a letter").expect("it can be written");
+    assert!(matches!(refused(&directory, &owner()), Fault::Torn { .. }));
 }
 
 #[test]
 fn a_store_that_has_vanished_is_not_replaced() {
-    let folder = tempdir().expect("a folder for the test");
-    for place in [folder.path().to_path_buf(), folder.path().join("nowhere")] {
+    let directory = tempdir().expect("a directory for the test");
+    for place in [directory.path().to_path_buf(), directory.path().join("nowhere")] {
         let error = Maps::open(&place, &owner()).expect_err("there is none");
         assert!(matches!(error.fault, Fault::Vanished), "{error}");
         assert!(error.to_string().contains("create the storage"), "{error}");
     }
-    assert_eq!(fs::read_dir(folder.path()).expect("it is there").count(), 0);
+    assert_eq!(fs::read_dir(directory.path()).expect("it is there").count(), 0);
 }
 
 #[test]
-fn a_store_is_made_in_an_empty_folder_only() {
-    let folder = made();
-    let store = folder.path().join("store");
-    let before = content(&folder);
+fn a_store_is_made_in_an_empty_directory_only() {
+    let directory = made();
+    let store = directory.path().join("store");
+    let before = content(&directory);
     let error = Maps::create(&store, &owner()).expect_err("there is one already");
     assert!(matches!(&error.fault, Fault::NotEmpty { found } if found == Path::new(FILE)), "{error}");
-    assert_eq!(content(&folder), before);
+    assert_eq!(content(&directory), before);
 
-    let other = tempdir().expect("a folder for the test");
+    let other = tempdir().expect("a directory for the test");
     fs::write(other.path().join("letter"), "dear").expect("it can be written");
-    let error = Maps::create(other.path(), &owner()).expect_err("the folder is not empty");
+    let error = Maps::create(other.path(), &owner()).expect_err("the directory is not empty");
     assert!(matches!(&error.fault, Fault::NotEmpty { found } if found == Path::new("letter")), "{error}");
     assert_eq!(fs::read_dir(other.path()).expect("it is there").count(), 1);
 }
 
 #[test]
 fn a_fresh_volume_counts_as_empty() {
-    let volume = tempdir().expect("a folder for the test");
+    let volume = tempdir().expect("a directory for the test");
     fs::create_dir(volume.path().join("lost+found")).expect("it can be created");
-    Maps::create(volume.path(), &owner()).expect("the folder holds no data");
+    Maps::create(volume.path(), &owner()).expect("the directory holds no data");
 }
 
 #[test]
 fn a_stopped_store_is_read_without_a_write() {
-    let folder = tempdir().expect("a folder for the test");
-    let mut store = Maps::create(folder.path(), &owner()).expect("the folder is empty");
+    let directory = tempdir().expect("a directory for the test");
+    let mut store = Maps::create(directory.path(), &owner()).expect("the directory is empty");
     store.start().and_then(|_| store.save(&value(3))).expect("nothing fails");
-    assert!(matches!(Maps::read(folder.path(), &owner()), Err(Error { fault: Fault::InUse, .. })));
+    assert!(matches!(Maps::read(directory.path(), &owner()), Err(Error { fault: Fault::InUse, .. })));
     drop(store);
-    let files = || [FILE, LOG_FILE].map(|name| fs::read(folder.path().join(name)).expect("it is there"));
+    let files = || [FILE, LOG_FILE].map(|name| fs::read(directory.path().join(name)).expect("it is there"));
     let before = files();
-    assert_eq!(Maps::read(folder.path(), &owner()).expect("it is intact"), Some(value(3)));
+    assert_eq!(Maps::read(directory.path(), &owner()).expect("it is intact"), Some(value(3)));
     assert!(files() == before);
 }
 
 #[test]
 fn a_store_that_was_never_finished_is_none() {
-    let folder = tempdir().expect("a folder for the test");
+    let directory = tempdir().expect("a directory for the test");
     let nobody = Owner { cluster: "x".repeat(256), ..owner() };
-    let error = Maps::create(folder.path(), &nobody).expect_err("the name is too long");
+    let error = Maps::create(directory.path(), &nobody).expect_err("the name is too long");
     assert!(matches!(error.fault, Fault::NameTooLong { limit: 255 }), "{error}");
-    assert_eq!(fs::read_dir(folder.path()).expect("it is there").count(), 0);
+    assert_eq!(fs::read_dir(directory.path()).expect("it is there").count(), 0);
     // The machine has crashed while the store was created.
-    fs::write(folder.path().join(UNFINISHED), "").expect("it can be written");
-    assert!(matches!(Maps::open(folder.path(), &owner()), Err(Error { fault: Fault::Vanished, .. })));
-    assert!(matches!(Maps::create(folder.path(), &owner()), Err(Error { fault: Fault::NotEmpty { .. }, .. })));
+    fs::write(directory.path().join(UNFINISHED), "").expect("it can be written");
+    assert!(matches!(Maps::open(directory.path(), &owner()), Err(Error { fault: Fault::Vanished, .. })));
+    assert!(matches!(Maps::create(directory.path(), &owner()), Err(Error { fault: Fault::NotEmpty { .. }, .. })));
 }
 
 /// `Yes` would be read back as `No`.
@@ -173,14 +173,14 @@ fn what_would_be_read_back_as_something_else_is_not_saved() {
     where
         S: Clone + Debug + PartialEq + Serialize + DeserializeOwned + Send + 'static,
     {
-        let folder = tempdir().expect("a folder for the test");
-        let mut store: Disk<S, F> = Disk::create(folder.path(), &owner()).expect("it can be made");
+        let directory = tempdir().expect("a directory for the test");
+        let mut store: Disk<S, F> = Disk::create(directory.path(), &owner()).expect("it can be made");
         store.start().and_then(|_| store.save(&good)).expect("it can be saved");
         let error = store.save(&bad).expect_err("it would not come back");
         assert!(matches!(error.fault, Fault::Unwritable { .. }) && !store.may_pass(&error), "{error}");
         assert!(error.to_string().contains("would deserialize to a different value"), "{error}");
         drop(store);
-        let mut store: Disk<S, F> = Disk::open(folder.path(), &owner()).expect("it opens");
+        let mut store: Disk<S, F> = Disk::open(directory.path(), &owner()).expect("it opens");
         assert_eq!(store.start().expect("it can start"), (2, Some(good)));
     }
     check::<_, Whole>(Vote::Open, Vote::Yes);
@@ -190,35 +190,35 @@ fn what_would_be_read_back_as_something_else_is_not_saved() {
     assert!(round_trip::check(&Vote::No).is_err());
 }
 
-/// Folders above the new one are created as well, and are removed again when one of them cannot be created.
+/// Directories above the new one are created as well, and are removed again when one of them cannot be created.
 #[test]
 fn a_store_that_cannot_be_made_leaves_nothing_behind() {
-    let folder = tempdir().expect("a folder for the test");
+    let directory = tempdir().expect("a directory for the test");
     let long = "x".repeat(300);
-    for place in [folder.path().join("a/b").join(&long), folder.path().join("a").join(long).join("b")] {
-        let error = Maps::create(place, &owner()).expect_err("the name is too long for a folder");
+    for place in [directory.path().join("a/b").join(&long), directory.path().join("a").join(long).join("b")] {
+        let error = Maps::create(place, &owner()).expect_err("the name is too long for a directory");
         assert!(matches!(error.fault, Fault::Io(_)), "{error}");
-        assert_eq!(fs::read_dir(folder.path()).expect("it is there").count(), 0);
+        assert_eq!(fs::read_dir(directory.path()).expect("it is there").count(), 0);
     }
-    drop(Maps::create(folder.path().join("a/../b/c"), &owner()).expect("it can be made"));
-    Maps::open(folder.path().join("b/c"), &owner()).expect("it opens");
+    drop(Maps::create(directory.path().join("a/../b/c"), &owner()).expect("it can be made"));
+    Maps::open(directory.path().join("b/c"), &owner()).expect("it opens");
 }
 
 /// The limit is reached at the beginning of the file or in the middle.
 #[cfg(unix)]
 #[test]
 fn a_limit_on_the_size_of_files_is_a_sentence_and_leaves_nothing_behind() {
-    let folder = tempdir().expect("a folder for the test");
+    let directory = tempdir().expect("a directory for the test");
     let program = std::env::current_exe().expect("a program knows where it is");
     for blocks in ["1", "8", "64", "100"] {
-        let place = folder.path().join("a/b");
+        let place = directory.path().join("a/b");
         let mut limited = Command::new("sh");
         limited.args(["-c", r#"trap "" XFSZ; ulimit -f "$1"; exec "$0" --exact "$2" --nocapture"#]);
         limited.arg(&program).args([blocks, "runtime::store::disk::tests::refusal::the_limit_is_named"]);
         let output = limited.env(LIMITED, &place).output().expect("it can be run");
         let text = String::from_utf8_lossy(&output.stdout);
         assert!(output.status.success() && text.contains("the limit was named"), "{blocks}: {text}");
-        assert_eq!(fs::read_dir(folder.path()).expect("it is there").count(), 0);
+        assert_eq!(fs::read_dir(directory.path()).expect("it is there").count(), 0);
     }
 }
 
@@ -235,10 +235,10 @@ fn the_limit_is_named() {
 
 #[test]
 fn a_store_is_open_once() {
-    let folder = made();
-    let place = folder.path().join("store");
+    let directory = made();
+    let place = directory.path().join("store");
     let store = Maps::open(&place, &owner()).expect("it opens");
-    assert!(matches!(refused(&folder, &owner()), Fault::InUse));
+    assert!(matches!(refused(&directory, &owner()), Fault::InUse));
     // The second process runs the test below.
     let mut second = Command::new(std::env::current_exe().expect("a program knows where it is"));
     let name = "runtime::store::disk::tests::refusal::the_second_process_is_refused";
@@ -261,8 +261,8 @@ fn the_second_process_is_refused() {
 
 #[test]
 fn a_store_remembers_its_past_and_an_old_copy_does_not() {
-    let folder = made();
-    let store = folder.path().join("store");
+    let directory = made();
+    let store = directory.path().join("store");
     let files = || fs::read_dir(&store).expect("it is there").map(|file| file.expect("it is there").path());
     let copy: Vec<_> = files().map(|file| (fs::read(&file).expect("it can be read"), file)).collect();
     let mut seen = Vec::new();

@@ -14,23 +14,23 @@ pub(in crate::runtime) fn private_file() -> OpenOptions {
 }
 
 /// Creates a directory that only its owner can read.
-pub(super) fn create_private_folder(folder: &Path) -> io::Result<()> {
+pub(super) fn create_private_directory(directory: &Path) -> io::Result<()> {
     #[cfg_attr(not(unix), allow(unused_mut))]
     let mut builder = DirBuilder::new();
     #[cfg(unix)]
     std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
-    builder.create(folder)
+    builder.create(directory)
 }
 
-/// Makes the names of the files in a folder durable. On systems other than Unix, the system does so itself.
-pub(in crate::runtime) fn sync_folder(folder: &Path) -> io::Result<()> {
+/// Makes the names of the files in a directory durable. On systems other than Unix, the system does so itself.
+pub(in crate::runtime) fn sync_directory(directory: &Path) -> io::Result<()> {
     if cfg!(not(unix)) {
         return Ok(());
     }
-    unless_impossible(File::open(folder)?.sync_all())
+    unless_impossible(File::open(directory)?.sync_all())
 }
 
-/// Ignores the error of file systems that cannot sync folders: they do not need it.
+/// Ignores the error of file systems that cannot sync directories: they do not need it.
 fn unless_impossible(synced: io::Result<()>) -> io::Result<()> {
     match synced {
         Err(error) if matches!(error.kind(), io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported) => Ok(()),
@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_system_that_cannot_sync_folders_is_no_error_and_a_broken_disk_is() {
+    fn a_file_system_that_cannot_sync_directories_is_no_error_and_a_broken_disk_is() {
         let synced = |code| unless_impossible(Err(io::Error::from_raw_os_error(code)));
         const EIO: i32 = 5;
         const EINVAL: i32 = 22;

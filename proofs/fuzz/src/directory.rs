@@ -3,7 +3,7 @@
 use std::path::Path;
 use tempfile::TempDir;
 
-/// A new folder, which goes with the value.
+/// A new directory, which goes with the value.
 ///
 /// # Panics
 ///
@@ -11,5 +11,5 @@ use tempfile::TempDir;
 pub fn temporary() -> TempDir {
     let memory = Path::new("/dev/shm");
     let made = if memory.is_dir() { tempfile::tempdir_in(memory) } else { tempfile::tempdir() };
-    made.expect("a folder can be made")
+    made.expect("a directory can be made")
 }
