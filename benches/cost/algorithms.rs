@@ -14,7 +14,7 @@ use synod::broadcast::{
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{self, Configuration, Raft, StateMachine, compaction::Compaction};
-use synod::consensus::{impatient::Impatient, multi_paxos::MultiPaxos, paxos::Paxos};
+use synod::consensus::{impatient::ProposalRetry, multi_paxos::MultiPaxos, paxos::Paxos};
 use synod::crdt::{self, Put, Replica, Splice, last_writer::LastWriter, multi_value::MultiValue, text::Text};
 use synod::detector::ping::Ping;
 use synod::event::{Data, Emit, Event, Module};
@@ -82,7 +82,7 @@ pub fn all() -> Vec<Algorithm> {
         .collect()
 }
 
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 const INTERVAL: Duration = Duration::from_millis(100);
 
 /// More proposals than any load keeps open.
@@ -173,10 +173,20 @@ fn replication() -> Vec<Algorithm> {
     vec![
         Algorithm::new("raft", |load| {
             let raft = Raft::new(Configuration::new(ProcessSet::all(N)).expect("there are voters"), Sum(0));
-            run(|_| raft.clone().window(WINDOW).snapshots(SNAPSHOTS.after, SNAPSHOTS.keep), PROPOSALS, changes, load)
+            run(
+                |_| raft.clone().max_pending_requests(WINDOW).snapshots(SNAPSHOTS.after, SNAPSHOTS.keep),
+                PROPOSALS,
+                changes,
+                load,
+            )
         }),
         Algorithm::new("multi_paxos", |load| {
-            run(|_| MultiPaxos::new(majority(), Sum(0)).window(WINDOW).snapshots(SNAPSHOTS), PROPOSALS, changes, load)
+            run(
+                |_| MultiPaxos::new(majority(), Sum(0)).max_pending_requests(WINDOW).snapshots(SNAPSHOTS),
+                PROPOSALS,
+                changes,
+                load,
+            )
         }),
         Algorithm::new("primary_backup", |load| {
             let layer = || PrimaryBackup::new(N, view(load), Sum(0)).expect("the view is valid");
@@ -202,7 +212,7 @@ fn replication() -> Vec<Algorithm> {
             const ADDITIONS: Requests<Value, group::Indication<Value, u64>> =
                 Requests { request: Value, finishes: |id, sum| u64::from(id == 0 && sum.inner().is_some()) };
             let group = |id: usize| Group::raft(Adder, &Layout::new().group(N), id.into());
-            run(|id| group(id).configure(|raft| raft.window(WINDOW)), ADDITIONS, changes, load)
+            run(|id| group(id).configure(|raft| raft.max_pending_requests(WINDOW)), ADDITIONS, changes, load)
         }),
         Algorithm::new("active", |load| {
             let layer = || Active::new((), |(), command: &Value| command.clone());
@@ -257,7 +267,7 @@ fn broadcasts() -> Vec<Algorithm> {
         Algorithm::new("stamped", |load| run(|_| over_fifo_links(Stamped::new(N)), Broadcasts, whole, load))
             .needing_all(),
         Algorithm::new("rounds", |load| {
-            let consensus = || Stack::new(Impatient::new(INTERVAL..3 * INTERVAL), Paxos::new(majority()));
+            let consensus = || Stack::new(ProposalRetry::new(INTERVAL..3 * INTERVAL), Paxos::new(majority()));
             let below = || Both::new(Eager::new(N), Many::new(consensus()).forgetting());
             run(|_| over_links(Stack::new(Rounds::new(N), below())), Broadcasts, changes, load)
         }),
@@ -305,9 +315,9 @@ fn crdts() -> Vec<Algorithm> {
 
 fn commits() -> Vec<Algorithm> {
     vec![
-        Algorithm::new("two_phase", |load| run(|_| TwoPhase::new(PATIENCE, INTERVAL), Commits, changes, load)),
+        Algorithm::new("two_phase", |load| run(|_| TwoPhase::new(TIMEOUT, INTERVAL), Commits, changes, load)),
         Algorithm::new("two_phase/scalable", |load| {
-            run(|_| TwoPhase::new(PATIENCE, INTERVAL).scalable(), Commits, changes, load)
+            run(|_| TwoPhase::new(TIMEOUT, INTERVAL).scalable(), Commits, changes, load)
         }),
         Algorithm::new("three_phase", |load| {
             run(|_| Stack::new(ThreePhase, Both::new(detector(), PerfectLinks::new())), Commits, whole, load)
@@ -322,11 +332,11 @@ fn commits() -> Vec<Algorithm> {
         }),
         Algorithm::new("paxos_commit", |load| {
             let below = || Both::new(PerfectLinks::new(), Many::new(Paxos::new(majority())).forgetting());
-            run(|_| Stack::new(PaxosCommit::new(N, PATIENCE..2 * PATIENCE), below()), Commits, changes, load)
+            run(|_| Stack::new(PaxosCommit::new(N, TIMEOUT..2 * TIMEOUT), below()), Commits, changes, load)
         }),
         Algorithm::new("paxos_commit/scalable", |load| {
             let below = || Both::new(PerfectLinks::new(), Many::new(Paxos::new(majority())).forgetting());
-            run(|_| Stack::new(PaxosCommit::new(N, PATIENCE..2 * PATIENCE).scalable(), below()), Commits, changes, load)
+            run(|_| Stack::new(PaxosCommit::new(N, TIMEOUT..2 * TIMEOUT).scalable(), below()), Commits, changes, load)
         }),
     ]
 }
@@ -336,11 +346,11 @@ fn transactions() -> Vec<Algorithm> {
         Placement::new(N, |key: &Value| (key.0 as usize % N).into())
     }
     fn scalable(control: impl Control, workload: Transfers, load: Load) -> Option<Cost> {
-        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * PATIENCE, INTERVAL).scalable());
+        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * TIMEOUT, INTERVAL).scalable());
         run(|_| Stack::new(Sharded::new(placement(), control.clone()).scalable(), below()), workload, changes, load)
     }
     fn sharded(control: impl Control, workload: Transfers, load: Load) -> Option<Cost> {
-        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * PATIENCE, INTERVAL));
+        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * TIMEOUT, INTERVAL));
         run(|_| Stack::new(Sharded::new(placement(), control.clone()), below()), workload, changes, load)
     }
     vec![

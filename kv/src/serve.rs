@@ -3,9 +3,9 @@
 use super::args::Serve;
 use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
-use super::member::{Member, Store, is_known, unopened};
 use super::members::Members;
-use super::{block_on, end, log, machine, refusal, staging};
+use super::node::{Member, Store, is_known, unopened};
+use super::{block_on, log, refusal, resources, signals, staging};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use synod::runtime::store::disk::Fault;
@@ -37,15 +37,15 @@ fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> 
 
 /// What to do where there is no store: only a node that never had one gets a new one.
 async fn vanished(args: &Serve, settings: &Settings) -> Result<Refusal, Refusal> {
-    let (id, folder, config) = (settings.node.id, settings.data.display(), args.config.display());
+    let (id, directory, config) = (settings.node.id, settings.data.display(), args.config.display());
     Ok(Refusal(match is_known(settings, StoreNumber::MIN).await? {
         true => format!(
-            "no store found in {folder}, but the cluster already knows node {id}: set data in {config} to its data \
+            "no store found in {directory}, but the cluster already knows node {id}: set data in {config} to its data \
              directory or, if that is lost, replace the node (see '{} members --help')",
             program()
         ),
         false => {
-            format!("no store found in {folder}; initialize a new node with: {} init --config {config}", program())
+            format!("no store found in {directory}; initialize a new node with: {} init --config {config}", program())
         }
     }))
 }
@@ -55,8 +55,8 @@ async fn run_until_told<K: Backend>(
     store: (Store<K>, Members),
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
-    let end = end::listen()?;
-    if let Some(files) = machine::files_max() {
+    let end = signals::listen()?;
+    if let Some(files) = resources::files_max() {
         let wanted = settings.limits.connections;
         settings.limits = settings.limits.within(files);
         if settings.limits.connections < wanted {

@@ -14,8 +14,8 @@ use synod::broadcast::{
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{Configuration, Raft, compaction::Compaction};
 use synod::consensus::{
-    arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, impatient::Impatient, multi_paxos::MultiPaxos,
-    paxos::Paxos,
+    arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, impatient::ProposalRetry,
+    multi_paxos::MultiPaxos, paxos::Paxos,
 };
 use synod::crdt::{
     Replica, last_writer::LastWriter, merged::Merged, multi_value::MultiValue, text::Text, transformation::Transformed,
@@ -168,7 +168,7 @@ pub fn deployments() -> Vec<Deployment> {
         eager_release: Problem::ReleaseConsistency, Perfect, BLOCKS => EagerRelease::<P>::new(Config::new(n));
         lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS => LazyRelease::<P>::new(Config::new(n));
         lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS =>
-            LazyRelease::<P>::new(Config::new(n).message_bytes(0)).collect_after(100);
+            LazyRelease::<P>::new(Config::new(n).max_message_bytes(0)).collect_after(100);
 
         two_phase: Commit, Transport, WAITS => two_phase();
         two_phase: Commit, Transport, WAITS => two_phase().scalable();
@@ -276,8 +276,8 @@ pub fn deployments() -> Vec<Deployment> {
     }
 }
 
-fn impatient_paxos<V: Data>(n: usize) -> Stack<Impatient<V>, Paxos<V, Majority>> {
-    Stack::new(Impatient::new(DELAY..3 * DELAY), Paxos::new(Majority::new(n)))
+fn impatient_paxos<V: Data>(n: usize) -> Stack<ProposalRetry<V>, Paxos<V, Majority>> {
+    Stack::new(ProposalRetry::new(DELAY..3 * DELAY), Paxos::new(Majority::new(n)))
 }
 
 fn map_reduce(id: usize) -> Role<Coordinator<P, P>, Worker<P, P>> {

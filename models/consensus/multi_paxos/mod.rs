@@ -10,7 +10,7 @@ use liveness::{lost_fetch, probed, timely};
 use server::{Server, each, servers};
 use synod::consensus::multi_paxos::{Body, Timer};
 use synod::consensus::replicated_log::Request;
-use synod::consistency::Judge;
+use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Configuration, ProcessSet};
 use synod::system::{Faults, Network, Parameter, System};
@@ -202,7 +202,8 @@ fn pipelined() -> System<Server, Atomic> {
 }
 
 fn full_window() -> System<Server, Atomic> {
-    let servers = each(servers(majorities(2), 1), |server| Server { paxos: server.paxos.window(1), ..server });
+    let servers =
+        each(servers(majorities(2), 1), |server| Server { paxos: server.paxos.max_pending_requests(1), ..server });
     settles(overlapping(servers, &[&[], &[Write(1), Write(2), Read, Read]]))
         .without_property("nothing is refused")
         .always("no more requests are pending than the window allows")

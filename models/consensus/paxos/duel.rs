@@ -8,25 +8,25 @@ use crate::{Decisions, Value};
 use std::sync::Arc;
 use std::time::Duration;
 use synod::consensus::Propose;
-use synod::consensus::impatient::Impatient;
+use synod::consensus::impatient::ProposalRetry;
 use synod::consensus::paxos::{Acceptor, Ballot, Message, Paxos, Phase, Proposal, State};
 use synod::quorum::Majority;
 use synod::stack::Stack;
 use synod::system::{Life, Parts, Script, System, View};
 
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A proposer that retries after every timeout.
-pub type Duellist = Stack<Impatient<Value>, Paxos<Value, Majority>>;
+pub type Duellist = Stack<ProposalRetry<Value>, Paxos<Value, Majority>>;
 
 /// Two such proposers on perfect links, with bounds on the spread of ballots and the messages in flight. A livelock
 /// found within these bounds also exists without them.
 pub fn duel() -> System<Duellist, Decisions> {
-    let duellists = vec![Stack::new(Impatient::new(PATIENCE..PATIENCE), Paxos::new(Majority::new(2))); 2];
+    let duellists = vec![Stack::new(ProposalRetry::new(TIMEOUT..TIMEOUT), Paxos::new(Majority::new(2))); 2];
     crate::system(duellists)
         .script(0, Script::at_any_time([Propose(1)]))
         .script(1, Script::at_any_time([Propose(2)]))
-        .normalise("the least round is the first", renumber)
+        .normalize("the least round is the first", renumber)
         .explore_while("ballots lie within four rounds, and at most two messages are in flight")
         .everything(|view: View<'_, Duellist, Decisions>| view.messages.count() <= 2 && spread(view) <= 3)
         .eventually("a decision eventually")

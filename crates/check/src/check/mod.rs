@@ -45,10 +45,11 @@
 //! violation finishes its breadth-first level, and reports the shortest counterexample that is least in step order.
 //!
 //! [interchangeable]: crate::system::System::interchangeable
-//! [normal form]: crate::system::System::normalise
+//! [normal form]: crate::system::System::normalize
 #![doc(alias = "model checker", alias = "model checking")]
 
 mod arena;
+mod barrier;
 mod boundary;
 mod claims;
 mod common;
@@ -56,9 +57,7 @@ mod conditions;
 mod cover;
 mod determinism;
 mod direct;
-mod doubt;
 mod expander;
-mod gather;
 mod growth;
 mod hash;
 mod interned;
@@ -73,9 +72,9 @@ mod options;
 mod paths;
 mod pool;
 mod pools;
+mod progress;
 mod quotient;
 mod refused;
-mod remarks;
 mod report;
 mod rows;
 mod search;
@@ -84,8 +83,9 @@ mod source;
 mod state;
 mod stateright;
 mod subject;
-mod told;
+mod trace;
 mod vacuity;
+mod validate;
 mod verdicts;
 mod visited;
 mod walk;

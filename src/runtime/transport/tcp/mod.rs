@@ -26,14 +26,14 @@
 //! [`Settings::half_open`] incoming handshakes, and two connections per peer.
 //!
 //! A node that is given its [storage ID](Tcp::with_store) is rejected by its peers if its storage is later replaced or
-//! rolled back. Such nodes can also [exchange their views of the membership](Acquaintances::membership) while they are
+//! rolled back. Such nodes can also [exchange their views of the membership](PeerRegistry::membership) while they are
 //! not connected.
 //!
 //! Without TLS, anyone who can reach the port and knows the cluster name and IDs can impersonate any node and read its
 //! messages. Expose the port only to a trusted network.
 //!
 //! ```
-//! use synod::runtime::transport::{Identity, Letter, Outbox, Transport, tcp::Tcp};
+//! use synod::runtime::transport::{Identity, Inbound, Outbox, Transport, tcp::Tcp};
 //! use synod::stateright::actor::Id;
 //! use tokio::sync::{mpsc, watch};
 //!
@@ -45,7 +45,7 @@
 //! let mut nodes = Vec::new();
 //! for (node, transport) in (0..).map(Id::from).zip(transports) {
 //!     let identity = Identity { cluster: "dairy".into(), node, incarnation: 1 };
-//!     let (inbox, letters) = mpsc::channel::<Letter<String>>(100);
+//!     let (inbox, letters) = mpsc::channel::<Inbound<String>>(100);
 //!     nodes.push((transport.start(identity, addresses.subscribe(), inbox).await?, letters));
 //! }
 //! let (mut outbox, _) = nodes.remove(0);
@@ -58,7 +58,6 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod acquaintances;
 mod backoff;
 mod channel;
 mod connection;
@@ -72,6 +71,7 @@ mod fingerprints;
 pub mod frame;
 mod gossip;
 mod half_open;
+mod storage_ids;
 // Public for `proofs/fuzz` alone.
 #[doc(hidden)]
 pub mod handshake;
@@ -79,25 +79,26 @@ mod in_flight;
 mod intake;
 mod listen;
 mod outbox;
-mod past;
 mod peers;
 mod queue;
 mod receive;
 #[cfg(feature = "nodes-tls")]
 mod reloading;
+mod rollback;
 mod send;
 mod settings;
 #[cfg(feature = "nodes-tls")]
 pub mod tls;
 
-pub use acquaintances::{Acquaintances, StoreNumber};
 pub use error::Error;
 pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
 pub use settings::{Settings, TlsFiles};
+#[doc(hidden)]
+pub use storage_ids::PeerRegistry as Acquaintances;
+pub use storage_ids::{PeerRegistry, StoreNumber};
 
-use super::{Addresses, Counters, Identity, Letter, Outbox, Transport};
-use acquaintances::Known;
+use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
 use channel::Protection;
 use outbox::TcpOutbox;
 use peers::Shared;
@@ -105,6 +106,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use std::net::SocketAddr;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
+use storage_ids::Known;
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
@@ -195,7 +197,7 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
         self,
         mut identity: Identity,
         mut addresses: watch::Receiver<Addresses>,
-        inbox: mpsc::Sender<Letter<W>>,
+        inbox: mpsc::Sender<Inbound<W>>,
     ) -> Result<impl Outbox<W>, Error> {
         self.settings.check()?;
         if identity.cluster.is_empty() || identity.cluster.len() > handshake::NAME_LIMIT {
@@ -203,7 +205,7 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
         }
         let protection = self.protection(&identity)?;
         if let Some(known) = &self.known {
-            identity.incarnation = acquaintances::incarnation(known.store, identity.incarnation);
+            identity.incarnation = storage_ids::incarnation(known.store, identity.incarnation);
         }
         let end = CancellationToken::new();
         let shared = Shared::new((identity, self.known), self.settings, protection, self.counters, inbox, end.clone());

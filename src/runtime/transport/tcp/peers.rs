@@ -1,13 +1,13 @@
 //! The current peers, and the state of the connections to each.
 
 use super::Settings;
-use super::acquaintances::{self, Known};
 use super::channel::{Protection, Stream};
 use super::handshake::{Failure, number};
 use super::intake::Intake;
 use super::queue::Queue;
+use super::storage_ids::{self, Known};
 use crate::runtime::transport::counters::{Line, Refusal, worth_telling};
-use crate::runtime::transport::{Addresses, Counters, Identity, Letter};
+use crate::runtime::transport::{Addresses, Counters, Identity, Inbound};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -25,7 +25,7 @@ pub(super) struct Shared<W> {
     pub(super) protection: Protection,
     pub(super) counters: Arc<Counters>,
     /// Where the messages of the peers go.
-    pub(super) inbox: mpsc::Sender<Letter<W>>,
+    pub(super) inbox: mpsc::Sender<Inbound<W>>,
     /// Whether the node reports what it has [handled](crate::runtime::transport::Outbox::handled). Otherwise a message
     /// counts as handled once it is in the inbox.
     pub(super) is_reported: AtomicBool,
@@ -67,7 +67,7 @@ impl<W> Shared<W> {
         settings: Settings,
         protection: Protection,
         counters: Arc<Counters>,
-        inbox: mpsc::Sender<Letter<W>>,
+        inbox: mpsc::Sender<Inbound<W>>,
         end: CancellationToken,
     ) -> Arc<Self> {
         let (peers, newest) = (Mutex::default(), Mutex::default());
@@ -182,7 +182,7 @@ impl<W> Shared<W> {
         peer: &Peer,
         incarnation: u64,
     ) -> Result<(), Failure> {
-        let names_store = acquaintances::store(incarnation).is_some();
+        let names_store = storage_ids::store(incarnation).is_some();
         let Some(known) = self.known.as_ref().filter(|_| names_store) else { return Ok(()) };
         let compared = known.compare(stream, peer.id).await;
         if compared.is_err() {

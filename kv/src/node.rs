@@ -5,7 +5,7 @@ use super::config::Settings;
 use super::digest::Integrity;
 use super::events::EventLog;
 use super::members::Members;
-use super::{events, http, hung, machine, refusal};
+use super::{events, http, hung, refusal, resources};
 use crate::exit::Refusal;
 use metrics_exporter_prometheus::PrometheusHandle;
 use std::net::SocketAddr;
@@ -80,12 +80,12 @@ impl<K: Backend> Member<K> {
         let node = Node::builder(K::actor(members.founders(), settings.history))
             .config(settings.node.clone())
             .addresses(members.peer_addresses())
-            .expecting(K::NODES_MAX)
+            .reserve_ids(K::NODES_MAX)
             .store(store)
             .save_timeout(hung::save_timeout(settings))
             .transport(peers)
             .recorded_with(K::ENGINE.algorithm(), Saving::changes())
-            .watched_by(move |state| {
+            .observe_state(move |state| {
                 let standing = K::standing_in(state);
                 event_log.tell(&standing);
                 observer.observe::<K>(state, &standing);
@@ -100,7 +100,7 @@ impl<K: Backend> Member<K> {
         tokio::spawn(integrity.clone().compare(standing.clone()));
         let labels = (settings.node.cluster.clone(), settings.node.id);
         tokio::spawn(events::measure(labels.clone(), standing.clone()));
-        let measuring = tokio::spawn(machine::measure(labels, settings.data.clone()));
+        let measuring = tokio::spawn(resources::measure(labels, settings.data.clone()));
         let backend = Arc::new(K::new(node, counters, standing, members.clone(), settings.limits.timeout));
         let (end, ending) = watch::channel(false);
         let serving = tokio::spawn(http::serve(web, api, (backend.clone(), integrity), metrics, ending));
@@ -191,9 +191,9 @@ pub fn unopened<K: Backend>(error: Error) -> Refusal {
         && (&found.cluster, found.node) == (&wanted.cluster, wanted.node)
         && let Some(other) = engine(found)
     {
-        let folder = error.folder.display();
+        let directory = error.folder.display();
         return Refusal(format!(
-            "the store in {folder} was written by the engine {other}, which {} cannot read: select {other} again or \
+            "the store in {directory} was written by the engine {other}, which {} cannot read: select {other} again or \
              use a new data directory",
             K::ENGINE
         ));
