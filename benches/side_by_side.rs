@@ -9,12 +9,12 @@ use synod_benches::{Explorer, algorithm, system};
 
 const SYSTEMS: [(&str, &str); 7] = [
     ("paxos", "two_ballots"),
-    ("paxos", "grid"),
+    ("paxos", "grid_quorums"),
     ("eager", "three_senders"),
-    ("uniform", "five"),
-    ("causal", "linked"),
-    ("abd", "written_and_read"),
-    ("two_phase", "itself"),
+    ("uniform", "five_processes"),
+    ("causal", "over_perfect_links"),
+    ("abd", "two_writers_one_also_reads"),
+    ("two_phase", "coordinator_participates"),
 ];
 
 fn main() {

@@ -5,12 +5,19 @@ use synod_testkit::normalize;
 /// Textbook topics that are shown by single systems: the name of each, in lowercase with hyphens, and its systems as
 /// ALGORITHM/SYSTEM. The first system is the one to trace or explore.
 pub const TOPICS: &[(&str, &[&str])] = &[
-    ("cap", &["abd/cap_unavailable", "abd/cap_consistent", "read_one/cap_stale"]),
-    ("flp", &["paxos/duel"]),
-    ("two-generals", &["two_generals/last_message_lost"]),
-    ("linearization-points", &["abd/linearization_points", "abd/no_linearization_point"]),
-    ("nondeterminism", &["active/nondeterministic", "active/flipped_by_the_sender"]),
-    ("arbitration", &["primary_backup/arbitrated", "primary_backup/readmitted", "primary_backup/split_brain"]),
+    ("cap", &["abd/cap_minority_unavailable", "abd/cap_partition_stays_atomic", "read_one/cap_partition_stale_read"]),
+    ("flp", &["paxos/dueling_proposers_livelock"]),
+    ("two-generals", &["two_generals/lost_message_breaks_agreement"]),
+    ("linearization-points", &["abd/linearization_points", "abd/linearization_needs_write_back"]),
+    ("nondeterminism", &["active/nondeterminism_diverges", "active/sender_resolves_nondeterminism"]),
+    (
+        "arbitration",
+        &[
+            "primary_backup/failover_by_arbiter",
+            "primary_backup/failover_to_readmitted_backup",
+            "primary_backup/split_brain",
+        ],
+    ),
     ("split-brain", &["primary_backup/split_brain"]),
 ];
 

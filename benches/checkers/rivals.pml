@@ -1,4 +1,4 @@
-/* The system paxos/rivals: 793,415 states. Of three processes, 0 proposes 1 and then 3, and 1 proposes 2.
+/* The system paxos/competing_proposers: 793,415 states. Of three processes, 0 proposes 1 and then 3, and 1 proposes 2.
    A ballot is 2 * round + owner, a vote is 4 * ballot + value, and 0 is none. A process handles a message to itself in
    the step that sends it. A message that would be ignored stays in flight. */
 byte promised[3], vote[3], decided[3], asked[2];

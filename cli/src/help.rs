@@ -10,19 +10,19 @@ total-order work too. Case is ignored, and a hyphen may stand for an underscore.
 
 pub const AFTER: &str = "\
 Examples:
-  synod list                        list the algorithms
-  synod check                       model-check every system that is not slow
-  synod check 2pc                   model-check two-phase commit
-  synod check paxos/two_ballots     model-check one system
-  synod check paxos --walks 100     run random walks instead of an exhaustive search
-  synod mutants paxos               check that every mutant is caught
-  synod trace paxos/leader_stops    print a shortest counterexample
-  synod explore paxos               step through the states in a browser
-  synod conform paxos               check the actors against their TLA+ specification
-  synod simulate paxos --seed 7     simulate with random schedules and faults
-  synod cluster                     run a replicated key-value store on this machine
-  synod replay paxos FILE…          replay node recordings
-  synod check-history history.edn   check a client history for linearizability
+  synod list                                list the algorithms
+  synod check                               model-check every system that is not slow
+  synod check 2pc                           model-check two-phase commit
+  synod check paxos/two_ballots             model-check one system
+  synod check paxos --walks 100             run random walks instead of an exhaustive search
+  synod mutants paxos                       check that every mutant is caught
+  synod trace paxos/proposer_crash_blocks   print a shortest counterexample
+  synod explore paxos                       step through the states in a browser
+  synod conform paxos                       check the actors against their TLA+ specification
+  synod simulate paxos --seed 7             simulate with random schedules and faults
+  synod cluster                             run a replicated key-value store on this machine
+  synod replay paxos FILE…                  replay node recordings
+  synod check-history history.edn           check a client history for linearizability
 
 Results go to standard output; progress and diagnostics go to standard error.
 Exit codes: 0 as expected, 1 unexpected result, 2 invalid usage or input, 3 incomplete with no
@@ -34,22 +34,22 @@ pub const EXAMPLES: &[(&str, &str)] = &[
         "list",
         "\
 Examples:
-  synod list                           families and algorithms, with their usual names
-  synod list raft                      the systems of one algorithm
-  synod list --all                     every system
+  synod list         families and algorithms, with their usual names
+  synod list raft    the systems of one algorithm
+  synod list --all   every system
   synod list --json | jq -r .system",
     ),
     (
         "check",
         "\
 Examples:
-  synod check                                   every system that is not slow
-  synod check --slow                            slow systems too
-  synod check paxos/two_ballots                 one system, with its assumptions and properties
-  synod check paxos/lossy paxos/grid            two systems
-  synod check paxos --max-memory 2GiB --json    with a memory limit, as JSON
-  synod check paxos/lossy --walks 50 --seed 7   reproducible random walks
-  synod check paxos/lossy --walks 50 --shard 1/2 --json   the first half of the walks",
+  synod check                                  every system that is not slow
+  synod check --slow                           slow systems too
+  synod check paxos/two_ballots                one system, with its assumptions and properties
+  synod check consensus                        a family of algorithms
+  synod check paxos --max-memory 2GiB --json   with a memory limit, as JSON
+  synod check paxos/message_loss --walks 50 --seed 7   reproducible random walks
+  synod check paxos/message_loss --walks 50 --shard 1/2 --json   the first half of the walks",
     ),
     (
         "mutants",
@@ -81,12 +81,12 @@ Examples:
         "trace",
         "\
 Examples:
-  synod trace paxos/leader_stops                              a counterexample
-  synod trace paxos/two_ballots --property \"a recovery\"       a run that reaches this property
-  synod trace paxos/two_ballots --mutant promise_not_saved    a mutant's counterexample
-  synod trace paxos/lossy --svg lossy.svg                     with a sequence diagram
-  synod trace paxos/lossy --itf lossy.itf.json                with a copy in ITF
-  synod trace paxos/lossy --cover runs                        ITF files with every kind of step
+  synod trace paxos/proposer_crash_blocks        a counterexample
+  synod trace paxos/two_ballots --property \"a recovery\"   a run that reaches this property
+  synod trace paxos/two_ballots --mutant promise_not_saved   a mutant's counterexample
+  synod trace paxos/message_loss --svg run.svg   with a sequence diagram
+  synod trace paxos/message_loss --itf run.itf.json   with a copy in ITF
+  synod trace paxos/message_loss --cover runs    ITF files with every kind of step
 
 --mutant needs cargo and a source checkout, unless synod was built with --features mutants. It looks
 in the current directory and its parents, then where synod was built.",
@@ -95,10 +95,10 @@ in the current directory and its parents, then where synod was built.",
         "simulate",
         "\
 Examples:
-  synod simulate paxos                                        all its systems
-  synod simulate abd/inversion --seed 7 --events 1000000      one system, for longer
+  synod simulate paxos   all its systems
+  synod simulate abd/new_old_inversion --seed 7 --events 1000000   one system, for longer
   synod simulate paxos/two_ballots --json
-  synod simulate paxos --runs 1000 --shard 3/8 --json         the third of eight shards",
+  synod simulate paxos --runs 1000 --shard 3/8 --json   the third of eight shards",
     ),
     (
         "conform",
@@ -111,9 +111,9 @@ Examples:
         "replay",
         "\
 Examples:
-  synod replay paxos /var/log/orders                every recording in a directory
-  synod replay paxos node-0.life-1.part-0.ndjson    the recording of one node
-  synod replay paxos node-*.ndjson --json           one line of JSON per node, and one for the spec
+  synod replay paxos /var/log/orders               every recording in a directory
+  synod replay paxos node-0.life-1.part-0.ndjson   the recording of one node
+  synod replay paxos node-*.ndjson --json          one line of JSON per node, and one for the spec
 
 A recording does not contain the actor's settings, so it is replayed with the actor from
 models/nodes/table.rs. An actor with other quorums, keys, shards or layers may differ for that

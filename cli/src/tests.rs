@@ -105,7 +105,7 @@ fn refusals_are_one_line_that_says_what_is_wrong() {
         "error: unexpected argument '--sow' found; a similar argument exists: '--slow'"
     );
     assert_eq!(
-        refusal("synod trace paxos/lossy --property a --mutant b"),
+        refusal("synod trace paxos/message_loss --property a --mutant b"),
         "error: the argument '--property <P>' cannot be used with '--mutant <M>'"
     );
     assert!(!refusal("synod check --threads 1\u{1b}[31m\n2").contains(['\n', '\u{1b}']));
@@ -115,5 +115,5 @@ fn refusals_are_one_line_that_says_what_is_wrong() {
 fn former_names_select_the_systems_of_today() {
     let (exit, text, _) = Output::of(|out| tool().run_with(["check", "raft/two_some_day", "--max-states", "1"], out));
     assert_eq!(exit, Exit::Incomplete);
-    assert!(text.contains("raft/two_eventually"), "{text}");
+    assert!(text.contains("raft/two_servers_liveness"), "{text}");
 }

@@ -33,28 +33,30 @@ systems! {
     /// two processes broadcast in a synchronous system, before or after a leader is elected
     two_senders: verified(474, two_senders(in_step(in_total_order(group(2)))));
     /// arbitrary loss, duplication and reordering: total order and FIFO order hold
-    any_network: verified(885, on_any_network(super::fifo_order(super::totally_ordered_system(group(2)))));
+    loss_and_duplication: verified(885, on_any_network(super::fifo_order(super::totally_ordered_system(group(2)))));
     /// the leader of three processes may crash: another process's broadcast is still delivered
-    leader_stops: verified(5_967, leader_stops(super::system(group(3))));
+    leader_crashes: verified(5_967, leader_stops(super::system(group(3))));
     /// a process restarts and delivers every message again
     recovers: verified(1_899, recovers(in_line(group(2))));
     /// a process restarts after log compaction, and learns how many messages it missed
-    forgotten: verified(2_509, recovers(misses(in_line(forgetting(2)))));
+    restart_after_compaction: verified(2_509, recovers(misses(in_line(forgetting(2)))));
     /// one of three processes intermittently loses its incoming messages while the others compact a message away
-    away: verified(18_731, away(misses(in_line(forgetting(3)))));
+    lagging_follower_compaction: verified(18_731, away(misses(in_line(forgetting(3)))));
     /// the follower broadcasts before and after it restarts, on lossy links
     sender_restarts: verified(7_088, one_term(restarting(in_line(group(2)), 1)));
     /// liveness: a single process broadcasts before and after it restarts
-    alone: verified(51, alone());
+    one_process: verified(51, alone());
     /// liveness: the follower broadcasts three times and the leader once; FIFO order holds
-    burst: verified(1_844, runs::burst(in_step(super::fifo_order(in_total_order(group(2)))).network(Network::fifo())));
+    burst_liveness: verified(
+        1_844, runs::burst(in_step(super::fifo_order(in_total_order(group(2)))).network(Network::fifo())),
+    );
     /// as `two_senders`, checking causal order
-    replies: verified(474, happens::replies(two_senders(in_step(invariants(super::ordered_system(group(2)))))));
+    causal_order: verified(474, happens::replies(two_senders(in_step(invariants(super::ordered_system(group(2)))))));
     /// a process restarts: expects that it delivers a message twice
-    again: violated(186, "no duplication", 13, again(super::system(group(2))));
+    redelivered_after_restart: violated(186, "no duplication", 13, again(super::system(group(2))));
     /// one of two processes crashes, leaving no majority: expects that delivery stops
-    half_stops: violated(
-        739, "validity eventually", 4,
+    quorum_loss_blocks_delivery: violated(
+        739, "validity (liveness)", 4,
         two_senders(in_step(in_total_order(group(2))).crash_stop(Faults::at_most(1).among([1]))),
     );
 }
@@ -123,7 +125,7 @@ fn two_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deli
 fn leader_stops<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = in_step(guarantees(invariants(system))).crash_stop(Faults::at_most(1).among([0]));
     happens::everything_arrives(broadcasting(system, 1, [1]), 1)
-        .sometimes("the others deliver after the leader has stopped")
+        .sometimes("the followers deliver after the leader crashes")
         .everything(|view| {
             let (d, first) = (view.history, Id::from(0));
             let saved = view.processes.get(first).storage.as_ref();
@@ -161,7 +163,7 @@ fn led_once<A: Agreeing, H: Data>(system: System<A, H>) -> System<A, H> {
 }
 
 fn one_term<A: Agreeing, H: Data>(system: System<A, H>) -> System<A, H> {
-    system.explore_while("process 0 alone stands, and once").processes(|processes| {
+    system.explore_while("only process 0 is a candidate, and only once").processes(|processes| {
         let may_stand = |id, term| id == Id::from(0) && term == 0;
         processes
             .states()
@@ -226,7 +228,7 @@ fn in_line<A: Agreeing + Module<Request = Broadcast<Payload>, Indication: Into<I
     let processes = actors.len();
     let first = Line { places: vec![0; processes], missed: vec![None; processes], ..Line::default() };
     invariants(System::new(actors).observing(first, Line::observe))
-        .always("a message has one position")
+        .always("a message has one position in the total order")
         .history(|line| BTreeSet::from_iter(line.messages.values()).len() == line.messages.len())
         .always("a sender keeps its message until it is delivered")
         .everything(|view| {
@@ -235,9 +237,9 @@ fn in_line<A: Agreeing + Module<Request = Broadcast<Payload>, Indication: Into<I
                 undelivered.count() <= state.proposals.len()
             })
         })
-        .always("one line")
+        .always("total order")
         .history(|line| !line.is_broken)
-        .always("everyone knows its place")
+        .always("each process tracks its position in the total order")
         .everything(|view| {
             let mut states = view.processes.states();
             states.all(|(id, state)| state.machine.committed == view.history.places[usize::from(id)])
@@ -248,7 +250,7 @@ fn in_line<A: Agreeing + Module<Request = Broadcast<Payload>, Indication: Into<I
 fn recovers<A: Agreeing + Module<Request = Broadcast<Payload>>>(system: System<A, Line>) -> System<A, Line> {
     let system = system.crash_recovery(Faults::at_most(1).among([1]));
     led_once(system.script(0, Script::at_any_time([Broadcast(1), Broadcast(2)])))
-        .sometimes("who has recovered comes to the end of the line")
+        .sometimes("a recovered process catches up")
         .everything(|view| view.spent.crashes > 0 && view.history.places == [2, 2])
 }
 
@@ -281,6 +283,6 @@ fn misses<A: Agreeing>(system: System<A, Line>) -> System<A, Line> {
     system
         .always("the log keeps no committed entry")
         .processes(|p| p.states().all(|(_, state)| state.durable.log.base().index == state.commit))
-        .sometimes("somebody misses a message")
+        .sometimes("a process misses a message")
         .history(|line| line.missed.contains(&Some(1)))
 }

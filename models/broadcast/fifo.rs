@@ -26,30 +26,32 @@ pub fn algorithm() -> Algorithm {
     .known_as("FIFO broadcast", &["fifo-broadcast"])
 }
 
-/// The states of `in_order`: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice, and p1
-/// has received any of the two.
+/// The states of `reordering`: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice, and
+/// p1 has received any of the two.
 const IN_ORDER: u64 = 1 + 2 + 4;
 
 systems! {
     /// two processes over best-effort broadcast; one broadcasts twice; the state count is derived by hand
-    in_order: verified(IN_ORDER, waits(causal::in_order(delivering(over(BestEffort::new(2), 2)))));
+    reordering: verified(IN_ORDER, waits(causal::in_order(delivering(over(BestEffort::new(2), 2)))));
     /// three processes over eager broadcast; one broadcasts twice and any two may crash
     two_messages: verified(533, waits(runs::two_messages(super::agreement(guarantees(over(Eager::new(3), 3))), 2)));
     /// three processes over best-effort broadcast; one broadcasts twice, another once, and any two may crash: no
     /// message is held back in vain
-    without_agreement: verified(1_124, waits(three_messages(guarantees(over(BestEffort::new(3), 3)).crash_stop(2))));
+    over_best_effort_with_crashes: verified(
+        1_124, waits(three_messages(guarantees(over(BestEffort::new(3), 3)).crash_stop(2))),
+    );
     /// any message may be duplicated at any time: duplicates are dropped
-    duplicating: verified(105, waits(three_messages(duplicating(guarantees(over(BestEffort::new(3), 3))))));
+    message_duplication: verified(105, waits(three_messages(duplicating(guarantees(over(BestEffort::new(3), 3))))));
     /// over perfect links, with one lost message and one duplicate; either process may crash
-    linked: verified(49_769, waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
+    over_perfect_links: verified(49_769, waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
     /// liveness: one of two processes broadcasts three times and the other once
-    burst: verified(45, waits(runs::burst(guarantees(over(BestEffort::new(2), 2)))));
+    burst_liveness: verified(45, waits(runs::burst(guarantees(over(BestEffort::new(2), 2)))));
     /// the same payload is broadcast three times, and is delivered three times
     equal_payloads: verified(21, runs::repeated(over(BestEffort::new(2), 2)));
     /// without the FIFO layer: expects that a message overtakes another
-    without: violated(7, "FIFO order", 3, causal::in_order(super::system(vec![BestEffort::new(2); 2])));
+    best_effort_not_fifo: violated(7, "FIFO order", 3, causal::in_order(super::system(vec![BestEffort::new(2); 2])));
     /// expects that a reply overtakes the original message, which only causal order prevents
-    reply: violated(128, "causal order", 4, three_messages(super::ordered_system(over(Eager::new(3), 3))));
+    not_causal: violated(128, "causal order", 4, three_messages(super::ordered_system(over(Eager::new(3), 3))));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -23,41 +23,44 @@ pub fn algorithm() -> Algorithm {
     .known_as("gossip (epidemic) broadcast", &["epidemic", "probabilistic-broadcast"])
 }
 
-/// The states of `three`. Before the broadcast, and while its sender chooses whom to tell: 2. Then for either of the
-/// others: it is told; it chooses; its word to the sender is on the way, or was ignored; its word to the third is on
-/// the way; that one chooses, and its word to either is on the way: 8. And in the end everyone has delivered it: 1.
+/// The states of `three_processes`. Before the broadcast, and while its sender chooses whom to tell: 2. Then for either
+/// of the others: it is told; it chooses; its word to the sender is on the way, or was ignored; its word to the third
+/// is on the way; that one chooses, and its word to either is on the way: 8. And in the end everyone has delivered it:
+/// 1.
 const THREE: u64 = 2 + 2 * 8 + 1;
 
-/// The states of `agreement` in the first five steps, one more than it takes to fail: nothing happened; the sender
-/// chooses; the message is on its way to either of the others, 2; that one chooses, 2; its word is on the way to the
-/// sender or to the third, 4; the third chooses, 2.
+/// The states of `low_fanout_breaks_agreement` in the first five steps, one more than it takes to fail: nothing
+/// happened; the sender chooses; the message is on its way to either of the others, 2; that one chooses, 2; its word is
+/// on the way to the sender or to the third, 4; the third chooses, 2.
 const UP_TO_THE_THIRD: u64 = 1 + 1 + 2 + 2 + 4 + 2;
 
 systems! {
     /// three processes with a fanout of one: the first receiver picks the third process half of the time
-    three: verified(THREE, everyone_delivers(one_message(group(3, 1)), (1, 2)));
+    three_processes: verified(THREE, everyone_delivers(one_message(group(3, 1)), (1, 2)));
     /// four processes with a fanout of two
-    four: verified(7_769, everyone_delivers(one_message(group(4, 2)), (8, 9)));
-    /// as `four`, but a process other than the sender may crash at the worst moment
-    stops: verified(
+    four_processes: verified(7_769, everyone_delivers(one_message(group(4, 2)), (8, 9)));
+    /// as `four_processes`, but a process other than the sender may crash at the worst moment
+    crash: verified(
         15_392, everyone_delivers(one_message(group(4, 2)).crash_stop(Faults::at_most(1).among(1..4)), (4, 9)),
     );
     /// three processes with a fanout of five, which amounts to eager broadcast; one may crash
-    everyone: verified(17_022, forgets(two_senders(guarantees(group(3, 5)).crash_stop(1))));
-    /// as `everyone`, on a network that loses one message
-    one_loss: verified(19_489, runs::one_loss(guarantees(group(3, 2))));
+    full_fanout: verified(17_022, forgets(two_senders(guarantees(group(3, 5)).crash_stop(1))));
+    /// as `full_fanout`, on a network that loses one message
+    message_loss: verified(19_489, runs::one_loss(guarantees(group(3, 2))));
     /// a message is duplicated
-    duplicating: verified(
+    message_duplication: verified(
         8_740, happens::duplications(one_message(group(4, 2)).network(Network::unordered().duplication(1)), 1),
     );
     /// liveness: one of two processes broadcasts three times and the other once
-    burst: verified(936, runs::burst(guarantees(group(2, 1))));
+    burst_liveness: verified(936, runs::burst(guarantees(group(2, 1))));
     /// the same payload is broadcast three times, and is delivered three times
     equal_payloads: verified(105, invariant(runs::repeated(group(2, 1))));
     /// no process picks the third one: expects that it never receives the message
-    agreement: violated(UP_TO_THE_THIRD, "agreement", 4, super::agreement(one_message(group(3, 1))));
+    low_fanout_breaks_agreement: violated(UP_TO_THE_THIRD, "agreement", 4, super::agreement(one_message(group(3, 1))));
     /// four processes with a fanout of two: expects that a process is missed with a probability above 1/10
-    overrated: violated(7_769, "everyone delivers it", 13, everyone_delivers(one_message(group(4, 2)), (9, 10)));
+    delivery_probability_too_low: violated(
+        7_769, "every correct process delivers the message", 13, everyone_delivers(one_message(group(4, 2)), (9, 10)),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -115,12 +118,12 @@ fn two_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deli
 fn forgets(system: System<Gossip<Payload>, Deliveries>) -> System<Gossip<Payload>, Deliveries> {
     let is_done =
         |processes: Processes<'_, Gossip<Payload>>| processes.states().all(|(_, state)| state.telling.is_empty());
-    system.finally("nobody is telling any more").processes(is_done)
+    system.finally("gossip terminates").processes(is_done)
 }
 
 /// Claims that with this probability everyone who does not stop delivers what process 0 broadcasts.
 fn everyone_delivers<A: Broadcasting>(system: System<A, Deliveries>, least: (u64, u64)) -> System<A, Deliveries> {
-    system.with_probability("everyone delivers it", least).history(|deliveries: &Deliveries| {
+    system.with_probability("every correct process delivers the message", least).history(|deliveries: &Deliveries| {
         !deliveries.broadcast.is_empty() && deliveries.delivered_by_the_correct(&deliveries.broadcast)
     })
 }

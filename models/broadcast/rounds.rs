@@ -39,25 +39,25 @@ systems! {
     /// one of two processes broadcasts three times: a round may decide several messages
     batches: verified(422, three_messages(guarantees(group(2))));
     /// as `batches`, on FIFO links, where the underlying broadcast preserves order too
-    fifo: verified(58, three_messages(fifo_order(guarantees(group(2)))).network(Network::fifo()));
-    /// as `fifo`, with at most one message per round
+    fifo_channels: verified(58, three_messages(fifo_order(guarantees(group(2)))).network(Network::fifo()));
+    /// as `fifo_channels`, with at most one message per round
     small_batches: verified(58, small_batches());
     /// two processes that report their progress after each round
-    forgetting: verified(762, forgetting());
+    garbage_collection: verified(762, forgetting());
     /// two processes over Paxos; both broadcast, and neither times out
-    on_paxos: verified(115, senders(guarantees(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
+    over_paxos: verified(115, senders(guarantees(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
     /// liveness: one of two processes broadcasts three times and the other once; they report after every third round
-    burst: verified(672, burst());
+    burst_liveness: verified(672, burst());
     /// liveness with a consensus that repeats proposals; the two processes report at different periods
-    retries: verified(3_560, retries());
+    repeated_proposals: verified(3_560, retries());
     /// liveness over Paxos in a synchronous system: both processes broadcast, and a message may be lost
-    lossy_paxos: verified(862, lossy_paxos());
+    over_paxos_message_loss: verified(862, lossy_paxos());
     /// the same payload is broadcast three times, and is delivered three times
     equal_payloads: verified(769, invariants(runs::repeated(group(2))));
     /// the underlying broadcast reorders: expects that a message is decided before an earlier one from the same sender
     not_fifo: violated(24, "FIFO order", 3, three_messages(fifo_order(guarantees(group(2)))));
     /// the arbiter crashes, so consensus does not terminate: expects that nothing is delivered
-    undecided: violated(
+    stalled_consensus_blocks_delivery: violated(
         42, "validity", 2, senders(guarantees(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])),
     );
 }
@@ -157,9 +157,9 @@ fn invariants<C: Consensus>(system: System<On<Payload, C>, Deliveries>) -> Syste
             let count = |received: &Received| (0..received.end()).filter(|it| received.contains(*it)).count() as u64;
             p.states().all(|(_, state)| state.layer.rounds.next() <= state.layer.delivered.values().map(count).sum())
         })
-        .always("a process has proposed exactly if a message is unordered")
+        .always("a process proposes iff it has an unordered message")
         .processes(|p| p.states().all(|(_, state)| state.layer.has_proposed != state.layer.unordered.is_empty()))
-        .always("reported rounds are true")
+        .always("reported rounds never exceed the actual ones")
         .processes(|p| {
             let is_true = |id, next| p.states().all(|(_, state)| state.layer.reached[usize::from(id)] <= next);
             p.states().all(|(id, state)| is_true(id, state.layer.rounds.next()))
@@ -172,12 +172,12 @@ fn collected<C: Consensus>(
     period: u64,
 ) -> System<On<Payload, C>, Deliveries> {
     system
-        .always("a round is forgotten only after all processes have delivered it")
+        .always("a round is discarded only after all have delivered it")
         .processes(|p| {
             let mut floors = p.states().flat_map(|(_, state)| state.below.second.1.values());
             floors.all(|floor| p.states().all(|(_, state)| *floor <= state.layer.rounds.next()))
         })
-        .finally("exactly the reported rounds are forgotten")
+        .finally("exactly the reported rounds are discarded")
         .processes(move |p| {
             p.states().all(|(_, state)| {
                 let next = state.layer.rounds.next();

@@ -31,29 +31,35 @@ systems! {
     /// three processes broadcast once each, without crashes
     three_senders: verified(203, three_senders(super::in_total_order(group(3)).network(Network::fifo())));
     /// one process broadcasts twice, and any process except the sequencer may crash
-    stops: verified(
+    crash: verified(
         405, happens::stops(three_messages(guarantees(group(3)).crash_stop(Faults::at_most(2).among([1, 2])))),
     );
     /// links reorder messages: every property except FIFO order holds, including total order
-    any_links: verified(521, happens::overtaking(three_messages(super::in_total_order(group(3)))));
+    reordering: verified(521, happens::overtaking(three_messages(super::in_total_order(group(3)))));
     /// over FIFO perfect links, with one lost message and one duplicate
-    linked: verified(1_624_016, over_lossy_links(guarantees(vec![over_links(3); 3])));
+    over_perfect_links: verified(1_624_016, over_lossy_links(guarantees(vec![over_links(3); 3])));
     /// liveness: one of two processes broadcasts three times and the other once
-    burst: verified(611, runs::burst(super::in_total_order(group(2))));
+    burst_liveness: verified(611, runs::burst(super::in_total_order(group(2))));
     /// the same payload is broadcast three times, and is delivered three times
     equal_payloads: verified(52, runs::repeated(group(2)));
     /// the last of three processes is the sequencer, and either of the others may crash
-    last_orders: verified(375, three_messages(guarantees(ordered_by(2)).crash_stop(Faults::at_most(1).among([0, 1]))));
+    last_process_is_sequencer: verified(
+        375, three_messages(guarantees(ordered_by(2)).crash_stop(Faults::at_most(1).among([0, 1]))),
+    );
     /// three processes broadcast on FIFO links: causal order holds
-    replies: verified(277, happens::replies(three_senders(super::ordered_system(group(3)).network(Network::fifo()))));
+    causal_order: verified(
+        277, happens::replies(three_senders(super::ordered_system(group(3)).network(Network::fifo()))),
+    );
     /// links reorder messages: expects that a message overtakes an earlier one from the same sender
     not_fifo: violated(40, "FIFO order", 3, three_messages(guarantees(group(3)).network(Network::unordered())));
     /// the sequencer crashes: expects that delivery stops
-    sequencer_stops: violated(
+    sequencer_crash_blocks_delivery: violated(
         74, "validity", 3, three_messages(guarantees(group(3)).crash_stop(Faults::at_most(1).among([0]))),
     );
     /// two processes disagree on which is the sequencer: expects that they deliver in different orders
-    two_sequencers: violated(55, "total order", 3, three_senders(super::in_total_order(of_two_minds())));
+    two_sequencers_break_total_order: violated(
+        55, "total order", 3, three_senders(super::in_total_order(of_two_minds())),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

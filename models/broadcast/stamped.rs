@@ -32,21 +32,29 @@ systems! {
     /// two processes broadcast twice each
     four_messages: verified(463, clocks(four_messages(super::fifo_order(guarantees(group(2))))));
     /// as `four_messages`, checking causal order: no process delivers a reply before the original message
-    replies: verified(463, clocks(four_messages(happens::replies(super::ordered_system(group(2))))));
+    causal_order: verified(463, clocks(four_messages(happens::replies(super::ordered_system(group(2))))));
     /// two processes over FIFO perfect links, with one lost message and one duplicate
-    linked: verified(66_477, invariants(over_lossy_links(guarantees(vec![over_links(2); 2])), |state| &state.layer));
+    over_perfect_links: verified(
+        66_477, invariants(over_lossy_links(guarantees(vec![over_links(2); 2])), |state| &state.layer),
+    );
     /// any one of three processes may crash: the delivered messages stay totally ordered
-    order_survives: verified(17_928, clocks(two_senders(super::totally_ordered_system(group(3)).crash_stop(1))));
+    crash_preserves_total_order: verified(
+        17_928, clocks(two_senders(super::totally_ordered_system(group(3)).crash_stop(1))),
+    );
     /// liveness: one of two processes broadcasts three times and the other once
-    burst: verified(343, clocks(runs::burst(super::fifo_order(guarantees(group(2))))));
+    burst_liveness: verified(343, clocks(runs::burst(super::fifo_order(guarantees(group(2))))));
     /// the same payload is broadcast three times, and is delivered three times
     equal_payloads: verified(93, clocks(runs::repeated(group(2))));
     /// a single process waits for no acknowledgement
-    alone: verified(3, clocks(alone()));
+    one_process: verified(3, clocks(alone()));
     /// links reorder messages: expects that a message arrives after its place in the order has passed
-    not_fifo: violated(132, "total order", 4, four_messages(guarantees(group(2)).network(Network::unordered())));
+    reordering_breaks_total_order: violated(
+        132, "total order", 4, four_messages(guarantees(group(2)).network(Network::unordered())),
+    );
     /// a process crashes: expects that delivery stops
-    stops: violated(1_529, "validity", 7, two_senders(guarantees(group(3)).crash_stop(Faults::at_most(1).among([2]))));
+    crash_blocks_delivery: violated(
+        1_529, "validity", 7, two_senders(guarantees(group(3)).crash_stop(Faults::at_most(1).among([2]))),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -91,11 +99,11 @@ fn invariants<A: Broadcasting>(
     part: fn(&A::State) -> &State<Payload>,
 ) -> System<A, Deliveries> {
     system
-        .always("a clock is later than every timestamp received")
+        .always("a clock exceeds every received timestamp")
         .processes(move |p| {
             p.states().all(|(_, state)| part(state).heard.iter().all(|time| *time == 0 || *time < part(state).clock))
         })
-        .always("no process knows a later time of a peer than the peer's clock")
+        .always("known peer times never exceed the peers' clocks")
         .processes(move |p| {
             p.states().all(|(id, peer)| p.states().all(|(_, it)| part(it).heard[usize::from(id)] <= part(peer).clock))
         })

@@ -30,23 +30,23 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three participants vote freely, without faults
-    faultless: verified(1_360, forgetting(faultless(voting(group(3), 1, &[0, 1, 2], ANY))));
+    no_faults: verified(1_360, forgetting(faultless(voting(group(3), 1, &[0, 1, 2], ANY))));
     /// one process is neither coordinator nor participant, and receives no indication
-    bystander: verified(30, forgetting(faultless(voting(group(3), 1, &[2], ANY))));
+    non_participant: verified(30, forgetting(faultless(voting(group(3), 1, &[2], ANY))));
     /// repeated requests, and a transaction without participants
-    repeating: verified(195, forgetting(repeating(group(2))));
+    repeated_requests: verified(195, forgetting(repeating(group(2))));
     /// the coordinator, another participant or both crash: the others decide
-    stops: verified(4_581, stopping(voting(group(3), 1, &[0, 1, 2], YES), &[1, 2]));
+    crash: verified(4_581, stopping(voting(group(3), 1, &[0, 1, 2], YES), &[1, 2]));
     /// the coordinator and another participant may falsely suspect each other at any time
-    suspected: verified(11_964, suspected());
+    false_suspicion: verified(11_964, suspected());
     /// two coordinators use the same number, and only one of the two transactions gets a no
     two_coordinators: verified(256, forgetting(independent(two_transactions(group(2), [0, 1], &[0, 1]), [0, 1])));
     /// a participant or the coordinator of two transactions crashes: the other decides both
-    two_open: verified(3_143, stopping(two_transactions(group(3), [1, 1], &[2]), &[1, 2]));
+    two_transactions_with_crash: verified(3_143, stopping(two_transactions(group(3), [1, 1], &[2]), &[1, 2]));
     /// liveness: the coordinator or the other participant may crash, and every live process eventually decides
-    eventually: verified(3_839, crashing(eventually_terminating(voting(group(3), 1, &[1, 2], ANY)), &[1, 2]));
+    liveness: verified(3_839, crashing(eventually_terminating(voting(group(3), 1, &[1, 2], ANY)), &[1, 2]));
     /// the sequencer crashes: expects that no process decides
-    sequencer_stops: violated(72, "termination", 5, stopping(voting(group(3), 1, &[1, 2], YES), &[0]));
+    sequencer_crash_blocks: violated(72, "termination", 5, stopping(voting(group(3), 1, &[1, 2], YES), &[0]));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -69,9 +69,9 @@ fn group(n: usize) -> Vec<Process> {
 fn checked(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
     system
         .network(Network::fifo())
-        .always("the suspects are those of the detector")
+        .always("suspicions match the failure detector")
         .processes(|p| p.states().all(|(_, state)| state.layer.suspected == state.below.first))
-        .always("a yes is counted only if it was cast")
+        .always("a yes vote is counted only if it was cast")
         .everything(|view| {
             let open = view.processes.states().flat_map(|(_, state)| &state.layer.open);
             open.filter(|(_, open)| !open.missing.is_empty()).all(|(transaction, open)| {
@@ -83,7 +83,9 @@ fn checked(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
 
 fn forgetting(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
     let system = checked(system);
-    system.finally("all is forgotten").processes(|p| p.states().all(|(_, state)| state.layer.open.is_empty()))
+    system
+        .finally("all transactions are discarded")
+        .processes(|p| p.states().all(|(_, state)| state.layer.open.is_empty()))
 }
 
 fn stopping(system: System<Process, Outcomes>, mortal: &[usize]) -> System<Process, Outcomes> {

@@ -50,7 +50,7 @@ fn is_split(outcomes: &Outcomes, [first, second]: [Transaction; 2]) -> bool {
 /// Adds termination as a liveness property: from some point on, every live process that has coordinated or voted knows
 /// the decision.
 pub fn eventually_terminating<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.eventually_always("everyone decides eventually").everything(|view| {
+    system.eventually_always("termination (liveness)").everything(|view| {
         let (up, outcomes): (ProcessSet, _) = (view.processes.states().map(|(id, _)| id).collect(), view.history);
         outcomes.is_decided_at(up)
             && outcomes.votes.keys().all(|voted| !up.contains(voted.1) || outcomes.decided.contains_key(voted))

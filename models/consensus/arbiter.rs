@@ -22,28 +22,28 @@ pub fn algorithm() -> Algorithm {
     .known_as("centralized consensus", &["centralized-consensus"])
 }
 
-/// The states of `pair`. Nothing is decided, and process 1 has proposed or not: 2. Its proposal has won; the arbiter
-/// has been asked or not, and process 1 knows or not: 4. The arbiter's has won; process 1 knows or not, and its
+/// The states of `two_processes`. Nothing is decided, and process 1 has proposed or not: 2. Its proposal has won; the
+/// arbiter has been asked or not, and process 1 knows or not: 4. The arbiter's has won; process 1 knows or not, and its
 /// proposal is not made, under way, or gone: 6.
 const PAIR: u64 = 2 + 4 + 6;
 
 systems! {
     /// two processes propose; the state count is derived by hand
-    pair: verified(PAIR, two_proposals(centralized(terminating(group(2)))));
+    two_processes: verified(PAIR, two_proposals(centralized(terminating(group(2)))));
     /// three processes propose
-    three: verified(88, three_proposals(centralized(terminating(group(3)))));
+    three_processes: verified(88, three_proposals(centralized(terminating(group(3)))));
     /// three processes propose, and any two may crash
-    stops: verified(337, three_proposals(centralized(system(group(3))).crash_stop(2)));
+    crash: verified(337, three_proposals(centralized(system(group(3))).crash_stop(2)));
     /// three proposals, with duplication and reordering
-    any_order: verified(
+    reordering_and_duplication: verified(
         183,
         three_proposals(centralized(terminating(group(3)))).network(Network::unordered().duplication(1)),
     );
     /// process 1 proposes twice, process 2 proposes and may crash, and the arbiter never proposes: every correct
     /// process eventually decides
-    live: verified(518, live());
+    liveness: verified(518, live());
     /// the arbiter crashes: expects that no process decides
-    arbiter_stops: violated(
+    arbiter_crash_blocks: violated(
         22, "a decision", 2,
         two_proposals(deciding(centralized(system(group(2)))).crash_stop(Faults::at_most(1).among([0]))),
     );

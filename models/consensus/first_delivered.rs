@@ -29,18 +29,18 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes propose, over `sequencer`
-    on_a_sequencer: verified(219, three_proposals(terminating(on_sequencer(3))));
-    /// as `on_a_sequencer`, but any two processes other than the sequencer may crash
-    stops: verified(386, three_proposals(system(on_sequencer(3)).crash_stop(Faults::at_most(2).among([1, 2]))));
+    over_sequencer: verified(219, three_proposals(terminating(on_sequencer(3))));
+    /// as `over_sequencer`, but any two processes other than the sequencer may crash
+    crash: verified(386, three_proposals(system(on_sequencer(3)).crash_stop(Faults::at_most(2).among([1, 2]))));
     /// two processes whose messages are ordered by timestamps
-    on_stamps: verified(22, two_proposals(terminating(vec![over(Stamped::new(2)); 2])));
+    over_lamport_broadcast: verified(22, two_proposals(terminating(vec![over(Stamped::new(2)); 2])));
     /// process 1 proposes twice, process 2 proposes and may crash, and the sequencer never proposes: every correct
     /// process eventually decides
-    live: verified(184, live());
+    liveness: verified(184, live());
     /// over a broadcast without total order: expects that each process decides its own proposal
-    without_order: violated(12, "agreement", 2, two_proposals(system(vec![over(Eager::new(2)); 2])));
+    disagreement_without_total_order: violated(12, "agreement", 2, two_proposals(system(vec![over(Eager::new(2)); 2])));
     /// the sequencer crashes: expects that no process decides
-    sequencer_stops: violated(
+    sequencer_crash_blocks: violated(
         21, "a decision", 2, two_proposals(deciding(system(on_sequencer(2))).crash_stop(Faults::at_most(1).among([0]))),
     );
 }

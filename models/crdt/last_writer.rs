@@ -26,30 +26,32 @@ pub fn algorithm() -> Algorithm {
     .known_as("last-writer-wins (LWW) map", &["lww", "lww-map", "last-writer-wins"])
 }
 
-/// The states of `pair`. The keys differ, so the replicas do not depend on the order: each edit is not made, in flight,
-/// or delivered. The history also records if either edit was made after the other's delivery; it is then in flight or
-/// delivered.
+/// The states of `different_keys`. The keys differ, so the replicas do not depend on the order: each edit is not made,
+/// in flight, or delivered. The history also records if either edit was made after the other's delivery; it is then in
+/// flight or delivered.
 const PAIR: u64 = 3 * 3 + 2 * 2;
 
 systems! {
     /// two processes write different keys; the state count is derived by hand
-    pair: verified(PAIR, lossless(broadcasting(&["a", "B"])));
+    different_keys: verified(PAIR, lossless(broadcasting(&["a", "B"])));
     /// three processes write one key, over an unordered broadcast
     three_writers: verified(605, broadcasting(&["a", "b", "c"]));
     /// as `three_writers`, but one process also removes the key, and links are FIFO
-    removal: verified(3_918, broadcasting(&["a-", "b", "c"]).network(Network::fifo()));
+    concurrent_remove: verified(3_918, broadcasting(&["a-", "b", "c"]).network(Network::fifo()));
     /// two processes exchange full states, with loss and duplication
-    states: verified(285, lossy(merging(&["a-", "b"])));
+    full_state_exchange: verified(285, lossy(merging(&["a-", "b"])));
     /// two processes over a log with snapshots; one restarts
-    recovers: verified(7_664, briefly(log_based(single_valued(logged(empty()), putting(&["a-", "b"])), letters)));
+    log_based_recovers: verified(
+        7_664, briefly(log_based(single_valued(logged(empty()), putting(&["a-", "b"])), letters)),
+    );
     /// expects that one of two concurrent writes is lost
-    lost_write: violated(13, "nothing is lost", 3, lossless(broadcasting(&["a", "b"])));
+    concurrent_write_lost: violated(13, "no added element is lost", 3, lossless(broadcasting(&["a", "b"])));
     /// two processes write both keys, one of them again after a removal, and exchange full states
     two_keys: verified(20_521, lossy(merging(&["a-c", "Bb"])));
     /// two processes exchange full states over lossy links, and one restarts: the replicas eventually converge
-    restarts: verified(5_562, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
-    /// as `restarts`, but no process crashes
-    eventually: verified(853, eventually_identical(over_fair_links(merging(&["a-", "B"])), |copy| copy));
+    state_based_restarts: verified(5_562, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
+    /// as `state_based_restarts`, but no process crashes
+    liveness: verified(853, eventually_identical(over_fair_links(merging(&["a-", "B"])), |copy| copy));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -214,7 +214,7 @@ pub fn single_valued<A, T, C: Effect>(actors: Vec<A>, edits: Edits<Put<bool, cha
 where
     A: Module<Request = Request<Put<bool, char>>, Indication = Indication<T, C>>,
 {
-    converging(actors, None, true, edits).always("a latest write wins").history(|copies| {
+    converging(actors, None, true, edits).always("each key keeps a causally latest write").history(|copies| {
         copies.up().all(|editor| [false, true].into_iter().all(|key| copies.keeps_a_latest_write(editor, key)))
     })
 }
@@ -225,12 +225,14 @@ pub fn list<A, T>(actors: Vec<A>, first: &str, edits: Edits<Splice>) -> System<A
 where
     A: Module<Request = Request<Splice>, Indication = Indication<T, Splice>>,
 {
-    lossless(converging(actors, Some(first), false, edits)).always("one order").history(Copies::has_one_order)
+    lossless(converging(actors, Some(first), false, edits))
+        .always("replicas agree on the order of elements")
+        .history(Copies::has_one_order)
 }
 
 /// Adds the invariant that a replica contains every element that the edits it has seen added and did not remove.
 pub fn lossless<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
-    system.always("nothing is lost").history(|copies| {
+    system.always("no added element is lost").history(|copies| {
         copies.up().all(|editor| copies.left_by(&editor.version).iter().all(|letter| editor.letters.contains(letter)))
     })
 }
@@ -265,17 +267,17 @@ where
         .history(|copies| {
             copies.up().all(|one| copies.up().all(|other| one.version != other.version || one.letters == other.letters))
         })
-        .always("own edits")
+        .always("an edit takes effect at its author")
         .history(Copies::keeps_own_edits)
-        .always("nothing comes back")
+        .always("removed values stay removed")
         .history(|copies| {
             copies.up().all(|editor| {
                 let mut left = copies.left_by(&editor.version);
                 editor.letters.iter().all(|letter| left.remove(letter))
             })
         })
-        .finally("all have seen the same")
+        .finally("all live replicas have seen the same edits")
         .history(|copies| copies.up().all(|one| copies.up().all(|other| one.version == other.version)))
-        .sometimes("every edit is everywhere")
+        .sometimes("every edit reaches every replica")
         .history(move |copies| copies.editors.iter().all(|editor| editor.version.events() == all))
 }

@@ -33,42 +33,47 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes; one adds and removes a key, and another writes; states are lost and duplicated
-    three: verified(3_771, lossy(writing(&["a-", "b", ""])));
-    /// the workload of `three` on two processes, one of which restarts
+    three_processes: verified(3_771, lossy(writing(&["a-", "b", ""])));
+    /// the workload of `three_processes` on two processes, one of which restarts
     recovers: verified(1_918, recovering(writing(&["a-", "b"])));
     /// two processes write, and send their state only after a probe; one restarts
-    probes: verified(103_340, recovering(probing(&["a", "b"])));
+    probing_with_restart: verified(103_340, recovering(probing(&["a", "b"])));
     /// one process writes and probes; messages are lost, and either process restarts: the replicas converge
-    probes_converge: verified(3_113, eventually_identical(restarting(probing(&["a", ""])), |state| &state.copy));
+    probing_liveness: verified(3_113, eventually_identical(restarting(probing(&["a", ""])), |state| &state.copy));
     /// three processes, of which one writes; states are lost, and one process restarts: the replicas converge
-    eventually: verified(608, eventually_identical(restarting(writing(&["a", "", ""])), |copy| copy));
+    liveness: verified(608, eventually_identical(restarting(writing(&["a", "", ""])), |copy| copy));
     /// Merkle exchange: one process writes; messages are lost without limit, and the replicas converge
-    merkle: verified(2_291, converges(over_fair_links(exchanging(0, &["a", ""]))));
+    merkle_message_loss: verified(2_291, converges(over_fair_links(exchanging(0, &["a", ""]))));
     /// Merkle exchange: one process writes twice, so a second snapshot must replace the first; messages are timely
-    merkle_twice: verified(356, converges(exchanging(0, &["ab", "C"]).timing(Timing::Synchronous { unit: INTERVAL })));
+    merkle_two_snapshots: verified(
+        356, converges(exchanging(0, &["ab", "C"]).timing(Timing::Synchronous { unit: INTERVAL })),
+    );
     /// Merkle exchange: a key is added and removed during two exchanges, and a message is duplicated
-    merkle_removes: verified(
+    merkle_key_removed: verified(
         6_650, exchanging(0, &["a-", ""]).firings(2).network(Network::unordered().duplication(1)),
     );
     /// Merkle exchange: two processes write, and one has more entries than a message carries
-    merkle_both: verified(541, exchanging(0, &["aB", "c"]).firings(1));
+    merkle_two_writers: verified(541, exchanging(0, &["aB", "c"]).firings(1));
     /// Merkle exchange: a second process overwrites a key, and a third fetches from both at once
-    merkle_three: verified(29_479, exchanging(0, &["a", "b", ""]).firings(1).network(Network::fifo()));
+    merkle_three_processes: verified(29_479, exchanging(0, &["a", "b", ""]).firings(1).network(Network::fifo()));
     /// Merkle exchange: one process writes, and either restarts
     merkle_recovers: verified(
         9_717, converges(over_fair_links(exchanging(0, &["a", ""])).crash_recovery(1).fair_recovery()),
     );
     /// Merkle exchange: a process overwrites a key, and loses its snapshot in a restart during an exchange
-    merkle_restart: verified(
+    merkle_snapshot_lost_in_restart: verified(
         6_840, exchanging(0, &["ab", ""]).firings(2).network(Network::fifo().loss(Limit::Unlimited)).crash_recovery(1),
     );
     /// Merkle exchange: the maps have 17 further keys, so the comparison descends into the trees
-    merkle_descends: verified(700, exchanging(17, &["a-", ""]).firings(2).network(Network::fifo()));
+    merkle_deep_tree: verified(700, exchanging(17, &["a-", ""]).firings(2).network(Network::fifo()));
     /// Merkle exchange: two writers, 17 further keys and timely messages: the replicas converge
-    merkle_deep: verified(426, converges(exchanging(17, &["a-", "B"]).timing(Timing::Synchronous { unit: INTERVAL })));
+    merkle_deep_tree_liveness: verified(
+        426, converges(exchanging(17, &["a-", "B"]).timing(Timing::Synchronous { unit: INTERVAL })),
+    );
     /// wall-clock timestamps, with one clock ahead: expects that a write loses to one that its author had already seen
-    wall_clocks: violated(
-        25, "own edits", 4, lossy(map(vec![Merged::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))),
+    clock_skew_loses_write: violated(
+        25, "an edit takes effect at its author", 4,
+        lossy(map(vec![Merged::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))),
     );
 }
 
@@ -145,7 +150,8 @@ fn exchanging(padding: u8, words: &[&str]) -> Exchanging {
         Padded::from_entries((2..2 + padding).map(|key| (key, Siblings::from([(Dot::default(), '.')]))).collect());
     let actor = Merged::new(words.len(), first, INTERVAL).merkle().max_message_bytes(0);
     // Each interval takes a snapshot that the next reply drops, so no state is quiescent.
-    let system = lossless(map(vec![actor; words.len()], putting(words))).without_property("all have seen the same");
+    let system = lossless(map(vec![actor; words.len()], putting(words)))
+        .without_property("all live replicas have seen the same edits");
     mirrored(system, |state| state.copy(), |map| [map.0.get(&1), map.0.get(&0)].concat())
         .durable(|state, saved| is_saved(state.copy(), saved))
 }

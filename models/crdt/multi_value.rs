@@ -30,15 +30,19 @@ systems! {
     /// three processes write one key and one removes it, in causal order
     three_writers: verified(4_146, broadcasting(&["a-", "b", "c"]));
     /// two processes over a log with snapshots; one restarts
-    recovers: verified(7_664, briefly(log_based(lossless(map(logged(empty()), putting(&["a-", "b"]))), letters)));
+    log_based_recovers: verified(
+        7_664, briefly(log_based(lossless(map(logged(empty()), putting(&["a-", "b"]))), letters)),
+    );
     /// without causal order: expects that a value arrives after the write that replaced it, and survives
-    any_order: violated(45, "nothing comes back", 5, map(unordered(3, empty()), putting(&["a", "b"])));
+    reordering_revives_value: violated(
+        45, "removed values stay removed", 5, map(unordered(3, empty()), putting(&["a", "b"])),
+    );
     /// two processes write both keys, and one overwrites two concurrent values; they exchange full states
-    states: verified(13_271, lossy(merging(&["ac-", "Bb"])));
+    full_state_exchange: verified(13_271, lossy(merging(&["ac-", "Bb"])));
     /// two processes exchange full states over lossy links, and one restarts: the replicas eventually converge
-    restarts: verified(3_498, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
-    /// as `restarts`, but no process crashes
-    eventually: verified(525, eventually_identical(over_fair_links(merging(&["a-", "B"])), |copy| copy));
+    state_based_restarts: verified(3_498, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
+    /// as `state_based_restarts`, but no process crashes
+    liveness: verified(525, eventually_identical(over_fair_links(merging(&["a-", "B"])), |copy| copy));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -24,7 +24,7 @@ pub fn mirrored<A: Module, T: Crdt>(
     copy: Locate<A, T>,
     letters: Letters<T>,
 ) -> System<A, Copies> {
-    system.always("the indications describe the replica").everything(move |view| {
+    system.always("indications match the replica's state").everything(move |view| {
         view.processes.states().all(|(id, state)| {
             let (copy, editor) = (copy(state), &view.history.editors[usize::from(id)]);
             copy.version == editor.version && letters(&copy.value) == editor.letters
@@ -49,7 +49,7 @@ const IDENTICAL: &str = "replicas with the same edits end identical";
 
 /// Replaces the properties of final states with liveness: from some point on, all replicas are identical.
 pub fn eventually_identical<A: Module, T: Crdt>(system: System<A, Copies>, copy: Locate<A, T>) -> System<A, Copies> {
-    let system = system.without_property(IDENTICAL).without_property("all have seen the same");
+    let system = system.without_property(IDENTICAL).without_property("all live replicas have seen the same edits");
     system
         .eventually_always("replicas converge")
         .processes(move |all| all.states().all(|(_, one)| all.states().all(|(_, other)| copy(one) == copy(other))))

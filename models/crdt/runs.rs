@@ -54,7 +54,7 @@ pub fn restarting<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
 /// Allows the faults of `recovering`, but lets no timer fire. A lost update may stay lost, so replicas are not required
 /// to see the same updates.
 pub fn briefly<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
-    recovering(system).firings(0).without_property("all have seen the same")
+    recovering(system).firings(0).without_property("all live replicas have seen the same edits")
 }
 
 /// Returns map edits in which each process puts the letters of its word, in order. A `-` removes the lowercase key.

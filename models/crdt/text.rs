@@ -29,33 +29,35 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes make two edits each, anywhere in "BC"
-    anywhere: verified(6_774, editing("BC", typing(3, &["ab", "x-"])));
+    edits_at_any_position: verified(6_774, editing("BC", typing(3, &["ab", "x-"])));
     /// two processes insert at the same position, and then between the two new characters
-    crowded: verified(925, editing("", typing(2, &["ab", "xy"])));
+    inserts_at_same_position: verified(925, editing("", typing(2, &["ab", "xy"])));
     /// one process deletes a character and inserts another, while the other process also deletes
-    retyped: verified(52, editing("", typing(1, &["a-b", "-"])));
+    concurrent_deletes: verified(52, editing("", typing(1, &["a-b", "-"])));
     /// three processes: one deletes "x", and the others insert before or after it
-    three: verified(2_301, editing("x", typing(2, &["-", "b", "a"])));
+    inserts_around_deletion: verified(2_301, editing("x", typing(2, &["-", "b", "a"])));
     /// two processes exchange full states, with loss and duplication
-    states: verified(1_785, lossy(merging(Text::from("B"), typing(2, &["a-", "x"]))));
+    full_state_exchange: verified(1_785, lossy(merging(Text::from("B"), typing(2, &["a-", "x"]))));
     /// two processes over a log with snapshots; one restarts
-    recovers: verified(
+    log_based_recovers: verified(
         60_387, briefly(log_based(list(logged(Text::from("B")), "B", typing(2, &["a-", "x"])), letters)),
     );
     /// one process types "ab" character by character, and the other types "x" at the same position: expects "axb"
-    interleaved: violated(35, "whole words", 4, interleaved());
+    interleaving_anomaly: violated(35, "no interleaving", 4, interleaved());
     /// edits insert, replace and delete two characters at once, also within each other
-    ranges: verified(469, editing("BCD", splicing()));
-    /// the edits of `ranges`, by two processes that exchange full states
-    merged_ranges: verified(3_933, lossy(merging(Text::from("BCD"), splicing())));
+    range_edits: verified(469, editing("BCD", splicing()));
+    /// the edits of `range_edits`, by two processes that exchange full states
+    state_based_range_edits: verified(3_933, lossy(merging(Text::from("BCD"), splicing())));
     /// two processes edit a text whose next position is the first to be abbreviated
-    long_paths: verified(653, broadcasting(nested(31), typing(3, &["ab", "x"])));
+    long_position_ids: verified(653, broadcasting(nested(31), typing(3, &["ab", "x"])));
     /// two processes edit a text with abbreviated positions, and one deletes the other's anchor
-    anchored: verified(514, broadcasting(nested(34), typing(3, &["ab", "-"])));
+    position_anchor_deleted: verified(514, broadcasting(nested(34), typing(3, &["ab", "-"])));
     /// abbreviated positions; full states travel over lossy links, and a process restarts: the replicas converge
-    restarts: verified(5_520, eventually_identical(restarting(merging(nested(34), retyping())), |copy| copy));
-    /// as `restarts`, but no process crashes
-    eventually: verified(829, eventually_identical(over_fair_links(merging(nested(34), retyping())), |copy| copy));
+    state_based_restarts: verified(
+        5_520, eventually_identical(restarting(merging(nested(34), retyping())), |copy| copy),
+    );
+    /// as `state_based_restarts`, but no process crashes
+    liveness: verified(829, eventually_identical(over_fair_links(merging(nested(34), retyping())), |copy| copy));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -98,7 +100,7 @@ fn nested(depth: usize) -> Text {
 fn interleaved() -> System<impl Module, Copies> {
     let typed = |index, letter| vec![Splice::insert(index, letter)];
     editing("", vec![vec![typed(0, 'a'), typed(1, 'b')], vec![typed(0, 'x')]])
-        .always("whole words")
+        .always("no interleaving")
         .history(|copies| copies.texts().all(|text| text != "axb"))
 }
 

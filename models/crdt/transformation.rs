@@ -28,21 +28,32 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes insert anywhere in "BC", one of them twice: without deletions, the order is unique
-    insertions: verified(1_360, editing("BC", 3, &["x", "ab"]));
+    concurrent_inserts: verified(1_360, editing("BC", 3, &["x", "ab"]));
     /// two processes insert and delete
-    anywhere: verified(9_337, editing("BC", 3, &["-a", "x-"]).without_property("one order"));
+    edits_at_any_position: verified(
+        9_337, editing("BC", 3, &["-a", "x-"]).without_property("replicas agree on the order of elements"),
+    );
     /// three processes: one deletes "x", and the others insert before or after it
-    three: verified(2_404, editing("x", 2, &["-", "b", "a"]).without_property("one order"));
-    /// as `insertions`, and either process may crash: replicas with the same edits are equal
-    stops: verified(4_983, editing("BC", 3, &["x", "ab"]).without_property("all have seen the same").crash_stop(1));
+    inserts_around_deletion: verified(
+        2_404, editing("x", 2, &["-", "b", "a"]).without_property("replicas agree on the order of elements"),
+    );
+    /// as `concurrent_inserts`, and either process may crash: replicas with the same edits are equal
+    crash: verified(
+        4_983,
+        editing("BC", 3, &["x", "ab"]).without_property("all live replicas have seen the same edits").crash_stop(1),
+    );
     /// one process deletes "x", and two others insert before and after it: expects "ax", "xb", and then "ba"
-    swapped: violated(836, "one order", 5, editing("x", 2, &["-", "b", "a"]));
+    deletion_reorders_inserts: violated(
+        836, "replicas agree on the order of elements", 5, editing("x", 2, &["-", "b", "a"]),
+    );
     /// edits insert, replace and delete two characters at once, so updates of several operations cross
-    ranges: verified(869, checked("BCD", splicing()).without_property("one order"));
+    range_edits: verified(869, checked("BCD", splicing()).without_property("replicas agree on the order of elements"));
     /// three processes; two that do not order the updates each have two of them pending
-    two_pending: verified(2_888, editing("B", 1, &["", "ab", "x-"]).without_property("one order"));
-    /// liveness of `insertions`: the replicas eventually have the same text
-    eventually: verified(1_360, eventually_equal());
+    two_pending_updates: verified(
+        2_888, editing("B", 1, &["", "ab", "x-"]).without_property("replicas agree on the order of elements"),
+    );
+    /// liveness of `concurrent_inserts`: the replicas eventually have the same text
+    liveness: verified(1_360, eventually_equal());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -64,11 +75,11 @@ fn checked(first: &str, edits: Edits<Splice>) -> Editors {
     mirrored(system, |state| &state.layer.copy, |text| text.to_string().chars().collect())
 }
 
-/// `insertions` checks the same runs with the invariants that would report a divergence sooner.
+/// `concurrent_inserts` checks the same runs with the invariants that would report a divergence sooner.
 fn eventually_equal() -> Editors {
     editing("BC", 3, &["x", "ab"])
         .without_property("convergence")
-        .without_property("one order")
+        .without_property("replicas agree on the order of elements")
         .eventually_always("replicas converge")
         .history(|copies| copies.texts().all(|one| copies.texts().all(|other| one == other)))
 }

@@ -80,7 +80,7 @@ pub fn system<A: Detecting>(actors: impl IntoIterator<Item = A>) -> System<A, Su
         .observing(first, |suspicions: &mut Suspicions, seen| suspicions.observe::<A>(seen))
         .eventually_always("completeness")
         .history(Suspicions::are_complete)
-        .always("nothing is told twice")
+        .always("no duplicate indication")
         .given(history(Suspicions::some))
         .history(|suspicions| !suspicions.is_told_twice)
 }
@@ -90,7 +90,7 @@ pub fn tracked<A: Detecting>(
     system: System<A, Suspicions>,
     suspected: fn(&A::State) -> ProcessSet,
 ) -> System<A, Suspicions> {
-    system.always("the recorded suspicions are the indicated ones").everything(move |view| {
+    system.always("indications match the recorded suspicions").everything(move |view| {
         view.processes.states().all(|(id, state)| suspected(state) == view.history.suspected[usize::from(id)])
     })
 }
@@ -102,5 +102,5 @@ pub fn accurate<A: Detecting>(system: System<A, Suspicions>) -> System<A, Suspic
 
 /// Adds eventual strong accuracy: from some point on, only crashed processes are suspected.
 pub fn accurate_in_the_end<A: Detecting>(system: System<A, Suspicions>) -> System<A, Suspicions> {
-    system.eventually_always("accuracy in the end").history(Suspicions::are_accurate)
+    system.eventually_always("eventual accuracy").history(Suspicions::are_accurate)
 }

@@ -24,19 +24,23 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes, all of which may crash
-    three: verified(26, accurate(told(vec![Oracle::new(); 3]).crash_stop(3)));
+    three_processes: verified(26, accurate(told(vec![Oracle::new(); 3]).crash_stop(3)));
     /// two processes; one falsely suspects the other, and either may crash
-    erring: verified(
-        9, accurate_in_the_end(told(erring()).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()),
+    false_suspicion_withdrawn: verified(
+        9,
+        accurate_in_the_end(told(erring()).crash_stop(1))
+            .sometimes("a false suspicion")
+            .history(|it| !it.are_accurate()),
     );
     /// one process falsely suspects another: expects that a live process is suspected
-    mistaken: violated(3, "accuracy", 1, accurate(told(erring())));
+    live_process_suspected: violated(3, "accuracy", 1, accurate(told(erring())));
     /// one process falsely suspects two others, and any two may crash
-    two_mistakes: verified(
+    two_false_suspicions: verified(
         85,
         accurate_in_the_end(told(vec![Oracle::erring([1, 2].map(Id::from)), Oracle::new(), Oracle::new()]))
             .crash_stop(2)
-            .sometimes("two mistakes at once").history(|it| it.stopped.is_empty() && it.suspected[0].len() == 2),
+            .sometimes("two false suspicions at once")
+            .history(|it| it.stopped.is_empty() && it.suspected[0].len() == 2),
     );
 }
 

@@ -22,15 +22,15 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes, both of which may crash
-    two: verified(85, accurate(checked(2).crash_stop(2)));
+    two_processes: verified(85, accurate(checked(2).crash_stop(2)));
     /// three processes, one of which may crash
-    three: verified(9_891, accurate(checked(3).crash_stop(1)));
+    three_processes: verified(9_891, accurate(checked(3).crash_stop(1)));
     /// a message exceeds the delay bound, so a round trip takes a whole round: expects that a live process is suspected
-    slow: violated(
+    slow_network_breaks_accuracy: violated(
         82, "accuracy", 5, accurate(checked(2).timing(Timing::Ticks { unit: DELAY * 3 / 2 }).crash_stop(1)),
     );
     /// three processes, two of which may crash in the same round or in different ones
-    two_stop: verified(10_377, accurate(checked(3).crash_stop(2)));
+    two_crash: verified(10_377, accurate(checked(3).crash_stop(2)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

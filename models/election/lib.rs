@@ -87,15 +87,15 @@ pub fn in_ticks<A: Electing>(actors: Vec<A>) -> System<A, Reigns> {
 pub fn succeeded<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
     let next = system.process_count() - 2;
     system
-        .sometimes("the next one leads")
+        .sometimes("the next-ranked process becomes leader")
         .history(move |reigns| reigns.leaders[next] == Some(Id::from(next)))
-        .sometimes("a leader has stopped, and is not yet missed")
+        .sometimes("a leader's crash is not yet detected")
         .history(|reigns| reigns.leaders.iter().flatten().any(|leader| reigns.stopped.contains(*leader)))
 }
 
 /// Adds the invariant that each process has indicated the leader that `leader` finds in its state.
 pub fn tracked<A: Electing>(system: System<A, Reigns>, leader: fn(&A::State) -> Option<Id>) -> System<A, Reigns> {
-    system.always("the recorded leader is the indicated one").everything(move |view| {
+    system.always("indications match the recorded leader").everything(move |view| {
         view.processes.states().all(|(id, state)| leader(state) == view.history.leaders[usize::from(id)])
     })
 }
@@ -103,7 +103,7 @@ pub fn tracked<A: Electing>(system: System<A, Reigns>, leader: fn(&A::State) -> 
 /// Adds the invariants that need a perfect failure detector: a leader is replaced only after it crashes, there is at
 /// most one leader at a time, and all processes above a leader have crashed.
 pub fn orderly<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
-    one_at_a_time(system.always("succession").history(|reigns| !reigns.is_usurped))
+    one_at_a_time(system.always("a leader is replaced only after it crashes").history(|reigns| !reigns.is_usurped))
         .always("no live process outranks a leader")
         .history(|reigns| {
             let live = ProcessSet::all(reigns.leaders.len()).difference(reigns.stopped);
@@ -113,5 +113,5 @@ pub fn orderly<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
 
 /// Adds the invariant that at most one process considers itself the leader.
 pub fn one_at_a_time<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
-    system.always("one leader at a time").history(|reigns| reigns.count() <= 1)
+    system.always("at most one leader at a time").history(|reigns| reigns.count() <= 1)
 }

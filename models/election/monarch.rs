@@ -30,19 +30,21 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes over a perfect failure detector; both may crash
-    two: verified(85, succeeded(orderly(perfect(2).crash_stop(2))));
+    two_processes: verified(85, succeeded(orderly(perfect(2).crash_stop(2))));
     /// four processes with crash notifications from the model; any three may crash
-    four: verified(161, succeeded(orderly(told(vec![Oracle::new(); 4]).crash_stop(3))));
+    four_processes: verified(161, succeeded(orderly(told(vec![Oracle::new(); 4]).crash_stop(3))));
     /// two processes over an eventually perfect failure detector
-    erring: verified(11_030, succeeded(erring(2).crash_stop(1)));
+    eventually_perfect_detector: verified(11_030, succeeded(erring(2).crash_stop(1)));
     /// two processes over an eventually perfect failure detector: expects two leaders, because one falsely suspects the
     /// other
-    two_reign: violated(58, "one leader at a time", 2, one_at_a_time(erring(2).crash_stop(1)));
+    split_brain: violated(58, "at most one leader at a time", 2, one_at_a_time(erring(2).crash_stop(1)));
     /// three processes with overlapping false suspicions; any two may crash
-    mistaken: verified(201, succeeded(mistaken().crash_stop(2)));
-    /// liveness of `four`, without the invariants that would report a wrong leader sooner
-    eventually: verified(
-        161, succeeded(system(vec![Stack::new(Monarch::new(4), Oracle::new()); 4]).crash_notifications(CrashNotification).crash_stop(3)),
+    overlapping_false_suspicions: verified(201, succeeded(mistaken().crash_stop(2)));
+    /// liveness of `four_processes`, without the invariants that would report a wrong leader sooner
+    liveness: verified(
+        161,
+        succeeded(system(vec![Stack::new(Monarch::new(4), Oracle::new()); 4])
+            .crash_notifications(CrashNotification).crash_stop(3)),
     );
 }
 

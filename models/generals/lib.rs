@@ -86,7 +86,7 @@ pub fn system<A: General>(generals: Vec<A>) -> System<A, Campaign> {
         })
         .finally("termination")
         .history(Campaign::is_over)
-        .sometimes("the order is obeyed in spite of a traitor")
+        .sometimes("loyal generals obey the order despite a traitor")
         .history(|campaign| campaign.is_over() && campaign.only(1) && !campaign.traitors.is_empty())
 }
 

@@ -25,17 +25,17 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three generals that relay nothing, so a traitorous lieutenant does no harm
-    unheard: verified(134, betrayed(3, ROUND, 2));
+    single_round_no_relays: verified(134, betrayed(3, ROUND, 2));
     /// four generals; a lieutenant may be a traitor
-    lieutenant: verified(21_512, betrayed(4, ROUND, 3));
+    byzantine_lieutenant: verified(21_512, betrayed(4, ROUND, 3));
     /// four generals; the commander has no order and may be a traitor
-    commander: verified(62_435, betrayed(4, ROUND, 0).replace_script(0, Script::silent()));
-    /// liveness of `lieutenant`: every loyal general decides
-    eventually: verified(21_512, eventually_terminating(betrayed(4, ROUND, 3)));
+    byzantine_commander: verified(62_435, betrayed(4, ROUND, 0).replace_script(0, Script::silent()));
+    /// liveness of `byzantine_lieutenant`: every loyal general decides
+    liveness: verified(21_512, eventually_terminating(betrayed(4, ROUND, 3)));
     /// one of three generals is a traitor: expects that the other two obey different orders
-    three: violated(515, "agreement", 10, betrayed(3, ROUND, 0));
+    three_generals_disagree: violated(515, "agreement", 10, betrayed(3, ROUND, 0));
     /// a round is no longer than the maximum delay: expects that a loyal general's report arrives too late
-    short_rounds: violated(24_685, "validity", 13, betrayed(4, DELAY, 3));
+    short_rounds_break_validity: violated(24_685, "validity", 13, betrayed(4, DELAY, 3));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -26,16 +26,18 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three generals; a lieutenant may be a traitor and try to pass off another order
-    lieutenant: verified(376, betrayed(3, 1, Faults::at_most(1).among([2]), &[1, 2]));
+    byzantine_lieutenant: verified(376, betrayed(3, 1, Faults::at_most(1).among([2]), &[1, 2]));
     /// three generals; any one may be a traitor, with three orders to choose from
-    three: verified(45_037, betrayed(3, 1, Faults::at_most(1), &[0, 1, 2]));
+    three_generals_one_byzantine: verified(45_037, betrayed(3, 1, Faults::at_most(1), &[0, 1, 2]));
     /// four generals; the commander and a lieutenant may be traitors
-    two_traitors: verified(116_397, betrayed(4, 2, Faults::at_most(2).among([0, 3]), &[1]));
-    /// liveness of `lieutenant`: every loyal general decides
-    eventually: verified(376, eventually_terminating(betrayed(3, 1, Faults::at_most(1).among([2]), &[1, 2])));
-    /// as `two_traitors`, with only enough rounds for one: expects that a single general receives an order at the last
-    /// moment
-    too_few_rounds: violated(64_806, "agreement", 15, betrayed(4, 1, Faults::at_most(2).among([0, 3]), &[1]));
+    two_byzantine_generals: verified(116_397, betrayed(4, 2, Faults::at_most(2).among([0, 3]), &[1]));
+    /// liveness of `byzantine_lieutenant`: every loyal general decides
+    liveness: verified(376, eventually_terminating(betrayed(3, 1, Faults::at_most(1).among([2]), &[1, 2])));
+    /// as `two_byzantine_generals`, with only enough rounds for one: expects that a single general receives an order at
+    /// the last moment
+    too_few_rounds_break_agreement: violated(
+        64_806, "agreement", 15, betrayed(4, 1, Faults::at_most(2).among([0, 3]), &[1]),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

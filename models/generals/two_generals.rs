@@ -24,15 +24,15 @@ const TOGETHER: &str = "all generals attack, or none";
 
 systems! {
     /// two generals exchange three messages, and one may be lost: expects that the sender of the last attacks alone
-    last_message_lost: violated(7, TOGETHER, 4, together(proposing(2, 3, 1)));
+    lost_message_breaks_agreement: violated(7, TOGETHER, 4, together(proposing(2, 3, 1)));
     /// two generals exchange three messages, and none is lost: one state before the proposal, and one after each step
-    reliable: verified(5, validity(together(proposing(2, 3, 0))));
+    reliable_network: verified(5, validity(together(proposing(2, 3, 0))));
     /// three generals pass four messages around, for each of two proposals
-    ring: verified(36, validity(together(broadcasting(proposing(3, 4, 0), 1, [2]))));
-    /// liveness of `reliable`: both generals eventually attack
-    eventually: verified(5, proposing(2, 3, 0).eventually("all generals attack eventually").history(all_attack));
+    three_generals: verified(36, validity(together(broadcasting(proposing(3, 4, 0), 1, [2]))));
+    /// liveness of `reliable_network`: both generals eventually attack
+    liveness: verified(5, proposing(2, 3, 0).eventually("all generals attack (liveness)").history(all_attack));
     /// a message may be lost and a general may crash: no general attacks twice, or without a proposal
-    faults: verified(23, proposing(2, 3, 1).crash_stop(1));
+    loss_and_crash: verified(23, proposing(2, 3, 1).crash_stop(1));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -34,31 +34,37 @@ systems! {
     /// exactly-once: two clients call a server, which restarts
     server_recovers: verified(3 * EXACTLY_ONCE, answered(two_callers(once(system(exactly_once(3))), 1)));
     /// exactly-once: the client restarts, and its old and new calls are distinguished
-    caller_recovers: verified(
+    client_recovers: verified(
         111, two_calls(once(system(exactly_once(2)))).crash_recovery(Faults::at_most(1).among([1])),
     );
     /// liveness of exactly-once calls: every call gets a response
-    eventually: verified(121, answered_eventually(two_callers(once(system(exactly_once(3))), 0)));
+    liveness: verified(121, answered_eventually(two_callers(once(system(exactly_once(3))), 0)));
     /// at-most-once: a call may be abandoned and still be applied
     at_most_once: verified(3 * AGAIN_OR_LATE, given_up(two_callers(once(system(at_most_once(3))), 1)));
     /// at-least-once: every call that got a response was applied
     at_least_once: verified(3 * AGAIN_OR_LATE, answered(two_callers(system(at_least_once(3)), 1)));
     /// liveness of exactly-once calls: one client has two calls pending, and either process may restart
-    restarts: verified(1_318, falls_silent(two_calls(once(system(exactly_once(2)))).crash_recovery(1).fair_recovery()));
+    restarts_liveness: verified(
+        1_318, falls_silent(two_calls(once(system(exactly_once(2)))).crash_recovery(1).fair_recovery()),
+    );
     /// exactly-once: a client makes three calls with a window of two, and either process may restart
     three_calls: verified(841, answered(three_calls(windowed(exactly_once(2), 2), [0, 0, 0])).crash_recovery(1));
     /// exactly-once: three calls are in flight, and a late duplicate of the third carries an outdated base
-    three_in_flight: verified(232, answered(three_calls(windowed(exactly_once(2), 3), [0, 0, 0])));
+    three_calls_in_flight: verified(232, answered(three_calls(windowed(exactly_once(2), 3), [0, 0, 0])));
     /// exactly-once with a window of one call: a client calls two servers, one twice, and any process may restart
     two_servers: verified(
         345, one_reply(answered(three_calls(windowed(exactly_once(3), 1), [0, 2, 0])).crash_recovery(1)),
     );
     /// at-most-once with a window of one call: a client calls a server twice and itself once, and abandons calls
-    abandoned: verified(28, given_up(ended(three_calls(windowed(at_most_once(2), 1), [0, 1, 0]))));
+    abandoned_calls: verified(28, given_up(ended(three_calls(windowed(at_most_once(2), 1), [0, 1, 0]))));
     /// at-least-once: expects that a command is applied twice
-    twice: violated(19, "applied once", 3, two_callers(once(system(at_least_once(3))), 0));
+    at_least_once_applies_twice: violated(
+        19, "at-most-once execution", 3, two_callers(once(system(at_least_once(3))), 0),
+    );
     /// at-most-once: expects that a command is never applied
-    never: violated(6, "everything is answered", 2, answered(calling(system(at_most_once(2)), 1, &[0])));
+    at_most_once_loses_call: violated(
+        6, "every call gets a response", 2, answered(calling(system(at_most_once(2)), 1, &[0])),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -166,10 +172,10 @@ fn with_window(actors: Vec<Process>, window: usize) -> System<Process, Seen> {
     System::new(actors)
         .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
         .observing(Seen::default(), |all: &mut Seen, seen| all.observe(seen))
-        .always("what has returned was applied")
+        .always("a call that returned was executed")
         .given(history(|seen: &Seen| !seen.returned.is_empty()))
         .everything(|view| view.history.returned.iter().all(|number| applied(&view).contains_key(number)))
-        .always("a call has one answer, with its own output")
+        .always("a call gets one response, with its own output")
         .history(|seen| !seen.is_misanswered)
         .durable(|state, saved| saved.is_some_and(|saved| is_saved(&state.saved, saved)))
         .always("a timer runs for each call in the window")
@@ -194,17 +200,20 @@ fn is_saved(now: &Saved<Applied, Number>, saved: &Saved<Applied, Number>) -> boo
 /// Claims: no command is applied twice.
 fn once(system: System<Process, Seen>) -> System<Process, Seen> {
     let some = everything(|view: View<'_, Process, Seen>| !applied(&view).is_empty());
-    system.always("applied once").given(some).everything(|view| applied(&view).values().all(|times| *times == 1))
+    system
+        .always("at-most-once execution")
+        .given(some)
+        .everything(|view| applied(&view).values().all(|times| *times == 1))
 }
 
 /// Claims: every call returns in the end.
 fn answered(system: System<Process, Seen>) -> System<Process, Seen> {
-    system.fair_recovery().finally("everything is answered").history(Seen::is_answered)
+    system.fair_recovery().finally("every call gets a response").history(Seen::is_answered)
 }
 
 /// Claims the same of whole runs.
 fn answered_eventually(system: System<Process, Seen>) -> System<Process, Seen> {
-    system.eventually_always("everything is answered eventually").history(Seen::is_answered)
+    system.eventually_always("every call gets a response (liveness)").history(Seen::is_answered)
 }
 
 fn falls_silent(system: System<Process, Seen>) -> System<Process, Seen> {
@@ -233,7 +242,7 @@ fn three_calls(system: System<Process, Seen>, callees: [usize; 3]) -> System<Pro
 
 /// It happens that a command is applied whose caller has given up.
 fn given_up(system: System<Process, Seen>) -> System<Process, Seen> {
-    system.sometimes("a call that was given up is applied").everything(|view| {
+    system.sometimes("an abandoned call is executed").everything(|view| {
         let applied = applied(&view);
         view.history.given_up.iter().any(|number| applied.contains_key(number))
     })

@@ -24,21 +24,21 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// one request; any message may be duplicated, and the duplicate may arrive after the connection opens
-    late_copy: verified(144, opened(asking(guarantees(network().duplication(1)), 0, 1), 1));
+    late_duplicate: verified(144, opened(asking(guarantees(network().duplication(1)), 0, 1), 1));
     /// two requests, which may be reordered, and one lost message
     two_requests: verified(17_972, opened(asking(guarantees(network().loss(1)), 0, 2), 2));
     /// each process connects to the other, which opens two connections
-    both_ask: verified(6_352, opened(asking(asking(guarantees(network()), 0, 1), 1, 1), 2));
+    simultaneous_open: verified(6_352, opened(asking(asking(guarantees(network()), 0, 1), 1, 1), 2));
     /// two requests, and the initiator restarts
-    asking_recovers: verified(62_166, opened(asking(recovering(0), 0, 2), 2));
+    initiator_recovers: verified(62_166, opened(asking(recovering(0), 0, 2), 2));
     /// one request, and the responder restarts
-    asked_recovers: verified(245, opened(asking(recovering(1), 0, 1), 1));
-    /// liveness of `asked_recovers`
-    eventually: verified(372, eventually(opened(asking(recovering(1), 0, 1), 1)));
+    responder_recovers: verified(245, opened(asking(recovering(1), 0, 1), 1));
+    /// liveness of `responder_recovers`
+    liveness: verified(372, eventually(opened(asking(recovering(1), 0, 1), 1)));
     /// one process connects to both others, and one is asked by both others with the same number; no timer fires
     three_processes: verified(5_420, opened(three_processes(), 3));
     /// the responder crashes: expects that the initiator never finds out
-    alone: violated(54, "nobody is alone", 5, not_alone(asking(recovering(1), 0, 1)));
+    half_open: violated(54, "no half-open connection", 5, not_alone(asking(recovering(1), 0, 1)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -137,7 +137,7 @@ fn guarantees(network: Network) -> System<Handshake, Seen> {
 fn properties(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
     system
         .durable(|state, saved| state.numbers == saved.copied().unwrap_or(0))
-        .always("a timer runs for each unanswered message, and for nothing else")
+        .always("exactly the unanswered messages have timers")
         .processes(|p| {
             p.states().all(|(id, state)| {
                 let asked = state.asked.iter().filter(|(_, asked)| asked.open.is_none());
@@ -145,10 +145,10 @@ fn properties(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
                 asked.map(|(to, _)| Unanswered::Asked(*to)).chain(agreed).eq(p.get(id).timers.keys().copied())
             })
         })
-        .always("no end is opened twice")
+        .always("no endpoint is opened twice")
         .given(history(|seen: &Seen| !seen.opened.is_empty()))
         .history(|seen| !seen.twice)
-        .always("a process agrees once to what it is asked")
+        .always("a connection request is accepted at most once")
         .given(processes(|p: Processes<'_, Handshake>| p.states().any(|(_, state)| !state.agreed.is_empty())))
         .processes(|p| {
             p.states().all(|(_, state)| {
@@ -157,11 +157,11 @@ fn properties(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
                 asked.len() == state.agreed.len()
             })
         })
-        .finally("what is accepted was opened by who asked")
+        .finally("an accepted connection was opened by its initiator")
         .history(Seen::is_wanted)
-        .finally("what is asked for is open at both ends")
+        .finally("requested connections are open at both ends")
         .history(Seen::is_connected)
-        .finally("nobody waits for an answer")
+        .finally("no handshake stays pending")
         .processes(|processes| processes.iter().all(|(_, process)| process.timers.is_empty()))
 }
 
@@ -172,7 +172,7 @@ fn recovering(process: usize) -> System<Handshake, Seen> {
 
 fn eventually(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
     super::silence_eventually(
-        system.eventually_always("requested connections eventually open").history(Seen::is_connected),
+        system.eventually_always("requested connections open (liveness)").history(Seen::is_connected),
     )
 }
 
@@ -190,12 +190,12 @@ fn asking(system: System<Handshake, Seen>, process: usize, requests: usize) -> S
 
 /// So many connections are opened at both ends.
 fn opened(system: System<Handshake, Seen>, connections: usize) -> System<Handshake, Seen> {
-    system.sometimes("all are open").history(move |seen| seen.accepted.len() == connections)
+    system.sometimes("all connections are open").history(move |seen| seen.accepted.len() == connections)
 }
 
 /// Claims: what was opened by the process that asked is accepted in the end, whoever crashes.
 fn not_alone(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
-    system.finally("nobody is alone").history(|seen| seen.opened.iter().all(|end| seen.accepted.contains(end)))
+    system.finally("no half-open connection").history(|seen| seen.opened.iter().all(|end| seen.accepted.contains(end)))
 }
 
 /// Holds a system against the specification, which numbers connections as they are opened.

@@ -177,19 +177,19 @@ pub fn reliable_delivery<A: Linking>(system: System<A, Traffic>) -> System<A, Tr
 
 /// Adds reliable delivery as a liveness property, which a livelock violates too.
 pub fn reliable_delivery_eventually<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
-    system.eventually_always("reliable delivery eventually").history(Traffic::is_reliable)
+    system.eventually_always("reliable delivery (liveness)").history(Traffic::is_reliable)
 }
 
 /// Adds the liveness property that from some point on no message is in flight and no timer runs.
 pub fn silence_eventually<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
-    system.eventually_always("the processes eventually fall silent").everything(|view| {
+    system.eventually_always("quiescence").everything(|view| {
         view.messages.count() == 0 && view.processes.iter().all(|(_, process)| process.timers.is_empty())
     })
 }
 
 /// Adds the FIFO order property: the messages on each link are delivered in the order sent.
 pub fn in_order<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
-    system.always("order").given(history(Traffic::has_followers)).history(Traffic::is_in_order)
+    system.always("FIFO order").given(history(Traffic::has_followers)).history(Traffic::is_in_order)
 }
 
 /// Scripts `process` to send `messages`, given as pairs of receiver and payload, in order and at arbitrary times.

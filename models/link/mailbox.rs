@@ -24,19 +24,21 @@ pub fn algorithm() -> Algorithm {
     .known_as("links over shared memory", &["shared-memory-links"])
 }
 
-const RELIABLE: &str = "reliable delivery eventually";
+const RELIABLE: &str = "reliable delivery (liveness)";
 
 systems! {
     /// one process sends two messages and one to itself; the other sends one, and hosts the cells
-    pair: verified(280, happens::everything_arrives(both_send(guarantees(2, 1)), 4));
+    two_processes: verified(280, happens::everything_arrives(both_send(guarantees(2, 1)), 4));
     /// two of three processes may crash, including the sender; the receiver hosts the cells
-    majority_stops: verified(2_613, majority_stops());
+    majority_crashes: verified(2_613, majority_stops());
     /// three messages on one link, two of them equal
-    burst: verified(114, happens::everything_arrives(sending(guarantees(2, 1), 0, [(1, 1), (1, 2), (1, 2)]), 3));
+    three_messages: verified(
+        114, happens::everything_arrives(sending(guarantees(2, 1), 0, [(1, 1), (1, 2), (1, 2)]), 3),
+    );
     /// one process sends to both others, and one process receives from both others
     two_peers: verified(44_956, two_peers());
     /// the host of the cells crashes: expects that a message between the other two is never delivered
-    memory_stops: violated(
+    memory_crash_blocks_delivery: violated(
         1_080, RELIABLE, 6,
         sending(reliable(links(3, 2)), 0, [(1, 1)]).crash_stop(Faults::at_most(1).among([2])),
     );
@@ -82,6 +84,6 @@ fn majority_stops() -> Links {
         .crash_stop(Faults::at_most(2).among([0, 1]))
         .eventually_always("every message in a cell is delivered")
         .everything(move |view| view.history.delivered.len() == stored(view))
-        .sometimes("both messages are stored, and both other processes crash before a delivery")
+        .sometimes("two processes crash with both messages undelivered")
         .everything(move |view| view.spent.stops == 2 && stored(view) == 2 && view.history.delivered.is_empty())
 }

@@ -37,15 +37,15 @@ const THREE_PROCESSES: u64 = 11 * 3 + (11 + 4) * 3 + 16 * 3 + 15 * 4;
 
 systems! {
     /// two messages in each direction, with unlimited loss and duplication; the state count is derived by hand
-    any_network: verified(TWO_MESSAGES * TWO_MESSAGES, both_send(guarantees(2)));
+    loss_and_duplication: verified(TWO_MESSAGES * TWO_MESSAGES, both_send(guarantees(2)));
     /// the same payload is sent twice, and is delivered twice
-    equal_messages: verified(TWO_MESSAGES, happens::everything_arrives(sending(guarantees(2), 0, [(1, 1), (1, 1)]), 2));
+    equal_payloads: verified(TWO_MESSAGES, happens::everything_arrives(sending(guarantees(2), 0, [(1, 1), (1, 1)]), 2));
     /// each link has its own sequence numbers, and a process crashes
     three_processes: verified(THREE_PROCESSES, happens::stops(three_processes(guarantees(3).crash_stop(1))));
     /// liveness: three messages over fair-loss links
-    eventually: verified(85, eventually());
+    liveness: verified(85, eventually());
     /// the sender restarts: expects that the receiver mistakes its next message for a duplicate
-    sender_recovers: violated(
+    sender_restart_loses_message: violated(
         38, "reliable delivery", 5, two_messages(guarantees(2).crash_recovery(Faults::at_most(1).among([0]))),
     );
 }

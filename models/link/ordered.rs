@@ -24,23 +24,27 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two messages and one loss: a message that arrives early is buffered
-    lossy: verified(167, waits(two_messages(guarantees(pair()).network(Network::unordered().loss(1).copies(1)))));
+    message_loss: verified(
+        167, waits(two_messages(guarantees(pair()).network(Network::unordered().loss(1).copies(1)))),
+    );
     /// two messages in each direction, with unlimited loss and duplication
-    any_network: verified(324, waits(both_send(guarantees(pair()).network(any_links()))));
+    loss_and_duplication: verified(324, waits(both_send(guarantees(pair()).network(any_links()))));
     /// three messages, at most two in flight
     window_of_two: verified(1_233, waits(three_messages(guarantees([windowed(2), windowed(2)]))));
     /// the receiver restarts, and does not wait for messages that it already acknowledged
     receiver_recovers: verified(256, waits(recovering(Faults::at_most(1).among([1]))));
     /// any two restarts
-    both_recover: verified(1_379, waits(recovering(Faults::at_most(2))));
+    two_restarts: verified(1_379, waits(recovering(Faults::at_most(2))));
     /// liveness: two messages over fair-loss links
-    eventually: verified(111, eventually(waits(two_messages(guarantees(pair())))));
+    liveness: verified(111, eventually(waits(two_messages(guarantees(pair())))));
     /// four messages, and the sender restarts: buffered messages of its first incarnation are dropped
     sender_recovers: verified(2_438, waits(sender_recovers()));
     /// two processes send to the third, which has a smaller window and buffers one message of each
-    narrow_receiver: verified(1_710, waits(narrow_receiver()));
+    small_receive_window: verified(1_710, waits(narrow_receiver()));
     /// unordered links: expects that a message overtakes another
-    without: violated(27, "order", 3, two_messages(super::in_order(super::system([links(), links()]))));
+    unordered_link_not_fifo: violated(
+        27, "FIFO order", 3, two_messages(super::in_order(super::system([links(), links()]))),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -119,7 +123,7 @@ fn waits(system: System<OrderedLinks<Payload>, Traffic>) -> System<OrderedLinks<
         received.any(|Incoming { messages, .. }| messages.early().next().is_some())
     };
     system
-        .always("nothing waits whose turn has come")
+        .always("no deliverable message stays buffered")
         .given(processes(some_wait))
         .processes(|processes| {
             let mut received = processes.states().flat_map(|(_, state)| state.incoming.values());

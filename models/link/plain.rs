@@ -20,31 +20,31 @@ pub fn algorithm() -> Algorithm {
     .known_as("fair-loss links", &["fair-loss"])
 }
 
-/// The states of `reliable`: of the two messages to the other process none was sent, one, which has arrived or not, or
-/// both. What a process sends to itself arrives in the same step: that is one more, and both others have arrived or
-/// not.
+/// The states of `reliable_network`: of the two messages to the other process none was sent, one, which has arrived or
+/// not, or both. What a process sends to itself arrives in the same step: that is one more, and both others have
+/// arrived or not.
 const RELIABLE: u64 = 1 + 2 + 4 + 4;
 
-/// The states of `in_order`, likewise; but a message arrives only after those before it.
+/// The states of `fifo_channels`, likewise; but a message arrives only after those before it.
 const IN_ORDER: u64 = 1 + 2 + 3 + 3;
 
 systems! {
     /// no loss and no duplication; the state count is derived by hand
-    reliable: verified(RELIABLE, three_messages(guarantees()));
+    reliable_network: verified(RELIABLE, three_messages(guarantees()));
     /// FIFO channels; the state count is derived by hand
-    in_order: verified(IN_ORDER, three_messages(super::in_order(guarantees()).network(Network::fifo())));
+    fifo_channels: verified(IN_ORDER, three_messages(super::in_order(guarantees()).network(Network::fifo())));
     /// every network fault, and a restart: no message is created
-    any_faults: verified(527, three_messages(any_faults()));
-    /// liveness of `reliable`
-    eventually: verified(RELIABLE, super::reliable_delivery_eventually(three_messages(super::system(pair()))));
+    network_faults_and_restart: verified(527, three_messages(any_faults()));
+    /// liveness of `reliable_network`
+    liveness: verified(RELIABLE, super::reliable_delivery_eventually(three_messages(super::system(pair()))));
     /// expects that a message lost by the network is not delivered
-    loses: violated(4, "reliable delivery", 2, one_message(guarantees().network(Network::unordered().loss(1))));
+    lost_message: violated(4, "reliable delivery", 2, one_message(guarantees().network(Network::unordered().loss(1))));
     /// expects that a message duplicated by the network is delivered twice
-    duplicates: violated(
+    duplicate_delivery: violated(
         5, "no duplication", 3, one_message(guarantees().network(Network::unordered().duplication(1))),
     );
     /// expects that a message overtakes another on an unordered network
-    reorders: violated(10, "order", 3, three_messages(super::in_order(guarantees())));
+    not_fifo: violated(10, "FIFO order", 3, three_messages(super::in_order(guarantees())));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

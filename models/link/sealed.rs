@@ -29,15 +29,17 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// a process sends to another process and to Eve, who intercepts both messages and injects her own
-    once: verified(520, inserted(happens::everything_arrives(two_messages(reliable_delivery(system(sealed()))), 2)));
+    replay_and_forgery: verified(
+        520, inserted(happens::everything_arrives(two_messages(reliable_delivery(system(sealed()))), 2)),
+    );
     /// liveness: a process and Eve send to the same process, and Eve replays her message in the other's name
-    two_senders: verified(512, two_senders());
+    impersonation_liveness: verified(512, two_senders());
     /// without sequence numbers: expects that a replayed message is delivered
-    copied: violated(82, "no duplication", 5, two_messages(system(without_numbers())));
+    no_sequence_allows_replay: violated(82, "no duplication", 5, two_messages(system(without_numbers())));
     /// the sequence number is not authenticated: expects that a replay with another number is delivered
-    number_outside: violated(186, "no duplication", 5, two_messages(system(numbered_below())));
+    sequence_outside_mac_allows_replay: violated(186, "no duplication", 5, two_messages(system(numbered_below())));
     /// without authentication codes: expects that a message with a forged sender or receiver is accepted
-    without: violated(51, "no creation", 4, two_messages(system(without_codes())));
+    no_mac_allows_forgery: violated(51, "no creation", 4, two_messages(system(without_codes())));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -189,7 +191,7 @@ fn two_senders() -> System<Process, Traffic> {
 
 /// It happens that Eve inserts a message in the name of another.
 fn inserted(system: System<Process, Traffic>) -> System<Process, Traffic> {
-    system.sometimes("a message is inserted").messages(|messages| {
+    system.sometimes("a forged message is injected").messages(|messages| {
         messages.iter().any(|envelope| matches!(envelope.message, Wire::Message(from, _) if from != envelope.from))
     })
 }

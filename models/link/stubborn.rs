@@ -32,9 +32,9 @@ const RECEIVER_STOPPED: u64 = 1 + (3 + 1) + (3 * 3 + 3 + 1);
 
 systems! {
     /// two messages, with unlimited loss and duplication; the state count is derived by hand
-    any_network: verified(TWO_MESSAGES, two_messages(pair().network(any_links())));
-    /// as `any_network`, and either process may crash; the network keeps working after the sender crashes
-    stops: verified(2 * TWO_MESSAGES + RECEIVER_STOPPED, two_messages(live::over_fair_links(pair()).crash_stop(1)));
+    loss_and_duplication: verified(TWO_MESSAGES, two_messages(pair().network(any_links())));
+    /// as `loss_and_duplication`, and either process may crash; the network keeps working after the sender crashes
+    crash: verified(2 * TWO_MESSAGES + RECEIVER_STOPPED, two_messages(live::over_fair_links(pair()).crash_stop(1)));
     /// two messages, and either process may restart: no message is created
     restarts: verified(
         85,
@@ -44,9 +44,13 @@ systems! {
     /// a process sends the same payload to both processes, and then another; either process may restart
     two_receivers: verified(376, two_receivers());
     /// links may lose every retransmission: expects that a message never arrives
-    unfair_loss: violated(TWO_MESSAGES, "1 arrives", 6, two_messages(live::over_unfair_links(pair())));
+    unfair_loss_blocks_delivery: violated(
+        TWO_MESSAGES, "message 1 is delivered", 6, two_messages(live::over_unfair_links(pair())),
+    );
     /// expects that a message is delivered twice
-    twice: violated(5, "no duplication", 3, sending(system([links(), links()]).network(any_links()), 0, [(1, 1)]));
+    duplicate_delivery: violated(
+        5, "no duplication", 3, sending(system([links(), links()]).network(any_links()), 0, [(1, 1)]),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification, in which a repeated delivery is a stuttering
@@ -79,8 +83,8 @@ fn pair() -> System<StubbornLinks<Payload>, Traffic> {
 
 /// One process sends two messages to the other, which both arrive again and again.
 fn two_messages(system: System<StubbornLinks<Payload>, Traffic>) -> System<StubbornLinks<Payload>, Traffic> {
-    let system = again_and_again(system, 1, "1 arrives", "1 arrives again");
-    let system = again_and_again(system, 2, "2 arrives", "2 arrives again");
+    let system = again_and_again(system, 1, "message 1 is delivered", "message 1 is redelivered");
+    let system = again_and_again(system, 2, "message 2 is delivered", "message 2 is redelivered");
     happens::everything_arrives(sending(system, 0, [(1, 1), (1, 2)]), 2)
 }
 

@@ -26,13 +26,13 @@ type Result<T> = std::result::Result<T, Box<dyn Error>>;
 /// The mutants that tests run on real nodes, whose threads select no mutant. Each also gets a public copy.
 const ON_NODES: &[(&str, &str)] = &[
     ("abd", "version_not_saved"),
-    ("best_effort", "forgets_itself"),
-    ("causal", "depends_on_its_own_alone"),
+    ("best_effort", "sender_skips_itself"),
+    ("causal", "dependencies_omit_other_senders"),
     ("eager", "relays_nothing"),
-    ("paxos", "vote_not_told"),
+    ("paxos", "promise_omits_vote"),
     ("perfect", "incarnation_not_saved"),
-    ("two_phase", "missing_vote_ignored"),
-    ("uniform", "delivers_at_once"),
+    ("two_phase", "missing_vote_counts_as_yes"),
+    ("uniform", "delivers_without_quorum"),
 ];
 
 /// The name of the copy that an algorithm's mutants share.

@@ -4,14 +4,14 @@
 //! A process delivers a message without waiting: eager broadcast.
 //!
 //! System: two_senders
-//! Falls: uniform agreement
+//! Violates: uniform agreement
 //! Steps: 4, the last is deliver at p1
 //! Refused: request, Broadcast
 //!
 //! --- src/broadcast/uniform.rs
 //! ```
 //!
-//! `System` names one of the algorithm's systems, and `Falls` names the first property to be violated. `Refused` is
+//! `System` names one of the algorithm's systems, and `Violates` names the first property to be violated. `Refused` is
 //! present if the specification also rejects the mutant; it gives the first rejected step and the action that comes
 //! closest to allowing it. `Instance` names the TLC run of the conformance instance that rejects it, if that is not the
 //! first. `Source: NAME` reuses the diff of another mutant, to check it in another system; a diff of the mutant's own
@@ -61,7 +61,7 @@ impl<'a> Head<'a> {
         Ok(Head {
             about: head.lines().next().unwrap_or_default(),
             system: wanted("System")?,
-            property: wanted("Falls")?,
+            property: wanted("Violates")?,
             steps: count.parse().map_err(|_| unreadable())?,
             last,
             refused: entry("Refused").map(|refused| refused.split_once(", ").unwrap_or((refused, ""))),

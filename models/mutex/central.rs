@@ -25,27 +25,27 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes, including the server, enter the critical section once each
-    three_enter: verified(113, runs::visits(entry(checked(3, 0)), [1, 1, 1]));
+    three_processes: verified(113, runs::visits(entry(checked(3, 0)), [1, 1, 1]));
     /// two processes enter the critical section twice: a request may overtake the preceding release
-    again: verified(141, runs::visits(entry(checked(3, 0)), [0, 2, 2]));
-    /// liveness of `again`: every waiting process eventually enters the critical section
-    eventually: verified(113, runs::visits(entry_eventually(checked(3, 0)), [1, 1, 1]));
+    repeated_requests: verified(141, runs::visits(entry(checked(3, 0)), [0, 2, 2]));
+    /// liveness of `repeated_requests`: every waiting process eventually enters the critical section
+    liveness: verified(113, runs::visits(entry_eventually(checked(3, 0)), [1, 1, 1]));
     /// over perfect links, with one lost message and one duplicate
-    linked: verified(7_833, over_lossy_links());
+    over_perfect_links: verified(7_833, over_lossy_links());
     /// invalid requests do no harm
-    nonsense: verified(46, runs::nonsense(checked(2, 0)));
+    invalid_requests: verified(46, runs::nonsense(checked(2, 0)));
     /// any process may crash: mutual exclusion still holds
-    stops: verified(525, runs::visits(checked(3, 0), [1, 1, 1]).crash_stop(3));
+    crash: verified(525, runs::visits(checked(3, 0), [1, 1, 1]).crash_stop(3));
     /// a process crashes in the critical section: expects that no other process enters
-    holder_stops: violated(50, "entry", 5, stopping(1, 1));
+    holder_crash_blocks_entry: violated(50, "starvation freedom", 5, stopping(1, 1));
     /// the server crashes: expects that no process enters the critical section afterward
-    server_stops: violated(7, "entry", 2, stopping(0, 0));
+    server_crash_blocks_entry: violated(7, "starvation freedom", 2, stopping(0, 0));
     /// the last process is the server; it and one client enter twice, and the other client once
-    other_server: verified(415, runs::visits(entry_eventually(checked(3, 2)), [2, 1, 2]));
+    last_process_is_server: verified(415, runs::visits(entry_eventually(checked(3, 2)), [2, 1, 2]));
     /// the server requests the lock before a client does, perhaps while a third process holds it: it enters first
-    in_order: verified(61, runs::not_overtaken(runs::visits(checked(3, 0), [1, 1, 1]), 0, 1, 1));
+    no_overtaking: verified(61, runs::not_overtaken(runs::visits(checked(3, 0), [1, 1, 1]), 0, 1, 1));
     /// a client that never requests the lock crashes: the others still enter
-    idle_stops: verified(
+    idle_process_crashes: verified(
         142, runs::visits(entry_eventually(checked(3, 0)), [2, 2, 0]).crash_stop(Faults::at_most(1).among([2])),
     );
 }

@@ -27,41 +27,44 @@ pub fn algorithm() -> Algorithm {
     .known_as("fault-tolerant mutual exclusion over total order broadcast", &["fault-tolerant-mutex"])
 }
 
-/// The states of `evicted`. Until the sequencer has the request: not asked or asked, and 0 has not suspected 1 yet,
-/// does, or has taken it back. If the request gets its place before the suspicion or after it: 1 is not inside yet, or
-/// is. And if its entry is over: each of the two messages has come to 1 or not, and 0 suspects it or does not any more.
+/// The states of `live_holder_evicted`. Until the sequencer has the request: not asked or asked, and 0 has not
+/// suspected 1 yet, does, or has taken it back. If the request gets its place before the suspicion or after it: 1 is
+/// not inside yet, or is. And if its entry is over: each of the two messages has come to 1 or not, and 0 suspects it or
+/// does not any more.
 const EVICTED: u64 = 2 * 3 + 2 * 2 + 4 * 2;
 
 systems! {
     /// two processes enter the critical section twice each
-    again: verified(1_657, runs::visits(entry(told(group(2))), [2, 2]));
+    repeated_requests: verified(1_657, runs::visits(entry(told(group(2))), [2, 2]));
     /// a process crashes at any point: the others still enter the critical section
-    one_stops: verified(
+    one_crashes: verified(
         3_675, runs::visits(entry(told(group(3))), [1, 1, 0]).crash_stop(Faults::at_most(1).among([1])),
     );
     /// invalid requests do no harm
-    nonsense: verified(166, runs::nonsense(told(group(2))));
+    invalid_requests: verified(166, runs::nonsense(told(group(2))));
     /// a live process that stays in the critical section is suspected, and is notified of its eviction
-    evicted: verified(EVICTED, stays(told(erring())));
+    live_holder_evicted: verified(EVICTED, stays(told(erring())));
     /// a live process is suspected: expects two processes in the critical section
-    suspected: violated(174, "mutual exclusion", 5, both_visit());
+    false_suspicion_two_holders: violated(174, "mutual exclusion", 5, both_visit());
     /// a live process is suspected, and storage accepts every write: expects that the evicted process overwrites its
     /// successor's write
-    overwritten: violated(174, "nobody writes after the next one", 5, writing(false));
-    /// as `overwritten`, but storage rejects fencing tokens lower than one it has seen
-    fenced: verified(986, writing(true).sometimes("a write is refused").history(|file| file.has_refused));
+    stale_write_without_fencing: violated(174, "no stale lock holder writes after its successor", 5, writing(false));
+    /// as `stale_write_without_fencing`, but storage rejects fencing tokens lower than one it has seen
+    fencing_rejects_stale_write: verified(
+        986, writing(true).sometimes("a write is refused").history(|file| file.has_refused),
+    );
     /// a process that enters twice crashes, perhaps with two requests in the queue: the other eventually enters
-    eventually: verified(
+    liveness: verified(
         1_996, runs::visits(entry_eventually(told(group(2))), [2, 2]).crash_stop(Faults::at_most(1).among([1])),
     );
     /// two processes crash, perhaps while both are in the queue: the third eventually enters
-    two_stop: verified(
+    two_crash: verified(
         27_149,
         runs::visits(entry_eventually(told(group(3)).network(Network::fifo())), [1, 1, 1])
             .crash_stop(Faults::at_most(2).among([1, 2])),
     );
     /// a live process is suspected at any point of two visits: every request is granted or evicted
-    evicted_again: verified(300, evicted_again());
+    eviction_with_repeated_requests: verified(300, evicted_again());
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -98,7 +101,7 @@ fn consistent<H: Data>(system: System<Process, H>) -> System<Process, H> {
             let queues = || all.states().map(|(_, state)| &state.layer.line);
             queues().all(|one| queues().all(|other| one.delivered != other.delivered || one.queue == other.queue))
         })
-        .always("the suspicions are those of the detector")
+        .always("suspicions match the failure detector")
         .processes(|all| all.states().all(|(_, state)| state.layer.suspected == state.below.first))
 }
 
@@ -106,7 +109,7 @@ fn consistent<H: Data>(system: System<Process, H>) -> System<Process, H> {
 fn evicted_again() -> System<Process, Visits> {
     entry_eventually(told(erring()))
         .script(1, Script::at_any_time([Request::Enter, Request::Leave, Request::Enter]))
-        .sometimes("the process enters after an eviction")
+        .sometimes("the process acquires the lock after an eviction")
         .processes(|all| {
             let mut visitors = all.states().map(|(_, state)| &state.layer.line);
             visitors.any(|line| line.visitor.place == Place::Inside && line.visitor.ignored == 1 && line.delivered == 3)
@@ -122,7 +125,7 @@ fn both_visit() -> System<Process, Visits> {
 fn stays(system: System<Process, Visits>) -> System<Process, Visits> {
     system
         .script(1, Script::at_any_time([Request::Enter]))
-        .sometimes("it has been inside, and is not any more")
+        .sometimes("the lock holder is evicted")
         .history(|visits| visits.number.is_some() && visits.places[1] == Place::Outside)
 }
 
@@ -167,6 +170,6 @@ fn writing(compares: bool) -> System<Process, File> {
     let system = System::new(erring());
     let system = (0..2).fold(system, |system, process| system.script(process, script(1)));
     consistent(system.observing(file, |file: &mut File, seen| file.observe::<Process>(seen)))
-        .always("nobody writes after the next one")
+        .always("no stale lock holder writes after its successor")
         .history(|file| !file.is_out_of_order)
 }

@@ -104,10 +104,10 @@ pub fn system<A: Excluding>(actors: impl IntoIterator<Item = A>) -> System<A, Vi
         .always("mutual exclusion")
         .given(some_inside())
         .history(|visits| visits.count(Place::Inside) <= 1)
-        .always("growing numbers")
+        .always("fencing tokens increase")
         .given(some_inside())
         .history(|visits| !visits.is_out_of_order)
-        .always("nobody is let in unasked")
+        .always("no grant without a request")
         .given(some_inside())
         .history(|visits| !visits.is_unasked)
 }
@@ -115,7 +115,7 @@ pub fn system<A: Excluding>(actors: impl IntoIterator<Item = A>) -> System<A, Vi
 /// Adds the invariants that tie a process to its application. `visitor` returns the process's record of it.
 pub fn tracked<A: Excluding>(system: System<A, Visits>, visitor: fn(&A::State) -> LockClient) -> System<A, Visits> {
     system
-        .always("the recorded status is the indicated one")
+        .always("indications match the recorded lock status")
         .everything(move |view| {
             view.processes.states().all(|(id, state)| visitor(state).place == view.history.places[usize::from(id)])
         })
@@ -128,7 +128,7 @@ pub fn tracked<A: Excluding>(system: System<A, Visits>, visitor: fn(&A::State) -
 
 /// Adds the property that every process is idle in a final state without crashes, holders or waiters.
 pub fn cleaned_up<A: Excluding>(system: System<A, Visits>, is_idle: fn(&A::State) -> bool) -> System<A, Visits> {
-    system.finally("no request is left over").everything(move |view| {
+    system.finally("no request state remains after all releases").everything(move |view| {
         let is_over = view.history.stopped.is_empty() && view.history.count(Place::Outside) == view.processes.count();
         !is_over || view.processes.states().all(|(_, state)| is_idle(state))
     })
@@ -137,12 +137,12 @@ pub fn cleaned_up<A: Excluding>(system: System<A, Visits>, is_idle: fn(&A::State
 /// Adds the property that in every final state, each request to enter has been granted. For systems in which every
 /// process leaves.
 pub fn entry<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
-    system.finally("entry").history(|visits| visits.count(Place::Waiting) == 0)
+    system.finally("starvation freedom").history(|visits| visits.count(Place::Waiting) == 0)
 }
 
 /// Adds starvation freedom as a liveness property: from some point on, no process waits.
 pub fn entry_eventually<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
-    system.eventually_always("entry eventually").history(|visits| visits.count(Place::Waiting) == 0)
+    system.eventually_always("starvation freedom (liveness)").history(|visits| visits.count(Place::Waiting) == 0)
 }
 
 /// Makes the application of `process` enter and leave `times` times. It waits for each response.

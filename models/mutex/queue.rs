@@ -25,23 +25,23 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes enter the critical section once each
-    three_enter: verified(2_361, runs::visits(entry(checked(3).network(Network::fifo())), [1, 1, 1]));
+    three_processes: verified(2_361, runs::visits(entry(checked(3).network(Network::fifo())), [1, 1, 1]));
     /// links reorder messages: a request may arrive before the preceding release
-    again: verified(1_657, runs::visits(entry(checked(2)), [2, 2]));
-    /// liveness of `again`: every waiting process eventually enters the critical section
-    eventually: verified(1_657, runs::visits(entry_eventually(checked(2)), [2, 2]));
+    repeated_requests: verified(1_657, runs::visits(entry(checked(2)), [2, 2]));
+    /// liveness of `repeated_requests`: every waiting process eventually enters the critical section
+    liveness: verified(1_657, runs::visits(entry_eventually(checked(2)), [2, 2]));
     /// invalid requests do no harm
-    nonsense: verified(166, runs::nonsense(checked(2)));
+    invalid_requests: verified(166, runs::nonsense(checked(2)));
     /// any process may crash: mutual exclusion still holds
-    stops: verified(3_713, runs::visits(checked(2), [2, 2]).crash_stop(2));
+    crash: verified(3_713, runs::visits(checked(2), [2, 2]).crash_stop(2));
     /// a process crashes in the critical section: expects that no other process enters
-    holder_stops: violated(
-        135, "entry", 6,
+    holder_crash_blocks_entry: violated(
+        135, "starvation freedom", 6,
         runs::visits(entry(checked(3).network(Network::fifo())), [1, 1, 0])
             .crash_stop(Faults::at_most(1).among([1])),
     );
     /// a process that neither orders messages nor requests the lock crashes: the others still enter
-    idle_stops: verified(
+    idle_process_crashes: verified(
         844,
         runs::visits(entry_eventually(checked(3).network(Network::fifo())), [1, 2, 0])
             .crash_stop(Faults::at_most(1).among([2])),

@@ -25,9 +25,9 @@ pub fn all_visit<A: Excluding>(system: System<A, Visits>, times: usize) -> Syste
 fn visits_of<A: Excluding>(system: System<A, Visits>, times: Vec<usize>) -> System<A, Visits> {
     let system = times.iter().enumerate().fold(system, |system, (process, times)| visiting(system, process, *times));
     system
-        .sometimes("a process waits while another is inside")
+        .sometimes("a process waits while another holds the lock")
         .history(|visits| visits.count(Place::Inside) == 1 && visits.count(Place::Waiting) > 0)
-        .sometimes("everybody has entered and left as often as wanted")
+        .sometimes("all processes complete their critical sections")
         .everything(move |view: View<'_, A, Visits>| {
             let mut asked = view.processes.iter().map(|(_, process)| usize::from(process.asked));
             view.history.count(Place::Outside) == times.len()
@@ -58,11 +58,13 @@ pub fn not_overtaken<A: Excluding>(
 pub fn nonsense<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
     let requests = [Request::Leave, Request::Enter, Request::Enter, Request::Leave, Request::Leave];
     visiting(system.script(0, Script::at_any_time(requests)), 1, 1)
-        .sometimes("the one that makes sense in the end is let in")
+        .sometimes("the valid request is granted")
         .history(|visits| visits.places[0] == Place::Inside)
 }
 
 /// A single process enters as soon as it requests to.
 pub fn alone<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
-    visiting(entry(system), 0, 1).sometimes("it is inside").history(|visits| visits.places[0] == Place::Inside)
+    visiting(entry(system), 0, 1)
+        .sometimes("the process enters the critical section")
+        .history(|visits| visits.places[0] == Place::Inside)
 }

@@ -22,7 +22,7 @@ pub fn algorithm() -> Algorithm {
     .known_as("token ring mutual exclusion", &["token-ring"])
 }
 
-/// The states of `three_enter`. Each process has not asked yet, waits, or has left, if it is not inside.
+/// The states of `three_processes`. Each process has not asked yet, waits, or has left, if it is not inside.
 ///
 /// - The token is under way to one of three: 3 · 3³.
 /// - It rests at one of three, which does not wait: 3 · 2 · 3².
@@ -31,31 +31,32 @@ const THREE_ENTER: u64 = 3 * 27 + 3 * 2 * 9 + 3 * 9;
 
 systems! {
     /// three processes enter the critical section once each; the state count is derived by hand
-    three_enter: verified(THREE_ENTER, runs::visits(checked(&[0, 1, 2]), [1, 1, 1]));
-    /// liveness of `three_enter`: every waiting process eventually enters, although the token never stops circulating
-    eventually: verified(THREE_ENTER, runs::visits(entry_eventually(checked(&[0, 1, 2])), [1, 1, 1]));
+    three_processes: verified(THREE_ENTER, runs::visits(checked(&[0, 1, 2]), [1, 1, 1]));
+    /// liveness of `three_processes`: every waiting process eventually enters, although the token never stops
+    /// circulating
+    liveness: verified(THREE_ENTER, runs::visits(entry_eventually(checked(&[0, 1, 2])), [1, 1, 1]));
     /// two processes enter the critical section twice each
-    again: verified(150, runs::visits(entry_eventually(checked(&[0, 1, 2])), [0, 2, 2]));
+    repeated_requests: verified(150, runs::visits(entry_eventually(checked(&[0, 1, 2])), [0, 2, 2]));
     /// invalid requests do no harm
-    nonsense: verified(96, runs::nonsense(checked(&[0, 1])));
+    invalid_requests: verified(96, runs::nonsense(checked(&[0, 1])));
     /// any process may crash: mutual exclusion still holds
-    stops: verified(517, runs::visits(checked(&[0, 1, 2]), [1, 1, 1]).crash_stop(3));
+    crash: verified(517, runs::visits(checked(&[0, 1, 2]), [1, 1, 1]).crash_stop(3));
     /// the token holder crashes: expects that no other process enters the critical section
-    token_lost: violated(
-        33, "entry eventually", 2,
+    lost_token_blocks_entry: violated(
+        33, "starvation freedom (liveness)", 2,
         runs::visits(entry_eventually(checked(&[0, 1, 2])), [0, 1, 0]).crash_stop(Faults::at_most(1).among([0])),
     );
     /// two tokens, as when a delayed token is regenerated: expects two processes in the critical section
-    two_tokens: violated(30, "mutual exclusion", 2, runs::visits(system(of_two_minds()), [1, 1, 0]));
+    two_tokens_break_exclusion: violated(30, "mutual exclusion", 2, runs::visits(system(of_two_minds()), [1, 1, 0]));
     /// the ring is not in ID order, and its first member is not process 0
-    other_ring: verified(450, runs::visits(entry_eventually(checked(&[2, 1, 0])), [2, 1, 2]));
+    ring_not_in_id_order: verified(450, runs::visits(entry_eventually(checked(&[2, 1, 0])), [2, 1, 2]));
     /// a process waits while the holder leaves and requests the lock again: the waiting process enters first
-    in_order: verified(58, runs::not_overtaken(runs::visits(checked(&[0, 1, 2]), [2, 1, 0]), 1, 0, 2));
+    no_overtaking: verified(58, runs::not_overtaken(runs::visits(checked(&[0, 1, 2]), [2, 1, 0]), 1, 0, 2));
     /// a single process passes the token to itself
-    alone: verified(
+    one_process: verified(
         5,
         visiting(entry_eventually(checked(&[0])), 0, 2)
-            .sometimes("it enters twice").history(|visits| visits.number == Some(1)),
+            .sometimes("the process enters the critical section twice").history(|visits| visits.number == Some(1)),
     );
 }
 

@@ -30,30 +30,30 @@ pub fn algorithm() -> Algorithm {
     .known_as("ABD register with fast reads", &["fast-reads"])
 }
 
-// `twice` omits "a new read would be consistent", which would take most of its time.
+// `two_writes_two_reads` omits "a new read would be consistent", which would take most of its time.
 systems! {
     /// three processes: one writes and the other two read
     two_readers: verified(67_220, checked(doing(atomic(group(3)), TWO_READERS)));
     /// one process writes twice, and another reads twice
-    twice: verified(1_189_802, announcements(replicas(doing(atomic(group(3)), TWICE))));
+    two_writes_two_reads: verified(1_189_802, announcements(replicas(doing(atomic(group(3)), TWICE))));
     /// two processes both write and read
     two_writers: verified(1_138, checked(doing(atomic(shared(2)), TWO_WRITERS)));
     /// four processes, so that a write-back takes a round trip; one writes and one reads
-    four: verified(30_242, checked(doing(atomic(group(4)), PAIR)));
+    four_processes: verified(30_242, checked(doing(atomic(group(4)), PAIR)));
     /// the reader restarts and reads again, with loss and duplication
     restarted_reader: verified(138_894, checked(restarted_reader(atomic(group(3)))));
     /// the writer reads its own writes, whose values decrease, and another process reads: all eventually complete
-    descending: verified(473, checked(live(doing(atomic(group(2)), DESCENDING))));
+    decreasing_values: verified(473, checked(live(doing(atomic(group(2)), DESCENDING))));
     /// two of three processes write, so that a write may find that a later one is already announced
-    overtaken_write: verified(89_047, checked(doing(atomic(shared(3)), &[&[Write(2)], &[Write(1)]])));
+    write_superseded: verified(89_047, checked(doing(atomic(shared(3)), &[&[Write(2)], &[Write(1)]])));
     /// the writer of two processes restarts twice, and writes and reads after each restart
     restarted_writer: verified(763, checked(resumes(restarted_writer(atomic(group(2))))));
     /// a request arrives while another is pending
-    hurried: verified(193, checked(hurried(atomic(group(3)))));
+    overlapping_requests: verified(193, checked(hurried(atomic(group(3)))));
     /// a process that is not the writer rejects a write, and a read while it is busy
-    no_writer: verified(11, checked(read_only(atomic(group(2)), 1)));
+    write_by_reader: verified(11, checked(read_only(atomic(group(2)), 1)));
     /// two of three processes crash: expects that an operation never completes
-    majority_stops: violated(139, "operations end", 3, checked(doing(atomic(group(3)), PAIR).crash_stop(2)));
+    majority_crashes: violated(139, "termination", 3, checked(doing(atomic(group(3)), PAIR).crash_stop(2)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

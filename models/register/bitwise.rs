@@ -37,13 +37,15 @@ const ALL_BITS: Scripts =
 
 systems! {
     /// one process writes twice, another reads twice, and a third hosts the cells; the writer may crash
-    overwritten: verified(15_766, doing(only_safe(2), OVERWRITTEN).crash_stop(Faults::at_most(1).among([0])));
+    two_writes_two_reads: verified(15_766, doing(only_safe(2), OVERWRITTEN).crash_stop(Faults::at_most(1).among([0])));
     /// the writer sets and clears every bit, and reads after each write: all operations eventually complete
-    all_bits: verified(154, live(doing(safe(group(2)), ALL_BITS)));
+    every_bit_set_and_cleared: verified(154, live(doing(safe(group(2)), ALL_BITS)));
     /// a request arrives while another is pending
-    hurried: verified(52, hurried(only_safe(2)));
+    overlapping_requests: verified(52, hurried(only_safe(2)));
     /// the reader is asked to write, and refuses
-    no_writer: verified(2, operating(only_safe(2), 1, &[Write(1)]).sometimes("a refusal").history(|seen| seen.refused));
+    write_by_reader: verified(
+        2, operating(only_safe(2), 1, &[Write(1)]).sometimes("a request is refused").history(|seen| seen.refused),
+    );
     /// a read overlaps the writes of 9 and 6: expects that it returns a value that was never written
     torn_read: violated(297, "no creation", 18, doing(safe(group(0)), &[&[Write(9), Write(6)], &[Read]]));
 }
@@ -90,7 +92,10 @@ mod tests {
             .explore_while("the read begins after 9 is written")
             .everything(|view| view.history.0 || view.processes.get(Id::from(1)).asked == 0);
         let is_readable = |&value: &u8| {
-            let system = system.clone().sometimes("it is read").history(move |(_, result)| *result == Some(value));
+            let system = system
+                .clone()
+                .sometimes("the written value is read")
+                .history(move |(_, result)| *result == Some(value));
             check(&system).run().verdict == Verdict::Verified
         };
         (0..16).filter(is_readable).collect()

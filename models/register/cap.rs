@@ -21,8 +21,8 @@ pub fn partitioned<A: Keeping, J: JudgeOfRegisters>(system: System<A, Operations
 /// Like [`partitioned`], but only the majority's write must be able to complete.
 pub fn majority_only<A: Keeping, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
     partitioned(system)
-        .without_property("operations end")
-        .without_property("every operation ends")
+        .without_property("termination")
+        .without_property("all operations complete")
         .sometimes("the write completes")
         .history(|seen| !seen.writes.is_empty() && seen.judge.is_idle())
 }

@@ -29,17 +29,19 @@ const ALL: Scripts = &[&[Read, Write(1)], &[Read, Read], &[Write(2), Read]];
 
 systems! {
     /// three processes all read, and two of them write
-    three: verified(999, checked(caching([2; 3], ALL)));
+    three_processes: verified(999, checked(caching([2; 3], ALL)));
     /// any one of three processes may crash: completed operations are atomic
-    stops: verified(2_662, checked(stopping()));
+    crash: verified(2_662, checked(stopping()));
     /// two processes have several pending requests each: all eventually complete
     pipelined: verified(4_245, checked(live(pipelined())));
     /// links reorder messages: expects that a stale copy arrives after its invalidation
-    any_links: violated(67, "atomicity", 7, caching([0; 2], TWICE).network(Network::unordered()));
+    reordering_causes_stale_read: violated(67, "atomicity", 7, caching([0; 2], TWICE).network(Network::unordered()));
     /// a process crashes while caching the value: expects that a write blocks forever
-    holder_stops: violated(20, "operations end", 4, caching([0; 2], PAIR).crash_stop(Faults::at_most(1).among([1])));
+    cache_holder_crashes: violated(
+        20, "termination", 4, caching([0; 2], PAIR).crash_stop(Faults::at_most(1).among([1])),
+    );
     /// a process replaces a primary that is still up: expects that a read misses a write
-    two_primaries: violated(5, "atomicity", 2, caching([0, 1], PAIR));
+    split_brain: violated(5, "atomicity", 2, caching([0, 1], PAIR));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -56,9 +58,9 @@ fn group<const N: usize>(primaries: [usize; N]) -> Vec<Invalidation<Value>> {
 fn caching<const N: usize>(primaries: [usize; N], scripts: Scripts) -> System<Invalidation<Value>, Atomic> {
     doing(atomic(group(primaries)), scripts)
         .network(Network::fifo())
-        .sometimes("there are two copies")
+        .sometimes("two processes cache the value")
         .processes(|p| p.states().filter(|(_, state)| state.copy.is_some()).count() == 2)
-        .always("a read with a copy waits for nobody")
+        .always("a cached read completes locally")
         .processes(|p| {
             p.iter().nth(1).is_some_and(|(_, reader)| {
                 reader.waiting.is_none() || reader.state().is_none_or(|state| state.copy.is_none())
@@ -67,7 +69,7 @@ fn caching<const N: usize>(primaries: [usize; N], scripts: Scripts) -> System<In
 }
 
 fn stopping() -> System<Invalidation<Value>, Atomic> {
-    doing(atomic(group([2; 3])), ALL).network(Network::fifo()).without_property("operations end").crash_stop(1)
+    doing(atomic(group([2; 3])), ALL).network(Network::fifo()).without_property("termination").crash_stop(1)
 }
 
 fn pipelined() -> System<Invalidation<Value>, Atomic> {

@@ -22,13 +22,13 @@ use synod::register::{Indication, Request};
 use synod::stack::inner;
 use synod::system::{Observation, Script, System};
 
-const POINTS: &str = "each operation takes effect between its invocation and its response";
+const POINTS: &str = "each linearization point is within its operation";
 
 systems! {
     /// two writes and two reads: a write takes effect when a majority holds it, and a read then or at its invocation
     linearization_points: verified(80_173, operations(Abd::one_writer(Majority::new(3), Id::from(0))));
     /// the same points without the write-back: expects that a read returns a value before its write has taken effect
-    no_linearization_point: violated(118, POINTS, 4, operations(Abd::regular(Majority::new(3), Id::from(0))));
+    linearization_needs_write_back: violated(118, POINTS, 4, operations(Abd::regular(Majority::new(3), Id::from(0))));
 }
 
 type Register = Abd<Value, Majority>;
@@ -147,7 +147,7 @@ fn operations(register: Register) -> System<Watched, Points> {
         .observing(Points { replicas: vec![None; 3], ..Points::default() }, Points::observe)
         .always(POINTS)
         .history(|points| !points.is_violated)
-        .sometimes("a read takes effect after its invocation, when a write does")
+        .sometimes("a read is linearized at a concurrent write")
         .history(|points| points.has_late_read);
     replicas(system)
 }

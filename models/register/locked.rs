@@ -32,20 +32,20 @@ const DESCENDING: Scripts = &[&[Write(4), Write(1), Read], &[Write(3), Read], &[
 
 systems! {
     /// majority quorums of three processes; two write and two read
-    majorities: verified(2_329, doing(checked(3, 2), THREE));
-    /// as `majorities`, but a read locks one replica and a write locks all
-    write_all: verified(822, doing(checked(3, 1), THREE));
+    majority_quorums: verified(2_329, doing(checked(3, 2), THREE));
+    /// as `majority_quorums`, but a read locks one replica and a write locks all
+    read_one_write_all: verified(822, doing(checked(3, 1), THREE));
     /// majority quorums; three processes write decreasing values: all operations eventually complete
-    descending: verified(9_621, live(doing(checked(3, 2), DESCENDING)));
+    decreasing_values: verified(9_621, live(doing(checked(3, 2), DESCENDING)));
     /// a write quorum is one replica, but every operation must lock all: two processes queue behind a lock's holder
-    read_all: verified(5_900, doing(checked(3, 3), THREE));
+    read_all_write_one: verified(5_900, doing(checked(3, 3), THREE));
     /// two processes write and read, and any one may crash: completed operations are atomic
-    stops: verified(1_050, doing(checked(3, 2), TWO_WRITERS).crash_stop(1).without_property("operations end"));
+    crash: verified(1_050, doing(checked(3, 2), TWO_WRITERS).crash_stop(1).without_property("termination"));
     /// a request arrives while another is pending
-    hurried: verified(11, hurried(checked(2, 1)));
+    overlapping_requests: verified(11, hurried(checked(2, 1)));
     /// the writer crashes while holding a lock: expects that a read never completes, although its quorum is up
-    holder_stops: violated(
-        42, "operations end", 4, doing(checked(3, 2), PAIR).crash_stop(Faults::at_most(1).among([0])),
+    holder_crashes: violated(
+        42, "termination", 4, doing(checked(3, 2), PAIR).crash_stop(Faults::at_most(1).among([0])),
     );
 }
 

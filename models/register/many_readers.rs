@@ -31,16 +31,16 @@ systems! {
     /// one process writes, two read, and a fourth hosts the base registers; the writer may crash
     two_readers: verified(8_983, doing(checked(), TWO_READERS).crash_stop(Faults::at_most(1).among([0])));
     /// one process writes twice, and another reads twice
-    twice: verified(1_905, doing(checked(), TWICE));
+    two_writes_two_reads: verified(1_905, doing(checked(), TWICE));
     /// a request arrives while another is pending
-    hurried: verified(36, hurried(checked()));
+    overlapping_requests: verified(36, hurried(checked()));
     /// the writer reads its own writes, whose values decrease, and another process reads: all eventually complete
-    descending: verified(2_943, live(doing(checked(), DESCENDING)));
+    decreasing_values: verified(2_943, live(doing(checked(), DESCENDING)));
     /// a process that is not the writer rejects a write, and a read while it is busy
-    no_writer: verified(29, read_only(checked(), 1));
+    write_by_reader: verified(29, read_only(checked(), 1));
     /// the host of the base registers crashes: expects that an operation never completes
-    memory_stops: violated(
-        49, "operations end", 3, doing(checked(), PAIR).crash_stop(Faults::at_most(1).among([3])),
+    memory_host_crashes: violated(
+        49, "termination", 3, doing(checked(), PAIR).crash_stop(Faults::at_most(1).among([3])),
     );
 }
 
@@ -66,6 +66,6 @@ fn checked() -> System<Process, Atomic> {
         })
         .collect()
     })
-    .always("an operation takes at most two accesses for each other process")
+    .always("an operation takes at most two accesses per peer")
     .processes(|p| p.states().all(|(id, state)| state.layer.accesses <= 2 * 2 * u64::from(p.get(id).asked)))
 }

@@ -35,18 +35,18 @@ systems! {
     /// two processes write and read, and another hosts the base registers; a writer may crash
     two_writers: verified(2_939, doing(checked(2), TWO_WRITERS).crash_stop(Faults::at_most(1).among([0])));
     /// two processes write, and a third reads twice
-    three: verified(7_082, doing(checked(2), THREE));
+    two_writers_one_reader: verified(7_082, doing(checked(2), THREE));
     /// the first and the last of three writers write, and one reads: all operations eventually complete
-    descending: verified(6_846, live(doing(checked(3), &[&[Write(2)], &[], &[Write(3), Write(1), Read]])));
+    decreasing_values: verified(6_846, live(doing(checked(3), &[&[Write(2)], &[], &[Write(3), Write(1), Read]])));
     /// the third process is asked to write, and refuses
-    no_writer: verified(
-        2, operating(checked(2), 2, &[Write(1)]).sometimes("a refusal").history(|seen| seen.refused),
+    write_by_reader: verified(
+        2, operating(checked(2), 2, &[Write(1)]).sometimes("a request is refused").history(|seen| seen.refused),
     );
     /// a request arrives while another is pending
-    hurried: verified(32, hurried(checked(2)));
+    overlapping_requests: verified(32, hurried(checked(2)));
     /// the host of the base registers crashes: expects that an operation never completes
-    memory_stops: violated(
-        48, "operations end", 3, doing(checked(2), PAIR).crash_stop(Faults::at_most(1).among([3])),
+    memory_host_crashes: violated(
+        48, "termination", 3, doing(checked(2), PAIR).crash_stop(Faults::at_most(1).among([3])),
     );
 }
 
@@ -68,7 +68,7 @@ fn checked(writers: usize) -> System<Process, Atomic> {
         let latest = p.get(Id::from(3)).state().map(|host| host.below.values().max_by_key(|cell| cell.timestamp));
         Vec::from_iter(latest.map(|version| version.map(|version| version.value)))
     })
-    .always("an operation takes at most one read for each writer, and one write")
+    .always("an operation takes at most writers + 1 accesses")
     .processes(move |p| {
         p.states().all(|(id, state)| state.layer.accesses <= (writers as u64 + 1) * u64::from(p.get(id).asked))
     })

@@ -39,33 +39,33 @@ const REWRITTEN: Scripts = &[&[Write(1), Write(2), Read]];
 
 systems! {
     /// five processes: one writes and then reads, and one is Byzantine
-    alone: verified(3_605, checked(lying(doing(safe(group(5)), ALONE))));
-    /// as `alone`, but a different process reads, at any time
-    five: verified(132_227, checked(lying(doing(safe(group(5)), PAIR))));
+    byzantine_write_then_read: verified(3_605, checked(lying(doing(safe(group(5)), ALONE))));
+    /// as `byzantine_write_then_read`, but a different process reads, at any time
+    byzantine_concurrent_read: verified(132_227, checked(lying(doing(safe(group(5)), PAIR))));
     /// three processes, none Byzantine; the reader restarts, with loss and duplication
     restarted_reader: verified(11_064, checked(restarted_reader(safe(group(3)))));
-    /// as `alone`, with two writes
-    rewritten: verified(26_586, checked(lying(doing(safe(group(5)), REWRITTEN))));
-    /// as `alone`, but the read comes first, on FIFO links: both operations eventually complete
-    unwritten: verified(
+    /// as `byzantine_write_then_read`, with two writes
+    byzantine_two_writes: verified(26_586, checked(lying(doing(safe(group(5)), REWRITTEN))));
+    /// as `byzantine_write_then_read`, but the read comes first, on FIFO links: both operations eventually complete
+    read_before_first_write: verified(
         985, checked(live(lying(doing(safe(group(5)), &[&[Read, Write(1)]])).network(Network::fifo()))),
     );
     /// three processes, none Byzantine; the writer reads its own writes, whose values decrease
-    descending: verified(1_233, checked(doing(safe(group(3)), &DESCENDING[..1])));
+    decreasing_values: verified(1_233, checked(doing(safe(group(3)), &DESCENDING[..1])));
     /// the writer of two processes restarts twice, and writes and reads after each restart
     restarted_writer: verified(254, checked(resumes(restarted_writer(safe(group(2))))));
     /// a request arrives while another is pending
-    hurried: verified(10, checked(hurried(safe(group(2)))));
+    overlapping_requests: verified(10, checked(hurried(safe(group(2)))));
     /// a process that is not the writer rejects a write, and a read while it is busy
-    no_writer: verified(11, checked(read_only(safe(group(2)), 1)));
+    write_by_reader: verified(11, checked(read_only(safe(group(2)), 1)));
     /// the register is not regular: expects that a read during the second write sees no version twice and returns
     /// nothing
-    irregular: violated(
+    not_regular: violated(
         278_917, "regularity", 15,
         lying(doing(regular(group(5)), &[&[Write(1), Write(2)], &[Read]])).network(Network::fifo()),
     );
     /// one of four processes is Byzantine: expects that a read returns its forged value
-    four: violated(849, "safeness", 5, lying(doing(safe(group(4)), PAIR)));
+    one_byzantine_of_four_forges_value: violated(849, "safeness", 5, lying(doing(safe(group(4)), PAIR)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

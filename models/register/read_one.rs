@@ -28,30 +28,30 @@ pub fn algorithm() -> Algorithm {
     .known_as("read-one write-all (ROWA) register", &["rowa", "read-one-write-all"])
 }
 
-/// The states of `pair`. The write is not asked for, under way, stored, or answered, and the read is made or not. One
-/// more, where the read has shown the value of the open write.
+/// The states of `two_processes`. The write is not asked for, under way, stored, or answered, and the read is made or
+/// not. One more, where the read has shown the value of the open write.
 const PAIR_STATES: u64 = 4 * 2 + 1;
 
 systems! {
     /// one writer and one reader; the state count is derived by hand
-    pair: verified(PAIR_STATES, doing(checked(2), PAIR));
+    two_processes: verified(PAIR_STATES, doing(checked(2), PAIR));
     /// three processes: one writes twice, another reads twice, and any two may crash
-    stops: verified(795, stopping(doing(checked(3), TWICE), 2));
+    crash: verified(795, stopping(doing(checked(3), TWICE), 2));
     /// a request arrives while another is pending
-    hurried: verified(8, hurried(checked(2)));
+    overlapping_requests: verified(8, hurried(checked(2)));
     /// the writer reads its own writes, and any two of three processes may crash: operations eventually complete
-    descending: verified(648, live(stopping(doing(checked(3), DESCENDING), 2)));
+    decreasing_values: verified(648, live(stopping(doing(checked(3), DESCENDING), 2)));
     /// a process that is not the writer rejects a write
-    no_writer: verified(4, read_only(checked(2), 1));
+    write_by_reader: verified(4, read_only(checked(2), 1));
     /// the register is not atomic: expects that a read returns an older value than the previous read
-    inversion: violated(55, "atomicity", 4, doing(atomic(group(3)), TWO_READERS));
+    new_old_inversion: violated(55, "atomicity", 4, doing(atomic(group(3)), TWO_READERS));
     /// the writer falsely suspects the reader: expects that a read misses a completed write
-    suspected: violated(
+    false_suspicion_stale_read: violated(
         24, "regularity", 3,
         doing(regular(vec![process(2, Oracle::erring([Id::from(1)])), process(2, Oracle::new())]), PAIR),
     );
     /// CAP: during a partition the writer gives up on the minority, which reads locally: expects a stale read
-    cap_stale: violated(32, super::cap::FRESH, 6, super::cap::fresh(regular(suspecting_the_minority())));
+    cap_partition_stale_read: violated(32, super::cap::FRESH, 6, super::cap::fresh(regular(suspecting_the_minority())));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

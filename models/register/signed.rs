@@ -34,29 +34,29 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// four processes: one writes, one reads, and one is Byzantine
-    four: verified(13_684, checked(with_a_liar(regular(group(4)), PAIR)));
+    one_byzantine_of_four: verified(13_684, checked(with_a_liar(regular(group(4)), PAIR)));
     /// two writes on FIFO links, so that the Byzantine process can replay an old version
-    old_version: verified(
+    byzantine_replays_old_version: verified(
         90_207, checked(with_a_liar(regular(group(4)), &[&[Write(1), Write(2)], &[Read]]).network(Network::fifo())),
     );
     /// one process reads, and none writes
-    unwritten: verified(62, checked(with_a_liar(regular(group(4)), &[&[], &[Read]])));
+    read_before_first_write: verified(62, checked(with_a_liar(regular(group(4)), &[&[], &[Read]])));
     /// three processes, none Byzantine; the reader restarts, with loss and duplication
     restarted_reader: verified(13_738, checked(restarted_reader(regular(group(3)))));
     /// the writer writes and reads beside a Byzantine process: both operations eventually complete
-    alone: verified(1_042, checked(live(with_a_liar(regular(group(4)), &[&[Write(1), Read]]))));
+    byzantine_write_then_read: verified(1_042, checked(live(with_a_liar(regular(group(4)), &[&[Write(1), Read]]))));
     /// the writer reads its own writes, whose values decrease, and another process reads
-    descending: verified(146, checked(doing(regular(group(2)), DESCENDING)));
+    decreasing_values: verified(146, checked(doing(regular(group(2)), DESCENDING)));
     /// the writer of two processes restarts twice, and writes and reads after each restart
     restarted_writer: verified(254, checked(resumes(restarted_writer(regular(group(2))))));
     /// a request arrives while another is pending
-    hurried: verified(10, checked(hurried(regular(group(2)))));
+    overlapping_requests: verified(10, checked(hurried(regular(group(2)))));
     /// a process that is not the writer rejects a write, and a read while it is busy
-    no_writer: verified(11, checked(read_only(regular(group(2)), 1)));
+    write_by_reader: verified(11, checked(read_only(regular(group(2)), 1)));
     /// the register is not atomic: expects that a read returns an older value than the previous read
-    inversion: violated(25_685, "atomicity", 10, with_a_liar(atomic(group(4)), &[&[Write(1)], &[Read, Read]]));
+    new_old_inversion: violated(25_685, "atomicity", 10, with_a_liar(atomic(group(4)), &[&[Write(1)], &[Read, Read]]));
     /// one of three processes is Byzantine: expects that it acknowledges a write and hides it from the reader
-    three: violated(347, "regularity", 5, with_a_liar(regular(group(3)), PAIR));
+    one_byzantine_of_three_hides_write: violated(347, "regularity", 5, with_a_liar(regular(group(3)), PAIR));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

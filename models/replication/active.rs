@@ -34,23 +34,25 @@ systems! {
     /// replies to earlier messages, over causal broadcast
     replies_in_causal_order: verified(84, conversation(copies(reply, Stack::new(Causal::new(), BestEffort::new(3)))));
     /// additions over an unordered reliable broadcast
-    sums_in_agreement: verified(1_828, two_commands(copies(sum, Eager::new(3))));
+    sums_over_reliable_broadcast: verified(1_828, two_commands(copies(sum, Eager::new(3))));
     /// list appends over Raft; a process restarts and rebuilds its replica in the same order
     restarts: verified(1_271, restarts());
     /// a command is given twice, at a replica that is not empty at first; each output has its sender
-    outputs: verified(322, outputs());
+    outputs_match_senders: verified(322, outputs());
     /// list appends in causal (or any weaker) order: expects that two replicas have the same elements in different
     /// orders
-    appends_in_causal_order: violated(
-        101, "copies are equal eventually", 9,
+    causal_order_appends_diverge: violated(
+        101, "replicas converge", 9,
         conversation(copies(append, Stack::new(Causal::new(), BestEffort::new(3)))),
     );
     /// replies over an unordered broadcast: expects that a reply arrives before the original message and is dropped
-    replies_in_no_order: violated(
-        73, "copies are equal eventually", 9, conversation(copies(reply, BestEffort::new(3))),
+    unordered_replies_diverge: violated(
+        73, "replicas converge", 9, conversation(copies(reply, BestEffort::new(3))),
     );
     /// additions over best-effort broadcast: expects that a command reaches only some replicas
-    sums_by_best_effort: violated(55, "copies are equal eventually", 4, two_commands(copies(sum, BestEffort::new(3))));
+    best_effort_sums_diverge: violated(
+        55, "replicas converge", 4, two_commands(copies(sum, BestEffort::new(3))),
+    );
 }
 
 /// Returns the checks of conformance to the specification of total order broadcast. The state machine is a list that
@@ -99,9 +101,9 @@ fn copies<B: Broadcasting + Clone>(apply: Machine, below: B) -> System<Replica<B
         processes.states().map(|(_, state)| state.layer.clone()).collect()
     };
     System::new(vec![Stack::new(Active::new(List::new(), apply), below); 3])
-        .eventually_always("copies are equal eventually")
+        .eventually_always("replicas converge")
         .processes(move |processes| of(processes).windows(2).all(|two| two[0] == two[1]))
-        .sometimes("a copy has applied a command that another has not")
+        .sometimes("one replica lags behind another")
         .processes(move |processes| of(processes).windows(2).any(|two| two[0] != two[1]))
 }
 
@@ -128,14 +130,14 @@ fn restarts() -> System<Replica<Agreed<Payload>>> {
         .firings(1)
         .crash_recovery(Faults::at_most(1).among([1]))
         .script(0, Script::at_any_time([Broadcast(1), Broadcast(2)]))
-        .explore_while("process 0 alone stands for election")
+        .explore_while("only process 0 is a candidate")
         .processes(|processes| {
             let mut others = processes.states().filter(|(id, _)| usize::from(*id) != 0);
             others.all(|(_, state)| !matches!(state.below.role, Role::PreCandidate { .. }))
         })
-        .always("each copy is a prefix of the commands")
+        .always("each replica has applied a prefix of the commands")
         .processes(|processes| processes.states().all(|(_, state)| [1, 2].starts_with(&state.layer)))
-        .sometimes("the restarted copy has both commands")
+        .sometimes("the restarted replica has both commands")
         .everything(|view| {
             view.spent.crashes > 0 && view.processes.states().filter(|(_, state)| state.layer.len() == 2).count() == 2
         })
@@ -218,7 +220,7 @@ mod tests {
     fn converges<B: Broadcasting>(system: System<Replica<B>>) -> bool {
         let report = check(&system.crash_stop(Faults::at_most(1).among([1]))).run();
         let converges = report.verdict == Verdict::Verified;
-        assert!(converges || report.property("copies are equal eventually").verdict == Verdict::Violated, "{report}");
+        assert!(converges || report.property("replicas converge").verdict == Verdict::Violated, "{report}");
         converges
     }
 

@@ -12,9 +12,9 @@ use synod::system::{Script, System};
 
 systems! {
     /// each replica flips a coin when it applies a command: expects that the replicas diverge, despite total order
-    nondeterministic: violated(13, "the replicas are equal", 4, replicas(Coin::EachReplica));
+    nondeterminism_diverges: violated(13, "the replicas are equal", 4, replicas(Coin::EachReplica));
     /// the sender flips the coin and broadcasts the result, which makes the command deterministic
-    flipped_by_the_sender: verified(6, replicas(Coin::Sender));
+    sender_resolves_nondeterminism: verified(6, replicas(Coin::Sender));
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

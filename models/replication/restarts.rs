@@ -68,7 +68,7 @@ pub fn restarting<A: Replicating>(
     planned: &'static [&'static [usize]],
 ) -> System<Stack<Operator, Both<PlainLinks<()>, A>>, Atomic> {
     doing(atomic(vec![Stack::new(Operator { planned }, Both::new(PlainLinks::new(), member)); 2]), SCRIPTS)
-        .without_property("operations end")
+        .without_property("termination")
         .network(Network::unordered().loss(Limit::Unlimited).duplication(1))
         // A late message and a duplicate stand for the retransmissions.
         .firings(0)

@@ -188,9 +188,9 @@ pub fn scenario<A: Replicating>(make: Make<A>, first: &[usize], scripts: &[&[Act
         .network(Network::fifo())
         .always("atomicity")
         .history(|history| history.checker.is_satisfied())
-        .always("each response has the output of an open call")
+        .always("each response has the output of a pending call")
         .history(|history| !history.has_wrong_response)
-        .sometimes("every script ends")
+        .sometimes("all clients finish their requests")
         .processes(have_ended.clone())
         .eventually_always("every request gets a response")
         .everything(move |seen| seen.history.open.is_empty() && have_ended(seen.processes));

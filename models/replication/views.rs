@@ -164,7 +164,7 @@ pub fn stopping<A: Replicating>(
     changing(make, &[], scripts)
         .crash_stop(Faults::at_most(members as u8 - 1).among(0..members))
         .crash_notifications(|stopped| Either::First(CrashNotification(stopped)))
-        .finally("equal copies, with each command once")
+        .finally("replicas are equal, with no duplicate command")
         .processes(move |p| {
             let copies = || p.states().filter_map(|(_, state)| copy(&state.below.second));
             copies().min() == copies().max()

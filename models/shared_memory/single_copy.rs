@@ -27,14 +27,15 @@ pub fn algorithm() -> Algorithm {
     .known_as("single-copy (central server) object", &["central-server"])
 }
 
-/// The states of `pair`. The write is not asked for, under way, applied, or answered. The read is not asked for: 4. It
-/// is under way: 4, and 1 more, as it began before the write was answered or after. Its answer is under way with
-/// nothing: 4, or with the value: 2 + 1. It has ended: 4, and 1 more where it has shown the value of the open write.
+/// The states of `one_writer_one_reader`. The write is not asked for, under way, applied, or answered. The read is not
+/// asked for: 4. It is under way: 4, and 1 more, as it began before the write was answered or after. Its answer is
+/// under way with nothing: 4, or with the value: 2 + 1. It has ended: 4, and 1 more where it has shown the value of the
+/// open write.
 const PAIR_STATES: u64 = 4 + 5 + (4 + 3) + 5;
 
 systems! {
     /// one process writes, another reads, and a third hosts the register; the state count is derived by hand
-    pair: verified(PAIR_STATES, doing(checked(), PAIR));
+    one_writer_one_reader: verified(PAIR_STATES, doing(checked(), PAIR));
     /// two clients write and read, and both may crash
     two_writers: verified(424, doing(checked(), TWO_WRITERS).crash_stop(Faults::at_most(2).among([0, 1])));
     /// a client has several pending requests, and the owner makes its own: all eventually complete
@@ -42,8 +43,8 @@ systems! {
     /// a client writes and reads two registers of a set: each keeps its own value
     two_keys: verified(25, two_keys());
     /// the owner crashes: expects that an operation never completes
-    owner_stops: violated(
-        25, "operations end", 3, doing(checked(), PAIR).crash_stop(Faults::at_most(1).among([2])),
+    owner_crashes: violated(
+        25, "termination", 3, doing(checked(), PAIR).crash_stop(Faults::at_most(1).among([2])),
     );
 }
 
@@ -88,6 +89,6 @@ fn two_keys() -> System<Cells<u8, Value>, Vec<Keyed<u8, Option<Value>>>> {
         })
         .always("a read returns the last write to its key")
         .history(move |reads| expected.starts_with(reads))
-        .sometimes("every operation ends")
+        .sometimes("all operations complete")
         .history(|reads| reads.len() == 5)
 }

@@ -93,6 +93,6 @@ pub fn system<A: Recording, const N: usize>(
 /// Requires a snapshot that records a coin in flight.
 pub fn late<A: Recording>(system: System<A, Snapshots>) -> System<A, Snapshots> {
     system
-        .sometimes("a coin is under way in a snapshot")
+        .sometimes("a snapshot records a coin in transit")
         .history(|snapshots| snapshots.complete().any(|parts| parts.iter().any(|part| part.under_way > 0)))
 }

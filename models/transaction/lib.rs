@@ -129,6 +129,6 @@ pub fn terminating<A: Module>(system: System<A, Outcomes>) -> System<A, Outcomes
 pub fn progressing<A: Module>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     terminating(system)
         .firings(0)
-        .always("progress")
+        .always("no spurious abort")
         .history(|outcomes| outcomes.aborts.iter().all(|abort| *abort == Abort::Unexpected))
 }

@@ -27,28 +27,32 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two transactions that do not conflict: both commit
-    disjoint: verified(100, progressing(checked(group(Optimistic::new()), disjoint())));
+    disjoint_transactions: verified(100, progressing(checked(group(Optimistic::new()), disjoint())));
     /// each of two shards reads the other's key and writes its own
-    write_skew: verified(208, patient(Optimistic::new(), write_skew()));
+    no_write_skew: verified(208, patient(Optimistic::new(), write_skew()));
     /// both shards write a key if it is empty, and one then reads it; timestamp ordering
-    lost_update: verified(152, patient(Optimistic::by_stamps(), lost_update()));
+    no_lost_update: verified(152, patient(Optimistic::by_stamps(), lost_update()));
     /// one shard writes both keys and the other reads them, with loss, duplication and one restart
     recovers: verified(2_655, recovering(checked(group(Optimistic::new()), torn_read())));
     /// two transactions read the same keys, and then a second one of each client: all commit
-    readers: verified(1_444, progressing(checked(group(Optimistic::new()), vec![vec![read(); 2]; 2])));
+    read_only_transactions: verified(1_444, progressing(checked(group(Optimistic::new()), vec![vec![read(); 2]; 2])));
     /// five transactions use two keys on each shard, remove one, and fail an expectation
-    two_keys: verified(2_123, live(patient(Optimistic::new(), two_keys())).network(Network::fifo()));
-    /// as `write_skew`: no transaction waits, so both end without a timeout
+    two_keys_per_shard: verified(2_123, live(patient(Optimistic::new(), two_keys())).network(Network::fifo()));
+    /// as `no_write_skew`: no transaction waits, so both end without a timeout
     no_deadlock: verified(220, live(checked(group(Optimistic::new()), write_skew()).firings(0)));
     /// three transactions on fair-loss links, with unlimited timeouts and retransmissions; a process restarts
-    retries: verified(12_480, live(retrying(checked(group(Optimistic::new()), remote_then_local()))));
-    /// as `write_skew`: expects that the two transactions abort each other
-    both_abort: violated(
-        207, "one commits", 14,
-        patient(Optimistic::new(), write_skew()).finally("one commits").history(|seen| seen.committed > 0),
+    fair_loss_and_restart: verified(12_480, live(retrying(checked(group(Optimistic::new()), remote_then_local()))));
+    /// as `no_write_skew`: expects that the two transactions abort each other
+    conflict_aborts_both: violated(
+        207, "at least one transaction commits", 14,
+        patient(Optimistic::new(), write_skew())
+            .finally("at least one transaction commits")
+            .history(|seen| seen.committed > 0),
     );
-    /// as `disjoint`, with timestamp ordering: expects an abort without a conflict
-    needless: violated(40, "progress", 5, progressing(checked(group(Optimistic::by_stamps()), disjoint())));
+    /// as `disjoint_transactions`, with timestamp ordering: expects an abort without a conflict
+    abort_without_conflict: violated(
+        40, "no spurious abort", 5, progressing(checked(group(Optimistic::by_stamps()), disjoint())),
+    );
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -188,7 +188,7 @@ impl<P: Data, I: Data + From<Deliver<P>>> Actor for Agreed<P, I> {
         let event = match event {
             Event::Request(Broadcast(payload)) => {
                 let message = Deliver { sender: id, payload };
-                // Without this: mutant forgets_without_a_leader.
+                // Without this: mutant broadcast_dropped_without_leader.
                 if state.leader.is_none() {
                     // The message waits for the next leader, like those that the last one has not committed.
                     state.to_mut().proposals.add(0, Operation::Apply(message));
@@ -233,7 +233,7 @@ impl<P: Data, I: Data + From<Deliver<P>>> Agreed<P, I> {
             return;
         }
         let missed = committed - delivered - news.len() as u64;
-        // Without this: mutant missed_in_silence.
+        // Without this: mutant gap_not_reported.
         if let Some(tell) = self.missed.filter(|_| missed > 0) {
             out.indicate(id, tell(missed));
         }

@@ -137,7 +137,7 @@ impl<P: Data> Layer for Causal<P> {
             return;
         }
         state.buffer.insert(message);
-        // Without this: mutant delivers_one_at_a_time.
+        // Without this: mutant buffer_not_drained.
         while let Some(message) = state.take_ready() {
             let Deliver { sender, payload: Clocked { payload, .. } } = message;
             out.indicate(Deliver { sender, payload });
@@ -154,7 +154,7 @@ impl<P: Data> State<P> {
     /// Takes a message from the buffer for which everything before it has been delivered, if there is one.
     fn take_ready(&mut self) -> Option<Deliver<Clocked<P>>> {
         let mut message = self.buffer.first()?.clone();
-        // Without this: mutants keeps_copies, waits_for_the_sender_alone.
+        // Without this: mutants buffers_duplicates, checks_fifo_order_only.
         while !is_ready(&message.payload.dependencies, &self.delivered) {
             // The later messages of this sender wait for this one, so go on with the next sender.
             message.payload.dependencies = VectorClock::from(vec![u64::MAX]);
@@ -167,7 +167,7 @@ impl<P: Data> State<P> {
 /// Returns `true` if every message that happened before this one has been delivered, that is, if `dependencies` is at
 /// most `delivered` in every entry.
 pub fn is_ready(dependencies: &VectorClock, delivered: &VectorClock) -> bool {
-    // Without this: mutant waits_for_nothing.
+    // Without this: mutant delivers_on_arrival.
     dependencies.at_most(delivered)
 }
 

@@ -93,7 +93,7 @@ impl<P: Data> Eager<P> {
     /// Relays and delivers a message, unless it was delivered before.
     fn receive(&self, id: Id, state: &mut State, message: Message<P>, out: &mut Out<Self>) {
         let Message { sender, sequence, .. } = message;
-        // Without this: mutants delivers_every_copy, numbers_without_senders, only_the_highest_number.
+        // Without this: mutants delivers_duplicates, deduplication_ignores_sender, deduplicates_by_highest_sequence.
         if !state.delivered.entry(sender).or_default().insert(sequence) {
             return;
         }

@@ -116,7 +116,7 @@ impl<P: Data> Layer for Fifo<P> {
         let Deliver { sender, payload: Numbered { sequence, payload } } = message;
         let received = state.received.entry(sender).or_default();
         received.insert(sequence, payload);
-        // Without this: mutants delivers_at_once, delivers_one_at_a_time.
+        // Without this: mutants delivers_on_arrival, buffer_not_drained.
         while let Some((_, payload)) = received.take_next() {
             out.indicate(Deliver { sender, payload });
         }

@@ -82,13 +82,13 @@ impl<P: Data> Layer for FullHistory<P> {
 
     fn on_indication(&self, me: Id, state: &mut State<P>, history: Self::IndicationBelow, out: &mut Outputs<Self>) {
         for message in history.payload {
-            // Without this: mutant delivers_the_past_again.
+            // Without this: mutant history_redelivered.
             if message.sequence < state.delivered.get(message.sender) {
                 continue;
             }
             state.delivered.tick(message.sender);
             out.indicate(Deliver { sender: message.sender, payload: message.payload.clone() });
-            // Without this: mutant sends_only_its_own_past.
+            // Without this: mutant history_omits_other_senders.
             if message.sender != me {
                 state.past.push(message);
             }

@@ -123,7 +123,7 @@ impl<P: Data> Gossip<P> {
 
     /// Chooses one of those who were not told yet, unless enough were.
     fn tell_another(&self, id: Id, state: &mut State<P>, message: Message<P>, told: BTreeSet<Id>, out: &mut Out<Self>) {
-        // Without this: mutant tells_too_few.
+        // Without this: mutant fanout_off_by_one.
         if told.len() < self.listeners {
             let about = (message.sender, message.sequence);
             let left = others(self.processes, id).filter(|other| !told.contains(other));

@@ -141,7 +141,7 @@ impl<P: Data> Layer for Rounds<P> {
             }
             Either::First(Deliver { sender, payload: Message::Order(payload) }) => {
                 let message = Deliver { sender, payload };
-                // Without this: mutant orders_again.
+                // Without this: mutant delivered_message_proposed_again.
                 if !state.delivered.entry(message.sender).or_default().contains(message.payload.sequence) {
                     state.unordered.insert(message);
                 }

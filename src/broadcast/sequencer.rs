@@ -133,7 +133,7 @@ impl<P: Data> Actor for Sequencer<P> {
             Event::Wire(Message::Numbered { number, message }) => {
                 let received = &mut state.to_mut().received;
                 received.insert(number, message);
-                // Without this: mutant delivers_one_at_a_time.
+                // Without this: mutant buffer_not_drained.
                 while let Some((_, message)) = received.take_next() {
                     out.indicate(id, message);
                 }

@@ -126,7 +126,7 @@ impl<P: Data> Actor for Stamped<P> {
         // What comes from now on was sent later than the last message from each process.
         let State { heard, waiting, .. } = state;
         let complete = others(self.processes, id).map(|other| heard[usize::from(other)]).min().unwrap_or(u64::MAX);
-        // Without this: mutant delivers_at_once.
+        // Without this: mutant delivers_on_arrival.
         while let Some(first) = waiting.first_entry().filter(|first| first.key().time <= complete) {
             let (Timestamp { process, .. }, payload) = first.remove_entry();
             out.indicate(id, Deliver { sender: process, payload });

@@ -104,7 +104,7 @@ impl<P: Data, Q: Quorums> Uniform<P, Q> {
     fn receive(&self, id: Id, state: &mut State<P>, from: Id, message: Message<P>, out: &mut Out<Self>) {
         let Message { sender, sequence, .. } = message;
         let delivered = state.delivered.entry(sender).or_default();
-        // Without this: mutant late_copy_is_new.
+        // Without this: mutant late_ack_treated_as_new_message.
         if delivered.contains(sequence) {
             return;
         }
@@ -113,7 +113,7 @@ impl<P: Data, Q: Quorums> Uniform<P, Q> {
             ProcessSet::from_iter([id])
         });
         acknowledged.insert(from);
-        // Without this: mutants counts_every_copy, delivers_at_once, half, waits_for_everyone.
+        // Without this: mutants duplicate_acks_counted, delivers_without_quorum, half_is_a_quorum, waits_for_all_acks.
         if self.quorums.is_write_quorum(*acknowledged) {
             state.pending.remove(&message);
             delivered.insert(sequence);

@@ -158,7 +158,7 @@ impl State {
 
     fn count(&mut self, transaction: Transaction, participant: Id, vote: Vote, out: &mut Outputs<FirstVote>) {
         let Some(open) = self.open.get_mut(&transaction) else { return };
-        // Without this: mutant counts_once_it_has_voted.
+        // Without this: mutant ignores_votes_before_own_vote.
         if !open.missing.remove(participant) {
             return;
         }

@@ -144,7 +144,7 @@ impl Layer for ThreePhase {
             Either::First(detector::Indication::Suspect(process)) => {
                 state.stopped.insert(process);
             }
-            // Without this: mutant heeds_the_dead.
+            // Without this: mutant accepts_crashed_leader_messages.
             Either::Second(Deliver { from, message }) if !state.stopped.contains(from) => {
                 let Message(transaction, participants, body) = message;
                 let record = state.record(transaction);

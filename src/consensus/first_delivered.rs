@@ -83,7 +83,7 @@ impl<V: Data> Layer for FirstDelivered<V> {
     }
 
     fn on_indication(&self, _me: Id, has_decided: &mut bool, message: Deliver<V>, out: &mut Outputs<Self>) {
-        // Without this: mutant decides_again.
+        // Without this: mutant decides_every_proposal.
         if !*has_decided {
             *has_decided = true;
             out.indicate(Decide(message.payload));

@@ -62,7 +62,7 @@ impl<K: Data, V: Data> LastWriter<K, V> {
     }
 
     fn write(&mut self, key: &K, write: &Write<V>) -> Option<Put<K, V>> {
-        // Without this: mutant equal_stamps.
+        // Without this: mutant no_tie_break.
         if self.0.get(key).is_some_and(|kept| kept.timestamp >= write.timestamp) {
             return None;
         }

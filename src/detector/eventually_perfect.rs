@@ -112,7 +112,7 @@ impl Actor for EventuallyPerfect {
 
     fn on_timeout(&self, id: Id, state: &mut Cow<State>, _timer: &(), out: &mut Out<Self>) {
         let state = state.to_mut();
-        // Without this: mutants never_waits_longer, waits_for_all_suspects.
+        // Without this: mutants timeout_not_increased, backoff_needs_all_suspects_alive.
         if !state.answered.intersection(state.suspected).is_empty() {
             state.round = self.longest.min(state.round + self.first);
         }
@@ -121,7 +121,7 @@ impl Actor for EventuallyPerfect {
                 if state.suspected.insert(process) {
                     out.indicate(id, Indication::Suspect(process));
                 }
-            // Without this: mutant never_takes_back.
+            // Without this: mutant suspicion_never_withdrawn.
             } else if state.suspected.remove(process) {
                 out.indicate(id, Indication::Restore(process));
             }

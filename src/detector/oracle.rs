@@ -102,9 +102,9 @@ impl Actor for Oracle {
         match event {
             Event::Wire(CrashNotification(process)) => {
                 out.cancel_timer(Mistake::Make(process));
-                // Without this: mutant the_dead_are_restored.
+                // Without this: mutant crashed_process_restored.
                 out.cancel_timer(Mistake::TakeBack(process));
-                // Without this: mutant tells_twice.
+                // Without this: mutant suspicion_reported_twice.
                 if suspected.to_mut().insert(process) {
                     out.indicate(id, Indication::Suspect(process));
                 }

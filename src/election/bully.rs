@@ -146,7 +146,7 @@ impl Actor for Bully {
                 }
             }
             // Leaders stop and never come back, so a higher one than before is old news.
-            // Without this: mutant follows_old_news.
+            // Without this: mutant stale_announcement_accepted.
             Event::Wire(Message::Leader) if state.leader.is_some_and(|leader| leader < from) => {}
             Event::Wire(Message::Leader) => {
                 self.take(Role::Following, delays::FOLLOWING, state.to_mut(), out);

@@ -121,7 +121,7 @@ impl Layer for Ring {
     ) {
         match below {
             Either::First(Indication::Suspect(process)) => {
-                // Without this: mutant only_the_leader_is_missed.
+                // Without this: mutant reelects_only_on_leader_crash.
                 let was_next = process == self.next(me, state);
                 state.stopped.insert(process);
                 if was_next {
@@ -171,7 +171,7 @@ impl Ring {
     /// Follows a leader, and tells the next process. Leaders stop and never come back, so a higher one than before is
     /// old news.
     fn elect(&self, me: Id, state: &mut State, leader: Id, told: ProcessSet, out: &mut Outputs<Self>) {
-        // Without this: mutant follows_old_news.
+        // Without this: mutant stale_announcement_accepted.
         if state.leader.is_none_or(|before| leader < before) {
             state.leader = Some(leader);
             out.indicate(Leads(leader));

@@ -95,7 +95,7 @@ impl<V: Data + Default> Actor for OralMessages<V> {
             Event::Indication(_) => return,
         };
         let Some(others) = beyond(path.iter().copied().chain([id]), self.generals) else { return };
-        // Without this: mutant late_reports_count.
+        // Without this: mutant late_order_accepted.
         if !(*round..=self.traitors + 1).contains(&path.len()) || heard.contains_key(&path) {
             return;
         }

@@ -104,7 +104,7 @@ impl<V: Data + Default, K: Signatures<V>> Actor for SignedMessages<V, K> {
             return;
         };
         let is_authentic = signatures.iter().all(|(signer, signature)| self.keys.verify(*signer, &order, signature));
-        // Without this: mutants late_orders_count, verifies_nothing.
+        // Without this: mutants late_order_accepted, signatures_not_verified.
         if !is_authentic || signatures.len() < *round || orders.len() == 2 || !orders.insert(order.clone()) {
             return;
         }

@@ -88,7 +88,7 @@ impl<P: Data> Actor for General<P> {
             let next = Id::from((usize::from(id) + 1) % self.generals);
             out.wire(next, Message { number: number + 1, proposer, plan: plan.clone() });
         }
-        // Without this: mutant attacks_on_every_message.
+        // Without this: mutant attacks_before_last_message.
         if number + self.generals > self.messages {
             out.indicate(id, Deliver { sender: proposer, payload: plan });
         }

@@ -278,7 +278,7 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
                 let mut answered = None;
                 if self.remembers {
                     let caller = state.saved.callers.entry(from).or_insert_with(|| Caller::of(incarnation, base));
-                    // Without this: mutant late_calls_are_applied.
+                    // Without this: mutant late_duplicate_applied.
                     if !caller.expects(incarnation, base, sequence) {
                         return;
                     }
@@ -295,7 +295,7 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
                 out.wire(from, Message::Return { incarnation, sequence, output });
             }
             Event::Wire(Message::Return { incarnation, sequence, output }) => {
-                // Without this: mutant answers_of_any_incarnation.
+                // Without this: mutant stale_incarnation_reply_accepted.
                 if incarnation == state.saved.incarnation
                     && let Some(Call { number, .. }) = state.open.remove(&key(from, sequence))
                 {
@@ -419,11 +419,11 @@ impl<O> Caller<O> {
 
     /// Hears of a call, and forgets the answers that the caller has. Returns whether the call can still be open.
     fn expects(&mut self, incarnation: u64, base: u64, sequence: u64) -> bool {
-        // Without this: mutant incarnations_not_told_apart.
+        // Without this: mutant new_incarnation_not_detected.
         if incarnation > self.incarnation {
             *self = Caller::of(incarnation, base);
         }
-        // Without this: mutant incarnations_not_told_apart.
+        // Without this: mutant new_incarnation_not_detected.
         if incarnation == self.incarnation && base > self.base {
             self.base = base;
             self.answers = self.answers.split_off(&base);

@@ -184,7 +184,7 @@ impl Actor for Handshake {
             }
             Event::Wire(Message::Ask(asking)) => {
                 let numbered = |agreeing| (from, Connection { asking, agreeing });
-                // Without this: mutant agrees_to_every_copy.
+                // Without this: mutant duplicate_request_new_connection.
                 if state.agreed.range(numbered(0)..=numbered(u64::MAX)).next().is_none() {
                     let connection = Connection { asking, agreeing: state.next_number(out) };
                     state.agreed.insert((from, connection));
@@ -193,9 +193,9 @@ impl Actor for Handshake {
             }
             Event::Wire(Message::Agree(connection)) => match state.asked.get_mut(&from) {
                 // The last confirmation may have been lost.
-                // Without this: mutant confirms_once.
+                // Without this: mutant confirmation_not_retransmitted.
                 Some(asked) if asked.open == Some(connection) => out.wire(from, Message::Confirm(connection)),
-                // Without this: mutant opens_what_it_no_longer_wants.
+                // Without this: mutant stale_response_accepted.
                 Some(asked) if asked.open.is_none() && asked.number == connection.asking => {
                     asked.open = Some(connection);
                     out.cancel_timer(Unanswered::Asked(from));
@@ -205,7 +205,7 @@ impl Actor for Handshake {
                 _ => out.wire(from, Message::Refuse(connection)),
             },
             Event::Wire(Message::Confirm(connection)) => {
-                // Without this: mutant accepts_every_copy.
+                // Without this: mutant duplicate_confirmation_reopens.
                 if state.agreed.remove(&(from, connection)) {
                     out.cancel_timer(Unanswered::Agreed(from, connection));
                     out.indicate(id, Opened::Accepted { from, connection });

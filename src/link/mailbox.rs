@@ -85,7 +85,7 @@ impl<M: Data> Layer for Mailboxes<M> {
             return out.indicate(Deliver { from: me, message });
         }
         state.sent.entry(to).or_default().push(message);
-        // Without this: mutant overlaps_writes.
+        // Without this: mutant overlapping_writes.
         if !state.writing.contains_key(&to) {
             state.write(me, to, out);
         }
@@ -98,7 +98,7 @@ impl<M: Data> Layer for Mailboxes<M> {
     fn on_indication(&self, me: Id, state: &mut State<M>, cell: Self::IndicationBelow, out: &mut Outputs<Self>) {
         let ((from, to), messages) = (cell.key, found(cell).unwrap_or_default());
         if from == me {
-            // Without this: mutant forgets_waiting_messages.
+            // Without this: mutant send_during_write_lost.
             if state.writing.remove(&to) != Some(state.sent[&to].len()) {
                 state.write(me, to, out);
             }

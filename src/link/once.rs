@@ -109,7 +109,7 @@ impl<M: Data> Layer for Once<M> {
 
     fn on_indication(&self, _me: Id, state: &mut State, below: Deliver<Numbered<M>>, out: &mut Outputs<Self>) {
         let Deliver { from, message: Numbered { sequence, message } } = below;
-        // Without this: mutant delivers_every_copy.
+        // Without this: mutant delivers_duplicates.
         if state.delivered.entry(from).or_default().insert(sequence) {
             out.indicate(Deliver { from, message });
         }

@@ -116,7 +116,7 @@ impl<M: Data> Actor for OrderedLinks<M> {
         } else if sequence - messages.next() < self.links.window_size() {
             messages.insert(sequence, message);
         }
-        // Without this: mutants delivers_one_at_a_time, order_of_arrival.
+        // Without this: mutants buffer_not_drained, delivers_on_arrival.
         while let Some((sequence, message)) = messages.take_next() {
             out.wire(from, Frame::Acknowledgement { incarnation, sequence });
             out.indicate(id, Deliver { from, message });

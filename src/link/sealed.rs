@@ -88,7 +88,7 @@ impl<M: Data, K: Keys<M>> Layer for Sealed<M, K> {
 
     fn on_indication(&self, me: Id, _state: &mut (), below: Self::IndicationBelow, out: &mut Outputs<Self>) {
         let Deliver { from, message: AuthenticatedMessage { message, code } } = below;
-        // Without this: mutants believes_everybody, either_way, from_anybody, to_anybody.
+        // Without this: mutants mac_not_verified, mac_omits_direction, mac_omits_sender, mac_omits_recipient.
         if self.keys.is_authentic(from, me, &message, &code) {
             out.indicate(Deliver { from, message });
         }

@@ -114,7 +114,7 @@ impl Actor for Central {
 
     fn on_msg(&self, id: Id, state: &mut Cow<State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
-        // Without this: mutant nonsense_is_heeded.
+        // Without this: mutant accepts_invalid_requests.
         if let Event::Request(request) = event
             && !state.visitor.takes(request)
         {
@@ -128,7 +128,7 @@ impl Actor for Central {
             }
             Event::Wire(Message::Ask) => {
                 state.queue.push_back(from);
-                // Without this: mutant everyone_is_let_in.
+                // Without this: mutant grants_every_request.
                 if state.queue.len() == 1 {
                     state.admit_first(out);
                 }

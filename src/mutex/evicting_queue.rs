@@ -76,7 +76,7 @@ impl Layer for EvictingQueue {
     }
 
     fn on_request(&self, _me: Id, state: &mut State, request: Request, out: &mut Outputs<Self>) {
-        // Without this: mutant nonsense_is_heeded.
+        // Without this: mutant accepts_invalid_requests.
         if !state.line.visitor.takes(request) {
             return;
         }
@@ -130,7 +130,7 @@ impl State {
     fn enqueue(&mut self, process: Id, out: &mut Outputs<EvictingQueue>) {
         let number = self.line.delivered;
         self.line.queue.push_back((process, number));
-        // Without this: mutant late_requests_stay.
+        // Without this: mutant late_request_not_evicted.
         if self.suspected.contains(process) {
             broadcast(Message::Over(number), out);
         }
@@ -140,7 +140,7 @@ impl State {
     fn end(&mut self, me: Id, number: u64, out: &mut Outputs<EvictingQueue>) {
         let is_mine = self.line.queue.contains(&(me, number));
         self.line.queue.retain(|(_, other)| *other != number);
-        // Without this: mutant everyone_is_evicted.
+        // Without this: mutant release_reported_as_eviction.
         if is_mine && self.ended.take_if(|ended| *ended == number).is_none() {
             self.line.visitor.place = Place::Outside;
             out.indicate(Indication::Left);

@@ -92,7 +92,7 @@ impl Actor for Lamport {
 
     fn on_msg(&self, id: Id, state: &mut Cow<State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
-        // Without this: mutant nonsense_is_heeded.
+        // Without this: mutant accepts_invalid_requests.
         if let Event::Request(request) = event
             && !state.visitor.takes(request)
         {
@@ -136,7 +136,7 @@ impl Actor for Lamport {
 impl Lamport {
     fn enter_if_first(&self, id: Id, state: &mut State, out: &mut Out<Self>) {
         let first = state.requests.first().filter(|first| first.process == id);
-        // Without this: mutant enters_unacknowledged.
+        // Without this: mutant enters_without_acks.
         if let Some(first) = first.filter(|_| state.acknowledged + 1 == self.processes) {
             state.visitor.enters();
             out.indicate(id, Indication::Entered { number: first.number(self.processes) });

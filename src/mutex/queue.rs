@@ -62,7 +62,7 @@ impl Layer for Queue {
     }
 
     fn on_request(&self, _me: Id, state: &mut State, request: Request, out: &mut Outputs<Self>) {
-        // Without this: mutant nonsense_is_heeded.
+        // Without this: mutant accepts_invalid_requests.
         if state.visitor.takes(request) {
             out.request(Broadcast(request));
             if request == Request::Leave {
@@ -93,7 +93,7 @@ impl State {
     /// fencing token. `before` is the previous head.
     pub fn let_in(&mut self, me: Id, before: Option<(Id, u64)>) -> Option<u64> {
         let first = self.queue.front().copied();
-        // Without this: mutants enters_again, enters_at_once, everyone_enters.
+        // Without this: mutants lock_regranted_to_holder, enters_before_request_is_ordered, enters_out_of_turn.
         let (_, number) = first.filter(|(process, _)| *process == me && first != before)?;
         self.visitor.enters();
         Some(number)

@@ -91,7 +91,7 @@ impl Actor for RicartAgrawala {
 
     fn on_msg(&self, id: Id, state: &mut Cow<State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
-        // Without this: mutant nonsense_is_heeded.
+        // Without this: mutant accepts_invalid_requests.
         if let Event::Request(request) = event
             && !state.visitor.takes(request)
         {
@@ -112,7 +112,7 @@ impl Actor for RicartAgrawala {
             Event::Wire(Message::Ask { time }) => {
                 state.clock = state.clock.max(time);
                 let own = Timestamp { time: state.asked, process: id };
-                // Without this: mutants equal_times_are_no_order, who_is_inside_agrees.
+                // Without this: mutants timestamp_ties_not_broken, holder_does_not_defer.
                 if state.visitor.place != Place::Outside && own < (Timestamp { time, process: from }) {
                     state.waiting.insert(from);
                 } else {
@@ -134,7 +134,7 @@ impl Actor for RicartAgrawala {
 
 impl RicartAgrawala {
     fn enter_if_all_agree(&self, id: Id, state: &mut State, out: &mut Out<Self>) {
-        // Without this: mutant one_consent_is_enough.
+        // Without this: mutant enters_after_one_reply.
         if state.agreed + 1 == self.processes {
             state.visitor.enters();
             let asked = Timestamp { time: state.asked, process: id };

@@ -123,7 +123,7 @@ impl Actor for Token {
 
     fn on_msg(&self, id: Id, state: &mut Cow<State>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
-        // Without this: mutant nonsense_is_heeded.
+        // Without this: mutant accepts_invalid_requests.
         if let Event::Request(request) = event
             && !state.visitor.takes(request)
         {

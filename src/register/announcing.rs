@@ -101,7 +101,7 @@ impl<V: Data, Q: Quorums> Actor for Announcing<V, Q> {
         };
         let commands = inner::handle(register, |register, out| self.register.on_msg(id, register, from, event, out));
         match (was_storing, &register.operation) {
-            // Without this: mutant any_announcement_will_do.
+            // Without this: mutant stale_announcement_accepted.
             (None, Some(Operation { request, phase: Phase::Storing { version, .. } }))
                 if Some(version.timestamp) <= *complete =>
             {

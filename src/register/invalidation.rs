@@ -122,7 +122,7 @@ impl<V: Data> Actor for Invalidation<V> {
 
 /// Answers requests in their order, as the primary.
 fn serve<V: Data>(state: &mut State<V>, out: &mut Out<Invalidation<V>>) {
-    // Without this: mutant answers_before_copies_are_gone.
+    // Without this: mutant invalidation_acks_not_awaited.
     while state.invalidating.is_empty()
         && let Some((client, request)) = state.waiting.front()
     {

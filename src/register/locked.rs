@@ -101,7 +101,7 @@ impl<V: Data, Q: Quorums> Actor for Locked<V, Q> {
                 None => self.advance(id, state, Operation { request, locked: ProcessSet::new(), latest: None }, out),
             },
             Event::Wire(Message::Lock) => {
-                // Without this: mutant no_locks.
+                // Without this: mutant lock_always_granted.
                 if state.queue.is_empty() {
                     out.wire(from, Message::Granted(state.version.clone()));
                 }
@@ -131,7 +131,7 @@ impl<V: Data, Q: Quorums> Locked<V, Q> {
     /// Asks for the next lock. With all of them, the operation takes effect and ends.
     fn advance(&self, id: Id, state: &mut State<V>, operation: Operation<V>, out: &mut Out<Self>) {
         let missing = self.quorum(id, &operation.request).difference(operation.locked);
-        // Without this: mutant own_lock_first.
+        // Without this: mutant locks_own_replica_first.
         if let Some(next) = missing.iter().next() {
             state.operation = Some(operation);
             return out.wire(next, Message::Lock);

@@ -99,7 +99,7 @@ impl<V: Data> Layer for ManyReaders<V> {
         if !state.accesses.is_multiple_of(self.processes as u64 - 1) {
             return;
         }
-        // Without this: mutant readers_do_not_write.
+        // Without this: mutant reads_without_writing_back.
         if let Some(latest) = state.latest.as_ref().filter(|_| reader == me) {
             self.write_all(me, state.accesses, latest, out);
         } else if let Some(request) = state.request.take() {

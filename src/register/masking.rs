@@ -86,13 +86,13 @@ impl<V: Data> Actor for Masking<V> {
     fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, mut event: Self::Msg, out: &mut Out<Self>) {
         let State { register, told } = state.to_mut();
         match (&mut event, &register.operation) {
-            // Without this: mutant anybody_stores.
+            // Without this: mutant accepts_store_from_non_writer.
             (Event::Wire(Message::Store { .. }), _) if from != self.writer => return,
             (
                 Event::Wire(Message::Answer { query, version }),
                 Some(Operation { phase: Phase::Asking { answers }, .. }),
             ) => {
-                // Without this: mutant a_liar_answers_twice.
+                // Without this: mutant duplicate_replies_counted.
                 if *query != register.query() || answers.from.contains(from) {
                     return;
                 }

@@ -115,7 +115,7 @@ impl<V: Data> Layer for ReadOne<V> {
                 }
             }
         }
-        // Without this: mutant waits_for_a_majority.
+        // Without this: mutant write_awaits_only_majority.
         if let Some((number, _)) = state.writing.take_if(|(_, holders)| state.correct.is_subset(*holders)) {
             out.indicate(Indication::Written { number });
         }

@@ -99,11 +99,11 @@ impl<J: Data, O: Data> Actor for JobHandler<J, O> {
     }
 
     fn on_timeout(&self, id: Id, buffer: &mut Cow<Self::State>, (): &(), out: &mut Out<Self>) {
-        // Without this: mutant job_is_put_back.
+        // Without this: mutant job_requeued_without_processing.
         if let Some(Handle { number, job }) = buffer.to_mut().pop_front() {
             out.indicate(id, Indication::Processed(number, (self.process)(job)));
         }
-        // Without this: mutant processes_one_job.
+        // Without this: mutant stops_after_one_job.
         if !buffer.is_empty() {
             out.set_timer((), Duration::ZERO..Duration::ZERO);
         }

@@ -85,7 +85,7 @@ impl<V: Clone> Scan<V> {
     fn end_collect(&mut self) -> Option<View<V>> {
         let collect = std::mem::take(&mut self.collect);
         let before = std::mem::replace(&mut self.last, collect.iter().map(|segment| segment.updates).collect());
-        // Without this: mutant single_collect.
+        // Without this: mutant scan_collects_only_once.
         if before == self.last {
             return Some(collect.into_iter().map(|segment| segment.value).collect());
         }

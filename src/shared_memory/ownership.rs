@@ -249,7 +249,7 @@ impl<K: Data, V: Data> State<K, V> {
     }
 
     fn forward(&self, out: &mut Out<Ownership<K, V>>) {
-        // Without this: mutant writes_before_invalidated.
+        // Without this: mutant invalidation_acks_not_awaited.
         if let (Some(fault), None) = (self.faults.front(), self.in_the_way().next()) {
             out.wire(self.owner, Message::Forward(*fault));
         }

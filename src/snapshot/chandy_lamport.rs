@@ -149,7 +149,7 @@ impl<A: Module> Layer for ChandyLamport<A> {
         match message {
             Message::Actor(message) => {
                 for recording in state.recordings.values_mut() {
-                    // Without this: mutant records_what_comes_after.
+                    // Without this: mutant records_messages_after_marker.
                     if recording.open.contains(from) {
                         recording.under_way.push((from, message.clone()));
                     }
@@ -206,7 +206,7 @@ impl<A: Module> ChandyLamport<A> {
 impl<S: Data, W: Data> State<S, W> {
     /// Tells the application of a snapshot if all markers have come.
     fn end<A: Module<State = S, Wire = W>>(&mut self, snapshot: Snapshot, out: &mut Outputs<ChandyLamport<A>>) {
-        // Without this: mutant waits_for_no_marker.
+        // Without this: mutant completes_without_markers.
         if self.recordings.get(&snapshot).is_some_and(|recording| recording.open.is_empty())
             && let Some(Recording { state, under_way, .. }) = self.recordings.remove(&snapshot)
         {

@@ -58,7 +58,7 @@ impl Control for Optimistic {
 
     fn admit(&mut self, name: Name, conflicts: bool) -> Admission {
         let stamp = Some((name.number, name.coordinator));
-        // Without this: mutant ignores_the_undecided.
+        // Without this: mutant validation_ignores_prepared.
         if conflicts || stamp < self.last {
             return Admission::Refuse;
         }

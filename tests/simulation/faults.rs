@@ -132,7 +132,7 @@ fn partitions_come_and_go() {
     assert_eq!((heard_by(&run.history, 0).len(), heard_by(&run.history, 1).len()), (50, 50), "they only hold up");
     let declared = talk(50).network(Network::unordered().partition([0], [1]).max_partitions(2)).sometimes_each_fault();
     let run = simulation(declared, conditions).run(1, 1_000);
-    assert_eq!((run.counts.cuts, run.reached), (2, vec!["a cut", "a heal"]), "a declared one keeps its budget");
+    assert_eq!((run.counts.cuts, run.reached), (2, vec!["a partition", "a heal"]), "a declared one keeps its budget");
 }
 
 #[test]

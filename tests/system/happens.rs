@@ -23,13 +23,13 @@ fn of_a_system_in_which_nothing_goes_wrong_nothing_is_claimed() {
 
 #[test]
 fn each_fault_is_claimed_where_it_is_allowed() {
-    assert_eq!(claimed(two().crash_stop(1)), ["a process stops"]);
+    assert_eq!(claimed(two().crash_stop(1)), ["a permanent crash"]);
     let lossy = || Network::unordered().loss(Limit::Unlimited);
     assert_eq!(claimed(two().network(lossy()).crash_recovery(1)), ["a crash", "a recovery"]);
     assert_eq!(claimed(two().omission(1)), ["an omission"]);
     assert_eq!(claimed(two().byzantine(1, |_| vec![])), ["a process turns Byzantine"]);
     assert_eq!(claimed(two().network(Network::unordered().loss(1).duplication(1))), ["a loss", "a duplication"]);
-    assert_eq!(claimed(two().network(Network::unordered().partition([0], [1]))), ["a cut", "a heal"]);
+    assert_eq!(claimed(two().network(Network::unordered().partition([0], [1]))), ["a partition", "a heal"]);
 }
 
 #[test]

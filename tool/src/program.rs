@@ -154,8 +154,8 @@ impl Tool {
     /// Declares the former names of systems and mutants. They still select, on the command line and in the Explorer's
     /// URLs, and `--json` lists them.
     ///
-    /// Each line of `table` has four fields, separated by tabs: `system` or `mutant`, the algorithm, the former name and
-    /// the current name.
+    /// Each line of `table` has four fields, separated by tabs: `system` or `mutant`, the algorithm, the former name
+    /// and the current name.
     pub fn former_names(mut self, table: &'static str) -> Self {
         self.catalog.former_names = table;
         self

@@ -88,8 +88,8 @@ pub fn spellings(algorithm: &Algorithm) -> impl Iterator<Item = &str> {
     std::iter::once(algorithm.name).chain(algorithm.aliases())
 }
 
-/// Returns the systems with these names, or of the algorithms, families or topics with these names, each once, in the order of
-/// the list. Without a name, returns all systems.
+/// Returns the systems with these names, or of the algorithms, families or topics with these names, each once, in the
+/// order of the list. Without a name, returns all systems.
 pub fn systems<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Chosen<'a>>, Refusal> {
     let expand = |name: &String| match topic(name).filter(|_| Algorithm::find(algorithms, name).is_none()) {
         Some(systems) => systems.iter().map(ToString::to_string).collect(),
@@ -202,9 +202,12 @@ mod tests {
             assert_eq!(first(name), Ok((algorithm, false)));
         }
         let system = first_system(&all, "2pc/Blocked-For-Ever").map(|chosen| (chosen.name(), chosen.by_name));
-        assert_eq!(system, Ok(("two_phase/blocked_for_ever".to_string(), true)));
+        assert_eq!(system, Ok(("two_phase/coordinator_crash_blocks_liveness".to_string(), true)));
         assert!(first("total-ordr").is_err_and(|why| why.0.contains("did you mean total-order")));
-        assert!(first("2pc/blocked_forever").is_err_and(|why| why.0.contains("mean two_phase/blocked_for_ever")));
+        assert!(
+            first("2pc/coordinator_crash_blocks_livenes")
+                .is_err_and(|why| why.0.contains("mean two_phase/coordinator_crash_blocks_liveness"))
+        );
     }
 
     #[test]
@@ -235,11 +238,14 @@ mod tests {
     fn a_topic_selects_its_systems() {
         let all = catalog::of_synod();
         let named = |name: &str| Vec::from_iter(systems(&all, &[name.to_string()]).unwrap().iter().map(Chosen::name));
-        assert_eq!(named("CAP"), ["abd/cap_consistent", "abd/cap_unavailable", "read_one/cap_stale"]);
+        assert_eq!(
+            named("CAP"),
+            ["abd/cap_partition_stays_atomic", "abd/cap_minority_unavailable", "read_one/cap_partition_stale_read"]
+        );
         assert_eq!(named("two-generals"), named("coordinated-attack"));
         let first = |name| first_system(&all, name).map(|chosen| (chosen.name(), chosen.by_name));
-        assert_eq!(first("cap"), Ok(("abd/cap_unavailable".to_string(), true)));
-        assert_eq!(first("two-generals"), Ok(("two_generals/last_message_lost".to_string(), true)));
+        assert_eq!(first("cap"), Ok(("abd/cap_minority_unavailable".to_string(), true)));
+        assert_eq!(first("two-generals"), Ok(("two_generals/lost_message_breaks_agreement".to_string(), true)));
         assert!(first("split-brian").is_err_and(|why| why.0.contains("split-brain")));
         assert_eq!(algorithms(&all, &["flp".to_string()]).unwrap()[0].name, "paxos");
     }

@@ -18,7 +18,7 @@ fn clicks_lead_to_the_run_that_betrays_a_guarantee() {
     let browser = Browser::start();
     browser.open(&format!("http://{}/", explorer.address));
     browser.click("//details[@id='eager']/summary");
-    browser.click("//li[@id='eager/uniform']/a[contains(., 'uniform agreement')]");
+    browser.click("//li[@id='eager/no_uniform_agreement']/a[contains(., 'uniform agreement')]");
 
     // At the end of the run the only process that has delivered is stopped.
     assert_eq!(browser.text("//p[contains(@class, 'banner')]"), "A shortest run that violates “uniform agreement”.");
@@ -35,7 +35,7 @@ fn clicks_lead_to_the_run_that_betrays_a_guarantee() {
     browser.click("//section[contains(@class, 'next')]//li[not(small)]/a");
     assert_eq!(browser.text("//h2[@id='state'][contains(., '1 step')]"), "State after 1 step");
     browser.click("//a[. = 'All algorithms']");
-    assert!(browser.text("//li[@id='eager/uniform']").contains("(expected)"));
+    assert!(browser.text("//li[@id='eager/no_uniform_agreement']").contains("(expected)"));
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn pages_fit_a_narrow_screen() {
     let explorer = Explorer::start("explore --addr 127.0.0.1:0");
     let browser = Browser::start();
     browser.set_width(360);
-    for path in ["", "eager/uniform", "eager/uniform?run=7", "paxos/one_process/0/0/0"] {
+    for path in ["", "eager/no_uniform_agreement", "eager/no_uniform_agreement?run=7", "paxos/one_process/0/0/0"] {
         browser.open(&format!("http://{}/{path}", explorer.address));
         assert!(!browser.text("//h1").is_empty());
         assert_eq!(browser.evaluate("document.documentElement.scrollWidth"), 360, "/{path}");
@@ -77,8 +77,8 @@ fn the_search_box_knows_the_usual_names() {
     assert_eq!(search(""), all);
     assert_eq!(search("2pc"), json!(["two_phase"]));
     browser.click("//details[@id='two_phase']/summary");
-    browser.click("//li[@id='two_phase/blocked_for_ever']/a[@class='name']");
-    assert_eq!(browser.text("//h1/a"), "two_phase/blocked_for_ever");
+    browser.click("//li[@id='two_phase/coordinator_crash_blocks_liveness']/a[@class='name']");
+    assert_eq!(browser.text("//h1/a"), "two_phase/coordinator_crash_blocks_liveness");
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn a_search_that_met_a_limit_is_three() {
         );
         assert_eq!(ended.stderr, line);
     }
-    let ended = run("mutants paxos/quorum_of_half --max-depth 1 --json");
+    let ended = run("mutants paxos/half_is_a_quorum --max-depth 1 --json");
     assert_eq!((ended.code, &ended.json()[0]["caught"]), (Some(3), &false.into()), "{}", ended.stderr);
 }
 
@@ -66,7 +66,7 @@ fn a_reader_who_leaves_is_no_panic() {
         ("list", 0),
         ("list --json", 0),
         ("--help", 0),
-        ("trace paxos/leader_stops", 0),
+        ("trace paxos/proposer_crash_blocks", 0),
         // Nobody would learn of the rest, so the rest is not checked.
         ("check paxos/one_process paxos/four_ballots", 3),
         ("mutants", 3),
@@ -89,7 +89,7 @@ fn a_full_disk_is_told() {
     let ended = ended(synod("list").stdout(full).output().expect("the program starts"));
     assert_eq!(ended.code, Some(2));
     assert!(ended.stderr.starts_with("synod: error: cannot write to standard output: "), "{}", ended.stderr);
-    let ended = run("trace paxos/leader_stops --svg /dev/full");
+    let ended = run("trace paxos/proposer_crash_blocks --svg /dev/full");
     assert_eq!(ended.code, Some(2));
     assert!(ended.stderr.starts_with("synod: error: cannot write /dev/full: "), "{}", ended.stderr);
 }

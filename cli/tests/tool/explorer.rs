@@ -44,8 +44,12 @@ fn one_address_has_all_algorithms() {
         let system = row["system"].as_str().expect("a name");
         assert!(page.contains(&format!("href=\"/{system}\"")), "{system}");
     }
-    assert!(explorer.get("/eager/uniform").contains("counterexample to uniform agreement in 2 steps (expected)"));
-    let state = &explorer.states_of("eager/uniform", "/0")[0]["state"];
+    assert!(
+        explorer
+            .get("/eager/no_uniform_agreement")
+            .contains("counterexample to uniform agreement in 2 steps (expected)")
+    );
+    let state = &explorer.states_of("eager/no_uniform_agreement", "/0")[0]["state"];
     assert!(state.as_str().expect("a state").starts_with("p0 "));
 }
 
@@ -97,8 +101,8 @@ fn stateright_s_explorer_lists_the_properties_that_it_cannot_check() {
             names.filter_map(|name| Some(name.as_str()?.strip_prefix("NOT CHECKED in this UI: ")?.to_string())),
         )
     };
-    assert_eq!(unchecked("two_phase/blocked_for_ever"), ["eventually always everyone decides eventually"]);
-    assert_eq!(unchecked("eager/uniform"), [""; 0]);
+    assert_eq!(unchecked("two_phase/coordinator_crash_blocks_liveness"), ["eventually always termination (liveness)"]);
+    assert_eq!(unchecked("eager/no_uniform_agreement"), [""; 0]);
 }
 
 #[cfg(unix)]

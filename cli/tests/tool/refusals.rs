@@ -20,7 +20,7 @@ fn unknown_names_are_answered_with_the_nearest_ones() {
         ("check paxos paxos/two_balots", "did you mean paxos/two_ballots?"),
         ("check three_ballots", "did you mean paxos/three_ballots?"),
         ("check one_process", "did you mean paxos/one_process, ben_or/one_process or abd/one_process?"),
-        ("mutants paxos/quorum_of_halves", "did you mean paxos/quorum_of_half?"),
+        ("mutants paxos/half_is_a_quorun", "did you mean paxos/half_is_a_quorum?"),
         ("explore Paxoss", "did you mean paxos?"),
         ("list total-ordr", "did you mean total-order"),
         ("trace paxos/one_process --property agrement", "did you mean agreement?"),
@@ -53,7 +53,7 @@ fn zero_and_absurd_numbers_are_refused() {
         "--max-memory 99999999GiB",
     ] {
         let option = arguments.split(' ').next().expect("an option");
-        for command in ["check paxos/one_process", "mutants paxos/quorum_of_half", "trace paxos/one_process"] {
+        for command in ["check paxos/one_process", "mutants paxos/half_is_a_quorum", "trace paxos/one_process"] {
             let line = refusal(&format!("{command} {arguments}"));
             assert!(line.contains(option), "{command} {arguments}: {line}");
         }

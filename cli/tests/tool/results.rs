@@ -95,13 +95,17 @@ fn list_shows_one_algorithm_or_one_family() {
 fn commands_accept_usual_names() {
     for command in ["check --max-steps 1", "simulate --events 100", "trace"] {
         let ended = run(&format!("{command} 2pc/blocked-for-ever --json"));
-        assert!(ended.stdout.contains("\"two_phase/blocked_for_ever\""), "{command}: {}", ended.stderr);
+        assert!(
+            ended.stdout.contains("\"two_phase/coordinator_crash_blocks_liveness\""),
+            "{command}: {}",
+            ended.stderr
+        );
     }
 }
 
 #[test]
 fn check_has_a_line_of_json_for_each_system() {
-    let ended = run("check paxos/one_process paxos/leader_stops --json --threads 2");
+    let ended = run("check paxos/one_process paxos/proposer_crash_blocks --json --threads 2");
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""), "{}", ended.stdout);
     let rows = ended.json();
     assert_eq!(rows.len(), 2);
@@ -150,7 +154,7 @@ fn random_walks_are_the_same_each_time() {
 
 #[test]
 fn check_prints_a_table() {
-    let ended = run("check paxos/one_process paxos/leader_stops");
+    let ended = run("check paxos/one_process paxos/proposer_crash_blocks");
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""), "{}", ended.stdout);
     let lines: Vec<&str> = ended.stdout.lines().collect();
     assert!(lines[1].starts_with("paxos/one_process ") && lines[1].ends_with("  verified"), "{}", ended.stdout);
@@ -173,35 +177,35 @@ fn slow_systems_are_counted_where_they_are_skipped() {
 
 #[test]
 fn mutants_has_a_line_of_json_for_each_mutant() {
-    let ended = run("mutants paxos/quorum_of_half --json");
+    let ended = run("mutants paxos/half_is_a_quorum --json");
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""), "{}", ended.stdout);
     let [row] = &ended.json()[..] else { panic!("one mutant was asked for: {}", ended.stdout) };
     assert_fields(row, &["name", "mutant", "system", "property", "caught", "steps", "expected_steps"]);
-    assert_eq!((&row["name"], &row["mutant"]), (&"paxos".into(), &"quorum_of_half".into()));
+    assert_eq!((&row["name"], &row["mutant"]), (&"paxos".into(), &"half_is_a_quorum".into()));
     assert_eq!((&row["caught"], &row["steps"]), (&true.into(), &row["expected_steps"]));
     assert!(row["system"].as_str().is_some_and(|system| system.starts_with("paxos/")));
 }
 
 #[test]
 fn mutants_tells_people_what_is_wrong() {
-    let ended = run("mutants paxos/quorum_of_half");
+    let ended = run("mutants paxos/half_is_a_quorum");
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""), "{}", ended.stdout);
     let lines: Vec<&str> = ended.stdout.lines().collect();
-    assert!(lines[0].starts_with("paxos/quorum_of_half: caught in paxos/"), "{}", ended.stdout);
+    assert!(lines[0].starts_with("paxos/half_is_a_quorum: caught in paxos/"), "{}", ended.stdout);
     assert!(lines[1].starts_with("    "), "{}", ended.stdout);
     assert_eq!(lines.last(), Some(&"1 mutant: caught"));
 }
 
 #[test]
 fn trace_prints_numbered_steps() {
-    let ended = run("trace paxos/leader_stops");
+    let ended = run("trace paxos/proposer_crash_blocks");
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""));
     assert!(ended.stdout.contains("\n   1  request   p0 is asked to Propose(1)\n"), "{}", ended.stdout);
 }
 
 #[test]
 fn trace_has_one_line_of_json() {
-    for choice in ["paxos/leader_stops", "paxos/two_ballots --mutant promise_not_saved"] {
+    for choice in ["paxos/proposer_crash_blocks", "paxos/two_ballots --mutant promise_not_saved"] {
         let ended = run(&format!("trace {choice} --json"));
         assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""));
         let [row] = &ended.json()[..] else { panic!("one run was asked for: {}", ended.stdout) };
@@ -218,7 +222,7 @@ fn trace_has_one_line_of_json() {
 #[test]
 fn trace_draws_a_diagram() {
     let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("trace_draws_a_diagram.svg");
-    let ended = run(&format!("trace paxos/leader_stops --svg {}", path.display()));
+    let ended = run(&format!("trace paxos/proposer_crash_blocks --svg {}", path.display()));
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""));
     let svg = std::fs::read_to_string(&path).expect("the diagram was written");
     assert!(svg.starts_with("<svg ") && svg.trim_end().ends_with("</svg>"));

@@ -24,7 +24,7 @@ fn join(input: &str) -> Ended {
 #[test]
 fn the_runs_of_all_shares_are_those_of_one_machine() {
     // In the second system a property falls, in the middle of the runs.
-    for (system, seed) in [("paxos/two_ballots", u64::MAX - 3), ("best_effort/agreement", 170)] {
+    for (system, seed) in [("paxos/two_ballots", u64::MAX - 3), ("best_effort/sender_crash_breaks_agreement", 170)] {
         let command = format!("simulate {system} --runs 24 --seed {seed}");
         let alone = run(&format!("{command} --json"));
         let together = join(&shares(&command, 5));

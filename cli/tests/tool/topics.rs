@@ -71,7 +71,8 @@ fn every_command_exists() {
         assert!(!commands.is_empty(), "{topic} has no command");
         commands.iter().for_each(|command| assert!(is_valid(command, &algorithms), "{topic}: {command}"));
     }
-    for wrong in ["synod check pax", "synod trace paxos/leader", "cargo test -p synod --lib time::none", "tla/check X"]
+    for wrong in
+        ["synod check pax", "synod trace paxos/single_proposer", "cargo test -p synod --lib time::none", "tla/check X"]
     {
         assert!(!is_valid(wrong, &algorithms), "{wrong}");
     }

@@ -7,22 +7,22 @@ use synod_testkit::{Algorithm, Case};
 /// Properties whose result a state can resemble without the event, each with text that steps of its run must contain,
 /// in this order. The empty text matches any step.
 const EVENTS: &[(&str, &[&str])] = &[
-    ("a decision after a recovery", &["recovers", ""]),
+    ("a crash, and all processes decide", &["recovers", ""]),
     ("a follower's proposal is answered", &["body: Propose", "AppendEntries"]),
     ("a learner that was down applies the command", &["recovers", "AppendEntries"]),
-    ("a message arrives on a connection that follows a lost one", &["recovers", "Segment"]),
+    ("a message arrives on a new connection after a crash", &["recovers", "Segment"]),
     ("a restarted writer writes again", &["Write", "recovers", "Write"]),
-    ("a server that is removed is elected", &["Reconfigure", "RequestVote"]),
-    ("a snapshot says what the answer was", &["ProposeOnce", "recovers", "ProposeOnce"]),
+    ("a removed server is elected", &["Reconfigure", "RequestVote"]),
+    ("a snapshot restores the cached response", &["ProposeOnce", "recovers", "ProposeOnce"]),
     ("an entry that was on a majority is replaced", &["term: 3, body: Appended", "term: 4, body: AppendEntries"]),
-    ("another than the one that was asked ends the change", &["Reconfigure", "RequestVote", "2:Configuration"]),
-    ("everyone has decided", &["Decided"]),
-    ("one that hears of no leader asks for votes", &["p2 times out: Election"]),
+    ("a later leader completes the membership change", &["Reconfigure", "RequestVote", "2:Configuration"]),
+    ("all processes have decided", &["Decided"]),
+    ("a server cut off from the leader starts a pre-vote", &["p2 times out: Election"]),
     ("the command is forwarded to the next leader", &["term: 1, body: VoteGranted", "term: 2, body: VoteGranted"]),
-    ("the others deliver after the leader has stopped", &["RequestVote", "crashes permanently", "AppendEntries"]),
-    ("what is owed is delivered after a recovery", &["recovers", ""]),
-    ("what is owed is delivered though a process has stopped", &["crashes permanently", "→"]),
-    ("what is read after the crash is newer", &["MayRead", "recovers", "MayRead"]),
+    ("the followers deliver after the leader crashes", &["RequestVote", "crashes permanently", "AppendEntries"]),
+    ("delivery resumes after a recovery", &["recovers", ""]),
+    ("delivery continues after a permanent crash", &["crashes permanently", "→"]),
+    ("a read after the crash returns a newer value", &["MayRead", "recovers", "MayRead"]),
 ];
 
 /// Also requires a step in every run: an initial state contains no event.

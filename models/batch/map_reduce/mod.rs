@@ -31,11 +31,11 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two workers, two splits and two partitions, without faults
-    healthy: verified(182, live(Setup::new(2, 2).system()));
+    no_faults: verified(182, live(Setup::new(2, 2).system()));
     /// a job without input
     no_input: verified(79, live(Setup::new(0, 2).system()));
     /// any task may be slow enough for a backup
-    backups: verified(1_623, live(Setup { backups: true, ..Setup::new(2, 1) }.system()));
+    backup_tasks: verified(1_623, live(Setup { backups: true, ..Setup::new(2, 1) }.system()));
     /// worker 1 never finishes a task, and backups complete the job
     straggler: verified(343, live(Setup { backups: true, hanging: true, ..Setup::new(2, 2) }.system()));
     /// either worker crashes, also after its map and before the shuffle
@@ -52,7 +52,7 @@ systems! {
     map_panics: verified(7_266,
         failing(restarting(0, Setup { program: Program::Panic, ..Setup::alone(1, 1) }.system())));
     /// messages are lost, duplicated and reordered
-    lossy: verified(2_102, live(Setup::alone(1, 2).system().network(fair_loss().duplication(1))));
+    message_loss: verified(2_102, live(Setup::alone(1, 2).system().network(fair_loss().duplication(1))));
     /// the worker restarts
     worker_restarts: verified(4_691, live(restarting(1, Setup::alone(1, 1).system())));
     /// the coordinator restarts, and with it the job
@@ -60,7 +60,7 @@ systems! {
     /// a backup of the first job may finish during the second
     two_jobs: verified(13_802, draining(succeeding(2, Setup { jobs: 2, backups: true, ..Setup::new(1, 1) }.system())));
     /// two maps and a reduce each fail once, which is below the limit of each; bounded delays
-    three_tasks_fail: verified(520, live(each_failing(Setup::alone(2, 1).system())));
+    three_tasks_fail_once: verified(520, live(each_failing(Setup::alone(2, 1).system())));
     /// the first job fails, and the second succeeds
     job_after_failure: verified(5_074,
         recovering(Setup { jobs: 2, program: Program::Panic, ..Setup::alone(1, 1) }.system()));
@@ -71,17 +71,19 @@ systems! {
     restart_with_two_workers: verified(9_340,
         succeeding(1, Setup::new(1, 2).system()).network(any_network()).crash_recovery(Faults::at_most(1).among([0])));
     /// backups, a false suspicion and a crash in one run; safety only
-    combined: verified(42_541,
+    backups_suspicion_and_crash: verified(42_541,
         crashing(succeeding(1, Setup { backups: true, suspicions: 1, ..Setup::new(1, 1) }.system()))).slow();
     /// backups and a crash, with two splits and two partitions
     backups_and_crash: verified(54_033, live(crashing(Setup { backups: true, ..Setup::new(2, 2) }.system()))).slow();
     /// map is nondeterministic: expects that two reduces read different executions of it
-    nondeterministic_map: violated(1_127, "the output equals that of a sequential run", 16,
+    nondeterministic_map_wrong_output: violated(1_127, "the output equals that of a sequential run", 16,
         Setup { program: Program::Nondeterministic, suspicions: 1, ..Setup::new(1, 2) }.system());
     /// worker 1 never finishes a task, and there are no backups: expects that the job never ends
-    no_backups: violated(31, "every job ends", 4, ending(Setup { hanging: true, ..Setup::new(1, 1) }.system()));
+    straggler_blocks_without_backups: violated(
+        31, "every job terminates", 4, ending(Setup { hanging: true, ..Setup::new(1, 1) }.system()),
+    );
     /// the coordinator crashes and stays down: expects that the job never ends
-    coordinator_stops: violated(98, "every job ends", 2,
+    coordinator_crash_blocks: violated(98, "every job terminates", 2,
         ending(Setup::new(1, 1).system().crash_stop(Faults::at_most(1).among([0]))));
 }
 

@@ -147,7 +147,7 @@ pub fn safe(processes: Vec<Process>) -> MapReduce {
         })
         .always("the task table matches the job")
         .processes(|all| host(all).is_none_or(|host| tasks_match_the_job(&host.actor)))
-        .always("a task runs as soon as possible, and twice only if it straggles")
+        .always("tasks start promptly, and only stragglers run twice")
         .processes(|all| host(all).is_none_or(|host| tasks_are_scheduled(&host.actor)))
         .always("the timers match the workers")
         .processes(timers_match_the_workers)
@@ -155,7 +155,9 @@ pub fn safe(processes: Vec<Process>) -> MapReduce {
 
 /// Requires that every job that has started ends.
 pub fn ending(system: MapReduce) -> MapReduce {
-    system.eventually_always("every job ends").history(|history| history.job.is_none() || history.succeeded.is_some())
+    system
+        .eventually_always("every job terminates")
+        .history(|history| history.job.is_none() || history.succeeded.is_some())
 }
 
 /// Requires that the coordinator responds to every request, and ends up without a job.

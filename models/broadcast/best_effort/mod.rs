@@ -45,7 +45,7 @@ const FAIR_LINKS: u64 = 1 + 2 + 4 + 3;
 
 systems! {
     /// two processes and one broadcast; the state count is derived by hand
-    pair: verified(PAIR, runs::pair(among(2)));
+    two_processes: verified(PAIR, runs::pair(among(2)));
     /// three processes; two broadcast and any two may crash: the guarantees of best-effort broadcast
     two_senders: verified(307, runs::two_senders(among(3), 2));
     /// three processes; one broadcasts twice and any two may crash; messages are reordered
@@ -55,27 +55,29 @@ systems! {
     /// a process broadcasts the same payload twice, and it is delivered twice
     equal_payloads: verified(69, runs::equal_payloads(among(3)));
     /// two messages on FIFO channels, which a crash truncates: no reordering occurs
-    fifo: verified(137, runs::fifo(among(3), 2));
+    fifo_channels: verified(137, runs::fifo(among(3), 2));
     /// the network partitions and heals
     partition: verified(3 * FAULTLESS, partition(among(3)));
     /// no crashes: agreement holds
-    faultless: verified(FAULTLESS, runs::faultless(super::agreement(among(3))));
+    no_faults: verified(FAULTLESS, runs::faultless(super::agreement(among(3))));
     /// over perfect links, with one lost message, one duplicate and one crash
-    linked: verified(748, runs::over_links(guarantees(runs::linked(group(3)))));
+    over_perfect_links: verified(748, runs::over_links(guarantees(runs::linked(group(3)))));
     /// liveness of `two_senders`: every broadcast of a correct process is eventually delivered
-    eventually: verified(307, guarantees_eventually(runs::eventually(super::system(group(3)), 2)));
+    liveness: verified(307, guarantees_eventually(runs::eventually(super::system(group(3)), 2)));
     /// perfect links over fair-loss links: a message is eventually delivered
-    fair_links: verified(FAIR_LINKS, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
+    fair_loss_liveness: verified(
+        FAIR_LINKS, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))),
+    );
     /// a process restarts and misses the messages sent meanwhile: no message is created or duplicated
     restarts: verified(69, restarts(super::system(group(2))));
     /// the sender crashes: expects that correct processes deliver different messages
-    agreement: violated(48, "agreement", 2, no_agreement(among(3)));
+    sender_crash_breaks_agreement: violated(48, "agreement", 2, no_agreement(among(3)));
     /// links may lose every retransmission: expects that a message is retransmitted forever
-    unfair_links: violated(FAIR_LINKS, "validity eventually", 3, lost_for_ever(runs::linked(group(2))));
+    unfair_loss_blocks_delivery: violated(FAIR_LINKS, "validity (liveness)", 3, lost_for_ever(runs::linked(group(2))));
     /// a message is lost: expects a violation of validity, because nothing is retransmitted
-    lossy: violated(9, "validity", 3, lossy(among(3)));
+    loss_breaks_validity: violated(9, "validity", 3, lossy(among(3)));
     /// a message arrives twice: expects that it is delivered twice, because nothing is deduplicated
-    duplicating: violated(13, "no duplication", 3, duplicating(among(3)));
+    duplicate_delivery: violated(13, "no duplication", 3, duplicating(among(3)));
 }
 
 /// Creates one process of a group of `processes`.

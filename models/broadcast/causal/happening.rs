@@ -11,7 +11,7 @@ use synod::time::vector::VectorClock;
 /// Requires a run in which a message is held back until a causal predecessor is delivered.
 pub fn waits<B: Below>(system: System<Over<B>, Deliveries>) -> System<Over<B>, Deliveries> {
     system
-        .sometimes("a message waits for another")
+        .sometimes("a message waits for a causal predecessor")
         .processes(|processes| processes.states().any(|(_, state)| !state.layer.buffer.is_empty()))
 }
 
@@ -21,23 +21,21 @@ pub fn waits<B: Below>(system: System<Over<B>, Deliveries>) -> System<Over<B>, D
 /// either message. It has then relayed both, and the first would have been delivered immediately had it arrived first.
 pub fn releases(system: System<Over<Eager<Carried>>, Deliveries>) -> System<Over<Eager<Carried>>, Deliveries> {
     type Seen<'a> = View<'a, Over<Eager<Carried>>, Deliveries>;
-    system.sometimes("a process stops as it delivers a message and one that waited for it").everything(
-        |view: Seen<'_>| {
-            let is_in_vain = |relay: &&Envelope<Message<Carried>>| {
-                let name = (relay.message.sender, relay.message.payload.payload);
-                view.history.crashed.contains(relay.from) && !view.history.by(relay.from).contains_key(&name)
-            };
-            let relayed_in_vain = || view.messages.iter().filter(is_in_vain);
-            relayed_in_vain().any(|first| {
-                relayed_in_vain().any(|second| {
-                    let [waits_for, dependencies] = [first, second].map(|relay| &relay.message.payload.dependencies);
-                    first.from == second.from
-                        && *waits_for == VectorClock::default()
-                        && dependencies.get(first.message.sender) > 0
-                })
+    system.sometimes("a process crashes while delivering dependent messages").everything(|view: Seen<'_>| {
+        let is_in_vain = |relay: &&Envelope<Message<Carried>>| {
+            let name = (relay.message.sender, relay.message.payload.payload);
+            view.history.crashed.contains(relay.from) && !view.history.by(relay.from).contains_key(&name)
+        };
+        let relayed_in_vain = || view.messages.iter().filter(is_in_vain);
+        relayed_in_vain().any(|first| {
+            relayed_in_vain().any(|second| {
+                let [waits_for, dependencies] = [first, second].map(|relay| &relay.message.payload.dependencies);
+                first.from == second.from
+                    && *waits_for == VectorClock::default()
+                    && dependencies.get(first.message.sender) > 0
             })
-        },
-    )
+        })
+    })
 }
 
 /// Requires runs in which a duplicate is in flight to a process that is holding the message back, and to one that has
@@ -47,7 +45,7 @@ pub fn comes_again(
 ) -> System<Over<BestEffort<Carried>>, Deliveries> {
     type Seen<'a> = View<'a, Over<BestEffort<Carried>>, Deliveries>;
     system
-        .sometimes("a copy of a waiting message is in flight")
+        .sometimes("a duplicate of a buffered message is in flight")
         .everything(|view: Seen<'_>| {
             view.messages.iter().any(|envelope| {
                 let receiver = view.processes.get(envelope.to).state();
@@ -57,7 +55,7 @@ pub fn comes_again(
                 receiver.is_some_and(|state| state.layer.buffer.iter().any(has_it))
             })
         })
-        .sometimes("a copy of a delivered message is in flight")
+        .sometimes("a duplicate of a delivered message is in flight")
         .everything(|view: Seen<'_>| {
             view.messages.iter().any(|envelope| {
                 let message: (_, Payload) = (envelope.from, envelope.message.0.payload);

@@ -53,41 +53,41 @@ const IN_ORDER: u64 = 1 + 2 + 4;
 
 systems! {
     /// two processes and one message over eager broadcast; the state count is derived by hand
-    pair: verified(PAIR, runs::pair(in_no_order(over(Eager::new(2), 2))));
+    two_processes: verified(PAIR, runs::pair(in_no_order(over(Eager::new(2), 2))));
     /// two processes and two reorderable messages over best-effort broadcast; the state count is derived by hand
-    in_order: verified(IN_ORDER, happening::waits(in_order(best_effort(2))));
+    reordering: verified(IN_ORDER, happening::waits(in_order(best_effort(2))));
     /// three processes over eager broadcast; two broadcast and any two may crash; one message may depend on the other
-    reply: verified(1_138, happening::releases(happening::waits(reply(eager(3), 2))));
-    /// as `reply`, but one process broadcasts twice
+    dependent_messages: verified(1_138, happening::releases(happening::waits(reply(eager(3), 2))));
+    /// as `dependent_messages`, but one process broadcasts twice
     two_messages: verified(
         533, happening::releases(happening::waits(runs::two_messages(super::fifo_order(eager(3)), 2))),
     );
-    /// as `reply`, but one process broadcasts twice and another once
+    /// as `dependent_messages`, but one process broadcasts twice and another once
     three_messages: verified(10_090, happening::waits(three_messages(eager(3), 2)));
-    /// as `reply`, but all three processes broadcast
+    /// as `dependent_messages`, but all three processes broadcast
     three_senders: verified(22_576, happening::waits(stopping(three_senders(eager(3)))));
     /// over uniform broadcast; two of three processes broadcast and one crashes: uniform agreement holds
-    over_uniform: verified(2_091, happening::waits(happens::who_delivered_stops(reply(uniform(3), 1))));
-    /// as `over_uniform`, but a process broadcasts again before delivering its own message
+    over_uniform_broadcast: verified(2_091, happening::waits(happens::who_delivered_stops(reply(uniform(3), 1))));
+    /// as `over_uniform_broadcast`, but a process broadcasts again before delivering its own message
     over_uniform_three_messages: verified(43_040, happening::waits(three_messages(uniform(3), 1)));
     /// over best-effort broadcast, without crashes
     over_best_effort: verified(431, happening::waits(three_senders(best_effort(3))));
     /// over best-effort broadcast, with duplicates, which are dropped
-    duplicating: verified(509, happening::comes_again(duplicating(best_effort(3))));
+    message_duplication: verified(509, happening::comes_again(duplicating(best_effort(3))));
     /// over eager broadcast and perfect links, with loss and duplication
-    linked: verified(49_769, happening::waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
+    over_perfect_links: verified(49_769, happening::waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
     /// liveness: one of two processes broadcasts three times and the other once
-    burst: verified(79, happening::waits(runs::burst(best_effort(2))));
+    burst_liveness: verified(79, happening::waits(runs::burst(best_effort(2))));
     /// the same payload is broadcast three times, and is delivered three times
     equal_payloads: verified(31, runs::repeated(over(BestEffort::new(2), 2)));
     /// four processes over best-effort broadcast, of which three broadcast: messages of two senders wait for a third
-    four: verified(3_459, happening::waits(three_senders(best_effort(4))));
+    four_processes: verified(3_459, happening::waits(three_senders(best_effort(4))));
     /// the textbook run without the causal layer: expects that a reply overtakes the original message
-    without: violated(579, "causal order", 4, reply(without(Eager::new(3), 3), 2));
-    /// as `without`, on FIFO channels: FIFO channels do not provide causal order
-    without_on_fifo: violated(34, "causal order", 4, on_fifo(without(BestEffort::new(3), 3)));
+    eager_broadcast_not_causal: violated(579, "causal order", 4, reply(without(Eager::new(3), 3), 2));
+    /// as `eager_broadcast_not_causal`, on FIFO channels: FIFO channels do not provide causal order
+    fifo_channels_not_causal: violated(34, "causal order", 4, on_fifo(without(BestEffort::new(3), 3)));
     /// the sender crashes, over best-effort broadcast: expects that a message is held back forever, violating validity
-    abandoned: violated(162, "validity", 4, abandoned(best_effort(3)));
+    sender_crash_blocks_delivery: violated(162, "validity", 4, abandoned(best_effort(3)));
 }
 
 /// Creates one process of a group of `processes`, over eager broadcast.

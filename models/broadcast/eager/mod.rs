@@ -44,7 +44,7 @@ const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 
 systems! {
     /// two processes and one broadcast; the state count is derived by hand
-    pair: resizable(PAIR, [Parameter::new("processes", 2, 2..=7)], |[n]| runs::pair(among(n)));
+    two_processes: resizable(PAIR, [Parameter::new("processes", 2, 2..=7)], |[n]| runs::pair(among(n)));
     /// three processes; two broadcast and any two may crash: the guarantees of eager broadcast
     two_senders: resizable(774, [PROCESSES], |[n]| happens::relays(runs::two_senders(among(n), 2), 1));
     /// three processes; one broadcasts twice and any two may crash; messages are reordered
@@ -56,39 +56,39 @@ systems! {
     /// a process broadcasts the same payload twice, and it is delivered twice
     equal_payloads: resizable(238, [PROCESSES], |[n]| runs::equal_payloads(among(n)));
     /// four processes and one broadcast; any three may crash: one relay makes up for another
-    relays: resizable(681, [Parameter::new("processes", 4, 4..=7)], |[n]| {
+    relaying_with_crashes: resizable(681, [Parameter::new("processes", 4, 4..=7)], |[n]| {
         happens::relays(relays(among(n), n as u8 - 1), 2)
     });
     /// two messages on FIFO channels, which a crash truncates: no reordering occurs
-    fifo: verified(1_137, happens::relays(runs::fifo(among(3), 2), 1));
+    fifo_channels: verified(1_137, happens::relays(runs::fifo(among(3), 2), 1));
     /// any message may be duplicated at any time: no process delivers it twice
-    duplicating: resizable(505, [PROCESSES], |[n]| duplicating(among(n)));
+    message_duplication: resizable(505, [PROCESSES], |[n]| duplicating(among(n)));
     /// a message is lost, and a relay makes up for it
-    one_loss: verified(277, runs::one_loss(among(3)));
+    message_loss: verified(277, runs::one_loss(among(3)));
     /// the network partitions, a process crashes, and the network heals
     partition: verified(114, happens::relays(runs::partition(among(3)), 1));
     /// no crashes: agreement is uniform
-    faultless: resizable(FAULTLESS, [PROCESSES], |[n]| runs::faultless(among(n)));
+    no_faults: resizable(FAULTLESS, [PROCESSES], |[n]| runs::faultless(among(n)));
     /// over perfect links, with one lost message, one duplicate and one crash
-    linked: verified(750_025, runs::over_links(guarantees(runs::linked(group(3)))));
+    over_perfect_links: verified(750_025, runs::over_links(guarantees(runs::linked(group(3)))));
     /// liveness of `two_senders`: a message is eventually delivered by all correct processes or by none
-    eventually: resizable(4_094, [PROCESSES], |[n]| {
+    liveness: resizable(4_094, [PROCESSES], |[n]| {
         guarantees_eventually(runs::eventually(super::system(group(n)), 2))
     });
     /// perfect links over fair-loss links: every process eventually delivers
-    fair_links: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
+    fair_loss_liveness: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
     /// liveness: one of two processes broadcasts three times and the other once
-    burst: verified(160, runs::burst(among(2)));
+    burst_liveness: verified(160, runs::burst(among(2)));
     /// a process crashes after delivering: expects that the correct processes may never deliver that message
-    uniform: violated(129, "uniform agreement", 2, not_uniform(among(4)));
+    no_uniform_agreement: violated(129, "uniform agreement", 2, not_uniform(among(4)));
     /// links may lose every retransmission: expects that correct processes disagree forever
-    unfair_links: violated(66, "agreement eventually", 3, lost_for_ever(runs::linked(group(2))));
+    unfair_loss_breaks_agreement: violated(66, "agreement (liveness)", 3, lost_for_ever(runs::linked(group(2))));
     /// the sender's messages to both other processes are lost: expects a violation of validity
-    two_losses: violated(32, "validity", 3, runs::two_losses(among(3)));
+    two_losses_break_validity: violated(32, "validity", 3, runs::two_losses(among(3)));
     /// the sender crashes and the only relayed copy is lost: expects that correct processes disagree
-    loss_and_stop: violated(56, "agreement", 3, runs::loss_and_stop(among(3)));
+    loss_and_crash_break_agreement: violated(56, "agreement", 3, runs::loss_and_stop(among(3)));
     /// a permanent partition: expects a violation of validity
-    lasting_partition: violated(18, "validity", 3, runs::lasting_partition(among(3)));
+    partition_blocks_delivery: violated(18, "validity", 3, runs::lasting_partition(among(3)));
 }
 
 /// Creates one process of a group of `processes`.

@@ -27,43 +27,43 @@ pub fn algorithm() -> Algorithm {
     .known_as("crash-recovery causal broadcast", &["logged-broadcast", "durable-broadcast"])
 }
 
-/// The states of `pair`: the update is not yet broadcast, is in flight, or is delivered.
+/// The states of `two_processes`: the update is not yet broadcast, is in flight, or is delivered.
 const PAIR: u64 = 3;
 
 systems! {
     /// one of two processes broadcasts, and no timer fires; the state count is derived by hand
-    pair: verified(PAIR, sending(group(2, NEVER), &[&[1]]).firings(0));
+    two_processes: verified(PAIR, sending(group(2, NEVER), &[&[1]]).firings(0));
     /// two of three processes broadcast, one of them twice, and messages are reordered
-    replies: verified(33_744, sending(group(3, NEVER), &[&[1, 3], &[2]]).firings(0));
+    dependent_messages: verified(33_744, sending(group(3, NEVER), &[&[1, 3], &[2]]).firings(0));
     /// one of three processes broadcasts and may crash, on lossy links: the others get the update from each other
-    relayed: verified(
+    relay_after_sender_crash: verified(
         28_784, sending(group(3, NEVER), &[&[1]]).network(fair_links()).crash_stop(Faults::at_most(1).among([0])),
     );
     /// one of two processes broadcasts twice, with loss and duplication; either may restart
     recovers: verified(27_494, agreeing(recovering(group(2, NEVER), &[&[1, 2]])));
     /// two of three processes broadcast, any one may restart, and no timer fires
-    three: verified(707, recovering(group(3, NEVER), &[&[1], &[2]]).firings(0));
+    three_processes: verified(707, recovering(group(3, NEVER), &[&[1], &[2]]).firings(0));
     /// as `recovers`, with a snapshot after each update: a process two updates behind receives a snapshot in chunks
-    snapshots: verified(328_035, snapshots());
+    snapshot_catch_up: verified(328_035, snapshots());
     /// one of two processes broadcasts twice, with loss and duplication; a message holds one update, so probes are
     /// answered with offers
-    offers: verified(3_352, offers());
+    one_update_per_message: verified(3_352, offers());
     /// liveness with offers: one of two processes broadcasts twice over fair-loss links, and either may restart
-    eventually: verified(3_533, eventually());
+    liveness: verified(3_533, eventually());
     /// liveness: a process broadcasts three times and takes snapshots with large parts, and three messages may be lost
-    transfers: verified(4_102, progress(large_parts(), Network::fifo().loss(3)));
-    /// as `transfers`, with any losses; the sender may restart during a transfer
-    sender_restarts: verified(6_634, interrupted(large_parts(), 0));
-    /// as `transfers`, with any losses; the receiver may restart during a transfer
-    receiver_restarts: verified(5_637, interrupted(large_parts(), 1));
+    snapshot_transfer: verified(4_102, progress(large_parts(), Network::fifo().loss(3)));
+    /// as `snapshot_transfer`, with any losses; the sender may restart during a transfer
+    snapshot_sender_restarts: verified(6_634, interrupted(large_parts(), 0));
+    /// as `snapshot_transfer`, with any losses; the receiver may restart during a transfer
+    snapshot_receiver_restarts: verified(5_637, interrupted(large_parts(), 1));
     /// two processes broadcast, and take snapshots with a delay: one has two snapshots, neither of which includes the
     /// other, and may restart
     concurrent_snapshots: verified(53_245, concurrent_snapshots());
     /// three processes take a snapshot of one update, and two messages may be lost: the update is discarded once all
     /// have it
-    discards: verified(4_445, discards());
+    log_compaction: verified(4_445, discards());
     /// the sender crashes permanently: expects that a message it delivered reaches no other process
-    sender_lost: violated(
+    no_uniform_agreement: violated(
         89, "uniform agreement", 3,
         uniform_agreement(sending(group(2, NEVER), &[&[1]])).network(fair_links()).crash_stop(1),
     );
@@ -115,7 +115,7 @@ fn offers() -> System<Process, Deliveries> {
     let process = Stack::new(Collector::default(), one_per_message(2, NEVER));
     sending(vec![process; 2], &[&[1, 2]])
         .network(fair_links())
-        .sometimes("an update is offered")
+        .sometimes("an update is offered without its payload")
         .messages(|all| all.iter().any(|sent| matches!(sent.message.body, Body::Part { part: None, .. })))
 }
 
@@ -137,7 +137,7 @@ fn progress(system: System<Process, Incarnations>, network: Network) -> System<P
 /// they may lose the same message in every round.
 fn interrupted(system: System<Process, Incarnations>, process: usize) -> System<Process, Incarnations> {
     restarting(in_step(system, Network::fifo().fair_loss()), Faults::at_most(1).among([process]))
-        .always_possibly("every update can be delivered, and every transfer can end")
+        .always_possibly("all updates and transfers can complete")
         .everything(|view| view.history.is_complete() && is_idle(view.processes))
 }
 
@@ -155,7 +155,7 @@ fn eventually() -> System<Process, Incarnations> {
 fn large_parts() -> System<Process, Incarnations> {
     let process = |period| Stack::new(Collector { delay: None, padding: 2 }, one_per_message(2, period));
     safety(vec![process(1), process(NEVER)], &[&[1, 2, 3], &[]])
-        .always("the log holds at most two periods")
+        .always("the log holds at most two updates")
         .processes(|p| p.states().all(|(id, state)| id != 0.into() || state.below.log.updates.len() <= 2))
         .sometimes("a later snapshot overtakes a transfer")
         .processes(|p| {
@@ -177,7 +177,7 @@ fn concurrent_snapshots() -> System<Process, Incarnations> {
 
 fn discards() -> System<Process, Incarnations> {
     progress(safety(group(3, 1), &[&[], &[1], &[]]), Network::fifo().loss(2))
-        .without_property("an update has a cause")
+        .without_property("an update has a causal predecessor")
         .always("an update is discarded only when all processes have it")
         .processes(|p| {
             let logs = || p.states().map(|(_, state)| &state.below.log);

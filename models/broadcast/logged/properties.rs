@@ -16,14 +16,14 @@ pub fn invariants<H: Data>(system: System<Process, H>) -> System<Process, H> {
         .durable(|state, saved| state.below.log == *saved.and_then(|it| it.below.as_deref()).unwrap_or(&Log::new(0)))
         .always("the version counts the delivered updates")
         .processes(|p| p.states().all(|(_, state)| version_of(&state.layer) == state.below.log.version))
-        .always("known versions are true")
+        .always("known peer versions never exceed the actual ones")
         .processes(|p| {
             let mut peers = p.states().flat_map(|(_, state)| &state.below.peers);
             peers.all(|(id, peer)| p.get(*id).state().is_none_or(|it| peer.version.at_most(&it.below.log.version)))
         })
         .always("every delivered update is in the log or in a snapshot")
         .processes(|p| p.states().all(|(_, state)| is_complete(&state.below.log)))
-        .always("snapshots match their versions, and none includes another")
+        .always("snapshots match their versions and are incomparable")
         .processes(|p| p.states().all(|(_, state)| are_sound(&state.below.log.snapshots)))
         .always("all logs agree on each update")
         .processes(|p| {
@@ -102,11 +102,11 @@ pub fn safety(actors: Vec<Process>, scripts: &[&[Payload]]) -> System<Process, I
             system.script(id, Script::at_any_time(script.iter().copied().map(Broadcast)))
         })
         .observing(first, Incarnations::observe)
-        .sometimes("an update has a cause")
+        .sometimes("an update has a causal predecessor")
         .history(|seen| seen.causes.values().any(|causes| !causes.is_empty()))
-        .always("once, and in causal order")
+        .always("no duplication, and causal order")
         .history(|seen| !seen.is_out_of_order)
-        .always("a restart loses nothing")
+        .always("delivered updates survive a restart")
         .everything(|view| {
             view.processes
                 .states()

@@ -36,7 +36,7 @@ const PAIR: u64 = 4;
 /// the other (what they ignored is still in flight, and tells which).
 const FAULTLESS: u64 = (1 + 1 + 2 * 2 + 3 * 3) * (1 + 1 + 2 * 2 + 3 * 3);
 
-/// The states of the system `unanimous`: of each of the two broadcasts, independently, that it has not begun; that
+/// The states of the system `quorum_of_all`: of each of the two broadcasts, independently, that it has not begun; that
 /// neither of the others has received its message; that one has, and its relay has reached the sender or not; or that
 /// both have, the relay of each has reached the sender or not, and each has the copy of the sender, of the other, or
 /// both; but they cannot both have it from one another alone.
@@ -46,7 +46,7 @@ const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 
 systems! {
     /// two processes, one broadcast and no crashes; the state count is derived by hand
-    pair: resizable(PAIR, [Parameter::new("processes", 2, 2..=7)], |[n]| nothing_waits(pair(among(n))));
+    two_processes: resizable(PAIR, [Parameter::new("processes", 2, 2..=7)], |[n]| nothing_waits(pair(among(n))));
     /// three processes; two broadcast and any one may crash: the guarantees of uniform broadcast
     two_senders: resizable(1_041, [PROCESSES], |[n]| nothing_waits(happens::relays(two_senders(among(n)), 1)));
     /// as `two_senders`, but one process broadcasts twice; messages are reordered
@@ -54,50 +54,52 @@ systems! {
     /// a process broadcasts the same payload twice, and it is delivered twice
     equal_payloads: resizable(825, [PROCESSES], |[n]| equal_payloads(among(n)));
     /// all three processes must acknowledge, and none crashes: several messages are pending at one process
-    unanimous: verified(UNANIMOUS, several_wait(faultless(guarantees(acknowledged_by(all_of_three())))));
+    quorum_of_all: verified(UNANIMOUS, several_wait(faultless(guarantees(acknowledged_by(all_of_three())))));
     /// four processes; two broadcast and any one may crash
-    four: verified(310_176, several_wait(four(among(4))).dead_messages(is_delivered)).slow();
+    four_processes: verified(310_176, several_wait(four(among(4))).dead_messages(is_delivered)).slow();
     /// five processes and one broadcast; any two may crash: two acknowledgments are not enough
-    five: verified(260_228, happens::relays(five(among(5)), 2));
-    /// as `five`, without dead messages
-    five_reduced: verified(24_162, five(among(5)).dead_messages(is_delivered));
-    /// as `five`, but a message may be duplicated: each acknowledgment counts once
-    five_duplicating: verified(38_650, five_duplicating(among(5)).dead_messages(is_delivered));
+    five_processes: verified(260_228, happens::relays(five(among(5)), 2));
+    /// as `five_processes`, without dead messages
+    five_processes_state_reduction: verified(24_162, five(among(5)).dead_messages(is_delivered));
+    /// as `five_processes`, but a message may be duplicated: each acknowledgment counts once
+    five_processes_duplication: verified(38_650, five_duplicating(among(5)).dead_messages(is_delivered));
     /// four processes; any one may crash: two acknowledgments are enough, because three processes are correct
-    read_write: verified(478, happens::relays(read_write(guarantees(acknowledged_by(two_of_four()))), 1));
+    quorum_of_two_in_four: verified(478, happens::relays(read_write(guarantees(acknowledged_by(two_of_four()))), 1));
     /// two messages on FIFO channels, which a crash truncates: no reordering occurs
-    fifo: verified(924, happens::relays(runs::fifo(among(3), 1), 1));
+    fifo_channels: verified(924, happens::relays(runs::fifo(among(3), 1), 1));
     /// any message may be duplicated at any time: no process delivers it twice
-    duplicating: resizable(384, [PROCESSES], |[n]| duplicating(among(n)));
+    message_duplication: resizable(384, [PROCESSES], |[n]| duplicating(among(n)));
     /// a message is lost, and a relay makes up for it
-    one_loss: verified(1_168, runs::one_loss(among(3)));
+    message_loss: verified(1_168, runs::one_loss(among(3)));
     /// the network partitions, a process crashes, and the network heals
     partition: verified(201, happens::relays(runs::partition(among(3)), 1));
     /// two broadcasts and no crashes; the state count is derived by hand
-    faultless: resizable(FAULTLESS, [PROCESSES], |[n]| faultless(among(n)));
+    no_faults: resizable(FAULTLESS, [PROCESSES], |[n]| faultless(among(n)));
     /// over perfect links, with one lost message, one duplicate and one crash
-    linked: verified(759_554, runs::over_links(guarantees(runs::linked(group(3)))));
+    over_perfect_links: verified(759_554, runs::over_links(guarantees(runs::linked(group(3)))));
     /// liveness of `two_senders`: if any process delivers a message, every correct process eventually does
-    eventually: resizable(3_600, [PROCESSES], |[n]| {
+    liveness: resizable(3_600, [PROCESSES], |[n]| {
         guarantees_eventually(runs::eventually(super::system(group(n)), 1))
     });
     /// perfect links over fair-loss links: every process eventually delivers
-    fair_links: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
+    fair_loss_liveness: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
     /// liveness: one of two processes broadcasts three times and the other once
-    burst: verified(160, nothing_waits(runs::burst(among(2))));
+    burst_liveness: verified(160, nothing_waits(runs::burst(among(2))));
     /// two of three processes crash: expects that the survivor may never deliver what they delivered
-    two_stops: violated(114, "uniform agreement", 4, two_stops(group(3)));
+    majority_crash_breaks_uniformity: violated(114, "uniform agreement", 4, two_stops(group(3)));
     /// two of four processes, which form a quorum, crash: expects that the survivors may never deliver what they
     /// delivered
-    half_stops: violated(654, "uniform agreement", 4, two_stops(acknowledged_by(two_of_four())));
+    quorum_crash_breaks_uniformity: violated(654, "uniform agreement", 4, two_stops(acknowledged_by(two_of_four())));
     /// links may lose every retransmission: expects that one process delivers and another never does
-    unfair_links: violated(66, "uniform agreement eventually", 7, lost_for_ever(runs::linked(group(2))));
+    unfair_loss_breaks_uniformity: violated(
+        66, "uniform agreement (liveness)", 7, lost_for_ever(runs::linked(group(2))),
+    );
     /// the sender's messages to both other processes are lost: expects a violation of validity
-    two_losses: violated(44, "validity", 3, runs::two_losses(among(3)));
+    two_losses_break_validity: violated(44, "validity", 3, runs::two_losses(among(3)));
     /// the sender crashes and the only relayed copy is lost: expects that correct processes disagree
-    loss_and_stop: violated(79, "agreement", 4, runs::loss_and_stop(among(3)));
+    loss_and_crash_break_agreement: violated(79, "agreement", 4, runs::loss_and_stop(among(3)));
     /// a permanent partition: expects a violation of validity
-    lasting_partition: violated(39, "validity", 4, runs::lasting_partition(among(3)));
+    partition_blocks_delivery: violated(39, "validity", 4, runs::lasting_partition(among(3)));
 }
 
 /// Creates one process of a group of `processes`.
@@ -156,7 +158,7 @@ fn lost_for_ever<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
 
 /// Claims: no process keeps a message for ever that waits to be acknowledged.
 fn nothing_waits(system: System<Uniform<Payload>, Deliveries>) -> System<Uniform<Payload>, Deliveries> {
-    system.finally("nothing waits any more").processes(|processes: Processes<'_, Uniform<Payload>>| {
+    system.finally("no message stays pending").processes(|processes: Processes<'_, Uniform<Payload>>| {
         processes.states().all(|(_, state)| state.pending.is_empty())
     })
 }
@@ -165,9 +167,9 @@ fn nothing_waits(system: System<Uniform<Payload>, Deliveries>) -> System<Uniform
 fn several_wait<Q: Quorums>(
     system: System<Uniform<Payload, Q>, Deliveries>,
 ) -> System<Uniform<Payload, Q>, Deliveries> {
-    system.sometimes("two messages wait at one process").processes(|processes: Processes<'_, Uniform<Payload, Q>>| {
-        processes.states().any(|(_, state)| state.pending.len() == 2)
-    })
+    system.sometimes("two messages are pending at one process").processes(
+        |processes: Processes<'_, Uniform<Payload, Q>>| processes.states().any(|(_, state)| state.pending.len() == 2),
+    )
 }
 
 /// Adds a workload for two processes: one broadcasts, and neither crashes.

@@ -22,7 +22,7 @@ pub fn checked<A: Committing>(system: System<A, Outcomes>, lens: Lens<A>) -> Sys
         .processes(move |processes| {
             records(processes, state).all(|(id, it, record)| !is_open(record) || has_timer(processes.get(id), it))
         })
-        .always("a decision waits for the application, without a timer")
+        .always("an unapplied decision is reported and has no timer")
         .everything(move |view| {
             let mut waiting = records(view.processes, state).filter(|(.., record)| !record.is_applied);
             waiting.all(|(id, it, record)| {
@@ -35,12 +35,12 @@ pub fn checked<A: Committing>(system: System<A, Outcomes>, lens: Lens<A>) -> Sys
             let mut asked = records(processes, state).filter(|(.., record)| record.voter == Voter::Asked);
             asked.all(|(id, _, record)| record.participants.is_some_and(|participants| participants.contains(id)))
         })
-        .always("a learned yes is the participant's own vote")
+        .always("a learned yes vote was cast by its participant")
         .everything(move |view| {
             let mut votes = view.processes.states().flat_map(|(_, now)| &state(now).votes);
             votes.all(|(seat, vote)| *vote == Vote::No || view.history.votes.get(seat) == Some(vote))
         })
-        .always("a transaction is discarded only after everyone has decided")
+        .always("a transaction is discarded only after all have decided")
         .everything(move |view| {
             view.processes.states().all(|(_, now)| {
                 let (log, outcomes) = (&state(now).log, view.history);

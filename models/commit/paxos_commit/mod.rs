@@ -39,33 +39,33 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three participants over `arbiter` vote freely and never time out
-    faultless: verified(2_225, closed(faultless(voting(on_an_arbiter(3), 1, &[0, 1, 2], ANY))).firings(0));
+    no_faults: verified(2_225, closed(faultless(voting(on_an_arbiter(3), 1, &[0, 1, 2], ANY))).firings(0));
     /// repeated requests, and a transaction without participants
-    repeating: verified(35, closed(repeating(on_an_arbiter(2))).firings(0));
+    repeated_requests: verified(35, closed(repeating(on_an_arbiter(2))).firings(0));
     /// two participants may time out at any time, and one may crash
-    impatient: verified(6_031, closed(stopping(on_an_arbiter(3))));
+    vote_timeouts: verified(6_031, closed(stopping(on_an_arbiter(3))));
     /// three processes over Paxos: the coordinator or the only participant crashes, and the other decides
-    one_stops: verified(
+    crash: verified(
         9_454, timely(terminating(voting(on_paxos(3), 0, &[1], YES))).crash_stop(Faults::at_most(1).among([0, 1])),
     );
     /// two processes over Paxos, with one restart, loss and duplication
     recovers: verified(34_822, recovers());
     /// both processes apply the decision and may time out at any time; messages are duplicated
-    forgetting: verified(189, forgetting());
-    /// as `impatient`, with the scalable state: the state count is equal
-    scalable: verified(6_031, closed_scalable(stopping(scalable(3))));
+    garbage_collection: verified(189, forgetting());
+    /// as `vote_timeouts`, with the scalable state: the state count is equal
+    vote_timeouts_scalable: verified(6_031, closed_scalable(stopping(scalable(3))));
     /// two coordinators use the same number, and only one of the two transactions gets a no
     two_coordinators: verified(279, two_coordinators());
     /// two transactions of one coordinator may be applied in the opposite order, and are then discarded
-    two_applied: verified(474, two_applied());
+    applied_out_of_order: verified(474, two_applied());
     /// liveness on fair-loss links: the coordinator may crash, and the other participant still decides
-    retrying: verified(5_090, retrying());
+    coordinator_crash_liveness: verified(5_090, retrying());
     /// liveness on fair-loss links: two transactions and a restart, and both transactions are decided
-    restarts: verified(44_768, restarts());
+    restarts_liveness: verified(44_768, restarts());
     /// liveness on fair-loss links: the coordinator learns that the decision is applied, and discards the transaction
-    collecting: verified(952, collecting());
+    garbage_collection_liveness: verified(952, collecting());
     /// half of the acceptors crash: expects that the remaining process does not decide
-    no_majority: violated(
+    blocks_without_majority: violated(
         54, "termination", 3, closed(terminating(voting(on_paxos(2), 0, &[1], YES))).firings(1).crash_stop(1),
     );
 }
@@ -146,7 +146,7 @@ fn two_applied() -> System<Scaled, Outcomes> {
         .replace_script(0, applying([1, 2].map(|number| Request::Commit { number, participants })))
         .replace_script(1, applying(votes))
         .firings(0)
-        .finally("what everyone has applied is discarded")
+        .finally("fully applied transactions are discarded")
         .processes(|p| {
             let oldest = |(_, state): (Id, &<Scaled as Actor>::State)| {
                 state.layer.process().log.records.values().next().copied()
@@ -154,7 +154,7 @@ fn two_applied() -> System<Scaled, Outcomes> {
             let records = Vec::from_iter(p.states().map(oldest));
             records.iter().all(Option::is_none) || records.iter().flatten().any(|record| !record.is_applied)
         })
-        .sometimes("all is forgotten")
+        .sometimes("all transactions are discarded")
         .processes(move |p| p.states().all(|(_, state)| state.layer.process().log.over.values().eq([&second.number])))
 }
 
@@ -179,9 +179,9 @@ fn collecting() -> System<On<Answering>, Outcomes> {
         p.states().all(|(_, state)| state.layer.log.records.get(&transaction(0)).is_some_and(is_applied))
     };
     applying(deciding(voting(group(2, Answering), 0, &[1], YES)))
-        .eventually_always("the coordinator discards what everyone has applied")
+        .eventually_always("the coordinator discards fully applied transactions")
         .processes(move |p| !is_kept_though_applied(p))
-        .sometimes("everyone has applied the decision")
+        .sometimes("all participants have applied the decision")
         .processes(is_kept_though_applied)
 }
 
@@ -211,7 +211,7 @@ fn recovers() -> System<On<Paxos<Vote, Majority>>, Outcomes> {
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .crash_recovery(1)
         .firings(1)
-        .always("a decision is told again until it is applied")
+        .always("a decision is reported again until it is applied")
         .everything(move |view| {
             view.processes.states().all(|(id, state)| {
                 let is_applied = state.layer.log.records.get(&transaction).is_some_and(|record| record.is_applied);
@@ -224,7 +224,7 @@ fn recovers() -> System<On<Paxos<Vote, Majority>>, Outcomes> {
 fn forgetting() -> System<On<Arbiter<Vote>>, Outcomes> {
     applying(closed(terminating(voting(on_an_arbiter(2), 0, &[1], YES))))
         .network(Network::unordered().duplication(Limit::Unlimited))
-        .sometimes("all is forgotten")
+        .sometimes("all transactions are discarded")
         .processes(|p| {
             p.states().all(|(_, state)| state.layer.log.records.is_empty() && !state.layer.log.over.is_empty())
         })

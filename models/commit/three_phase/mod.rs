@@ -30,32 +30,34 @@ pub fn algorithm() -> Algorithm {
     .known_as("three-phase commit (3PC)", &["3pc", "three-phase-commit"])
 }
 
-/// The states of `pair`. The coordinator is not asked, or its request is under way, and the participant has voted or
-/// not: 4. It is asked for its vote: 1. Each of the four further messages is under way, or all is over: 5.
+/// The states of `one_participant`. The coordinator is not asked, or its request is under way, and the participant has
+/// voted or not: 4. It is asked for its vote: 1. Each of the four further messages is under way, or all is over: 5.
 const PAIR: u64 = 4 + 1 + 5;
 
 systems! {
     /// a coordinator and one participant; the state count is derived by hand
-    pair: verified(PAIR, checked(faultless(voting(group(2), 0, &[1], YES))));
+    one_participant: verified(PAIR, checked(faultless(voting(group(2), 0, &[1], YES))));
     /// three participants vote freely, without faults
-    faultless: verified(675, checked(faultless(voting(group(3), 1, &[0, 1, 2], ANY))));
+    no_faults: verified(675, checked(faultless(voting(group(3), 1, &[0, 1, 2], ANY))));
     /// repeated requests, and a transaction without participants
-    repeating: verified(59, checked(repeating(group(2))));
+    repeated_requests: verified(59, checked(repeating(group(2))));
     /// a coordinator and two participants; any two may crash
-    stops: verified(6_200, stopping(voting(group(3), 0, &[1, 2], ANY), 3));
+    crash: verified(6_200, stopping(voting(group(3), 0, &[1, 2], ANY), 3));
     /// a coordinator and three participants; the coordinator and its successor crash
-    succession: verified(37_436, stopping(voting(group(4), 0, &[1, 2, 3], YES), 2));
+    coordinator_and_successor_crash: verified(37_436, stopping(voting(group(4), 0, &[1, 2, 3], YES), 2));
     /// the coordinator is a participant and is not the first process; any two processes may crash
-    itself: verified(2_381, stopping(voting(group(3), 1, &[0, 1, 2], YES), 3));
+    coordinator_participates: verified(2_381, stopping(voting(group(3), 1, &[0, 1, 2], YES), 3));
     /// two coordinators use the same number, and only one of the two transactions gets a no
     two_coordinators: verified(151, checked(independent(two_transactions(group(2), [0, 1], &[0, 1]), [0, 1])));
     /// the coordinator of two transactions crashes: the participants decide both
-    two_open: verified(26_046, stopping(two_transactions(group(3), [0, 0], &[1, 2]), 1).network(Network::fifo()));
+    two_transactions_with_crash: verified(
+        26_046, stopping(two_transactions(group(3), [0, 0], &[1, 2]), 1).network(Network::fifo()),
+    );
     /// liveness: the coordinator may crash, and every live process eventually decides
-    eventually: verified(3_095, crashing(eventually_terminating(voting(group(3), 0, &[1, 2], ANY)), 1));
+    liveness: verified(3_095, crashing(eventually_terminating(voting(group(3), 0, &[1, 2], ANY)), 1));
     /// coordinator and participant falsely suspect each other, as in a partition: expects that one commits and the
     /// other aborts
-    partition: violated(
+    partition_splits_decision: violated(
         121, "atomicity", 6,
         voting([1, 0].map(|other| process(Oracle::erring([Id::from(other)]))).to_vec(), 0, &[1], YES),
     );
@@ -84,16 +86,16 @@ fn crashing(system: System<Process, Outcomes>, mortal: usize) -> System<Process,
 /// Adds the invariants that hold with a perfect detector.
 fn checked(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
     system
-        .always("only crashed processes are passed over")
+        .always("only crashed processes are skipped")
         .processes(|p| p.states().all(|(_, state)| state.layer.stopped.iter().all(|id| !p.get(id).is_up())))
-        .always("a participant follows no leader that it knows to have crashed")
+        .always("no participant follows a leader known to have crashed")
         .processes(|p| {
             p.states().all(|(id, state)| {
                 let mut own = state.layer.records.values().filter(|record| record.participants.contains(id));
                 own.all(|record| !state.layer.stopped.contains(record.leader))
             })
         })
-        .always("a yes is counted only if it was cast")
+        .always("a yes vote is counted only if it was cast")
         .everything(|view| {
             records(view).all(|(_, record)| {
                 let counted = match record.awaited {
@@ -104,7 +106,7 @@ fn checked(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
                 counted.iter().all(|id| view.history.votes.get(&(record.transaction, id)) == Some(&Vote::Yes))
             })
         })
-        .always("a commit finds every live participant precommitted")
+        .always("commit implies all live participants precommitted")
         .everything(|view| {
             let is_committed = |record: &Record| view.history.on(record.transaction).contains(&Decision::Commit);
             let mut own = records(view).filter(|(id, record)| record.participants.contains(*id));

@@ -10,13 +10,13 @@ use synod_testkit::live::over_fair_links;
 
 systems! {
     /// two coordinators use the same number, and only one of the two transactions gets a no
-    crossed: verified(213, checked(crossed(group(2))));
-    /// as `crossed`, with the scalable state
-    crossed_scalable: verified(213, checked_scalable(crossed(scalable())));
+    same_transaction_number: verified(213, checked(crossed(group(2))));
+    /// as `same_transaction_number`, with the scalable state
+    same_transaction_number_scalable: verified(213, checked_scalable(crossed(scalable())));
     /// two transactions of one coordinator, and a restart at any time: every process eventually decides both
-    restarts: verified(125_715, properties::everyone_acknowledges(checked(restarts(group(2)))));
-    /// as `restarts`, with the scalable state and a retransmission window of one decision
-    restarts_scalable: verified(122_773, checked_scalable(restarts(scalable())));
+    two_transactions_restart: verified(125_715, properties::everyone_acknowledges(checked(restarts(group(2)))));
+    /// as `two_transactions_restart`, with the scalable state and a retransmission window of one decision
+    two_transactions_restart_scalable: verified(122_773, checked_scalable(restarts(scalable())));
 }
 
 fn scalable() -> Vec<Scalable> {

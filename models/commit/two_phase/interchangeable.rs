@@ -3,11 +3,13 @@
 use super::{coordinator_recovers, group, unanimous};
 
 systems! {
-    /// `unanimous` with seven symmetric participants; the state count is derived by hand
+    /// `all_vote_yes` with seven symmetric participants; the state count is derived by hand
     seven_participants: verified(SEVEN, unanimous(group(8), &PARTICIPANTS).interchangeable(PARTICIPANTS))
         .orbits(SEVEN_TOLD_APART);
     /// `coordinator_recovers` with five symmetric participants
-    five_recover: verified(34_562, coordinator_recovers(group(6), &PARTICIPANTS[..5]).interchangeable(1..=5))
+    five_participants_with_restart: verified(
+        34_562, coordinator_recovers(group(6), &PARTICIPANTS[..5]).interchangeable(1..=5),
+    )
         .orbits(2_502_954);
 }
 

@@ -39,61 +39,61 @@ const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 
 systems! {
     /// a transaction without participants commits immediately; the state count is derived by hand
-    nobody: verified(NOBODY, nobody(group(1)));
+    no_participants: verified(NOBODY, nobody(group(1)));
     /// no faults and no timeouts; the state count is derived by hand
     one_participant: verified(ONE_PARTICIPANT, one_participant(group(2)));
     /// as `one_participant`, on a FIFO network
-    in_order: verified(IN_ORDER, in_order(group(2)));
+    fifo_network: verified(IN_ORDER, in_order(group(2)));
     /// arbitrary votes, unlimited timeouts, two restarts and every network fault
-    commit: resizable(25_295, [PROCESSES], |[n]| commit(group(n)));
-    /// as `commit`, with three participants
-    four_processes: verified(1_167_995, four_processes(group(4)));
-    /// as `commit`, but the coordinator is also a participant
-    itself: resizable(154_658, [PROCESSES], |[n]| itself(group(n)));
+    restarts_and_network_faults: resizable(25_295, [PROCESSES], |[n]| commit(group(n)));
+    /// as `restarts_and_network_faults`, with three participants
+    three_participants: verified(1_167_995, four_processes(group(4)));
+    /// as `restarts_and_network_faults`, but the coordinator is also a participant
+    coordinator_participates: resizable(154_658, [PROCESSES], |[n]| itself(group(n)));
     /// two concurrent transactions in which the same processes have different roles
     two_coordinators: verified(1_025_945, two_coordinators(three()));
     /// two concurrent transactions with one coordinator
-    two_at_once: verified(555, two_at_once(group(2)));
+    concurrent_transactions: verified(555, two_at_once(group(2)));
     /// a transaction follows one that is applied and garbage-collected everywhere, but whose messages still arrive
-    two_in_sequence: verified(89_471, two_in_sequence(group(2)));
+    sequential_transactions: verified(89_471, two_in_sequence(group(2)));
     /// a transaction waits for one participant's vote: another participant still garbage-collects later transactions
-    one_waits: verified(20, one_waits(three()));
-    /// as `commit`, with the scalable state: the state count is equal
-    scalable: verified(25_295, scalable_commit());
+    garbage_collection_with_straggler: verified(20, one_waits(three()));
+    /// as `restarts_and_network_faults`, with the scalable state: the state count is equal
+    faults_with_scalable_state: verified(25_295, scalable_commit());
     /// two transactions on fair-loss links, and only the older is retransmitted: every process decides both
-    window: verified(7_881, window());
+    retransmission_window: verified(7_881, window());
     /// the coordinator's application requests the same commit twice, and another application votes twice
-    asked_again: resizable(28_897, [PROCESSES], |[n]| asked_again(group(n)));
+    repeated_requests: resizable(28_897, [PROCESSES], |[n]| asked_again(group(n)));
     /// an application votes only when asked; the vote request may be unsent, in flight or delivered
-    asked: verified(3, asked(group(2)));
+    application_asked_to_vote: verified(3, asked(group(2)));
     /// non-triviality: all vote yes and none times out, so the transaction commits; the state count is derived by hand
-    unanimous: resizable(UNANIMOUS, [PROCESSES], |[n]| unanimous(group(n), &others(n)));
+    all_vote_yes: resizable(UNANIMOUS, [PROCESSES], |[n]| unanimous(group(n), &others(n)));
     /// timeouts but no faults: every process decides
-    faultless: resizable(15_998, [PROCESSES], |[n]| faultless(group(n)));
+    timeouts_only: resizable(15_998, [PROCESSES], |[n]| faultless(group(n)));
     /// the coordinator's application votes on a transaction in which it is not a participant
-    no_vote: verified(296, no_vote(group(2)));
+    vote_by_non_participant: verified(296, no_vote(group(2)));
     /// applications report an undecided transaction as applied: it is still decided
-    applied_too_soon: verified(823, applied_too_soon(group(2)));
+    applied_before_decision: verified(823, applied_too_soon(group(2)));
     /// every process has applied the decision: no state remains
-    applied: verified(60, applied(group(2)));
+    garbage_collection: verified(60, applied(group(2)));
     /// loss and duplication are explicit steps: every process decides
-    lossy: resizable(146_278, [PROCESSES], |[n]| lossy(group(n)));
+    message_loss: resizable(146_278, [PROCESSES], |[n]| lossy(group(n)));
     /// the network partitions and heals: every process decides
     partition: verified(47_994, partition(three()));
     /// a synchronous system with enough losses that a participant learns the decision only by asking
-    questions: verified(183, questions(group(2)));
+    participant_queries_decision: verified(183, questions(group(2)));
     /// a participant may crash permanently: every other process decides
-    participant_stops: verified(34_460, participant_stops(three()));
+    participant_crashes: verified(34_460, participant_stops(three()));
     /// every crashed process recovers, and links are fair: every process decides
     recovers: resizable(105_776, [PROCESSES], |[n]| recovers(group(n)));
     /// as `recovers`, without timeouts: a restarted coordinator aborts undecided transactions
     coordinator_recovers: verified(522, coordinator_recovers(three(), &[1, 2]));
     /// liveness of `recovers`: every process eventually decides and stays decided
-    recovers_eventually: verified(198_415, recovers_eventually(three()));
-    /// liveness of `blocked`: expects that a participant asks for the decision forever
-    blocked_for_ever: violated(9_188, "everyone decides eventually", 8, blocked_for_ever(three()));
+    recovers_liveness: verified(198_415, recovers_eventually(three()));
+    /// liveness of `coordinator_crash_blocks`: expects that a participant asks for the decision forever
+    coordinator_crash_blocks_liveness: violated(9_188, "termination (liveness)", 8, blocked_for_ever(three()));
     /// the coordinator may crash permanently: expects that an in-doubt participant blocks forever
-    blocked: violated(1_409, "everyone decides", 5, blocked(three()));
+    coordinator_crash_blocks: violated(1_409, "termination", 5, blocked(three()));
 }
 
 /// The states of [`nobody`]: before the request and after it; down, having crashed before the request, in it before or
@@ -295,7 +295,7 @@ pub fn one_waits(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
         .firings(0)
         .script(0, Script::at_any_time([commit_of(0, [2]), commit_of(2, [1])]))
         .script(1, Script::at_any_time([vote(later, Vote::Yes)]))
-        .always("nothing is kept for another participant")
+        .always("no state is kept for other participants' transactions")
         .processes(move |processes| {
             let log = processes.get(Id::from(1)).storage.as_ref();
             log.is_none_or(|log| {
@@ -425,7 +425,9 @@ pub fn on_fair_links(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 
 /// Termination of whole runs, from whatever time-outs, crash and losses there are.
 fn recovers_eventually(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
-    let system = recovers(actors).without_property("everyone decides").without_property("nothing is left to tell");
+    let system = recovers(actors)
+        .without_property("termination")
+        .without_property("no coordinator has an unfinished transaction");
     properties::everyone_decides_eventually(system)
 }
 

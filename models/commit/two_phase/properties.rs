@@ -49,7 +49,7 @@ fn needed_timers(state: &State) -> BTreeSet<Timer> {
 
 /// Adds the invariant that all logged decisions on a transaction agree, across processes and roles.
 pub fn logs_agree(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.always("logs agree").processes(|p| {
+    system.always("logged decisions agree").processes(|p| {
         let written = written(p);
         written.iter().all(|(one, decision)| written.iter().all(|(other, another)| one != other || decision == another))
     })
@@ -62,7 +62,7 @@ pub fn what_is_believed_is_saved(system: System<TwoPhase, Outcomes>) -> System<T
 
 /// Adds the invariant that each yes and each acknowledgement that a coordinator has counted is in its sender's log.
 pub fn counts_are_true(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.always("a coordinator counts only what is logged").processes(|p| {
+    system.always("a coordinator counts only logged votes and acks").processes(|p| {
         let has_logged = |id: Id, transaction: &Transaction, is: fn(&Joined) -> bool| {
             p.get(id).storage.as_ref().is_some_and(|log| {
                 let is_over = log.over.get(&transaction.coordinator).is_some_and(|it| it.contains(transaction.number));
@@ -96,7 +96,7 @@ pub fn decisions_are_reported(system: System<TwoPhase, Outcomes>) -> System<TwoP
 /// Adds the invariant that a process has a timer for each event that it waits for, and no other timer. The timer may
 /// have used up its firings.
 pub fn whoever_waits_has_a_timer(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.always("whoever waits has a timer").processes(|p| {
+    system.always("exactly the waiting processes have timers").processes(|p| {
         p.iter().all(|(_, process)| {
             process.state().is_none_or(|state| needed_timers(state) == process.timers.keys().copied().collect())
         })
@@ -110,12 +110,12 @@ pub fn both_ends<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcom
 
 /// Requires a reachable state in which all transactions are committed everywhere.
 pub fn commits<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.sometimes("everyone commits").history(|o: &Outcomes| o.is_everywhere(Decision::Commit))
+    system.sometimes("all participants commit").history(|o: &Outcomes| o.is_everywhere(Decision::Commit))
 }
 
 /// Requires a reachable state in which all transactions are aborted everywhere.
 pub fn aborts<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.sometimes("everyone aborts").history(|o: &Outcomes| o.is_everywhere(Decision::Abort))
+    system.sometimes("all participants abort").history(|o: &Outcomes| o.is_everywhere(Decision::Abort))
 }
 
 /// The one process that has decided, and its transaction, when that is to abort it.
@@ -131,16 +131,16 @@ fn first_to_abort(outcomes: &Outcomes) -> Option<(Transaction, Id)> {
 pub fn time_outs(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     let vote = |o: &Outcomes, of| o.votes.get(&of).copied();
     system
-        .sometimes("votes are missing, and the coordinator aborts")
+        .sometimes("the coordinator aborts on missing votes")
         .history(|o: &Outcomes| {
             let nobody_says_no = o.votes.values().all(|vote| *vote == Vote::Yes);
             nobody_says_no && first_to_abort(o).is_some_and(|(transaction, process)| transaction.coordinator == process)
         })
-        .sometimes("a participant is ready, and aborts because nobody asks")
+        .sometimes("a ready participant aborts without a vote request")
         .history(move |o: &Outcomes| {
             o.asked.is_empty() && first_to_abort(o).is_some_and(|first| vote(o, first) == Some(Vote::Yes))
         })
-        .sometimes("a participant is asked, and aborts because its application does not answer")
+        .sometimes("a participant aborts as its application does not vote")
         .history(move |o: &Outcomes| {
             first_to_abort(o).is_some_and(|first| first.0.coordinator != first.1 && vote(o, first).is_none())
         })
@@ -154,13 +154,13 @@ pub fn time_outs(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcome
 /// recovery.
 pub fn recoveries(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system
-        .sometimes("the coordinator is down, undecided, and a participant in doubt")
+        .sometimes("undecided coordinator down, participant in doubt")
         .processes(|p| down_with(p, |decision| decision.is_none()) && some_in_doubt(p))
-        .sometimes("the coordinator is down with a decision of which nobody knows")
+        .sometimes("the coordinator is down with an unannounced decision")
         .everything(|view: View<'_, TwoPhase, Outcomes>| {
             down_with(view.processes, |decision| decision.is_some()) && view.history.decided.is_empty()
         })
-        .sometimes("the coordinator is down, one participant has committed, another is in doubt")
+        .sometimes("coordinator down, one committed, another in doubt")
         .everything(|view: View<'_, TwoPhase, Outcomes>| {
             let commit = |p: Processes<'_, TwoPhase>| down_with(p, |decision| decision == Some(Decision::Commit));
             let participants = view.history.asked.iter().flat_map(|(t, all)| all.iter().map(|p| (*t, p)));
@@ -168,9 +168,9 @@ pub fn recoveries(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcom
                 && some_in_doubt(view.processes)
                 && participants.into_iter().any(|(t, p)| view.history.has(p, t, Decision::Commit))
         })
-        .sometimes("a participant is down in doubt")
+        .sometimes("a participant is down while in doubt")
         .processes(|p| p.iter().any(|(_, process)| !process.is_up() && in_doubt(process)))
-        .sometimes("everyone is up again and commits")
+        .sometimes("a recovery, and all participants commit")
         .everything(|view: View<'_, TwoPhase, Outcomes>| {
             view.spent.crashes > 0
                 && view.processes.iter().all(|(_, process)| process.is_up())
@@ -180,7 +180,7 @@ pub fn recoveries(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcom
 
 /// Requires a run in which all processes decide after a crash and recovery.
 pub fn crashes(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.sometimes("everyone is up again and decides").everything(|view: View<'_, TwoPhase, Outcomes>| {
+    system.sometimes("a recovery, and all participants decide").everything(|view: View<'_, TwoPhase, Outcomes>| {
         let processes: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
         let asked = !view.history.asked.is_empty();
         view.spent.crashes > 0
@@ -200,14 +200,14 @@ pub fn either_end(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcom
 
 /// Requires a run that commits despite a lost message.
 pub fn losses(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.sometimes("a loss, and everyone commits").everything(|view: View<'_, TwoPhase, Outcomes>| {
+    system.sometimes("a loss, and all participants commit").everything(|view: View<'_, TwoPhase, Outcomes>| {
         view.spent.losses > 0 && view.history.is_everywhere(Decision::Commit)
     })
 }
 
 /// Requires a run that commits despite a duplicated message.
 pub fn duplications(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.sometimes("a duplication, and everyone commits").everything(|view: View<'_, TwoPhase, Outcomes>| {
+    system.sometimes("a duplication, and all participants commit").everything(|view: View<'_, TwoPhase, Outcomes>| {
         view.spent.duplications > 0 && view.history.is_everywhere(Decision::Commit)
     })
 }
@@ -215,9 +215,9 @@ pub fn duplications(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outc
 /// Requires a run with a partition while a participant is in doubt, and one with a commit and a healed partition.
 pub fn cuts(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system
-        .sometimes("a cut while a participant is in doubt")
+        .sometimes("a partition while a participant is in doubt")
         .everything(|view: View<'_, TwoPhase, Outcomes>| view.spent.cut.is_some() && some_in_doubt(view.processes))
-        .sometimes("a heal, and everyone commits")
+        .sometimes("a heal, and all participants commit")
         .everything(|view: View<'_, TwoPhase, Outcomes>| {
             view.spent.cuts > 0 && view.spent.cut.is_none() && view.history.is_everywhere(Decision::Commit)
         })
@@ -225,14 +225,14 @@ pub fn cuts(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
 
 /// Requires a run in which a process crashes permanently while in doubt.
 pub fn stops(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.sometimes("a process stops in doubt").everything(|view: View<'_, TwoPhase, Outcomes>| {
+    system.sometimes("a process crashes permanently while in doubt").everything(|view: View<'_, TwoPhase, Outcomes>| {
         view.spent.stops > 0 && view.processes.iter().any(|(_, p)| !p.is_up() && in_doubt(p))
     })
 }
 
 /// Adds termination: in every final state, each live process knows the decisions of its transactions.
 pub fn everyone_decides<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.finally("everyone decides").everything(|view: View<'_, A, Outcomes>| {
+    system.finally("termination").everything(|view: View<'_, A, Outcomes>| {
         let up: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
         view.history.is_decided_at(up)
     })
@@ -241,7 +241,7 @@ pub fn everyone_decides<A: Committing>(system: System<A, Outcomes>) -> System<A,
 /// Adds termination as a liveness property: from some point on, each live process knows the decisions of its
 /// transactions.
 pub fn everyone_decides_eventually<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.eventually_always("everyone decides eventually").everything(|view: View<'_, A, Outcomes>| {
+    system.eventually_always("termination (liveness)").everything(|view: View<'_, A, Outcomes>| {
         let up: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
         view.history.is_decided_at(up)
     })
@@ -249,17 +249,19 @@ pub fn everyone_decides_eventually<A: Committing>(system: System<A, Outcomes>) -
 
 /// Adds non-triviality: in every final state, all processes have committed.
 pub fn everyone_commits(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.finally("commit is decided").history(|o: &Outcomes| o.is_everywhere(Decision::Commit))
+    system.finally("the transaction commits everywhere").history(|o: &Outcomes| o.is_everywhere(Decision::Commit))
 }
 
 /// Adds the property that in every final state no coordinator has a decision left to send, so its memory is freed.
 pub fn everyone_acknowledges(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.finally("nothing is left to tell").processes(|p| p.stored().all(|(_, log)| log.begun.is_empty()))
+    system
+        .finally("no coordinator has an unfinished transaction")
+        .processes(|p| p.stored().all(|(_, log)| log.begun.is_empty()))
 }
 
 /// Adds the property that in every final state all logs are empty.
 pub fn everything_is_forgotten(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system
-        .finally("everything is forgotten")
+        .finally("all transactions are discarded from the logs")
         .processes(|p| p.stored().all(|(_, log)| log.begun.is_empty() && log.joined.is_empty()))
 }

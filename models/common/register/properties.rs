@@ -9,7 +9,7 @@ use synod::event::Module;
 use synod::system::{Processes, System, history};
 
 /// The name of the property that [`ending_eventually`] adds.
-pub const EVENTUALLY: &str = "operations end eventually";
+pub const EVENTUALLY: &str = "termination (liveness)";
 
 /// Adds termination as a liveness property: in every fair run, all pending operations complete.
 pub fn ending_eventually<A: Module, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
@@ -19,7 +19,7 @@ pub fn ending_eventually<A: Module, J: JudgeOfRegisters>(system: System<A, Opera
 
 /// Replaces a workload's termination in quiescent states with termination in fair runs, which also excludes livelocks.
 pub fn live<A: Module, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
-    ending_eventually(system.without_property("operations end"))
+    ending_eventually(system.without_property("termination"))
 }
 
 /// Adds the invariant that the history allows each of `results`: the values that a read could return if it began and

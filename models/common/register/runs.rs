@@ -28,7 +28,7 @@ pub fn read_only<A: Keeping, J: JudgeOfRegisters>(
 /// duplicated.
 pub fn restarted_writer<A: Keeping, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
     doing(system, &[&[Write(2), Write(1), Read]])
-        .without_property("operations end")
+        .without_property("termination")
         .network(any_network())
         .crash_recovery(Faults::at_most(2).among([0]))
 }

@@ -10,7 +10,7 @@ use synod::system::{Processes, System, View};
 pub(super) fn system(group: Vec<Until>) -> System<Until, Decisions> {
     let (quorum, phases) = (majority(group.len()), group[0].phases);
     crate::system(group)
-        .always("a round has at most one proposed value, and every report has a value")
+        .always("one proposed value per round, and no empty report")
         .everything(|view| {
             votes(view).all(|(phase, vote)| match (phase % 2, vote) {
                 (0, _) => vote.is_some(),
@@ -35,7 +35,7 @@ pub(super) fn system(group: Vec<Until>) -> System<Until, Decisions> {
             })
         })
         // A decision is made in a round that the system runs, so this covers all later rounds.
-        .always("after the last round, every estimate is the decided value")
+        .always("final estimates equal the decided value")
         .everything(move |view| {
             let estimate = |state: &State| state.own.flatten().map(|bit| 1 + Value::from(bit));
             let mut past = undecided(view.processes).filter(|state| state.phase >= phases);

@@ -32,12 +32,14 @@ systems! {
     unanimous: verified(4_427, terminating(proposing(system(group(3, 1)), &[1, 1, 1])).crash_stop(1));
     /// two processes propose different values: from round two on, their coins match half of the time, so 7/8 of the
     /// runs decide within four rounds
-    pair: verified(184, likely(proposing(system(group(2, 4)), &[1, 2]), (7, 8)));
+    two_processes: verified(184, likely(proposing(system(group(2, 4)), &[1, 2]), (7, 8)));
     /// three processes with differing proposals, on FIFO links: under the worst scheduler, 1/8 of the runs decide
     /// within two rounds
-    three: verified(174_755, likely(proposing(system(group(3, 2)), &[1, 2, 2]).network(Network::fifo()), (1, 8)));
+    three_processes: verified(
+        174_755, likely(proposing(system(group(3, 2)), &[1, 2, 2]).network(Network::fifo()), (1, 8)),
+    );
     /// an application proposes twice, and the second proposal has no effect
-    again: verified(
+    repeated_proposal: verified(
         29,
         terminating(proposing(system(group(2, 1)), &[1, 1])
             .replace_script(0, Script::at_any_time([Propose(1), Propose(2)]))),
@@ -45,11 +47,11 @@ systems! {
     /// a single process decides its own proposal
     one_process: verified(2, terminating(proposing(system(group(1, 1)), &[2])));
     /// two of three processes propose the same value: every process eventually decides, also the third
-    live: verified(2_077, live());
+    liveness: verified(2_077, live());
     /// five processes and one round, in which each hears only from the next two: a majority has more than two votes
-    five: verified(19_027, five());
+    five_processes: verified(19_027, five());
     /// unbounded rounds: expects that the coins may differ forever
-    unlucky: violated(83, "a decision eventually", 12, unlucky());
+    coins_differ_forever: violated(83, "some process decides (liveness)", 12, unlucky());
 }
 
 /// A process whose bits are the values 1 and 2, and whose votes and coins never come from some phase on. Its runs are
@@ -132,7 +134,7 @@ fn terminating(system: System<Until, Decisions>) -> System<Until, Decisions> {
 fn likely(system: System<Until, Decisions>, probability: (u64, u64)) -> System<Until, Decisions> {
     let processes = system.process_count();
     system
-        .with_probability("all decide", probability)
+        .with_probability("all processes decide", probability)
         .history(move |decisions| decisions.by.len() == processes)
         .sometimes("the first proposal wins")
         .history(|decisions| decisions.decided.contains(&1))
@@ -156,7 +158,7 @@ fn five() -> System<Until, Decisions> {
 fn unlucky() -> System<Until, Decisions> {
     proposing(system(group(2, u64::MAX)), &[1, 2])
         .normalize("the earliest round is the first or the second", renumber)
-        .eventually("a decision eventually")
+        .eventually("some process decides (liveness)")
         .history(|decisions| !decisions.decided.is_empty())
 }
 

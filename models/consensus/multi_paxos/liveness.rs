@@ -33,7 +33,7 @@ pub(super) fn timely(quorums: Configuration) -> System<Server, Atomic> {
     let servers = servers(quorums, 0).into_iter().zip(2..).map(|(server, election)| timed(server, 1, election));
     synchronous(servers.collect(), &[&[], &[], &[Write(1)]], 2)
         .crash_stop(Faults::at_most(1).among([0]))
-        .eventually("the command is answered")
+        .eventually("the command gets a response")
         .history(|seen| !seen.writes.is_empty() && seen.judge.is_idle())
 }
 
@@ -51,7 +51,7 @@ fn limited(timeouts: [u32; 2], compacts: bool, scripts: Scripts, rounds: u64) ->
 
 pub(super) fn probed(compacts: bool) -> System<Server, Atomic> {
     let system = limited([3, 5], compacts, &[&[], &[Write(1)]], 1).omission(Faults::at_most(2).among([1]));
-    system.sometimes("a probe shows a loss").messages(move |messages| {
+    system.sometimes("a probe detects a lost message").messages(move |messages| {
         messages.iter().any(|sent| match sent.message.body {
             Body::Gap(_) => !compacts,
             Body::Confirmed(_) => compacts,
@@ -81,7 +81,7 @@ fn retransmitting(servers: Vec<Server>, scripts: Scripts) -> System<Server, Atom
         .network(Network::unordered().fair_loss().copies(1))
         .eventually_always("every request gets a response")
         .history(|seen| seen.judge.is_idle())
-        .eventually_always("every server applies every slot, and no transfer is left")
+        .eventually_always("all servers apply all slots, and transfers finish")
         .processes(|p| {
             let last = p.stored().map(|(_, disk)| disk.durable.log.last().index).max();
             p.states().all(|(_, state)| Some(state.decided()) == last && state.transfers.is_empty())

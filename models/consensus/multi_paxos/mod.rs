@@ -45,45 +45,49 @@ systems! {
         safe(servers(majorities(n), 1), &[&[], &[Write(1), Write(2)]]).network(any_network())
     });
     /// two of three servers each start a ballot and have a command, on FIFO links
-    rivals: resizable(391_891, [SERVERS], |[n]| safe(servers(majorities(n), 2), RIVALS));
+    competing_leaders: resizable(391_891, [SERVERS], |[n]| safe(servers(majorities(n), 2), RIVALS));
     /// two servers, each a write quorum, start two ballots each
-    small_writes: verified(16_679, settles(safe(servers(decided_by_either(), 2), RIVALS)).firings(2));
+    write_quorum_of_one: verified(16_679, settles(safe(servers(decided_by_either(), 2), RIVALS)).firings(2));
     /// two servers, each a read quorum; one writes and the other reads
-    reads: verified(32_509, safe(servers(quorums(2, &[0b01, 0b10], &[0b11]), 2), READS).network(Network::unordered()));
+    read_quorum_of_one: verified(
+        32_509, safe(servers(quorums(2, &[0b01, 0b10], &[0b11]), 2), READS).network(Network::unordered()),
+    );
     /// three servers, so that a leader can be deposed without knowing it; it reads while its rival writes
-    deposed: resizable(342_264, [SERVERS], |[n]| safe(servers(majorities(n), 2), &[&[Read], &[Write(1)]]));
+    read_at_deposed_leader: resizable(
+        342_264, [SERVERS], |[n]| safe(servers(majorities(n), 2), &[&[Read], &[Write(1)]]),
+    );
     /// one command per message, so that a log holds votes from two ballots
-    two_ballots: verified(7_597, two_ballots());
+    log_spans_two_ballots: verified(7_597, two_ballots());
     /// four servers in a grid: a leader needs a row, and a command needs a column
-    grid: verified(913, safe(servers(quorums(4, &[0b0011, 0b1100], &[0b0101, 0b1010]), 1), ONE));
+    grid_quorums: verified(913, safe(servers(quorums(4, &[0b0011, 0b1100], &[0b0101, 0b1010]), 1), ONE));
     /// two competing leaders, with one restart, loss and duplication
-    recovers: resizable(3_335, [Parameter::new("servers", 2, 2..=7)], |[n]| {
+    competing_leaders_with_restart: resizable(3_335, [Parameter::new("servers", 2, 2..=7)], |[n]| {
         safe(servers(majorities(n), 2), ONE).network(any_network()).crash_recovery(1)
     });
     /// each command is compacted into a snapshot immediately, so that a follower or candidate needs the snapshot
     snapshots: verified(6_105, snapshots());
     /// messages are timely, and the first leader may crash at any time: a command gets a response
-    succession: verified(3_165, timely(majorities(3)));
+    leader_crashes: verified(3_165, timely(majorities(3)));
     /// a command fills a message, so that only probes and backoff retransmit it; two messages are lost
-    probed: verified(1_037, probed(false));
-    /// as `probed`, but each command is compacted into a snapshot immediately
-    probed_snapshots: verified(1_053, probed(true));
+    retransmission_by_probe: verified(1_037, probed(false));
+    /// as `retransmission_by_probe`, but each command is compacted into a snapshot immediately
+    snapshot_retransmission_by_probe: verified(1_053, probed(true));
     /// a lagging server starts a ballot and must fetch a command; four messages are lost
-    lost_fetch: verified(8_485, lost_fetch());
+    fetch_with_message_loss: verified(8_485, lost_fetch());
     /// a single server writes twice and reads, with one restart
     one_server: verified(93, one_server());
     /// all three servers must vote, and a follower has two commands and a read pending at once
-    pipelined: verified(1_735, pipelined());
+    pipelined_requests: verified(1_735, pipelined());
     /// a follower has more commands and reads than its window allows
     full_window: verified(225, full_window());
     /// one request has three commands, each larger than a message, and the follower must hold the third back
-    held_back: verified(59, held_back(|server| server));
-    /// as `held_back`, but the follower learns from a snapshot that its commands are applied
-    held_back_snapshots: verified(82, held_back(|server| server.compacting(1, 0)));
+    oversized_commands: verified(59, held_back(|server| server));
+    /// as `oversized_commands`, but the follower learns from a snapshot that its commands are applied
+    oversized_commands_with_snapshots: verified(82, held_back(|server| server.compacting(1, 0)));
     /// retransmitted commands overlap with those of earlier messages
-    overlaps: verified(4_726, overlaps());
+    overlapping_retransmissions: verified(4_726, overlaps());
     /// a deposed leader has two reads pending at once, and asks twice for a confirmation
-    two_reads: verified(37_727, two_reads());
+    two_reads_at_deposed_leader: verified(37_727, two_reads());
     /// a follower reads before and after a restart, with snapshots, loss and duplication
     restarted_reader: verified(3_760, restarted_reader());
     /// a follower writes before and after a restart, and may learn the result from a snapshot
@@ -93,31 +97,31 @@ systems! {
     /// as `late_votes`, but with a read before and after the restart, and a read quorum of one server
     late_confirmations: verified(812, leading_twice(quorums(2, &[0b01, 0b10], &[0b11]), &[&[Read, Read]]));
     /// a leader needs the promises of all three servers, and a command only its own vote
-    large_reads: verified(747, settles(safe(servers(quorums(3, &[0b111], &[0b001, 0b010, 0b100]), 1), READS)));
+    read_all_write_one: verified(747, settles(safe(servers(quorums(3, &[0b111], &[0b001, 0b010, 0b100]), 1), READS)));
     /// a client retries a command of its session at the other server, with snapshots and one restart
-    sessions: verified(26_067, sessions());
+    client_sessions: verified(26_067, sessions());
     /// after three ballots, the highest votes for consecutive slots are at different servers; both start a ballot
     conflicting_votes: verified(1_842, recovery::conflicting_votes());
     /// a candidate fetches two chosen commands one by one, with loss and duplication
     duplicated_fetch: verified(880, recovery::duplicated_fetch());
     /// as `duplicated_fetch`, but with loss and one restart
-    interrupted_recovery: verified(644, recovery::interrupted_recovery());
+    restart_during_fetch: verified(644, recovery::interrupted_recovery());
     /// a server has voted for other commands than the decided ones, and receives those one by one
     stale_votes: verified(7_504, recovery::stale_votes());
     /// as `stale_votes`, but the server receives a snapshot, which a newer one may overtake
     stale_votes_and_snapshots: verified(7_817, recovery::stale_votes_and_snapshots());
     /// a follower lacks four commands, each larger than a message, and two may be in flight
-    backlog: verified(903, recovery::backlog());
+    lagging_follower: verified(903, recovery::backlog());
     /// fair-loss links and one restart: a follower's write and read get responses
-    restarts: verified(6_222, liveness::restarts());
+    restarts_liveness: verified(6_222, liveness::restarts());
     /// fair-loss links and a change of leader: a write and a read get responses
-    lossy_handover: verified(6_124, liveness::lossy_handover());
+    leader_change_with_message_loss: verified(6_124, liveness::lossy_handover());
     /// fair-loss links and one restart: a candidate that needs a snapshot becomes leader
-    restarts_in_a_transfer: verified(4_868, liveness::restarts_in_a_transfer());
+    restart_during_snapshot_transfer: verified(4_868, liveness::restarts_in_a_transfer());
     /// fair-loss links: a follower that needs a snapshot catches up, and its write gets a response
-    lossy_transfer: verified(2_316, liveness::lossy_transfer());
+    snapshot_transfer_with_loss: verified(2_316, liveness::lossy_transfer());
     /// half of the servers crash: expects that a command gets no response
-    no_quorum: violated(23, "operations end", 3, no_quorum());
+    blocks_without_quorum: violated(23, "termination", 3, no_quorum());
 }
 
 fn quorums(n: usize, read: &[u64], write: &[u64]) -> Configuration {
@@ -143,7 +147,7 @@ fn decided_by_the_second() -> Configuration {
 
 /// Creates a system with all invariants, on FIFO links. Each server runs its script in sequence.
 fn guarantees(servers: Vec<Server>, scripts: Scripts) -> System<Server, Atomic> {
-    let system = doing(atomic(servers.clone()), scripts).without_property("operations end").network(Network::fifo());
+    let system = doing(atomic(servers.clone()), scripts).without_property("termination").network(Network::fifo());
     invariants::in_order(invariants::invariants(system, &servers), scripts)
 }
 
@@ -161,12 +165,12 @@ fn overlapping(servers: Vec<Server>, scripts: Scripts) -> System<Server, Atomic>
 
 /// Adds the property that requests need no retransmission if nothing fails.
 fn settles(system: System<Server, Atomic>) -> System<Server, Atomic> {
-    system.finally("operations end").history(|seen| seen.judge.is_idle())
+    system.finally("termination").history(|seen| seen.judge.is_idle())
 }
 
 /// Requires a run in which each server completes its number of `operations`, also those that overlap.
 fn ending(system: System<Server, Atomic>, operations: &'static [u16]) -> System<Server, Atomic> {
-    system.sometimes("every operation ends").everything(move |view| {
+    system.sometimes("all operations complete").everything(move |view| {
         view.history.judge.is_idle() && view.processes.iter().zip(operations).all(|((_, it), all)| it.asked == *all)
     })
 }
@@ -177,9 +181,9 @@ fn no_quorum() -> System<Server, Atomic> {
 
 fn two_ballots() -> System<Server, Atomic> {
     let servers = each(servers(majorities(2), 2), Server::one_by_one);
-    let system = settles(safe(servers, &[&[], &[Write(3)]])).without_property("every operation ends");
+    let system = settles(safe(servers, &[&[], &[Write(3)]])).without_property("all operations complete");
     ending(impatient(system, 0, &[Write(1), Write(2)]), &[2, 1])
-        .sometimes("neighbouring slots have votes of different ballots")
+        .sometimes("adjacent slots have votes of different ballots")
         .processes(|p| p.stored().any(|(_, saved)| saved.votes.spans().count() == 2))
 }
 
@@ -205,8 +209,8 @@ fn full_window() -> System<Server, Atomic> {
     let servers =
         each(servers(majorities(2), 1), |server| Server { paxos: server.paxos.max_pending_requests(1), ..server });
     settles(overlapping(servers, &[&[], &[Write(1), Write(2), Read, Read]]))
-        .without_property("nothing is refused")
-        .always("no more requests are pending than the window allows")
+        .without_property("no request is refused")
+        .always("pending requests stay within the limit")
         .processes(|p| p.states().all(|(_, state)| state.proposals.len().max(state.reads.len()) <= 1))
         .sometimes("a request is refused")
         .history(|seen| seen.refused)
@@ -270,7 +274,7 @@ fn sessions() -> System<Server, Atomic> {
     safe(servers, &[&[Write(0), Write(1)], &[Write(1)]])
         .network(any_network())
         .crash_recovery(1)
-        .without_property("nothing is refused")
+        .without_property("no request is refused")
         .sometimes("the retried command is decided twice and applied once")
         .everything(|view| {
             let mut states = view.processes.states();

@@ -40,7 +40,7 @@ fn without_the_third(server: Server) -> Server {
 }
 
 fn recovering(system: System<Server, Atomic>) -> System<Server, Atomic> {
-    system.sometimes("a ballot overtakes a recovery").processes(|p| {
+    system.sometimes("a higher ballot preempts a recovering leader").processes(|p| {
         let highest = p.stored().map(|(_, disk)| disk.promised()).max();
         p.states().any(|(_, it)| matches!(it.role, Role::Recovering(_)) && Some(it.acceptor.promised()) < highest)
     })

@@ -29,7 +29,7 @@ pub fn duel() -> System<Duellist, Decisions> {
         .normalize("the least round is the first", renumber)
         .explore_while("ballots lie within four rounds, and at most two messages are in flight")
         .everything(|view: View<'_, Duellist, Decisions>| view.messages.count() <= 2 && spread(view) <= 3)
-        .eventually("a decision eventually")
+        .eventually("some process decides (liveness)")
         .history(|decisions: &Decisions| !decisions.decided.is_empty())
 }
 

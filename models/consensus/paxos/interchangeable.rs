@@ -7,10 +7,10 @@ use synod::quorum::Majority;
 use synod::system::System;
 
 systems! {
-    /// `leader` with five processes, all symmetric except the proposer
-    five: verified(2_607, led(5)).orbits(53_051);
-    /// `leader` with seven processes, all symmetric except the proposer
-    seven: verified(42_141, led(7)).orbits(18_516_794);
+    /// `single_proposer` with five processes, all symmetric except the proposer
+    five_processes: verified(2_607, led(5)).orbits(53_051);
+    /// `single_proposer` with seven processes, all symmetric except the proposer
+    seven_processes: verified(42_141, led(7)).orbits(18_516_794);
 }
 
 fn led(n: usize) -> System<Paxos<Value, Majority>, Decisions> {

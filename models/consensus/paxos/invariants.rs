@@ -43,14 +43,14 @@ pub(super) fn durable<A: HasPaxos>(system: System<A, Decisions>) -> System<A, De
 /// Adds all invariants of this module.
 pub(super) fn of_states<A: HasPaxos>(system: System<A, Decisions>, quorums: impl Quorums) -> System<A, Decisions> {
     durable(system)
-        .always("a vote is within the promise")
+        .always("no vote exceeds the promised ballot")
         .processes(|p| acceptors(p).all(|(_, acceptor)| voted(acceptor) <= acceptor.promised))
-        .always("a proposer's view of the acceptors is true")
+        .always("a proposer's view of the acceptors is accurate")
         .processes(|p| {
             p.states().all(|(id, state)| A::paxos(state).proposal.as_ref().is_none_or(|it| is_true(p, id, it)))
         })
         // This stays true because later ballots have the same value.
-        .always("what is decided is chosen")
+        .always("a decided value is chosen")
         .processes(move |p| {
             p.states().filter_map(|(_, state)| A::paxos(state).decided).all(|value| {
                 let voters = acceptors(p).filter(|(_, it)| it.vote.as_ref().is_some_and(|vote| vote.value == value));

@@ -57,41 +57,43 @@ systems! {
     /// three proposers start one ballot each, without crashes
     three_proposers: resizable(7_992_724, [ACCEPTORS], |[n]| three_proposers(group(n))).slow();
     /// read quorums are rows and write quorums are columns of a 2×2 grid; a process may crash permanently
-    grid: verified(393_573, grid(vec![Paxos::new(two_by_two()); 4]));
+    grid_quorums: verified(393_573, grid(vec![Paxos::new(two_by_two()); 4]));
     /// any one of three processes is a write quorum, so a read quorum needs all three
-    thresholds: verified(4_749, thresholds(vec![Paxos::new(read_all_write_one()); 3]));
+    read_all_write_one: verified(4_749, thresholds(vec![Paxos::new(read_all_write_one()); 3]));
     /// loss and duplication are explicit steps
-    lossy: resizable(546_824, [ACCEPTORS], |[n]| lossy(group(n)));
+    message_loss: resizable(546_824, [ACCEPTORS], |[n]| lossy(group(n)));
     /// the network partitions and heals
     partition: verified(255, partition(three()));
     /// a single proposer, and a minority crashes: every correct process decides
-    leader: resizable(191, [ACCEPTORS], |[n]| leader(group(n)));
+    single_proposer: resizable(191, [ACCEPTORS], |[n]| leader(group(n)));
     /// two proposers on perfect links: the highest ballot is not preempted, so every process decides
-    rivals: resizable(793_415, [ACCEPTORS], |[n]| rivals(group(n)));
-    /// liveness of `leader`: every correct process eventually decides
-    leader_eventually: resizable(255, [ACCEPTORS], |[n]| leader_eventually(group(n)));
+    competing_proposers: resizable(793_415, [ACCEPTORS], |[n]| rivals(group(n)));
+    /// liveness of `single_proposer`: every correct process eventually decides
+    single_proposer_liveness: resizable(255, [ACCEPTORS], |[n]| leader_eventually(group(n)));
     /// liveness with two proposers of one ballot each, on perfect links: every process eventually decides
-    rivals_eventually: resizable(50_645, [ACCEPTORS], |[n]| rivals_eventually(group(n)));
+    competing_proposers_liveness: resizable(50_645, [ACCEPTORS], |[n]| rivals_eventually(group(n)));
     /// two processes, three ballots and two restarts, with every network fault
     restarts: verified(12_302, restarts());
     /// two timely proposers retry with different timeouts, and two messages are lost: both eventually decide
-    retries: verified(1_866, retries::after_losses());
+    retries_after_message_loss: verified(1_866, retries::after_losses());
     /// a proposer retries without limit, with unlimited loss and two restarts: a decision always remains possible
     retries_after_restarts: verified(2_095, retries::after_restarts());
     /// two proposers keep retrying on perfect links: expects a livelock (dueling proposers)
-    duel: violated(3_025, "a decision eventually", 15, duel::duel());
+    dueling_proposers_livelock: violated(3_025, "some process decides (liveness)", 15, duel::duel());
     /// dueling proposers, limited to one ballot
-    spent_by_one: violated(SPENT_BY_ONE, "a decision eventually", 2, spent(two(), &[1], &[]));
+    undecided_after_one_ballot: violated(SPENT_BY_ONE, "some process decides (liveness)", 2, spent(two(), &[1], &[]));
     /// dueling proposers, limited to two ballots
-    spent_by_two: violated(255, "a decision eventually", 4, spent(two(), &[1], &[2]));
+    undecided_after_two_ballots: violated(255, "some process decides (liveness)", 4, spent(two(), &[1], &[2]));
     /// dueling proposers, limited to three ballots
-    spent_by_three: violated(3_368, "a decision eventually", 6, spent(two(), &[1, 3], &[2]));
+    undecided_after_three_ballots: violated(3_368, "some process decides (liveness)", 6, spent(two(), &[1, 3], &[2]));
     /// dueling proposers with message loss: expects that four ballots end without a decision
-    spent: violated(52_922, "a decision eventually", 8, spent(two(), &[1, 3], &[2, 4]));
+    undecided_after_four_ballots: violated(
+        52_922, "some process decides (liveness)", 8, spent(two(), &[1, 3], &[2, 4]),
+    );
     /// links may lose every retransmission: expects that a ballot never finishes
-    lost_for_ever: violated(113_088, "a decision eventually", 3, lost_for_ever());
+    messages_lost_forever: violated(113_088, "some process decides (liveness)", 3, lost_for_ever());
     /// the only proposer may crash: expects that some process never decides
-    leader_stops: violated(119, "a decision reaches everyone", 6, leader_stops());
+    proposer_crash_blocks: violated(119, "every live process learns the decision", 6, leader_stops());
 }
 
 fn group(n: usize) -> Vec<Paxos<Value, Majority>> {
@@ -247,7 +249,7 @@ fn rivals<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 
 /// Termination of whole runs: fairness delivers what the leader and whoever is correct have said.
 fn leader_eventually<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
-    properties::everyone_decides_eventually(leader(actors).without_property("everyone decides"))
+    properties::everyone_decides_eventually(leader(actors).without_property("termination"))
 }
 
 /// The same of two proposers, whose ballots run out: the one with the largest is the leader from then on.
@@ -269,7 +271,7 @@ fn spent<A: Synod>(actors: Vec<A>, ones: &[Value], others: &[Value]) -> System<A
 fn lost_for_ever() -> System<Linked<Paxos<Value, Majority>>, Decisions> {
     let actors = two().into_iter().map(|process| stack::linked(process, PerfectLinks::new()));
     let system = live::over_unfair_links(super::system(actors)).script(0, Script::at_any_time([Propose(1)]));
-    system.eventually("a decision eventually").history(|d: &Decisions| !d.decided.is_empty())
+    system.eventually("some process decides (liveness)").history(|d: &Decisions| !d.decided.is_empty())
 }
 
 /// No termination without a leader: nobody takes over when the only proposer stops, not even to pass on a decision.

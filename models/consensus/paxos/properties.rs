@@ -25,7 +25,9 @@ impl<Q: Quorums> Synod for Paxos<Value, Q> {}
 /// larger one. That ballot may wrongly count as dead, so this invariant is slightly weaker than the source's. It is
 /// weaker still on a network that does not retain messages.
 pub fn key_invariant<A: Synod, Q: Quorums>(system: System<A, Decisions>, quorums: Q) -> System<A, Decisions> {
-    system.always("key invariant").everything(move |view| holds_key_invariant(view, &quorums))
+    system
+        .always("higher ballots keep a possibly chosen value")
+        .everything(move |view| holds_key_invariant(view, &quorums))
 }
 
 /// What a state tells about ballots.
@@ -101,15 +103,17 @@ pub fn takeover<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> 
     decides(system)
         .sometimes("two values are proposed and one is decided")
         .history(|d: &Decisions| d.proposed.len() >= 2 && d.decided.len() == 1)
-        .sometimes("everyone has decided")
+        .sometimes("all processes have decided")
         .processes(|p| p.iter().all(|(_, process)| process.state().is_some_and(|s| s.decided.is_some())))
-        .sometimes("a ballot takes over the value of another owner's")
+        .sometimes("a proposer adopts another proposer's value")
         .processes(|p| some_two_votes(p, |a, b| a.ballot.owner != b.ballot.owner && a.value == b.value))
 }
 
 /// Like [`takeover`], and also requires a state with votes for different values.
 pub fn contention<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    takeover(system).sometimes("votes for different values").processes(|p| some_two_votes(p, |a, b| a.value != b.value))
+    takeover(system)
+        .sometimes("acceptors vote for different values")
+        .processes(|p| some_two_votes(p, |a, b| a.value != b.value))
 }
 
 fn some_two_votes<A: Synod>(processes: Processes<'_, A>, are: impl Fn(&Vote<Value>, &Vote<Value>) -> bool) -> bool {
@@ -119,7 +123,7 @@ fn some_two_votes<A: Synod>(processes: Processes<'_, A>, are: impl Fn(&Vote<Valu
 
 /// Requires a run with a crash, in which every process has decided since it last started.
 pub fn recoveries<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system.sometimes("a decision after a recovery").everything(|view: View<'_, A, Decisions>| {
+    system.sometimes("a crash, and all processes decide").everything(|view: View<'_, A, Decisions>| {
         view.spent.crashes > 0 && view.history.by.len() == view.processes.count()
     })
 }
@@ -162,7 +166,7 @@ pub fn cuts<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
 
 /// Adds termination: in every final state, each live process has decided.
 pub fn finally_everyone_decides<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system.finally("everyone decides").processes(|p| p.states().all(|(_, state)| state.decided.is_some()))
+    system.finally("termination").processes(|p| p.states().all(|(_, state)| state.decided.is_some()))
 }
 
 /// Adds termination, and requires that a decision is reachable.
@@ -172,17 +176,17 @@ pub fn everyone_decides<A: Synod>(system: System<A, Decisions>) -> System<A, Dec
 
 /// Adds termination as a liveness property: every live process eventually decides.
 pub fn everyone_decides_eventually<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system.eventually("everyone decides eventually").processes(|p| p.states().all(|(_, state)| state.decided.is_some()))
+    system.eventually("termination (liveness)").processes(|p| p.states().all(|(_, state)| state.decided.is_some()))
 }
 
 /// Adds the weakest form of termination: some process eventually decides.
 pub fn a_decision_eventually<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system.eventually("a decision eventually").history(|d: &Decisions| !d.decided.is_empty())
+    system.eventually("some process decides (liveness)").history(|d: &Decisions| !d.decided.is_empty())
 }
 
 /// Adds the property that in every final state, if one process has decided, each live process has.
 pub fn decision_reaches_everyone<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system.finally("a decision reaches everyone").everything(|view: View<'_, A, Decisions>| {
+    system.finally("every live process learns the decision").everything(|view: View<'_, A, Decisions>| {
         view.history.decided.is_empty() || view.processes.states().all(|(_, s)| s.decided.is_some())
     })
 }

@@ -28,7 +28,7 @@ pub(super) fn after_losses() -> System<Duellist, Decisions> {
         .network(Network::unordered().loss(2))
         .script(0, Script::at_any_time([Propose(1)]))
         .script(1, Script::at_any_time([Propose(2)]))
-        .eventually("everyone decides eventually")
+        .eventually("termination (liveness)")
         .history(|decisions| decisions.by.len() == 2)
 }
 
@@ -39,7 +39,7 @@ pub(super) fn after_restarts() -> System<Duellist, Decisions> {
         .crash_recovery(2)
         .script(0, Script::at_any_time([Propose(1), Propose(2)]))
         .normalize("the rounds in use are consecutive", close_gaps)
-        .always_possibly("the proposer decides, unless a crash has erased its last proposal")
+        .always_possibly("the proposer decides unless a crash erases its proposal")
         .processes(|p| {
             let proposer = p.get(0.into());
             proposer.asked == 2 && proposer.state().is_some_and(|state| !matches!(state.layer, State::Proposing(_)))

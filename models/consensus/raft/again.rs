@@ -18,30 +18,28 @@ use synod_testkit::live::over_fair_links;
 
 systems! {
     /// a learner receives two commands and may crash between them, then learn the result of the first (candidates: 0)
-    commands_after_a_crash: verified(26_346, commands_after_a_crash(beside_a_learner()));
-    /// `commands_after_a_crash`, where the learner may receive only a snapshot (candidates: 0)
-    commands_after_a_snapshot: verified(16_842, commands_after_a_snapshot(with_a_learner()));
+    commands_across_restart: verified(26_346, commands_after_a_crash(beside_a_learner()));
+    /// `commands_across_restart`, where the learner may receive only a snapshot (candidates: 0)
+    commands_with_restart_and_snapshot: verified(16_842, commands_after_a_snapshot(with_a_learner()));
     /// synchronous; a learner responds to every request that it has received since its crash (candidates: 0)
-    answered_after_a_crash: verified(44_351, answered_after_a_crash(first_leads(beside_a_learner())));
+    responses_after_restart: verified(44_351, answered_after_a_crash(first_leads(beside_a_learner())));
     /// a learner receives a read before a crash and another after it, while a command is proposed (candidates: 0)
-    reads_after_a_crash: verified(43_156, reads_after_a_crash(beside_a_learner()));
+    reads_across_restart: verified(43_156, reads_after_a_crash(beside_a_learner()));
 }
 
 /// The learner is asked for two commands, and may crash before, between and after them.
 fn commands_after_a_crash(servers: Vec<Server>) -> System<Server, Answers> {
     let system = contested(proposing(answered(servers), 1, [1, 2]), FIRST);
-    properties::answers(again(system))
-        .sometimes("the first command is applied after the crash, and the second waits")
-        .processes(|p| {
-            learner(p.get(Id::from(1)).state(), |state| state.machine.0 == [1] && !state.proposals.is_empty())
-        })
+    properties::answers(again(system)).sometimes("a restart, one command applied, the second pending").processes(|p| {
+        learner(p.get(Id::from(1)).state(), |state| state.machine.0 == [1] && !state.proposals.is_empty())
+    })
 }
 
 /// The same, where the leader forgets what a snapshot stands for: so that is all that the learner may hear of the first
 /// command.
 fn commands_after_a_snapshot(servers: Vec<Server>) -> System<Server, Answers> {
     commands_after_a_crash(servers)
-        .sometimes("a snapshot says that a command is applied")
+        .sometimes("a snapshot covers a pending command")
         .history(|answers: &Answers| !answers.covered.is_empty())
 }
 
@@ -59,7 +57,7 @@ fn reads_after_a_crash(servers: Vec<Server>) -> System<Server, Judged> {
         .script(0, Script::at_any_time([propose()]))
         .script(1, one_after_the_other([read(2), read(3)]));
     let again = without_retransmission(again(system));
-    again.sometimes("what is read after the crash is newer").everything(|view: View<'_, Server, Judged>| {
+    again.sometimes("a read after the crash returns a newer value").everything(|view: View<'_, Server, Judged>| {
         let answers = [2, 3].map(|number| view.history.read.get(&number).copied());
         // The network keeps every message, so the requests show in which incarnation each read began.
         let has_read_in = |incarnation| {

@@ -51,9 +51,9 @@ impl Answers {
 pub fn answered(servers: Vec<Server>) -> System<Server, Answers> {
     let system = System::new(servers);
     answered_once(system.observing(Answers::default(), |answers: &mut Answers, seen| answers.observe(seen)))
-        .always("one command at an index")
+        .always("responses agree on the command at each index")
         .history(|answers: &Answers| !answers.contradiction)
-        .always("what is answered is applied, in order")
+        .always("acknowledged commands are applied, in order")
         .everything(are_true)
 }
 

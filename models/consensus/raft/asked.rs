@@ -73,9 +73,9 @@ fn known_to_wait(state: &Known) -> usize {
 /// Asserts that no request gets two responses, and that no server forgets a pending request.
 pub fn answered_once<H: Asking>(system: System<Server, H>) -> System<Server, H> {
     system
-        .always("each request is answered once")
+        .always("each request gets at most one response")
         .history(|history: &H| !history.asked().twice)
-        .always("what is not answered waits")
+        .always("unanswered requests stay pending")
         .everything(|view: View<'_, Server, H>| {
             let asked = view.history.asked();
             view.processes.states().all(|(id, state)| asked.by(id) == known_to_wait(state))
@@ -85,7 +85,7 @@ pub fn answered_once<H: Asking>(system: System<Server, H>) -> System<Server, H> 
 /// Asserts that every request to a server that stays up eventually gets a response.
 pub fn answered_eventually<H: Asking>(system: System<Server, H>) -> System<Server, H> {
     system.leads_to(
-        "what is asked is answered",
+        "every request gets a response",
         history(|history: &H| !history.asked().is_answered()),
         history(|history: &H| history.asked().is_answered()),
     )

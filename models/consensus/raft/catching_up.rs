@@ -12,12 +12,12 @@ use synod_testkit::live::over_fair_links;
 
 systems! {
     /// a learner that lags or was down eventually catches up with the leader, by snapshot if necessary (candidates: 0)
-    catching_up: verified(263_710, catching_up(with_a_learner()));
+    learner_catches_up: verified(263_710, catching_up(with_a_learner()));
     /// a learner receives a command or a read, and responds despite message loss (candidates: 0)
-    asked_again: verified(29_246, asked_again(with_a_learner()));
+    learner_request_with_message_loss: verified(29_246, asked_again(with_a_learner()));
     /// synchronous; the leader takes a new snapshot while sending the previous one in parts to a learner (candidates:
     /// 0)
-    a_snapshot_is_overtaken: verified(619, a_snapshot_is_overtaken(compacting_each_entry()));
+    snapshot_superseded_in_transfer: verified(619, a_snapshot_is_overtaken(compacting_each_entry()));
 }
 
 /// A voter, which forgets what a snapshot stands for, and a learner.
@@ -66,7 +66,7 @@ fn a_snapshot_is_overtaken(servers: Vec<Server>) -> System<Server, Answers> {
     let both = Request::ProposeAll { number: 1, commands: vec![1, 2] };
     let system = answered(servers).script(0, Script::at_any_time([both, Request::Propose { number: 3, command: 3 }]));
     everyone_applies(in_step(system.omission(Faults::at_most(1).among([1]))))
-        .sometimes("a part of a snapshot has arrived, and the leader has a later one")
+        .sometimes("the leader takes a newer snapshot during a transfer")
         .processes(|p| {
             let of_three = |state: &Known| state.durable.snapshot.as_ref().is_some_and(|all| all.parts().len() == 3);
             p.states().any(|(_, state)| state.arrival != Arrival::default())
@@ -78,6 +78,6 @@ fn a_snapshot_is_overtaken(servers: Vec<Server>) -> System<Server, Answers> {
 
 fn lagging(system: System<Server, Answers>) -> System<Server, Answers> {
     everyone_applies(properties::safe(over_fair_links(system).fair_recovery()))
-        .sometimes("the learner goes on from a snapshot")
+        .sometimes("the learner installs a snapshot")
         .processes(|p| p.get(Id::from(1)).state().is_some_and(|state| state.durable.snapshot.is_some()))
 }

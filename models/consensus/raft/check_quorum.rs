@@ -11,7 +11,7 @@ systems! {
     /// two servers campaign in each of two terms, and a leader may step down (candidates: 0 and 1, 0 and 1)
     check_quorum_in_two_terms: verified(113_082, check_quorum_in_two_terms()).slow();
     /// synchronous; two of three servers may crash, and an isolated leader steps down (candidates: any)
-    a_majority_stops: verified(29_329, a_majority_stops(careful(live::servers())));
+    majority_crashes: verified(29_329, a_majority_stops(careful(live::servers())));
 }
 
 /// One server stands, leads, and may find itself alone.
@@ -23,7 +23,7 @@ fn check_quorum() -> System<Server> {
 fn check_quorum_in_two_terms() -> System<Server> {
     let system = contested(System::new(careful(servers(3))), THE_SAME_TWO);
     let system = stepping_down(without_earlier_terms(properties::succession(system)));
-    system.sometimes("another leads after one has stepped down").processes(|p| {
+    system.sometimes("a new leader is elected after one steps down").processes(|p| {
         let mut states = p.states();
         states.any(|(_, state)| state.is_leader() && state.term() == 2)
             && p.states().any(|(id, state)| has_stepped_down(id, state))
@@ -41,11 +41,11 @@ fn a_majority_stops(servers: Vec<Server>) -> System<Server> {
     live::in_step(System::new(servers))
         .crash_stop(2)
         .leads_to(
-            "who leads alone steps down",
+            "a leader without a quorum steps down",
             processes(move |p| is_alone(p) && leads(p)),
             processes(move |p| !leads(p)),
         )
-        .sometimes("a leader is alone")
+        .sometimes("a leader has no quorum")
         .processes(move |p| is_alone(p) && leads(p))
 }
 
@@ -53,7 +53,7 @@ fn stepping_down(system: System<Server>) -> System<Server> {
     system
         .sometimes("a leader steps down")
         .processes(|p: Processes<'_, Server>| p.states().any(|(id, state)| has_stepped_down(id, state)))
-        .sometimes("a leader has heard of a quorum")
+        .sometimes("a leader has heard from a follower")
         .processes(|p: Processes<'_, Server>| {
             p.states().any(|(_, state)| matches!(&state.role, Role::Leader { heard, .. } if !heard.is_empty()))
         })

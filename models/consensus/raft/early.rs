@@ -17,20 +17,20 @@ use synod::system::{Faults, Life, Script, System};
 systems! {
     /// either of two servers leads, and may send a command before persisting it and then crash (candidates: 0 and 1, 0
     /// and 1)
-    sent_early: verified(8_585, sent_early(servers(2)));
+    send_before_save: verified(8_585, sent_early(servers(2)));
     /// two successive leaders of three servers send their no-op entries before persisting them, and the first crashes
     /// (candidates: 0, 1)
-    sent_early_by_two: verified(6_561, sent_early_by_two(servers(3)));
+    send_before_save_two_leaders: verified(6_561, sent_early_by_two(servers(3)));
     /// a sole voter sends a command before persisting it, crashes, and leads again (candidates: 0, 0)
-    sent_early_to_a_learner: verified(19_614, sent_early_to_a_learner(beside_a_learner()));
-    /// `votes_with_a_crash`, where some messages may be sent before state is persisted, but votes may not (candidates:
-    /// all)
-    votes_wait: verified(23_198, votes_wait(servers(3)));
+    send_before_save_to_learner: verified(19_614, sent_early_to_a_learner(beside_a_learner()));
+    /// `election_with_restart`, where some messages may be sent before state is persisted, but votes may not
+    /// (candidates: all)
+    send_before_save_election: verified(23_198, votes_wait(servers(3)));
     /// a sole voter sends the joint and the final configuration together, and crashes (candidates: 0, 0)
-    a_change_is_sent_early: verified(54_888, a_change_is_sent_early(one_of_three()));
+    send_before_save_reconfiguration: verified(54_888, a_change_is_sent_early(one_of_three()));
     /// one of two voters is demoted to learner, and the other leads alone before the demoted server knows it
     /// (candidates: 0, 0 and 1)
-    a_voter_learns_early: verified(228_298, a_voter_learns_early(servers(2)));
+    send_before_save_voter_demoted: verified(228_298, a_voter_learns_early(servers(2)));
 }
 
 /// What is declared leaves early, and it does happen that nothing else is left of the step.
@@ -42,7 +42,7 @@ fn early<H: Data>(system: System<Server, H>) -> System<Server, H> {
     };
     system
         .sending_early(Server::may_precede_save)
-        .sometimes("a leader crashes, and another has what it has forgotten")
+        .sometimes("a follower stores an entry that a crashed leader lost")
         .processes(move |p| {
             let down = p.iter().filter(|(_, process)| matches!(process.life, Life::Down));
             let mut down = down.filter_map(|(id, process)| Some((id, process.storage.as_ref()?)));

@@ -13,15 +13,17 @@ const BATCH_BYTES: u64 = 40;
 
 systems! {
     /// synchronous; heartbeats repeat no entry, and three messages are lost (candidates: 0)
-    entries_are_probed: verified(637, entries_are_probed());
+    entry_retransmission_by_probe: verified(637, entries_are_probed());
     /// synchronous; a window of snapshot parts is in flight, and two messages are lost (candidates: 0)
-    parts_are_probed: verified(1_644, parts_are_probed());
+    snapshot_retransmission_by_probe: verified(1_644, parts_are_probed());
     /// synchronous; a learner forwards one command at a time, and a message is lost (candidates: 0)
-    proposals_are_held_back: verified(410, proposals_are_held_back());
+    forwarding_window_of_one: verified(410, proposals_are_held_back());
     /// synchronous; a forwarded command is heavier than a message may be, and a message is lost (candidates: 0)
-    a_command_exceeds_the_weight: verified(883, oversized(|server| server.max_message_weight(2)));
+    command_exceeds_batch_weight: verified(883, oversized(|server| server.max_message_weight(2)));
     /// synchronous; every entry is larger than a message may be, and a message is lost (candidates: 0)
-    commands_exceed_the_size: verified(1_006, oversized(|server| server.max_message_bytes(16).max_inflight_bytes(16)));
+    commands_exceed_batch_bytes: verified(
+        1_006, oversized(|server| server.max_message_bytes(16).max_inflight_bytes(16)),
+    );
     /// two messages with entries are in flight, on a network that reorders and duplicates them (candidates: 0)
     pipelining: verified(340, pipelining());
 }
@@ -42,12 +44,12 @@ fn at_once(commands: &[u8]) -> Script<Request<u8>, Indication<usize>> {
 fn entries_are_probed() -> System<Server, Answers> {
     let system = answered(in_turn(limited(1))).script(0, at_once(&[1, 2])).omission(Faults::at_most(3).among([1]));
     everyone_applies(in_step(system))
-        .always("a message has one entry")
+        .always("a message has at most one entry")
         .messages(|messages| {
             let is_long = |body: &_| matches!(body, Body::AppendEntries { entries, .. } if entries.len() > 1);
             !messages.iter().any(|envelope| is_long(&envelope.message.body))
         })
-        .always("one message is in flight")
+        .always("at most one message is in flight")
         .processes(|p| {
             let flow = p.states().find_map(|(_, state)| match &state.role {
                 Role::Leader { followers, .. } => followers.values().next().map(|progress| &progress.flow),
@@ -55,7 +57,7 @@ fn entries_are_probed() -> System<Server, Answers> {
             });
             !matches!(flow, Some(Flow::Replicate { in_flight }) if in_flight.len() > 1)
         })
-        .sometimes("a probe shows a loss")
+        .sometimes("a probe detects a lost message")
         .messages(|messages| messages.iter().any(|envelope| matches!(envelope.message.body, Body::Rejected { .. })))
 }
 
@@ -65,7 +67,7 @@ fn parts_are_probed() -> System<Server, Answers> {
     servers[0] = servers[0].clone().snapshots(5, 0);
     let system = answered(servers).script(0, at_once(&[1, 2, 3, 4])).omission(Faults::at_most(2).among([1]));
     everyone_applies(in_step(system.network(Network::fifo())))
-        .sometimes("two parts are in flight")
+        .sometimes("two snapshot parts are in flight")
         .messages(|messages| {
             let is_sent = |number| {
                 let mut bodies = messages.iter().map(|envelope| &envelope.message.body);
@@ -98,7 +100,7 @@ fn oversized(limit: fn(Server) -> Server) -> System<Server, Answers> {
         .script(1, Script::at_any_time([propose(HEAVY), propose(1)]))
         .omission(Faults::at_most(1).among([1]));
     everyone_applies(answered_eventually(in_step(system)))
-        .sometimes("the learner has the heavy command")
+        .sometimes("the learner has the oversized command")
         .processes(|p| p.states().all(|(_, state)| state.machine.0.contains(&HEAVY)))
 }
 

@@ -15,24 +15,24 @@ use synod_testkit::live::over_fair_links;
 
 systems! {
     /// synchronous; the leader's next snapshot has fewer parts than the one that it is sending (candidates: 0)
-    a_snapshot_shrinks: verified(1_409, a_snapshot_shrinks());
+    next_snapshot_is_smaller: verified(1_409, a_snapshot_shrinks());
     /// synchronous; the sender or the receiver of a snapshot restarts between its parts (candidates: 0, 0)
-    restart_during_a_snapshot: verified(7_723, restart_during_a_snapshot());
+    restart_during_snapshot_transfer: verified(7_723, restart_during_a_snapshot());
     /// synchronous; the leader crashes while it sends a snapshot, and its successor sends another (candidates: 0, 1 or
     /// 2)
-    a_snapshot_changes_senders: verified(7_086, a_snapshot_changes_senders());
+    leader_crashes_sending_snapshot: verified(7_086, a_snapshot_changes_senders());
     /// a deposed leader learns the new commit index before its uncommitted entry is replaced (candidates: 0, 1)
-    a_deposed_leader_rejoins: verified(13_481, a_deposed_leader_rejoins());
+    deposed_leader_rejoins: verified(13_481, a_deposed_leader_rejoins());
     /// a snapshot replaces the uncommitted entry of a deposed leader (candidates: 0, 1)
-    a_deposed_leader_gets_a_snapshot: verified(4_391, a_deposed_leader_gets_a_snapshot());
+    deposed_leader_gets_snapshot: verified(4_391, a_deposed_leader_gets_a_snapshot());
     /// synchronous; a leader's messages are delayed for any time, and its command is still applied (candidates: any)
-    a_leader_is_partitioned: verified(107_221, a_leader_is_partitioned());
+    leader_partitioned: verified(107_221, a_leader_is_partitioned());
     /// synchronous; the leader restarts while a learner's commands and reads are pending (candidates: 0, 0)
-    requests_across_a_restart: verified(25_466, requests_across_a_restart());
+    requests_across_leader_restart: verified(25_466, requests_across_a_restart());
     /// synchronous; one of three voters is removed and added again, and misses a message (candidates: 0)
-    a_voter_returns: verified(3_751, a_voter_returns());
+    voter_removed_and_readded: verified(3_751, a_voter_returns());
     /// synchronous; a leadership transfer overlaps with a membership change (candidates: 0, 1)
-    transfer_during_a_change: verified(1_963, transfer_during_a_change());
+    leader_transfer_in_reconfiguration: verified(1_963, transfer_during_a_change());
 }
 
 fn compacting(servers: Vec<Server>, after: u64) -> Vec<Server> {
@@ -56,7 +56,7 @@ fn a_snapshot_shrinks() -> System<Server, Outcomes> {
     let requests = [propose_all(&[1, 2, 3]), propose_all(&[CLEAR])];
     let system = keeping(compacting(beside_a_learner(), 1), |_| false).script(0, Script::at_any_time(requests));
     everyone_applies(in_step(system.omission(Faults::at_most(2).among([1]))))
-        .sometimes("a follower needs a part that the latest snapshot does not have")
+        .sometimes("a follower needs a part beyond the latest snapshot")
         .processes(|p| {
             state(p, 0).is_some_and(|leader| {
                 let parts = leader.durable.snapshot.as_ref().map_or(0, |snapshot| snapshot.parts().len() as u64);
@@ -68,12 +68,12 @@ fn a_snapshot_shrinks() -> System<Server, Outcomes> {
 fn restart_during_a_snapshot() -> System<Server, Answers> {
     let system = answered(compacting(beside_a_learner(), 3)).script(0, Script::at_any_time([propose_all(&[1, 2])]));
     everyone_applies(in_step(over_fair_links(system.crash_recovery(1)).fair_recovery()))
-        .sometimes("the receiver has restarted, and the sender expects it to have a part")
+        .sometimes("the receiver restarts during a snapshot transfer")
         .processes(|p| {
             state(p, 0).is_some_and(|leader| leader.transfers.values().any(|transfer| transfer.number > 0))
                 && state(p, 1).is_some_and(|learner| learner.durable.incarnation == 2 && !has_parts(learner))
         })
-        .sometimes("the sender is down, and the receiver has a part")
+        .sometimes("the sender is down during a snapshot transfer")
         .processes(|p| state(p, 0).is_none() && state(p, 1).is_some_and(has_parts))
 }
 
@@ -86,7 +86,7 @@ fn a_snapshot_changes_senders() -> System<Server, Answers> {
         .omission(Faults::at_most(1).among([2]))
         .crash_stop(Faults::at_most(1).among([0]));
     everyone_applies(in_step(system))
-        .sometimes("the sender has crashed, and the receiver has a part")
+        .sometimes("the sender has crashed during a snapshot transfer")
         .processes(|p| state(p, 0).is_none() && state(p, 2).is_some_and(has_parts))
         .sometimes("the second leader sends a snapshot")
         .processes(|p| state(p, 1).is_some_and(|leader| !leader.transfers.is_empty()))
@@ -157,7 +157,7 @@ fn a_voter_returns() -> System<Server, Outcomes> {
         .script(0, requests)
         .omission(Faults::at_most(1).among([2]));
     answered_eventually(in_step(system))
-        .sometimes("both changes are done")
+        .sometimes("both membership changes get a response")
         .history(|outcomes: &Outcomes| outcomes.told.len() == 2)
         .sometimes("the returning voter is sent a snapshot")
         .messages(|messages| messages.iter().any(|sent| matches!(sent.message.body, Body::InstallSnapshot(_))))
@@ -170,6 +170,6 @@ fn transfer_during_a_change() -> System<Server, Outcomes> {
         .network(Network::fifo())
         .script(0, Script::at_any_time(requests));
     answered_eventually(in_step(system))
-        .sometimes("a transfer is pending in a joint configuration")
+        .sometimes("a leadership transfer in a joint configuration")
         .processes(|p| state(p, 0).is_some_and(|it| it.handover.is_some() && it.configurations.current().is_joint()))
 }

@@ -22,19 +22,19 @@ pub fn consistent<H: Data>(system: System<Server, H>) -> System<Server, H> {
     };
     system
         .durable(|state, saved| saved == Some(&state.durable))
-        .always("snapshots stand for what is applied")
+        .always("snapshots match the applied commands")
         .processes(each(snapshot_is_applied))
         .always("the volatile state follows from the log")
         .processes(each(follows_from_the_log))
-        .always("a server's state fits its role")
+        .always("a server's state matches its role")
         .processes(each(fits_its_role))
-        .always("only the timers that are needed are armed")
+        .always("only the required timers are armed")
         .processes(|p| p.iter().all(|(_, process)| has_its_timers(process)))
         .always("votes are counted only if they were granted")
         .processes(each_among(votes_are_true))
         .always("votes go only to up-to-date logs")
         .processes(each_among(vote_is_deserved))
-        .always("a leader's view of its followers is true")
+        .always("a leader's view of its followers is accurate")
         .processes(each_among(followers_are_known))
         .always("a ReadIndex round ends only with a quorum")
         .processes(each(round_had_a_quorum))
@@ -43,7 +43,7 @@ pub fn consistent<H: Data>(system: System<Server, H>) -> System<Server, H> {
 /// Adds an invariant that requires a network in which every message of the current term stays.
 pub fn backed_by_messages<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
-        .always("confirmations and snapshot parts were sent in the current term")
+        .always("confirmations and snapshot parts are from this term")
         .everything(|view| view.processes.states().all(|(id, state)| was_received(id, state, view)))
 }
 

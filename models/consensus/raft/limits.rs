@@ -22,11 +22,11 @@ const KEEP: u64 = 3;
 
 systems! {
     /// limits on batch size, in-flight messages, pending requests and retained log entries (candidates: 0)
-    limits: verified(17_653, limits(limited()));
+    batch_and_window_limits: verified(17_653, limits(limited()));
     /// the limit on pending requests, for reads (candidates: 0)
-    limits_of_reads: verified(2_625, limits_of_reads(one_waits()));
+    pending_read_limit: verified(2_625, limits_of_reads(one_waits()));
     /// three sessions are opened on a server that keeps at most two (candidates: 0)
-    sessions_make_room: verified(65, sessions_make_room(two_sessions()));
+    session_eviction: verified(65, sessions_make_room(two_sessions()));
 }
 
 /// A leader that needs nobody to commit something, and a learner.
@@ -50,23 +50,23 @@ fn limits(servers: Vec<Server>) -> System<Server, Outcomes> {
     contested(keeping(servers, is_read), FIRST)
         .script(1, Script::at_any_time(requests))
         .firings(1)
-        .always("messages have as much as they may")
+        .always("message size stays within the limit")
         .messages(|messages| loads(messages).all(|load| load.len() == 1 || load.iter().sum::<u64>() <= WEIGHT))
-        .always("messages have as many entries as they may")
+        .always("entries per message stay within the limit")
         .messages(|messages| entries(messages).all(|entries| entries as u64 <= BATCH))
-        .always("as much is on the way as may be")
+        .always("in-flight messages stay within the limit")
         .processes(|p| p.states().all(|(_, state)| on_the_way(state) <= FLIGHT))
-        .always("as much waits as may")
+        .always("pending proposals stay within the limit")
         .processes(|p| p.states().all(|(_, state)| state.proposals.len() <= WINDOW))
-        .always("a snapshot is taken when it is due, and as much of the log is kept as is to be")
+        .always("snapshots and log retention follow the settings")
         .processes(|p| p.states().all(|(_, state)| state.uncompacted < AFTER && is_due(state) && keeps_enough(state)))
-        .sometimes("a message has as many entries as it may")
+        .sometimes("a message reaches the entry limit")
         .messages(|messages| entries(messages).any(|entries| entries as u64 == BATCH))
-        .sometimes("a heavy command goes alone")
+        .sometimes("an oversized command is sent in its own message")
         .messages(|messages| loads(messages).any(|load| load == [Journal::weight(&HEAVY)]))
-        .sometimes("two commands weigh as much as they may")
+        .sometimes("two commands reach the message size limit")
         .messages(|messages| loads(messages).any(|load| load.len() == 2 && load.iter().sum::<u64>() == WEIGHT))
-        .sometimes("a command is refused, because as many wait as may")
+        .sometimes("a command is refused at the proposal limit")
         .history(|outcomes: &Outcomes| !outcomes.told.is_empty())
         .sometimes("the log begins after a snapshot")
         .processes(|p| p.states().any(|(_, state)| state.durable.log.base().index > 0))
@@ -83,7 +83,7 @@ fn limits_of_reads(servers: Vec<Server>) -> System<Server, Outcomes> {
     contested(keeping(servers, is_read), FIRST)
         .script(1, Script::at_any_time([read(1), read(2)]))
         .firings(1)
-        .always("one read waits")
+        .always("at most one read is pending")
         .processes(|p| p.states().all(|(_, state)| state.reads.len() <= 1))
         .sometimes("the second read is refused")
         .history(|outcomes: &Outcomes| outcomes.told.keys().eq(&[2]))
@@ -180,8 +180,8 @@ fn sessions_make_room(servers: Vec<Server>) -> System<Server, Outcomes> {
     ];
     contested(keeping(servers, |_| true), FIRST)
         .script(0, Script::at_any_time(requests))
-        .always("as many sessions are open as may be")
+        .always("open sessions stay within the limit")
         .processes(|p| p.states().all(|(_, state)| state.clients.iter().len() <= 2))
-        .sometimes("each client is told what came of its commands")
+        .sometimes("each client gets the expected responses")
         .history(move |Outcomes { told, .. }| told.values().eq(&outcomes))
 }

@@ -13,17 +13,19 @@ pub(super) const DELAY: Duration = Duration::from_millis(1);
 
 systems! {
     /// a single server eventually leads and applies the commands that it receives (candidates: 0)
-    one_server_eventually: verified(5, properties::applies(one_server(super::servers(1))));
+    one_server_liveness: verified(5, properties::applies(one_server(super::servers(1))));
     /// synchronous, two servers, no crashes; eventually there is a stable leader and every proposal is applied
     /// everywhere (candidates: any)
-    two_eventually: verified(232, two_eventually(first_leads(super::servers(2))));
-    /// `two_eventually` with three servers, one of which may crash (candidates: any)
-    eventually: verified(553_668, eventually(servers())).slow();
+    two_servers_liveness: verified(232, two_eventually(first_leads(super::servers(2))));
+    /// `two_servers_liveness` with three servers, one of which may crash (candidates: any)
+    liveness: verified(553_668, eventually(servers())).slow();
     /// links may lose every retransmission; expected violation: a leader may never be elected (candidates: any)
-    pre_votes_lost: violated(10_893, "eventually there is a leader", 8, pre_votes_lost());
+    no_leader_if_pre_votes_lost: violated(10_893, "a leader is elected (liveness)", 8, pre_votes_lost());
     /// leaders may stop sending heartbeats; expected violation: some servers never apply a committed entry (candidates:
     /// any)
-    heartbeats_stop: violated(104_226, "what a leader has is applied everywhere", 13, heartbeats_stop());
+    stalls_without_heartbeats: violated(
+        104_226, "a leader's entries are applied on all servers", 13, heartbeats_stop(),
+    );
 }
 
 /// Three servers, whose time-outs are long against what messages take.
@@ -55,7 +57,7 @@ fn one_server(servers: Vec<Server>) -> System<Server, Answers> {
     // A single leader responds in the step of the request. So the premise is that a request was made, not that one is
     // pending, which might never hold.
     eventually_a_leader(properties::safe(system)).leads_to(
-        "what is asked is answered",
+        "every request gets a response",
         processes(|p: Processes<'_, Server>| p.iter().any(|(_, server)| server.asked > 0)),
         history(|history: &Answers| history.asked().is_answered()),
     )
@@ -73,7 +75,7 @@ fn eventually(servers: Vec<Server>) -> System<Server, Answers> {
 
 fn all_is_well(system: System<Server, Answers>) -> System<Server, Answers> {
     everyone_applies(one_leads(answered_eventually(eventually_a_leader(system))))
-        .sometimes("everyone has applied both commands")
+        .sometimes("all servers have applied both commands")
         .processes(|p| p.states().all(|(_, state)| state.machine.0.len() == 2))
 }
 
@@ -103,11 +105,11 @@ fn first_terms(terms: u64) -> impl Fn(Processes<'_, Server>) -> bool {
 }
 
 fn eventually_a_leader(system: System<Server, Answers>) -> System<Server, Answers> {
-    system.eventually("eventually there is a leader").processes(|p| p.states().any(|(_, state)| state.is_leader()))
+    system.eventually("a leader is elected (liveness)").processes(|p| p.states().any(|(_, state)| state.is_leader()))
 }
 
 fn one_leads(system: System<Server, Answers>) -> System<Server, Answers> {
-    system.eventually_always("one leads for good, and all others follow").processes(|p| {
+    system.eventually_always("all servers follow one stable leader").processes(|p| {
         let leaders: Vec<_> = p.states().filter(|(_, state)| state.is_leader()).map(|(id, _)| id).collect();
         leaders.len() == 1 && p.states().all(|(_, state)| state.leader == Some(leaders[0]))
     })
@@ -116,7 +118,7 @@ fn one_leads(system: System<Server, Answers>) -> System<Server, Answers> {
 /// When a leader has something in its log, everyone who is up has eventually applied all of its own, and the same.
 pub(super) fn everyone_applies<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.leads_to(
-        "what a leader has is applied everywhere",
+        "a leader's entries are applied on all servers",
         processes(|p: Processes<'_, Server>| {
             p.states().any(|(_, state)| state.is_leader() && state.durable.log.last().index > 0)
         }),

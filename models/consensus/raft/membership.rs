@@ -15,43 +15,43 @@ use synod::system::{Faults, Processes, Script, System, View, processes};
 
 systems! {
     /// a single server adds two voters (candidates: 0)
-    one_becomes_three: verified(1_244, one_becomes_three());
+    add_two_voters: verified(1_244, one_becomes_three());
     /// a joining server may learn the membership only from snapshots; one server crashes and recovers (candidates: 0,
     /// 0)
-    one_becomes_two_by_a_snapshot: verified(1_125, one_becomes_two_by_a_snapshot(compacting_each_entry()));
+    add_voter_by_snapshot: verified(1_125, one_becomes_two_by_a_snapshot(compacting_each_entry()));
     /// two new voters replace the only one, and an old and a new voter campaign during the change (candidates: 0, 0 and
     /// 1)
-    disjoint_voters: verified(24_829, disjoint_voters());
+    replace_all_voters: verified(24_829, disjoint_voters());
     /// a membership change removes the leader (candidates: 0)
-    three_become_two: verified(29_662, three_become_two(members(3, &[0, 1, 2])));
+    remove_leader: verified(29_662, three_become_two(members(3, &[0, 1, 2])));
     /// one server crashes and recovers during the membership change (candidates: 0)
-    three_become_two_with_a_crash: verified(328_311, three_become_two_with_a_crash());
+    remove_leader_with_restart: verified(328_311, three_become_two_with_a_crash());
     /// another server campaigns during the membership change (candidates: 0, 1)
-    three_become_two_in_two_terms: verified(49_364, three_become_two_in_two_terms());
+    remove_leader_with_election: verified(49_364, three_become_two_in_two_terms());
     /// another server campaigns during the membership change, and one server crashes and recovers (candidates: 0, 1)
-    three_become_two_in_two_terms_with_a_crash:
+    remove_leader_election_and_restart:
         verified(4_878_789, three_become_two_in_two_terms_with_a_crash()).slow();
     /// a server with an empty log replaces a voter (candidates: 0)
-    one_of_three_is_replaced: verified(148_226, one_of_three_is_replaced(members(4, &[0, 1, 2])));
+    replace_voter: verified(148_226, one_of_three_is_replaced(members(4, &[0, 1, 2])));
     /// one server crashes and recovers during the membership change (candidates: 0)
-    one_of_three_is_replaced_with_a_crash: verified(2_028_709, one_of_three_is_replaced_with_a_crash()).slow();
+    replace_voter_with_restart: verified(2_028_709, one_of_three_is_replaced_with_a_crash()).slow();
     /// another server campaigns during the membership change (candidates: 0, 1)
-    one_of_three_is_replaced_in_two_terms: verified(23_095_394, one_of_three_is_replaced_in_two_terms()).slow();
+    replace_voter_with_election: verified(23_095_394, one_of_three_is_replaced_in_two_terms()).slow();
     /// a voter and its replacement both campaign, each with the latest configuration in its own log (candidates: 0, 2
     /// and 3)
-    rivals_in_a_change: verified(837_545, rivals_in_a_change(members(4, &[0, 1, 2]))).slow();
+    old_and_new_voter_campaign: verified(837_545, rivals_in_a_change(members(4, &[0, 1, 2]))).slow();
     /// two of four voters lead in turn and each starts to remove a server; then the first leads again (candidates: 0,
     /// 1, 0)
-    changes_of_two_leaders: verified(362_156, changes_of_two_leaders(members(4, &[0, 1, 2, 3]))).slow();
+    reconfigurations_by_two_leaders: verified(362_156, changes_of_two_leaders(members(4, &[0, 1, 2, 3]))).slow();
     /// synchronous; the leader is being removed and may crash, and its successor completes the change (candidates: any)
-    a_change_ends: verified(10_310, a_change_ends(first_leads(members(3, &[0, 1, 2]))));
+    leader_crashes_in_reconfiguration: verified(10_310, a_change_ends(first_leads(members(3, &[0, 1, 2]))));
     /// synchronous; the leader receives membership changes, some of which it must reject (candidates: 0)
-    changes_refused: verified(63_546, changes_refused(in_turn(members(3, &[0, 1]))));
+    rejected_reconfigurations: verified(63_546, changes_refused(in_turn(members(3, &[0, 1]))));
     /// synchronous; the leader of two servers is being removed and may step down before the other learns of the change;
     /// a leader is eventually elected again (candidates: any)
-    a_removed_leader_is_needed: verified(10_011, a_removed_leader_is_needed(two_of_which_one_is_removed()));
+    removed_leader_must_campaign: verified(10_011, a_removed_leader_is_needed(two_of_which_one_is_removed()));
     /// synchronous; a joining voter may crash; expected violation: the change may never complete (candidates: any)
-    a_newcomer_stops: violated(230, "a change that is asked for ends", 4, a_newcomer_stops());
+    new_voter_crash_blocks_change: violated(230, "a requested membership change terminates", 4, a_newcomer_stops());
 }
 
 pub(super) fn voters(voters: &[usize]) -> Configuration {
@@ -89,9 +89,9 @@ fn changing(servers: Vec<Server>, to: &[usize], standing: Standing) -> System<Se
     contested(system, standing)
         .sometimes("a joint configuration is in force")
         .processes(|p| p.states().any(|(_, state)| state.configurations.current().is_joint()))
-        .sometimes("the change is done")
+        .sometimes("the membership change completes")
         .history(is_done)
-        .sometimes("all new voters know of one another")
+        .sometimes("all new voters commit the new configuration")
         .processes(move |p| {
             let knowing = p.states().filter(|(_, state)| commits(state, to)).map(|(id, _)| id);
             to.voters().is_subset(knowing.collect())
@@ -125,7 +125,7 @@ fn one_becomes_two_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcome
         snapshot.is_some_and(|snapshot| snapshot.header.configuration.is_joint())
     };
     recovering(changing(servers, &[0, 1], &[&[0], &[0]]).firings(2))
-        .sometimes("a snapshot stands for the first half of the change")
+        .sometimes("a snapshot holds the joint configuration")
         .processes(move |p| p.get(Id::from(1)).state().is_some_and(joint))
 }
 
@@ -188,7 +188,7 @@ fn rivals_in_a_change(servers: Vec<Server>) -> System<Server, Outcomes> {
     };
     let (old, new) = (voters(&[0, 1, 2]), voters(&[0, 1, 3]));
     properties::rivals(system)
-        .sometimes("old voters elect a leader, though the change has begun")
+        .sometimes("old voters elect a leader during the change")
         .processes(move |p| elected_by(old)(p) && p.states().any(|(_, state)| state.configurations.current() != old))
         .sometimes("old and new voters elect a leader")
         .processes(elected_by(old.towards(new).expect("neither is joint")))
@@ -205,14 +205,14 @@ fn recovering(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
             let joint = |state: &Known| state.configurations.current().is_joint();
             p.states().any(|(_, state)| state.durable.incarnation == 2 && state.leader.is_none() && joint(state))
         })
-        .sometimes("a recovery, and the change is done")
+        .sometimes("a recovery, and the membership change completes")
         .everything(|view: View<'_, Server, Outcomes>| {
             is_done(view.history) && view.processes.states().any(|(_, state)| state.durable.incarnation == 2)
         })
 }
 
 fn steps_down(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
-    system.sometimes("a leader that is removed steps down").everything(|view: View<'_, Server, Outcomes>| {
+    system.sometimes("a removed leader steps down").everything(|view: View<'_, Server, Outcomes>| {
         let first = view.processes.get(Id::from(0)).state();
         is_done(view.history) && first.is_some_and(|state| !state.is_leader() && state.term() == 1)
     })
@@ -225,9 +225,9 @@ fn between(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
         began && state.is_leader() && state.term() == 2 && state.configurations.at(2).is_joint()
     };
     properties::leader_of(system, 2)
-        .sometimes("nothing comes of the change")
+        .sometimes("the membership change is refused")
         .history(|outcomes: &Outcomes| outcomes.any(|outcome| matches!(outcome, Indication::Refused { .. })))
-        .sometimes("a leader goes on with the change of another")
+        .sometimes("a new leader continues a membership change")
         .processes(move |p| p.states().any(|(_, state)| goes_on(state)))
 }
 
@@ -251,12 +251,12 @@ fn changes_of_two_leaders(servers: Vec<Server>) -> System<Server, Outcomes> {
 fn a_change_ends(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = asking(keeping(servers, is_read), 0, &[1, 2]).crash_stop(Faults::at_most(1).among([0]));
     ending(in_step(system))
-        .sometimes("another than the one that was asked ends the change")
+        .sometimes("a later leader completes the membership change")
         .everything(|view: View<'_, Server, Outcomes>| {
             let has_ended = |state: &Known| commits(state, voters(&[1, 2])) && configured_in(state) > 1;
             view.processes.states().filter(|(_, state)| has_ended(state)).count() == 2 && !is_done(view.history)
         })
-        .sometimes("the change is done")
+        .sometimes("the membership change completes")
         .history(is_done)
 }
 
@@ -283,7 +283,7 @@ fn changes_refused(servers: Vec<Server>) -> System<Server, Outcomes> {
         .script(0, Script::at_any_time(requests.map(change)))
         .script(1, Script::at_any_time([(6, one)].map(change)));
     answered_eventually(in_step(system))
-        .sometimes("each change is answered as it should be")
+        .sometimes("each membership change gets the expected response")
         .history(move |Outcomes { told, .. }| told.values().eq(&outcomes))
 }
 
@@ -300,8 +300,8 @@ fn a_removed_leader_is_needed(servers: Vec<Server>) -> System<Server, Outcomes> 
     let leads = |p: Processes<'_, Server>| p.states().any(|(_, state)| state.is_leader());
     let system = asking(keeping(servers, is_read), 0, &[1]).omission(Faults::at_most(2).among([0]));
     in_step(system)
-        .leads_to("somebody leads again", processes(move |p| !leads(p)), processes(leads))
-        .sometimes("a server that is removed is elected")
+        .leads_to("a leader is elected again", processes(move |p| !leads(p)), processes(leads))
+        .sometimes("a removed server is elected")
         .processes(|p| {
             let first = p.get(Id::from(0)).state();
             first.is_some_and(|state| {
@@ -324,7 +324,7 @@ fn ending(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
         state.reconfiguration.is_some() || configurations.current().is_joint() || configurations.index() > state.commit
     };
     system.leads_to(
-        "a change that is asked for ends",
+        "a requested membership change terminates",
         processes(move |p| p.states().any(|(_, state)| is_changing(state))),
         processes(move |p| !p.states().any(|(_, state)| is_changing(state))),
     )

@@ -134,99 +134,99 @@ pub fn algorithm() -> Algorithm {
 
 /// Each Raft feature, a system that exercises it, and the `sometimes` property that observes its effect.
 pub const FEATURES: &[(&str, &str, &str)] = &[
-    ("election", "first_term", "a leader"),
-    ("split votes", "first_term", "two candidates of a term"),
-    ("one term after another", "split_votes_in_three_terms", "a leader of the last term"),
-    ("a vote survives a crash", "votes_with_a_crash", "a server recovers with its vote"),
-    ("a deposed leader", "leaders", "leaders of two terms at the same time"),
-    ("entries that are replaced", "leaders", "logs that conflict"),
-    ("what an earlier leader has left is committed", "leaders", "an entry of an earlier term is committed"),
-    ("commit of the own term only", "figure_8", "an entry of an earlier term is on a majority, and not committed"),
-    ("replication", "replication", "everyone has applied a command"),
+    ("election", "first_election", "a leader is elected"),
+    ("split votes", "first_election", "two candidates compete in one term"),
+    ("one term after another", "split_votes_in_three_terms", "a leader is elected in the last term"),
+    ("a vote survives a crash", "election_with_restart", "a server recovers with its vote"),
+    ("a deposed leader", "leader_change", "leaders of two terms coexist"),
+    ("entries that are replaced", "leader_change", "two logs conflict"),
+    ("what an earlier leader has left is committed", "leader_change", "an entry of an earlier term is committed"),
+    ("commit of the own term only", "figure_8", "an earlier term's entry is on a majority, uncommitted"),
+    ("replication", "replication", "all servers have applied a command"),
     ("answers", "replication", "a proposal is answered"),
-    ("proposals that are passed on", "forwarding", "a follower's proposal is answered"),
-    ("order of a process's proposals", "in_order", "two commands are applied"),
-    ("proposals of several processes", "two_commands", "the second command before the first"),
-    ("commands that outlive their leader", "succession_of_two_commands", "a later leader applies two commands"),
+    ("proposals that are passed on", "forwarded_command", "a follower's proposal is answered"),
+    ("order of a process's proposals", "two_forwarded_commands", "two commands are applied"),
+    (
+        "proposals of several processes",
+        "commands_at_leader_and_follower",
+        "the second command is applied before the first",
+    ),
+    ("commands that outlive their leader", "leader_change_with_two_commands", "a later leader applies two commands"),
     ("check-quorum", "check_quorum", "a leader steps down"),
     (
         "election after a leader has stepped down",
         "check_quorum_in_two_terms",
-        "another leads after one has stepped down",
+        "a new leader is elected after one steps down",
     ),
-    ("reads without an entry", "reads", "one read is answered, the other waits"),
-    ("reads of a follower", "reads_of_a_follower", "a read after the command"),
-    (
-        "no reads of a deposed leader",
-        "reads_of_a_deposed_leader",
-        "a read waits though its leader has all that it knows to be committed",
-    ),
+    ("reads without an entry", "leader_reads", "one read is answered, and the other is pending"),
+    ("reads of a follower", "follower_read", "a read is ordered after the command"),
+    ("no reads of a deposed leader", "reads_at_deposed_leader", "a read is pending at a deposed leader"),
     (
         "no reads before the leader knows what is committed",
-        "reads_of_the_next_leader",
+        "read_at_new_leader",
         "a read waits for an entry of the leader's term",
     ),
-    ("sessions of clients", "sessions", "a command stands twice in a log, and both are applied"),
+    ("sessions of clients", "client_sessions", "a command is committed twice in one log"),
     (
         "sessions that outlive a server",
-        "sessions_with_a_crash",
-        "the second server answers for the first, which has crashed",
+        "client_sessions_with_restart",
+        "a second server answers a retry after the first crashes",
     ),
-    ("snapshots", "snapshots", "a follower goes on from a snapshot"),
-    ("snapshots over a crash", "snapshots_with_a_crash", "a follower recovers with a snapshot that it was sent"),
-    ("snapshots in parts", "snapshots_in_parts", "one part of two has arrived"),
-    ("a later snapshot", "snapshots_one_after_another", "a follower goes on from the second snapshot"),
-    ("sessions in snapshots", "sessions_in_a_snapshot", "a snapshot says what the answer was"),
-    ("joint consensus", "three_become_two", "a joint configuration is in force"),
-    ("several servers at once", "one_becomes_three", "all new voters know of one another"),
-    ("removal of the leader", "three_become_two", "a leader that is removed steps down"),
+    ("snapshots", "snapshots", "a follower installs a snapshot"),
+    ("snapshots over a crash", "snapshots_with_restart", "a follower recovers with a snapshot that it was sent"),
+    ("snapshots in parts", "chunked_snapshot", "one of two snapshot parts has arrived"),
+    ("a later snapshot", "reordered_snapshots", "a follower installs the second snapshot"),
+    ("sessions in snapshots", "session_retry_after_restart", "a snapshot restores the cached response"),
+    ("joint consensus", "remove_leader", "a joint configuration is in force"),
+    ("several servers at once", "add_two_voters", "all new voters commit the new configuration"),
+    ("removal of the leader", "remove_leader", "a removed leader steps down"),
+    ("a change that outlives its leader", "remove_leader_with_election", "a new leader continues a membership change"),
+    ("a change over a crash", "remove_leader_with_restart", "a recovery, and the membership change completes"),
+    ("election of a removed server", "removed_leader_must_campaign", "a removed server is elected"),
+    ("changes that exclude one another", "reconfigurations_by_two_leaders", "two changes have begun"),
+    ("elections by old and new voters", "old_and_new_voter_campaign", "old and new voters elect a leader"),
+    ("a server that catches up first", "replace_voter", "the membership change completes"),
+    ("leadership transfer", "leader_transfer", "leadership is transferred"),
+    ("commands during a transfer", "leader_transfer_with_command", "a command waits for the next leader"),
+    ("a leader alone steps down", "majority_crashes", "a leader has no quorum"),
     (
-        "a change that outlives its leader",
-        "three_become_two_in_two_terms",
-        "a leader goes on with the change of another",
+        "a change ends without its leader",
+        "leader_crashes_in_reconfiguration",
+        "a later leader completes the membership change",
     ),
-    ("a change over a crash", "three_become_two_with_a_crash", "a recovery, and the change is done"),
-    ("election of a removed server", "a_removed_leader_is_needed", "a server that is removed is elected"),
-    ("changes that exclude one another", "changes_of_two_leaders", "two changes have begun"),
-    ("elections by old and new voters", "rivals_in_a_change", "old and new voters elect a leader"),
-    ("a server that catches up first", "one_of_three_is_replaced", "the change is done"),
-    ("leadership transfer", "transfer", "leadership is handed over"),
-    ("commands during a transfer", "transfer_with_a_command", "a command waits for the next leader"),
-    ("a leader alone steps down", "a_majority_stops", "a leader is alone"),
-    ("a change ends without its leader", "a_change_ends", "another than the one that was asked ends the change"),
-    ("catching up after a crash", "catching_up", "a learner that was down applies the command"),
+    ("catching up after a crash", "learner_catches_up", "a learner that was down applies the command"),
     (
         "a snapshot after another",
-        "a_snapshot_is_overtaken",
-        "a part of a snapshot has arrived, and the leader has a later one",
+        "snapshot_superseded_in_transfer",
+        "the leader takes a newer snapshot during a transfer",
     ),
-    ("members in snapshots", "one_becomes_two_by_a_snapshot", "a snapshot stands for the first half of the change"),
-    (
-        "commands from before a crash",
-        "commands_after_a_crash",
-        "the first command is applied after the crash, and the second waits",
-    ),
-    ("reads after a crash", "reads_after_a_crash", "what is read after the crash is newer"),
+    ("members in snapshots", "add_voter_by_snapshot", "a snapshot holds the joint configuration"),
+    ("commands from before a crash", "commands_across_restart", "a restart, one command applied, the second pending"),
+    ("reads after a crash", "reads_across_restart", "a read after the crash returns a newer value"),
     (
         "sessions of clients in another's snapshot",
-        "sessions_by_a_snapshot",
-        "a snapshot says what came of a command that waits",
+        "session_result_from_snapshot",
+        "a snapshot supplies a pending command's result",
     ),
-    ("changes that cannot be", "changes_refused", "each change is answered as it should be"),
-    ("transfers that cannot be", "transfers_refused", "each transfer is answered as it should be"),
-    ("requests that are made again", "one_message_is_lost", "two reads wait"),
+    ("changes that cannot be", "rejected_reconfigurations", "each membership change gets the expected response"),
+    ("transfers that cannot be", "rejected_leader_transfers", "each leadership transfer gets the expected response"),
+    ("requests that are made again", "message_loss", "two reads are pending"),
     (
         "entries that are sent before they are saved",
-        "sent_early",
-        "a leader crashes, and another has what it has forgotten",
+        "send_before_save",
+        "a follower stores an entry that a crashed leader lost",
     ),
-    ("limits", "limits", "a command is refused, because as many wait as may"),
-    ("flow control in bytes", "entries_are_probed", "a probe shows a loss"),
-    ("sessions that make room", "sessions_make_room", "each client is told what came of its commands"),
-    ("a leader whom one does not hear", "one_is_cut_off", "one that hears of no leader asks for votes"),
-    ("requests that outlive their leader", "asked_before_an_election", "a read waits during the next election"),
-    ("a transfer that comes to nothing", "handed_over_or_not", "a command waits during a transfer to a crashed server"),
-    ("everything, once time passes in step", "eventually", "everyone has applied both commands"),
+    ("limits", "batch_and_window_limits", "a command is refused at the proposal limit"),
+    ("flow control in bytes", "entry_retransmission_by_probe", "a probe detects a lost message"),
+    ("sessions that make room", "session_eviction", "each client gets the expected responses"),
+    ("a leader whom one does not hear", "follower_partitioned", "a server cut off from the leader starts a pre-vote"),
+    ("requests that outlive their leader", "request_across_leader_crash", "a read waits during the next election"),
+    (
+        "a transfer that comes to nothing",
+        "leader_transfer_target_crashes",
+        "a command waits during a transfer to a crashed server",
+    ),
+    ("everything, once time passes in step", "liveness", "all servers have applied both commands"),
 ];
 
 const SERVERS: Parameter = Parameter::new("servers", 3, 3..=7);
@@ -235,23 +235,23 @@ systems! {
     /// a single server elects itself and keeps its applied state across a crash (candidates: 0, 0)
     one_server: verified(ONE_SERVER, one_server(servers(1)));
     /// three servers, any of which may campaign in the first term (candidates: all)
-    first_term: resizable(40_202, [SERVERS], |[n]| first_term(servers(n)));
+    first_election: resizable(40_202, [SERVERS], |[n]| first_term(servers(n)));
     /// elections only; any of three servers may campaign, and one crashes and recovers (candidates: all)
-    votes_with_a_crash: resizable(21_308, [SERVERS], |[n]| votes_with_a_crash(servers(n)));
+    election_with_restart: resizable(21_308, [SERVERS], |[n]| votes_with_a_crash(servers(n)));
     /// elections only; a second election follows a split vote (candidates: all, all)
     split_votes: resizable(3_251_024, [SERVERS], |[n]| split_votes(servers(n), ANYONE_TWICE)).slow();
     /// elections only; split votes over three terms (candidates: 0 and 1, 1 and 2, 2 and 0)
     split_votes_in_three_terms: verified(4_877_578, split_votes(servers(3), TWO_OF_THREE)).slow();
     /// elections only, over three terms; one server crashes and recovers (candidates: 0, 1, 0)
-    three_terms_with_a_crash: resizable(28_161, [SERVERS], |[n]| three_terms_with_a_crash(servers(n)));
+    three_elections_with_restart: resizable(28_161, [SERVERS], |[n]| three_terms_with_a_crash(servers(n)));
     /// contested elections, including the messages that the winners send (candidates: 0 and 1, 0 and 1)
-    elections: resizable(10_906, [SERVERS], |[n]| without_earlier_terms(leaders(servers(n), THE_SAME_TWO)));
+    contested_elections: resizable(10_906, [SERVERS], |[n]| without_earlier_terms(leaders(servers(n), THE_SAME_TWO)));
     /// a new leader takes over the log entries of its predecessor (candidates: 0, 1)
-    leaders: resizable(84_167, [SERVERS], |[n]| leaders(servers(n), IN_TURN));
+    leader_change: resizable(84_167, [SERVERS], |[n]| leaders(servers(n), IN_TURN));
     /// two successive leaders; one server crashes and recovers (candidates: 0, 1)
-    leaders_with_a_crash: resizable(27_594, [SERVERS], |[n]| leaders_with_a_crash(servers(n)));
+    leader_change_with_restart: resizable(27_594, [SERVERS], |[n]| leaders_with_a_crash(servers(n)));
     /// successive leaders over three terms, with no crash (candidates: 0, 1, 0)
-    leaders_in_three_terms: resizable(36_725, [SERVERS], |[n]| {
+    two_leader_changes: resizable(36_725, [SERVERS], |[n]| {
         without_earlier_terms(leaders(servers(n), THREE_TURNS))
     }).slow();
     /// two leaders alternate over four terms, and one replicates an entry from an old term (candidates: 0, 1, 0, 1)
@@ -261,26 +261,26 @@ systems! {
     /// one command is proposed to the leader (candidates: 0)
     replication: resizable(24_505, [SERVERS], |[n]| replication(servers(n)));
     /// one command is proposed to the leader; one server crashes and recovers (candidates: 0)
-    replication_with_a_crash: resizable(196_776, [SERVERS], |[n]| replication_with_a_crash(servers(n)));
+    replication_with_restart: resizable(196_776, [SERVERS], |[n]| replication_with_a_crash(servers(n)));
     /// one command is proposed to a follower, which forwards it to the leader (candidates: 0)
-    forwarding: resizable(19_978, [SERVERS], |[n]| forwarding(servers(n)));
+    forwarded_command: resizable(19_978, [SERVERS], |[n]| forwarding(servers(n)));
     /// two commands are proposed to a follower; each timer fires once (candidates: 0)
-    in_order: resizable(176_919, [SERVERS], |[n]| in_order(servers(n)));
+    two_forwarded_commands: resizable(176_919, [SERVERS], |[n]| in_order(servers(n)));
     /// two commands are proposed to a follower in one batch; each timer fires once (candidates: 0)
-    together: resizable(28_582, [SERVERS], |[n]| together(servers(n)));
+    forwarded_batch: resizable(28_582, [SERVERS], |[n]| together(servers(n)));
     /// one command is proposed to the leader and one to a follower; each timer fires once (candidates: 0)
-    two_commands: resizable(205_178, [SERVERS], |[n]| two_commands(servers(n)));
+    commands_at_leader_and_follower: resizable(205_178, [SERVERS], |[n]| two_commands(servers(n)));
     /// a command is proposed to the first of two leaders; each timer fires once (candidates: 0, 1)
-    succession: resizable(1_411_060, [SERVERS], |[n]| succession(servers(n))).slow();
-    /// `succession`, and one server crashes and recovers (candidates: 0, 1)
-    succession_with_a_crash: resizable(767_693, [SERVERS], |[n]| succession_with_a_crash(servers(n))).slow();
+    leader_change_with_command: resizable(1_411_060, [SERVERS], |[n]| succession(servers(n))).slow();
+    /// `leader_change_with_command`, and one server crashes and recovers (candidates: 0, 1)
+    leader_change_command_restart: resizable(767_693, [SERVERS], |[n]| succession_with_a_crash(servers(n))).slow();
     /// a command is proposed to the first of three leaders; each timer fires once (candidates: 0, 1, 2)
-    succession_in_three_terms: verified(917_500, succession_in_three_terms(servers(3))).slow();
-    /// `succession_in_three_terms`, and one server crashes and recovers; each server follows only its predecessor
+    two_leader_changes_with_command: verified(917_500, succession_in_three_terms(servers(3))).slow();
+    /// `two_leader_changes_with_command`, and one server crashes and recovers; each server follows only its predecessor
     /// (candidates: 0, 1, 2)
-    succession_in_three_terms_with_a_crash: verified(14_531_586, succession_in_three_terms_with_a_crash()).slow();
+    two_leader_changes_command_restart: verified(14_531_586, succession_in_three_terms_with_a_crash()).slow();
     /// two commands are proposed to the first of two leaders; each timer fires once (candidates: 0, 1)
-    succession_of_two_commands: verified(1_282_824, succession_of_two_commands(servers(3))).slow();
+    leader_change_with_two_commands: verified(1_282_824, succession_of_two_commands(servers(3))).slow();
     /// five servers, one command, two leaders and two crashes; too large to search exhaustively (candidates: 0, 1)
     five_servers: endless(five_servers());
 }
@@ -322,7 +322,7 @@ fn contested<H: Data>(system: System<Server, H>, standing: Standing) -> System<S
     };
     let system = system
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
-        .explore_while("who stands in which term is given")
+        .explore_while("fixed candidates per term")
         .processes(move |p| {
             p.states().all(|(id, state)| !matches!(state.role, Role::PreCandidate { .. }) || stands(id, state))
         });
@@ -332,7 +332,7 @@ fn contested<H: Data>(system: System<Server, H>, standing: Standing) -> System<S
 /// Elections, and nothing that comes of them.
 fn alone(servers: Vec<Server>, standing: Standing) -> System<Server> {
     properties::safe_without_a_commit(contested(System::new(servers), standing))
-        .explore_while("nobody hears of a leader")
+        .explore_while("no server hears from a leader")
         .processes(|p| p.states().all(|(id, state)| state.leader.is_none_or(|leader| leader == id)))
 }
 
@@ -410,7 +410,7 @@ fn reelection() -> System<Server, Answers> {
 /// Only election timers fire.
 fn without_retransmission<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
-        .explore_while("nothing is sent again")
+        .explore_while("no retransmission")
         .processes(|p| p.iter().all(|(_, process)| process.fired.keys().all(|timer| *timer == Timer::Election)))
 }
 
@@ -418,7 +418,7 @@ fn without_retransmission<H: Data>(system: System<Server, H>) -> System<Server, 
 fn following<H: Data>(system: System<Server, H>, leaders: &'static [&'static [usize]]) -> System<Server, H> {
     let may_follow = |id: Id, leader: Id| id == leader || leaders[usize::from(id)].contains(&leader.into());
     system
-        .explore_while("who follows whom is given")
+        .explore_while("fixed possible leaders per server")
         .processes(move |p| p.states().all(|(id, state)| state.leader.is_none_or(|leader| may_follow(id, leader))))
 }
 

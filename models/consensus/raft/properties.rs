@@ -208,19 +208,19 @@ fn left_by_entries(state: &Known) -> (&Journal, &Clients<usize>, &Sessions, Conf
 
 /// Asserts that some run elects a leader.
 pub fn elects<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    system.sometimes("a leader").processes(|p| p.states().any(|(_, state)| state.is_leader()))
+    system.sometimes("a leader is elected").processes(|p| p.states().any(|(_, state)| state.is_leader()))
 }
 
 /// Asserts that some run elects a leader in `term`, the system's last term.
 pub fn leader_of<H: Data>(system: System<Server, H>, term: u64) -> System<Server, H> {
     system
-        .sometimes("a leader of the last term")
+        .sometimes("a leader is elected in the last term")
         .processes(move |p| p.states().any(|(_, state)| state.is_leader() && state.term() == term))
 }
 
 /// Asserts that some run has two simultaneous candidates in the same term.
 pub fn rivals<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    system.sometimes("two candidates of a term").processes(|p| {
+    system.sometimes("two candidates compete in one term").processes(|p| {
         let candidates = p.states().filter(|(_, state)| matches!(state.role, Role::Candidate { .. }));
         let terms: Vec<_> = candidates.map(|(_, state)| state.term()).collect();
         terms.iter().any(|term| terms.iter().filter(|other| *other == term).count() > 1)
@@ -231,7 +231,7 @@ pub fn rivals<H: Data>(system: System<Server, H>) -> System<Server, H> {
 /// can commit its predecessor's entry.
 pub fn succession<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
-        .sometimes("leaders of two terms at the same time")
+        .sometimes("leaders of two terms coexist")
         .processes(|p| p.states().filter(|(_, state)| state.is_leader()).count() == 2)
         .sometimes("an entry of an earlier term is committed")
         .processes(|p| {
@@ -240,7 +240,7 @@ pub fn succession<H: Data>(system: System<Server, H>) -> System<Server, H> {
                 terms.collect::<BTreeSet<_>>().len() == 2
             })
         })
-        .sometimes("logs that conflict")
+        .sometimes("two logs conflict")
         .processes(|p| {
             let logs: Vec<_> = p.stored().map(|(_, durable)| &durable.log).collect();
             let conflict = |one: &Log<_>, other: &Log<_>| {
@@ -255,7 +255,7 @@ pub fn succession<H: Data>(system: System<Server, H>) -> System<Server, H> {
 /// and a later leader overwrites that entry. The system must have three servers.
 pub fn figure_8<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
-        .sometimes("an entry of an earlier term is on a majority, and not committed")
+        .sometimes("an earlier term's entry is on a majority, uncommitted")
         .processes(|p| {
             p.states().any(|(_, state)| {
                 let Role::Leader { followers, .. } = &state.role else { return false };
@@ -291,7 +291,7 @@ pub fn answers(system: System<Server, Answers>) -> System<Server, Answers> {
     system
         .sometimes("a proposal is answered")
         .history(|answers: &Answers| !answers.at.is_empty())
-        .sometimes("everyone has applied a command")
+        .sometimes("all servers have applied a command")
         .processes(|p| p.iter().all(|(_, process)| process.state().is_some_and(|state| !state.machine.0.is_empty())))
 }
 
@@ -328,7 +328,7 @@ pub fn in_order(system: System<Server, Answers>) -> System<Server, Answers> {
         })
     }
     system
-        .always("in the order of the proposals")
+        .always("commands are applied in proposal order")
         .given(processes(|p: Processes<'_, Server>| any_applied(p, |_| true)))
         .processes(|p| !any_applied(p, |has_the_first| !has_the_first))
         .sometimes("two commands are applied")
@@ -347,8 +347,8 @@ pub fn both_orders(system: System<Server, Answers>) -> System<Server, Answers> {
     let applied =
         |order: [u8; 2]| move |p: Processes<'_, Server>| p.states().any(|(_, state)| state.machine.0 == order);
     system
-        .sometimes("the first command before the second")
+        .sometimes("the first command is applied before the second")
         .processes(applied([1, 2]))
-        .sometimes("the second command before the first")
+        .sometimes("the second command is applied before the first")
         .processes(applied([2, 1]))
 }

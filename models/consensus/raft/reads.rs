@@ -14,21 +14,21 @@ use synod::system::{Faults, Process, Processes, Script, System, View};
 
 systems! {
     /// the leader receives two reads (candidates: 0)
-    reads: verified(17_313, reads());
+    leader_reads: verified(17_313, reads());
     /// a follower receives a read while a command is proposed to the leader (candidates: 0)
-    reads_of_a_follower: verified(1_029_758, reads_of_a_follower()).slow();
+    follower_read: verified(1_029_758, reads_of_a_follower()).slow();
     /// a leader receives two reads, unaware of a successor that commits a command (candidates: 0, 1)
-    reads_of_a_deposed_leader: verified(123_240, reads_of_a_deposed_leader(servers(3)));
+    reads_at_deposed_leader: verified(123_240, reads_of_a_deposed_leader(servers(3)));
     /// a new leader receives a read before it knows what its crashed predecessor committed (candidates: 0, 1)
-    reads_of_the_next_leader: verified(31_238, reads_of_the_next_leader(servers(2)));
+    read_at_new_leader: verified(31_238, reads_of_the_next_leader(servers(2)));
     /// a learner has two reads pending while the leader commits a command (candidates: 0)
     overlapping_reads: verified(16_360, overlapping_reads());
     /// synchronous; a learner repeats a read request after the leader has compacted its log (candidates: 0)
-    reads_after_a_snapshot: verified(7_194, reads_after_a_snapshot());
+    read_retry_after_compaction: verified(7_194, reads_after_a_snapshot());
     /// a deposed leader receives a read while the round for another is in flight (candidates: 0, 1)
-    reads_during_a_round: verified(683, reads_during_a_round());
+    read_during_read_index_round: verified(683, reads_during_a_round());
     /// a learner that still follows a deposed leader receives a read (candidates: 0, 1)
-    reads_behind_a_deposed_leader: verified(8_732, reads_behind_a_deposed_leader());
+    learner_read_via_deposed_leader: verified(8_732, reads_behind_a_deposed_leader());
 }
 
 pub(super) fn propose() -> Request<u8> {
@@ -53,7 +53,7 @@ fn reads() -> System<Server, Judged> {
     system
         .sometimes("both reads are answered")
         .history(|judged: &Judged| judged.read.len() == 2)
-        .sometimes("one read is answered, the other waits")
+        .sometimes("one read is answered, and the other is pending")
         .everything(|view: View<'_, Server, Judged>| {
             view.history.read.len() == 1
                 && view.processes.get(Id::from(0)).state().is_some_and(|state| !state.reads.is_empty())
@@ -71,9 +71,9 @@ fn reads_of_a_follower() -> System<Server, Judged> {
 
 fn both_answers(system: System<Server, Judged>) -> System<Server, Judged> {
     system
-        .sometimes("a read before the command")
+        .sometimes("a read is ordered before the command")
         .history(|judged: &Judged| judged.read.get(&2) == Some(&1))
-        .sometimes("a read after the command")
+        .sometimes("a read is ordered after the command")
         .history(|judged: &Judged| judged.read.get(&2) == Some(&2))
 }
 
@@ -86,12 +86,12 @@ fn reads_of_a_deposed_leader(servers: Vec<Server>) -> System<Server, Judged> {
         .script(0, one_after_the_other([read(2), read(3)]))
         .script(1, Script::at_any_time([propose()]))
         .firings(1)
-        .sometimes("a read is answered, the next one waits")
+        .sometimes("a read is answered, and the next is pending")
         .everything(|view: View<'_, Server, Judged>| {
             let deposed = view.processes.get(Id::from(0)).state();
             view.history.read.len() == 1 && deposed.is_some_and(|state| !state.reads.is_empty())
         })
-        .sometimes("a read waits though its leader has all that it knows to be committed")
+        .sometimes("a read is pending at a deposed leader")
         .processes(|p| {
             let deposed = p.get(Id::from(0)).state();
             let next = p.get(Id::from(1)).state();
@@ -163,7 +163,7 @@ fn waits_in_vain(p: Processes<'_, Server>, reader: usize) -> bool {
 fn reads_during_a_round() -> System<Server, Judged> {
     deposed(3)
         .script(0, Script::at_any_time([read(2), read(3)]))
-        .sometimes("the first read is answered, and the second waits although the command is applied")
+        .sometimes("the second read waits although the command is applied")
         .everything(|view| view.history.read.len() == 1 && waits_in_vain(view.processes, 0))
 }
 

@@ -17,15 +17,15 @@ const AGAIN: u64 = 3;
 
 systems! {
     /// a client sends the same command to two servers, and it is applied once (candidates: 0)
-    sessions: verified(11_622, sessions(servers(2)));
-    /// `sessions`, and one server crashes and recovers (candidates: 0)
-    sessions_with_a_crash: verified(138_276, sessions_with_a_crash());
+    client_sessions: verified(11_622, sessions(servers(2)));
+    /// `client_sessions`, and one server crashes and recovers (candidates: 0)
+    client_sessions_with_restart: verified(138_276, sessions_with_a_crash());
     /// a client sends a command to two servers, and one may learn the result from a snapshot (candidates: 0)
-    sessions_by_a_snapshot: verified(13_810, sessions_by_a_snapshot(with_a_learner()));
+    session_result_from_snapshot: verified(13_810, sessions_by_a_snapshot(with_a_learner()));
     /// a client retries, possibly after its server has recovered from a snapshot (candidates: 0, 0)
-    sessions_in_a_snapshot: verified(103, sessions_in_a_snapshot(compacting()));
+    session_retry_after_restart: verified(103, sessions_in_a_snapshot(compacting()));
     /// synchronous; a learner receives two sessions in a snapshot, and a third session evicts one (candidates: 0)
-    two_sessions_in_a_snapshot: verified(664, two_sessions_in_a_snapshot());
+    session_eviction_after_snapshot: verified(664, two_sessions_in_a_snapshot());
 }
 
 fn once(number: u64) -> Request<u8> {
@@ -50,7 +50,7 @@ fn asked_of_two(servers: Vec<Server>) -> System<Server, Outcomes> {
 
 /// The leader forgets what a snapshot stands for, and so that is all that the other may hear of the command.
 fn sessions_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
-    asked_of_two(servers).firings(1).sometimes("a snapshot says what came of a command that waits").everything(
+    asked_of_two(servers).firings(1).sometimes("a snapshot supplies a pending command's result").everything(
         |view: View<'_, Server, Outcomes>| {
             let learner = view.processes.get(Id::from(1)).state();
             let by_a_snapshot = learner.is_some_and(|state| state.durable.log.base().index > SESSION);
@@ -63,16 +63,16 @@ fn sessions_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
 fn sessions(servers: Vec<Server>) -> System<Server, Outcomes> {
     asked_of_two(servers)
         .firings(2)
-        .sometimes("a command stands twice in a log, and both are applied")
+        .sometimes("a command is committed twice in one log")
         .processes(|p| p.states().any(|(_, state)| twice(state)))
-        .sometimes("a session is refused that is not open")
+        .sometimes("a request in an unknown session is refused")
         .history(|outcomes: &Outcomes| outcomes.any(|outcome| matches!(outcome, Indication::Refused { .. })))
 }
 
 /// The same, where the server that the client has asked first may crash.
 fn sessions_with_a_crash() -> System<Server, Outcomes> {
     let system = properties::recoveries(sessions(servers(2)).crash_recovery(1));
-    system.sometimes("the second server answers for the first, which has crashed").everything(
+    system.sometimes("a second server answers a retry after the first crashes").everything(
         |view: View<'_, Server, Outcomes>| {
             let first = view.processes.get(Id::from(1)).state();
             let crashed = first.is_some_and(|state| state.durable.incarnation == 2 && state.proposals.is_empty());
@@ -92,7 +92,7 @@ fn sessions_in_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = contested(keeping(servers, is_read), &[&[0], &[0]])
         .script(0, in_turn([Request::Open { number: OPEN }, once(ONCE), once(AGAIN)]))
         .crash_recovery(1);
-    applied_once(system).sometimes("a snapshot says what the answer was").everything(
+    applied_once(system).sometimes("a snapshot restores the cached response").everything(
         |view: View<'_, Server, Outcomes>| {
             // The snapshot ends with the command, and the second term begins right after it: the retry comes later.
             let recovered = |state: &Known| {
@@ -117,9 +117,9 @@ fn two_sessions_in_a_snapshot() -> System<Server, Outcomes> {
 
 fn applied_once(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
     system
-        .always("a command of a session is applied once")
+        .always("a session's command is applied at most once")
         .processes(|p| p.states().all(|(_, state)| state.machine.0.len() <= 1))
-        .always("what comes again is answered as before")
+        .always("a retry gets the cached response")
         .history(are_alike)
         .sometimes("both requests are answered")
         .history(|outcomes: &Outcomes| applied(outcomes).count() == 2)

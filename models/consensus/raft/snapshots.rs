@@ -10,13 +10,13 @@ systems! {
     /// the leader compacts log entries that a follower still needs (candidates: 0)
     snapshots: verified(35_742, snapshots(compacting(2), [1]));
     /// `snapshots`, and one server crashes and recovers (candidates: 0)
-    snapshots_with_a_crash: verified(319_018, snapshots_with_a_crash());
+    snapshots_with_restart: verified(319_018, snapshots_with_a_crash());
     /// a snapshot of two commands is sent in two parts; each timer fires once (candidates: 0)
-    snapshots_in_parts: verified(49_290, snapshots_in_parts());
+    chunked_snapshot: verified(49_290, snapshots_in_parts());
     /// the leader takes a snapshot after every entry, and they may arrive out of order (candidates: 0)
-    snapshots_one_after_another: verified(35_094, snapshots_one_after_another(compacting(1)));
+    reordered_snapshots: verified(35_094, snapshots_one_after_another(compacting(1)));
     /// two commands; a background snapshot takes effect one applied entry later; each timer fires once (candidates: 0)
-    snapshots_ahead: verified(44_358, snapshots_ahead());
+    background_snapshot: verified(44_358, snapshots_ahead());
 }
 
 /// Three servers, the first of which takes a snapshot when it has applied so many entries.
@@ -30,7 +30,7 @@ fn compacting(after: u64) -> Vec<Server> {
 fn snapshots<const N: usize>(servers: Vec<Server>, commands: [u8; N]) -> System<Server, Answers> {
     let system = properties::answers(contested(proposing(answered(servers), 0, commands), FIRST)).firings(2);
     system
-        .sometimes("a follower goes on from a snapshot")
+        .sometimes("a follower installs a snapshot")
         .processes(|p| p.states().any(|(id, state)| is_follower(id) && has_snapshot(state)))
 }
 
@@ -56,14 +56,14 @@ fn snapshots_with_a_crash() -> System<Server, Answers> {
 fn snapshots_in_parts() -> System<Server, Answers> {
     snapshots(compacting(3), [1, 2])
         .firings(1)
-        .sometimes("one part of two has arrived")
+        .sometimes("one of two snapshot parts has arrived")
         .processes(|p| p.states().any(|(_, state)| state.arrival != Arrival::default()))
 }
 
 /// A snapshot is taken of each entry, so that an earlier one may arrive after a later one.
 fn snapshots_one_after_another(servers: Vec<Server>) -> System<Server, Answers> {
     snapshots(servers, [1])
-        .sometimes("a follower goes on from the second snapshot")
+        .sometimes("a follower installs the second snapshot")
         .processes(|p| p.states().any(|(id, state)| is_follower(id) && state.durable.log.base().index == 2))
 }
 
@@ -74,6 +74,6 @@ fn snapshots_ahead() -> System<Server, Answers> {
     let counts_late = |state: &Known| has_snapshot(state) && state.durable.log.base().index == 2 && state.commit == 3;
     snapshots(servers, [1, 2])
         .firings(1)
-        .sometimes("a snapshot counts after more was applied")
+        .sometimes("a snapshot takes effect after later commands")
         .processes(move |p| p.states().any(|(id, state)| !is_follower(id) && counts_late(state)))
 }

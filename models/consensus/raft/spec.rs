@@ -146,7 +146,7 @@ fn patient(system: System<Server>, timeouts: &'static [u8]) -> System<Server> {
     system
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .firings(timeouts.iter().copied().max().unwrap_or(0))
-        .explore_while("how often who loses patience is given")
+        .explore_while("fixed number of timeouts per server")
         .processes(move |p: Processes<'_, Server>| {
             p.iter().all(|(id, p)| election_timeouts(&p.fired) <= timeouts[usize::from(id)])
         })

@@ -167,7 +167,7 @@ pub fn storm() -> Simulation<Server, Told> {
         .sending_early(Server::may_precede_save)
         .observing(Told::default(), |told: &mut Told, seen| told.observe(seen));
     let system = properties::safe(system)
-        .always("what applications are told is linearizable, and in their order")
+        .always("responses are linearizable and in client order")
         .history(|told: &Told| told.wrong.is_none());
     let simulation = Simulation::new(happening(system)).expect("nothing is left out");
     let simulation = simulation.conditions(conditions()).check_properties(Judging::Every(20));
@@ -185,14 +185,14 @@ fn happening(system: System<Server, Told>) -> System<Server, Told> {
         .processes(somebody(|state| state.machine.0.iter().any(|command| !is_own(*command))))
         .sometimes("a joint configuration is in force")
         .processes(somebody(|state| state.configurations.current().is_joint()))
-        .sometimes("one of the first voters does not vote any more")
+        .sometimes("an initial voter is removed")
         .processes(somebody(|state| {
             let first: ProcessSet = (0..3).map(Id::from).collect();
             !first.is_subset(state.configurations.current().voters())
         }))
         .sometimes("a snapshot arrives in parts")
         .processes(somebody(|state| state.arrival != Default::default()))
-        .sometimes("ten terms")
+        .sometimes("a leader is elected in term 10 or later")
         .processes(somebody(|state| state.term() >= 10 && state.is_leader()))
         .sometimes("fifty commands are applied")
         .processes(somebody(|state| state.machine.0.len() >= 50))

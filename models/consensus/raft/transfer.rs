@@ -11,12 +11,12 @@ use synod::system::{Script, System, history};
 
 systems! {
     /// leadership transfer (candidates: 0, and the transfer target)
-    transfer: verified(47_734, transfer(servers(3)));
+    leader_transfer: verified(47_734, transfer(servers(3)));
     /// a command is proposed during a leadership transfer; each timer fires once (candidates: 0, and the transfer
     /// target)
-    transfer_with_a_command: verified(34_948, transfer_with_a_command());
+    leader_transfer_with_command: verified(34_948, transfer_with_a_command());
     /// synchronous; the leader receives leadership transfers, some of which it must reject (candidates: 0, 1)
-    transfers_refused: verified(16_008, transfers_refused(two_and_a_learner()));
+    rejected_leader_transfers: verified(16_008, transfers_refused(two_and_a_learner()));
 }
 
 /// The only server that stands by itself hands over to another.
@@ -24,14 +24,14 @@ fn transferring(servers: Vec<Server>, requests: &[Request<u8>]) -> System<Server
     let requests = [Request::Transfer { number: 9, to: Id::from(1) }].into_iter().chain(requests.iter().cloned());
     let system = answered(servers).script(0, Script::at_any_time(requests));
     contested(system, FIRST)
-        .always("who is said to lead was elected")
+        .always("a reported transfer's target was elected")
         .given(history(|answers: &Answers| answers.transferred))
         .messages(|messages| {
             // What a leader has said stays in flight.
             let mut said = messages.iter().filter(|envelope| envelope.from == Id::from(1));
             said.any(|envelope| matches!(envelope.message.body, Body::AppendEntries { .. }))
         })
-        .sometimes("leadership is handed over")
+        .sometimes("leadership is transferred")
         .processes(|p| p.get(Id::from(1)).state().is_some_and(|state| state.is_leader()))
 }
 
@@ -74,10 +74,10 @@ fn transfers_refused(servers: Vec<Server>) -> System<Server, Outcomes> {
         .script(0, Script::at_any_time([(1, 2), (2, 0), (3, 1), (4, 1)].map(transfer)))
         .script(1, Script::at_any_time([(5, 1)].map(transfer)));
     answered_eventually(in_step(system))
-        .always("who is said to lead does")
+        .always("a reported transfer's target is the leader")
         .given(history(is_said_to_lead))
         .processes(|p| p.get(Id::from(1)).state().is_some_and(|state| state.is_leader()))
-        .sometimes("each transfer is answered as it should be")
+        .sometimes("each leadership transfer gets the expected response")
         .history(move |Outcomes { told, .. }| {
             refused(Refusal::NoVoter)(told.get(&1))
                 && told.get(&2) == Some(&Indication::Transferred { number: 2 })

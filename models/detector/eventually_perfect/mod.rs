@@ -24,19 +24,21 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes; one may crash, and the initial timeout is too short
-    two: verified(
+    two_processes: verified(
         10_672,
         accurate_in_the_end(checked(group(2, 3), 3).crash_stop(1))
-            .sometimes("a mistake").history(|it| !it.are_accurate()),
+            .sometimes("a false suspicion").history(|it| !it.are_accurate()),
     );
-    /// as `two`, under partial synchrony: delays are unbounded until some point in time
-    partially: verified(37_900, accurate_in_the_end(partially_synchronous().crash_stop(1)));
+    /// as `two_processes`, under partial synchrony: delays are unbounded until some point in time
+    partial_synchrony: verified(37_900, accurate_in_the_end(partially_synchronous().crash_stop(1)));
     /// a process may restart and any message may be lost: a process that stays down is suspected
     restarts: verified(
         55_220, checked(group(2, 2), 2).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1),
     );
     /// the timeout cannot grow beyond one round trip: expects that false suspicions never end
-    impatient: violated(3_721, "accuracy in the end", 14, accurate_in_the_end(checked(group(2, 1), 1)));
+    capped_timeout_breaks_accuracy: violated(
+        3_721, "eventual accuracy", 14, accurate_in_the_end(checked(group(2, 1), 1)),
+    );
     /// one process monitors two others, one of which may crash while the other is falsely suspected
     two_peers: verified(
         57_783,

@@ -24,21 +24,23 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes, both of which may crash
-    two: verified(62, succeeded(orderly(checked(2).crash_stop(2))));
+    two_processes: verified(62, succeeded(orderly(checked(2).crash_stop(2))));
     /// three processes, any two of which may crash
-    three: verified(3_192, succeeded(orderly(checked(3).crash_stop(2))));
+    three_processes: verified(3_192, succeeded(orderly(checked(3).crash_stop(2))));
     /// delays are initially unbounded: expects two leaders, because one has not heard from the other
-    slow: violated(
-        126, "one leader at a time", 5, one_at_a_time(checked(2).timing(Timing::PartialTicks { unit: DELAY })),
+    slow_network_split_brain: violated(
+        126, "at most one leader at a time", 5, one_at_a_time(checked(2).timing(Timing::PartialTicks { unit: DELAY })),
     );
     /// four processes; any three may crash, also during an election; messages arrive before any timeout
-    four: verified(40_978, succeeded(orderly(checked(4).timing(Timing::Synchronous { unit: DELAY }).crash_stop(3))));
+    four_processes: verified(
+        40_978, succeeded(orderly(checked(4).timing(Timing::Synchronous { unit: DELAY }).crash_stop(3))),
+    );
 }
 
 fn checked(n: usize) -> System<Bully, Reigns> {
     tracked(in_ticks(vec![Bully::new(n, DELAY); n]), |state| state.leader)
-        .always("a process has the leader's role exactly if it names itself")
+        .always("a process has the leader role iff it names itself")
         .processes(|all| all.states().all(|(id, state)| (state.role == Role::Leading) == (state.leader == Some(id))))
-        .eventually_always("elections end")
+        .eventually_always("elections terminate")
         .processes(|all| all.states().all(|(_, state)| matches!(state.role, Role::Following | Role::Leading)))
 }

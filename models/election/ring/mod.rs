@@ -30,16 +30,16 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes, both of which may crash
-    two: verified(445, succeeded(orderly(perfect(2).crash_stop(2))));
+    two_processes: verified(445, succeeded(orderly(perfect(2).crash_stop(2))));
     /// three processes with crash notifications from the model; any two may crash
-    three: verified(641, succeeded(orderly(told(3).crash_stop(2))));
+    three_processes: verified(641, succeeded(orderly(told(3).crash_stop(2))));
     /// four processes, one of which may crash
-    four: verified(1_515, succeeded(orderly(told(4).crash_stop(1))));
+    four_processes: verified(1_515, succeeded(orderly(told(4).crash_stop(1))));
     /// two processes over an eventually perfect failure detector: expects two leaders, because one falsely suspects the
     /// other
-    two_reign: violated(272, "one leader at a time", 3, one_at_a_time(erring(2).crash_stop(1)));
+    split_brain: violated(272, "at most one leader at a time", 3, one_at_a_time(erring(2).crash_stop(1)));
     /// four processes, any two of which may crash: one election overtakes another, and two processes remain on the ring
-    two_stop: verified(27_629, succeeded(orderly(told(4).crash_stop(2))));
+    two_crash: verified(27_629, succeeded(orderly(told(4).crash_stop(2))));
 }
 
 type Process<D> = Stack<Ring, Both<D, PlainLinks<Message>>>;
@@ -68,7 +68,7 @@ fn checked<D: Detecting>(system: Rings<D>, suspected: fn(&D::State) -> ProcessSe
     tracked(system, |state| state.layer.leader)
         .always("every suspected process is skipped")
         .processes(move |all| all.states().all(|(_, it)| suspected(&it.below.first).is_subset(it.layer.stopped)))
-        .eventually_always("elections end")
+        .eventually_always("elections terminate")
         .everything(|view| {
             let mut on_the_ring = view.messages.iter().filter(|it| matches!(it.message, Either::Second(_)));
             on_the_ring.all(|it| view.history.stopped.contains(it.from))

@@ -74,7 +74,7 @@ pub fn busy() -> System<Busy, ()> {
         .network(Network::unordered().loss(1).copies(1))
         .timing(Timing::Synchronous { unit: SECOND })
         .durable(|state, saved| saved.and_then(|saved| saved.below.as_deref()) == Some(&state.below.incarnation))
-        .always("what is lost is sent again while others are sent")
+        .always("new messages do not starve retransmissions")
         .given(processes(|p: Processes<'_, Busy>| sent(p) > TIMEOUT + 1))
         .processes(|p: Processes<'_, Busy>| received(p) + u64::from(TIMEOUT) + 1 >= sent(p).into())
         .finally("everything arrives")

@@ -19,7 +19,7 @@ pub fn waiting(system: System<Links, Traffic>, window: u64) -> System<Links, Tra
 
 /// Requires a run in which a timeout holds back a message that was already sent.
 pub fn held_back(system: System<Links, Traffic>) -> System<Links, Traffic> {
-    system.sometimes("a message that was sent is held back").everything(|view: View<'_, Links, Traffic>| {
+    system.sometimes("a sent message is held back from retransmission").everything(|view: View<'_, Links, Traffic>| {
         view.messages.iter().any(|envelope| {
             let Frame::Data { sequence, .. } = envelope.message else { return false };
             let sender = view.processes.get(envelope.from).state();
@@ -39,7 +39,7 @@ pub fn overtaking(system: System<Links, Traffic>) -> System<Links, Traffic> {
 
 /// Requires a run in which a process retransmits forever to a crashed process.
 pub fn in_vain(system: System<Links, Traffic>) -> System<Links, Traffic> {
-    system.sometimes("a process sends for ever to one that has stopped").everything(|view: View<'_, Links, Traffic>| {
+    system.sometimes("a process retransmits forever to a crashed peer").everything(|view: View<'_, Links, Traffic>| {
         let is_silent = |id| !view.processes.get(id).is_up() && view.messages.iter().all(|sent| sent.from != id);
         let mut outgoing = view.processes.states().flat_map(|(_, state)| &state.outgoing);
         outgoing.any(|(to, sent)| is_silent(*to) && !sent.unacknowledged.is_empty())
@@ -50,9 +50,9 @@ pub fn in_vain(system: System<Links, Traffic>) -> System<Links, Traffic> {
 /// from the sender's window base that it need not wait for that message.
 pub fn receiver_recovers(system: System<Links, Traffic>) -> System<Links, Traffic> {
     system
-        .sometimes("a message is delivered again, in the next incarnation of its receiver")
+        .sometimes("a message is redelivered after its receiver restarts")
         .history(|t: &Traffic| t.earlier.keys().any(|message| t.delivered.contains_key(message)))
-        .sometimes("what an earlier incarnation has delivered is not waited for")
+        .sometimes("a restarted receiver skips already delivered messages")
         .everything(|view: View<'_, Links, Traffic>| {
             let has_both = |Incoming { received, .. }: &Incoming| received.first_gap() == 2;
             let mut states = view.processes.states();

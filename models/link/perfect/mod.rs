@@ -55,7 +55,7 @@ const FAIR_LOSS: u64 = 1 + 3;
 ///   so: 3.
 const TWO_MESSAGES: u64 = 1 + 3 + 3 + (3 * 3 + 3);
 
-/// The states of the system `busy`.
+/// The states of the system `continuous_sender`.
 ///
 /// - Nothing was lost: each of four messages is in flight, then its acknowledgement, then neither; and the timer of the
 ///   last has run out: 13.
@@ -64,59 +64,59 @@ const BUSY: u64 = (4 * 3 + 1) + 73;
 
 systems! {
     /// one message; the message or its acknowledgment is lost once; the state count is derived by hand
-    lossy: verified(LOSSY, lossy(pair(1)));
+    message_loss: verified(LOSSY, lossy(pair(1)));
     /// one message and one duplicate; the state count is derived by hand
-    duplicating: verified(DUPLICATING, duplicating(pair(1)));
+    message_duplication: verified(DUPLICATING, duplicating(pair(1)));
     /// one message, with unlimited loss and duplication; the state count is derived by hand
     fair_loss: verified(FAIR_LOSS, fair_loss(pair(1)));
     /// two messages, two losses and one duplicate
-    lossy_and_duplicating: verified(661, lossy_and_duplicating(pair(2)));
+    bounded_loss_and_duplication: verified(661, lossy_and_duplicating(pair(2)));
     /// two messages in each direction, with unlimited loss and duplication
-    any_network: verified(TWO_MESSAGES * TWO_MESSAGES, any_network(pair(2)));
+    loss_and_duplication: verified(TWO_MESSAGES * TWO_MESSAGES, any_network(pair(2)));
     /// three messages, at most one in flight
     window_of_one: verified(241, window_of_one(pair(1)));
     /// three messages, at most two in flight, with reordering
     window_of_two: verified(70, window_of_two(pair(2)));
     /// the receiver's window is smaller than the sender's: messages outside it are retransmitted
-    narrow_receiver: verified(1_201, narrow_receiver([links(2), links(1)]));
+    small_receive_window: verified(1_201, narrow_receiver([links(2), links(1)]));
     /// four messages and a byte window that holds three: after a timeout, only a probe is sent
-    probing: verified(813, probing([narrow(), narrow()]));
+    probe_after_timeout: verified(813, probing([narrow(), narrow()]));
     /// the same payload is sent twice, and is delivered twice
-    equal_messages: verified(398, equal_messages(pair(2)));
+    equal_payloads: verified(398, equal_messages(pair(2)));
     /// each link has its own sequence numbers; a message to oneself needs no link
     three_processes: verified(1_867, three_processes(vec![links(2); 3]));
     /// a process crashes: the others make progress, although some retransmit to it forever
-    stops: verified(297, stops(vec![links(2); 3]));
+    crash: verified(297, stops(vec![links(2); 3]));
     /// the receiver restarts, and does not wait for messages that it already acknowledged
     receiver_recovers: verified(95, receiver_recovers(pair(1)));
     /// the sender restarts, and its incarnations are distinguished
     sender_recovers: verified(323, sender_recovers(pair(2)));
     /// any two restarts
-    both_recover: verified(17_888, both_recover(pair(2)));
+    two_restarts: verified(17_888, both_recover(pair(2)));
     /// any two restarts, with messages in both directions
-    both_send_and_recover: verified(34_826, both_send_and_recover(pair(1)));
+    two_restarts_bidirectional: verified(34_826, both_send_and_recover(pair(1)));
     /// FIFO channels: a loss still reorders messages
-    fifo: verified(149, fifo(pair(2)));
+    fifo_channels: verified(149, fifo(pair(2)));
     /// the network partitions and heals
     partition: verified(147, partition(pair(2)));
     /// a process keeps sending in a synchronous system, and a lost message is retransmitted meanwhile
-    busy: verified(BUSY, busy::busy());
+    continuous_sender: verified(BUSY, busy::busy());
     /// liveness: two messages over fair-loss links, with a probe of one message
-    eventually: verified(133, eventually(sending(guarantees([narrow(), narrow()], 3), 0, [(1, 1), (1, 2)]), 2));
+    liveness: verified(133, eventually(sending(guarantees([narrow(), narrow()], 3), 0, [(1, 1), (1, 2)]), 2));
     /// liveness: two messages over fair-loss links, and either process may restart
-    restarts_eventually: verified(709, eventually(sending(recovering(pair(1), 1, 1.into()), 0, [(1, 1), (1, 2)]), 2));
+    restarts_liveness: verified(709, eventually(sending(recovering(pair(1), 1, 1.into()), 0, [(1, 1), (1, 2)]), 2));
     /// four messages, and a probe that holds two of them
-    probe_of_two: verified(1_031, probe_of_two());
+    two_message_probe: verified(1_031, probe_of_two());
     /// one process sends to both others, one receives from both others, and any one may restart
-    two_peers_recover: verified(4_464, two_peers_recover(vec![links(1); 3]));
+    three_processes_one_restarts: verified(4_464, two_peers_recover(vec![links(1); 3]));
     /// links may lose every retransmission: expects a violation of reliable delivery
-    unfair_loss: violated(3, "reliable delivery", 1, unfair_loss(pair(1)));
+    unfair_loss_blocks_delivery: violated(3, "reliable delivery", 1, unfair_loss(pair(1)));
     /// a permanent partition: expects a violation of reliable delivery
-    lasting_partition: violated(10, "reliable delivery", 2, lasting_partition(pair(1)));
+    partition_blocks_delivery: violated(10, "reliable delivery", 2, lasting_partition(pair(1)));
     /// expects that a message may be delivered by two incarnations of its receiver
-    delivered_again: violated(24, "delivered once in all", 5, delivered_again(pair(1)));
+    redelivered_after_restart: violated(24, "at-most-once delivery across restarts", 5, delivered_again(pair(1)));
     /// a crash during a delivery: expects that a message may be acknowledged but never delivered
-    untold: violated(23, "delivered once at least", 4, untold(pair(1)));
+    acked_but_not_delivered: violated(23, "at-least-once delivery", 4, untold(pair(1)));
 }
 
 fn links(window: u64) -> Links {
@@ -191,7 +191,7 @@ pub fn narrow_receiver(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::unordered().loss(1)));
     let system = sending(system, 0, [(1, 1), (1, 2), (1, 3)]);
     let system = link::everything_arrives(link::losses(system), 3);
-    let claim = system.always("nothing is remembered beyond a gap").given(processes(properties::has_received));
+    let claim = system.always("the receiver records nothing beyond a gap").given(processes(properties::has_received));
     claim.processes(|p| {
         let has_no_gap = |Incoming { received, .. }: &Incoming| received.end() == received.first_gap();
         p.states().all(|(_, state)| state.incoming.values().all(has_no_gap))
@@ -238,7 +238,7 @@ fn three_processes(actors: Vec<Links>) -> System<Links, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::unordered().loss(1)));
     let system = sending(sending(system, 0, [(1, 1), (2, 2), (0, 3)]), 1, [(2, 1)]);
     link::losses(link::everything_arrives(system, 4))
-        .always("nobody keeps a link to itself")
+        .always("no process keeps link state for itself")
         .given(history(|t: &Traffic| t.sent.keys().any(|(from, to, _)| from == to)))
         .processes(|p| p.states().all(|(id, state)| !state.outgoing.contains_key(&id)))
 }
@@ -305,13 +305,13 @@ fn lasting_partition(actors: [Links; 2]) -> System<Links, Traffic> {
 /// No receiver remembers, beyond a crash, what it has delivered.
 fn delivered_again(actors: [Links; 2]) -> System<Links, Traffic> {
     sending(recovering(actors, 1, Faults::at_most(1).among([1])), 0, [(1, 1)])
-        .always("delivered once in all")
+        .always("at-most-once delivery across restarts")
         .history(|t: &Traffic| t.sent.keys().all(|message| t.deliveries(message) <= 1))
 }
 
 /// A process acknowledges what it delivers in the same step, and may die before its application has seen it.
 fn untold(actors: [Links; 2]) -> System<Links, Traffic> {
     sending(recovering(actors, 1, Faults::at_most(1).among([1])), 0, [(1, 1)])
-        .finally("delivered once at least")
+        .finally("at-least-once delivery")
         .history(|t: &Traffic| t.sent.keys().all(|message| t.deliveries(message) >= 1))
 }

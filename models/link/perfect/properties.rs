@@ -13,9 +13,9 @@ pub type Links = PerfectLinks<Payload>;
 pub fn invariants(system: System<Links, Traffic>, window: u64) -> System<Links, Traffic> {
     system
         .durable(|state, saved| state.incarnation == saved.copied().unwrap_or(0))
-        .always("the timer runs while something is not acknowledged, and only then")
+        .always("the timer runs iff a message is unacknowledged")
         .processes(|p| p.iter().all(|(_, process)| waits(process) != process.timers.is_empty()))
-        .always("no incarnation is used again")
+        .always("no incarnation number is reused")
         .everything(|view: View<'_, Links, Traffic>| {
             let recoveries = |id: Id| u64::from(view.history.recoveries[usize::from(id)]);
             view.processes.states().all(|(id, state)| state.incarnation == recoveries(id))
@@ -28,7 +28,7 @@ pub fn invariants(system: System<Links, Traffic>, window: u64) -> System<Links, 
                 view.processes.states().all(|(from, sender)| has_all_acknowledged((from, sender), (to, receiver)))
             })
         })
-        .always("what is in flight fits into the window")
+        .always("in-flight messages fit into the window")
         .given(messages(|m: Messages<'_, Links>| {
             m.iter().any(|envelope| matches!(envelope.message, Frame::Data { .. }))
         }))
@@ -38,7 +38,7 @@ pub fn invariants(system: System<Links, Traffic>, window: u64) -> System<Links, 
                 Frame::Acknowledgement { .. } => true,
             })
         })
-        .always("what is remembered fits into the window")
+        .always("the receiver's state fits into the window")
         .given(processes(has_received))
         .processes(move |p| {
             let mut incoming = p.states().flat_map(|(_, state)| state.incoming.values());
@@ -65,7 +65,7 @@ fn waits(process: &Process<Links>) -> bool {
 
 /// Adds the quiescence property: in the end, no process awaits an acknowledgment from a live process.
 pub fn rest(system: System<Links, Traffic>) -> System<Links, Traffic> {
-    system.finally("nobody waits for a process that is up").processes(|p| {
+    system.finally("every message to a live process is acknowledged").processes(|p| {
         p.states().all(|(_, state)| {
             state.outgoing.iter().all(|(to, sent)| sent.unacknowledged.is_empty() || !p.get(*to).is_up())
         })
@@ -76,7 +76,7 @@ pub fn rest(system: System<Links, Traffic>) -> System<Links, Traffic> {
 /// flight.
 pub fn promptness(system: System<Links, Traffic>, window: u64) -> System<Links, Traffic> {
     let some_wait = |p: Processes<'_, Links>| p.iter().any(|(_, process)| waits(process));
-    let claim = system.always("what fits into the window is sent at once").given(processes(some_wait));
+    let claim = system.always("a message within the window is sent at once").given(processes(some_wait));
     claim.everything(move |view: View<'_, Links, Traffic>| {
         view.processes.states().all(|(from, state)| {
             state.outgoing.iter().all(|(to, sent)| {

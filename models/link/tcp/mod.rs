@@ -29,9 +29,11 @@ systems! {
     /// the client sends two messages and the server one, both close, and the network reorders; no timer fires
     reordering: verified(1_881, closing(session(system(2, reordering()).firings(0), &[1, 2], &[3])));
     /// the client sends one message and both close, over fair-loss links: everything is eventually settled
-    lossy: verified(68_193, eventually(closing(session(system(2, reordering().fair_loss()), &[1], &[]))));
+    message_loss: verified(68_193, eventually(closing(session(system(2, reordering().fair_loss()), &[1], &[]))));
     /// as `reordering` with one message, a window of one segment and one duplicate
-    duplicate: verified(1_094, closing(session(system(1, reordering().duplication(1)).firings(0), &[1], &[])));
+    message_duplication: verified(
+        1_094, closing(session(system(1, reordering().duplication(1)).firings(0), &[1], &[])),
+    );
     /// the client opens two connections and sends a message on each, and the network reorders; no timer fires
     two_connections: verified(587, two_connections(system(2, reordering()).firings(0)));
     /// the server restarts during a session, over fair-loss FIFO links
@@ -67,7 +69,7 @@ fn among(processes: usize, window: usize, network: Network) -> Processes {
         .network(network)
         .observing(Connections::default(), Connections::observe)
         .durable(|state, saved| state.handshake().numbers == saved.copied().unwrap_or(0))
-        .always("a timer belongs to an open socket or to an unanswered handshake")
+        .always("only open sockets and pending handshakes have timers")
         .processes(|p| p.states().all(|(id, state)| p.get(id).timers.keys().all(|timer| is_needed(timer, state))))
         .always("the segments in flight fit into the window")
         .everything(move |view| {
@@ -78,13 +80,13 @@ fn among(processes: usize, window: usize, network: Network) -> Processes {
                 view.history.crashed.contains(sent.to) || (sequence as usize) < received + window
             })
         })
-        .always("indications are in order, and exactly the invalid requests are refused")
+        .always("indications are ordered, and refusals are correct")
         .history(|seen| !seen.is_disordered && !seen.owes_refusal)
-        .always("an end receives a prefix of what its peer has sent")
+        .always("an endpoint receives a prefix of its peer's stream")
         .history(|seen| seen.all(|end, peer, _| peer.sent.starts_with(&end.received)))
         .always("the FIN follows all messages")
         .history(|seen| seen.all(|end, peer, _| !end.has_fin || peer.has_closed && peer.sent == end.received))
-        .always("a closed connection has lost nothing")
+        .always("a graceful close loses no data")
         .history(|seen| {
             // A crash can keep a process's last indications from its application.
             seen.all(|end, peer, id| {
@@ -123,7 +125,7 @@ fn session(system: Processes, client: &[u8], server: &[u8]) -> Processes {
 }
 
 fn settling(system: Processes) -> Processes {
-    system.finally("everything is settled").history(Connections::is_settled)
+    system.finally("connections open, deliver and close").history(Connections::is_settled)
 }
 
 fn closing(system: Processes) -> Processes {
@@ -139,7 +141,7 @@ fn closing(system: Processes) -> Processes {
 
 fn eventually(system: Processes) -> Processes {
     super::silence_eventually(
-        system.eventually_always("everything is eventually settled").history(Connections::is_settled),
+        system.eventually_always("connections open, deliver and close (liveness)").history(Connections::is_settled),
     )
 }
 
@@ -171,14 +173,14 @@ fn in_step(system: Processes) -> Processes {
 /// A synchronous system looks quiescent while a message that may be lost is in flight, so only liveness applies.
 fn full_window() -> Processes {
     let system = session(in_step(system(2, reordering().fair_loss())), &[1, 2, 3], &[]);
-    eventually(closing(system)).without_property("everything is settled")
+    eventually(closing(system)).without_property("connections open, deliver and close")
 }
 
 fn reconnects() -> Processes {
     let send = |number| Request::Send(socket(0, number), number as u8);
     in_step(system(2, reordering().fair_loss()).crash_recovery(1).fair_recovery())
         .script(0, Script::at_any_time([connect(), send(0), connect(), send(1)]))
-        .sometimes("a message arrives on a connection that follows a lost one")
+        .sometimes("a message arrives on a new connection after a crash")
         .history(|seen| {
             // A crash ends every connection of its process, so one whose ends are both open is a later one.
             let follows = !seen.all(|end, peer, _| end.received != [1] || end.outcome.or(peer.outcome).is_some());

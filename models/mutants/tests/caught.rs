@@ -91,17 +91,17 @@ fn mutants_of_one_algorithm_are_searched_concurrently() {
 #[test]
 fn the_randomized_simulation_of_raft_catches_mutants() {
     for name in [
-        "answers_before_it_commits",
-        "commits_alone",
-        "commits_the_middle",
+        "responds_before_commit",
+        "commits_without_quorum",
+        "match_indexes_not_sorted",
         "entries_not_saved",
-        "previous_not_compared",
-        "reads_alone",
-        "reads_before_its_term",
-        "serials_not_compared",
+        "prev_log_term_not_checked",
+        "leader_read_without_quorum",
+        "reads_before_commit_in_own_term",
+        "session_commands_not_deduplicated",
         "snapshot_without_sessions",
-        "takes_proposals_again",
-        "votes_for_any_log",
+        "proposals_not_deduplicated",
+        "votes_for_outdated_log",
     ] {
         let is_caught = with_mutant("raft", name, || wrong::raft::switched::storm().search(1, 100_000).is_err());
         assert_eq!(is_caught, Some(true), "{name}");

@@ -24,31 +24,31 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// a single process enters and leaves the critical section
-    alone: verified(3, runs::alone(checked(1)));
+    one_process: verified(3, runs::alone(checked(1)));
     /// two processes enter the critical section twice each
-    again: resizable(276, runs::sizes(2, 2), |[n, visits]| {
+    repeated_requests: resizable(276, runs::sizes(2, 2), |[n, visits]| {
         runs::all_visit(entry(checked(n)), visits)
     });
-    /// liveness of `again`: every waiting process eventually enters the critical section
-    eventually: verified(276, runs::visits(entry_eventually(checked(2)), [2, 2]));
+    /// liveness of `repeated_requests`: every waiting process eventually enters the critical section
+    liveness: verified(276, runs::visits(entry_eventually(checked(2)), [2, 2]));
     /// invalid requests do no harm
-    nonsense: verified(148, runs::nonsense(checked(2)));
+    invalid_requests: verified(148, runs::nonsense(checked(2)));
     /// any process may crash: mutual exclusion still holds
-    stops: verified(636, runs::visits(checked(2), [2, 2]).crash_stop(2));
+    crash: verified(636, runs::visits(checked(2), [2, 2]).crash_stop(2));
     /// three processes each enter the critical section
-    three_enter: resizable(7_477, runs::sizes(3, 1), |[n, visits]| {
+    three_processes: resizable(7_477, runs::sizes(3, 1), |[n, visits]| {
         runs::all_visit(entry(checked(n)), visits)
     });
     /// links reorder messages: expects that an acknowledgment overtakes an earlier request, and two processes enter
-    any_links: violated(55, "mutual exclusion", 6, runs::visits(system(group(2)), [1, 1]));
+    reordering_breaks_exclusion: violated(55, "mutual exclusion", 6, runs::visits(system(group(2)), [1, 1]));
     /// a process crashes outside the critical section: expects that no other process enters
-    one_stops: violated(
-        19, "entry", 4,
+    crash_blocks_entry: violated(
+        19, "starvation freedom", 4,
         runs::visits(entry(checked(3)), [1, 0, 0])
             .crash_stop(Faults::at_most(1).among([2])),
     );
     /// two of three processes enter, one of them twice: the third receives requests out of timestamp order
-    three_again: verified(764, runs::visits(entry_eventually(checked(3)), [1, 2, 0]));
+    three_processes_repeated_requests: verified(764, runs::visits(entry_eventually(checked(3)), [1, 2, 0]));
 }
 
 fn group(n: usize) -> Vec<Lamport> {
@@ -59,7 +59,7 @@ fn group(n: usize) -> Vec<Lamport> {
 fn checked(n: usize) -> System<Lamport, Visits> {
     let system = tracked(system(group(n)).network(Network::fifo()), |state| state.visitor);
     cleaned_up(system, |state| state.requests.is_empty())
-        .always("a queue has its process's request while that is open")
+        .always("a process queues its own request until it releases")
         .processes(|all| {
             all.states().all(|(id, state)| {
                 let own = state.requests.iter().filter(|request| request.process == id).count();

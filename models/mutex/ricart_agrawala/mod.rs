@@ -24,27 +24,28 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// a single process enters and leaves the critical section
-    alone: verified(3, runs::alone(checked(1)));
+    one_process: verified(3, runs::alone(checked(1)));
     /// three processes enter the critical section once each
-    three_enter: resizable(2_879, runs::sizes(3, 1), |[n, visits]| {
+    three_processes: resizable(2_879, runs::sizes(3, 1), |[n, visits]| {
         runs::all_visit(entry(checked(n)), visits)
     });
     /// two processes enter the critical section twice each
-    again: resizable(191, runs::sizes(2, 2), |[n, visits]| {
+    repeated_requests: resizable(191, runs::sizes(2, 2), |[n, visits]| {
         runs::all_visit(entry(checked(n)), visits)
     });
-    /// liveness of `again`: every waiting process eventually enters the critical section
-    eventually: verified(191, runs::visits(entry_eventually(checked(2)), [2, 2]));
+    /// liveness of `repeated_requests`: every waiting process eventually enters the critical section
+    liveness: verified(191, runs::visits(entry_eventually(checked(2)), [2, 2]));
     /// invalid requests do no harm
-    nonsense: verified(110, runs::nonsense(checked(2)));
+    invalid_requests: verified(110, runs::nonsense(checked(2)));
     /// any process may crash: mutual exclusion still holds
-    stops: verified(424, runs::visits(checked(2), [2, 2]).crash_stop(2));
+    crash: verified(424, runs::visits(checked(2), [2, 2]).crash_stop(2));
     /// a process crashes outside the critical section: expects that no other process enters
-    one_stops: violated(
-        19, "entry", 4, runs::visits(entry(checked(3)), [1, 0, 0]).crash_stop(Faults::at_most(1).among([2])),
+    crash_blocks_entry: violated(
+        19, "starvation freedom", 4,
+        runs::visits(entry(checked(3)), [1, 0, 0]).crash_stop(Faults::at_most(1).among([2])),
     );
     /// three processes, one of which enters twice: requests arrive out of timestamp order
-    three_again: verified(6_953, runs::visits(entry_eventually(checked(3)), [1, 2, 1]));
+    three_processes_repeated_requests: verified(6_953, runs::visits(entry_eventually(checked(3)), [1, 2, 1]));
 }
 
 fn group(n: usize) -> Vec<RicartAgrawala> {
@@ -53,7 +54,7 @@ fn group(n: usize) -> Vec<RicartAgrawala> {
 
 fn checked(n: usize) -> System<RicartAgrawala, Visits> {
     cleaned_up(tracked(system(group(n)), |state| state.visitor), |state| state.waiting.is_empty())
-        .always("a clock is not behind a request that its process has seen")
+        .always("a clock is not behind a received request")
         .everything(|view| {
             let is_in_flight = |from, to| {
                 view.messages.iter().any(|it| (it.from, it.to) == (from, to) && it.message != Message::Agree)

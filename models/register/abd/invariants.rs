@@ -134,7 +134,7 @@ pub fn what_is_believed_is_stored<A: Replicated, H: Data>(system: System<A, H>) 
 /// Adds the invariants that in-memory state matches stable storage, and that replicas never regress: each stores the
 /// version that it has reported to others, or a later one.
 pub fn replicas_never_go_back<A: Replicated, H: Data>(system: System<A, H>) -> System<A, H> {
-    once(what_is_believed_is_stored(system), "what was told is stored", |system, name| {
+    once(what_is_believed_is_stored(system), "reported versions are durable", |system, name| {
         system
             .always(name)
             .everything(|view| sent(view).all(|(from, message)| holds(view.processes, from, reported(message))))

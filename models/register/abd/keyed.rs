@@ -26,7 +26,7 @@ pub fn at_rest() -> System<Many<Key, Abd<Value, Majority>>, Atomic> {
     written_and_read(owned(Majority::new(3)))
 }
 
-/// Like `at_rest`, with two processes that retransmit. Either may restart.
+/// Like `idle_instances_dropped`, with two processes that retransmit. Either may restart.
 pub fn resumes() -> System<Many<Key, Stubborn<Value, Majority>>, Atomic> {
     let system = written_and_read(owned(Majority::new(2)).into_iter().map(Stubborn::new).collect());
     timer_is_armed(ending_eventually(system.network(any_links()).crash_recovery(1).fair_recovery()))
@@ -41,9 +41,9 @@ fn written_and_read<A: Abdlike + Instance>(registers: Vec<A>) -> System<Many<Key
         })
         .always("atomicity")
         .history(|operations: &Atomic| operations.judge.is_satisfied())
-        .finally("operations end")
+        .finally("termination")
         .history(|operations: &Atomic| operations.judge.is_idle())
-        .finally("all are at rest")
+        .finally("all registers become idle")
         .processes(|p| p.states().all(|(_, state)| state.awake.is_empty()))
         .sometimes("two processes operate at the same time")
         .processes(|p| p.states().filter(|(_, state)| !state.awake.is_empty()).count() == 2)

@@ -17,11 +17,11 @@ use synod_testkit::live;
 
 systems! {
     /// perfect links over fair-loss links: every operation eventually completes
-    fair_links: verified(26_570, ending_eventually(written_and_read()));
-    /// as `fair_links`, with three processes and one writer
-    fair_links_of_three: verified(4_226, ending_eventually(written_by_one_of_three()));
+    fair_loss_liveness: verified(26_570, ending_eventually(written_and_read()));
+    /// as `fair_loss_liveness`, with three processes and one writer
+    fair_loss_liveness_three_processes: verified(4_226, ending_eventually(written_by_one_of_three()));
     /// links may lose every retransmission: expects that the write never completes
-    unfair_links: violated(4_226, EVENTUALLY, 4, ending_eventually(live::over_unfair_links(written(3))));
+    unfair_links_block_write: violated(4_226, EVENTUALLY, 4, ending_eventually(live::over_unfair_links(written(3))));
 }
 
 fn written_and_read() -> System<Linked<Abd<Value, Majority>>, Atomic> {

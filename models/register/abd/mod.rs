@@ -68,7 +68,7 @@ const ONE_PROCESS: u64 = 3 + 5 + (3 + 2 + 1 + 1);
 ///   answered too, nothing tells the two apart: one less.
 const PAIR: u64 = 4 + (4 + 3) + (4 + 3 + 3) + (4 + 3 - 1);
 
-/// The states of the system `asks_again`, where whatever was sent stays in flight: the write is not asked for; its
+/// The states of the system `retransmission`, where whatever was sent stays in flight: the write is not asked for; its
 /// query is sent, and answered; the version is sent, acknowledged, and the write has ended. Once the other process has
 /// the version, it may have answered the query again, saying so: 2 more.
 const ASKS_AGAIN: u64 = 6 + 2;
@@ -83,7 +83,7 @@ systems! {
     /// a single process, which may restart; the state count is derived by hand
     one_process: verified(ONE_PROCESS, checked(one_process()));
     /// one writer and one reader; the state count is derived by hand
-    pair: verified(PAIR, checked(pair()));
+    two_processes: verified(PAIR, checked(pair()));
     /// three processes; one writes twice, one reads twice, and any one may crash: the guarantees of the (1,N) atomic
     /// register
     one_writer: resizable(166_447, [PROCESSES], |[n]| {
@@ -92,49 +92,57 @@ systems! {
     /// one write and two readers; any one process may crash: the readers agree on the order of values
     two_readers: resizable(32_420, [PROCESSES], |[n]| checked(two_readers(owned(Majority::new(n)))));
     /// two writers and one reader; any one may crash: the guarantees of the (N,N) atomic register
-    many_writers: resizable(2_573_572, [PROCESSES], |[n]| replicas(many_writers(shared(Majority::new(n))))).slow();
-    /// as `many_writers`, without the read
+    two_writers_one_reader: resizable(
+        2_573_572, [PROCESSES], |[n]| replicas(many_writers(shared(Majority::new(n)))),
+    ).slow();
+    /// as `two_writers_one_reader`, without the read
     two_writers: resizable(34_658, [PROCESSES], |[n]| checked(two_writers(shared(Majority::new(n)))));
     /// one process writes; another writes and then reads
-    written_and_read: resizable(307_398, [PROCESSES], |[n]| checked(written_and_read(shared(Majority::new(n)))));
+    two_writers_one_also_reads: resizable(
+        307_398, [PROCESSES], |[n]| checked(written_and_read(shared(Majority::new(n)))),
+    );
     /// two processes each write and read
-    write_and_read: verified(6_415_713, replicas(write_and_read(shared(three())))).slow();
+    two_writers_both_read: verified(6_415_713, replicas(write_and_read(shared(three())))).slow();
     /// the only writer reads its own writes, whose values decrease
-    descending: verified(5_737, checked(doing(super::atomic(owned(three())), &DESCENDING[..1])));
+    decreasing_values: verified(5_737, checked(doing(super::atomic(owned(three())), &DESCENDING[..1])));
     /// two processes each write, read and write again, in any order of values
-    rewritten: verified(1_854, checked(doing(super::atomic(shared(Majority::new(2))), REWRITTEN)));
+    write_read_write: verified(1_854, checked(doing(super::atomic(shared(Majority::new(2))), REWRITTEN)));
     /// as `one_writer`, for the regular register
-    regular: verified(40_126, checked(one_writer(super::regular(regular()))));
+    regular_register: verified(40_126, checked(one_writer(super::regular(regular()))));
     /// one process writes twice, and another reads twice with read repair: the register stays regular
-    repairing: verified(70_904, checked(doing(super::regular(repairing()), TWICE)));
+    read_repair_stays_regular: verified(70_904, checked(doing(super::regular(repairing()), TWICE)));
     /// a write to one replica is lost, and a read repairs it
-    repaired: verified(257, checked_with(read_all_write_one(), repaired()));
+    read_repair_after_loss: verified(257, checked_with(read_all_write_one(), repaired()));
     /// read repair is asynchronous, so the register is not atomic: expects the new value and then the old one
-    repair_is_late: violated(
+    read_repair_not_atomic: violated(
         13_597, "atomicity", 7,
         replicas(inversion(vec![Abd::repairing(ReadWrite::new(4, 2, 3).expect("they meet"), Id::from(0)); 4])),
     );
     /// read quorums are rows and write quorums are columns of a 2×2 grid
-    grid: verified(29_861, checked_with(two_by_two(), grid(owned(two_by_two()))));
+    grid_quorums: verified(29_861, checked_with(two_by_two(), grid(owned(two_by_two()))));
     /// a read contacts one process, and a write contacts all
-    read_one: verified(28_238, checked_with(read_one_write_all(), read_one(owned(read_one_write_all()))));
+    read_one_write_all: verified(28_238, checked_with(read_one_write_all(), read_one(owned(read_one_write_all()))));
     /// a write contacts one process, and a read contacts all
-    write_one: verified(5_237, checked_with(read_all_write_one(), write_one(owned(read_all_write_one()))));
+    read_all_write_one: verified(5_237, checked_with(read_all_write_one(), write_one(owned(read_all_write_one()))));
     /// a read needs process 2, and a write needs processes 1 and 2: a value that a read sees may not be on a write
     /// quorum yet
-    read_at_one: verified(21_769, checked_with(one_of_two(), read_one(owned(one_of_two()))));
+    read_quorum_inside_write_quorum: verified(21_769, checked_with(one_of_two(), read_one(owned(one_of_two()))));
     /// any message may be duplicated at any time
-    duplicating: resizable(8_762, [PROCESSES], |[n]| checked(duplicating(owned(Majority::new(n)))));
+    message_duplication: resizable(8_762, [PROCESSES], |[n]| checked(duplicating(owned(Majority::new(n)))));
     /// the writer restarts, possibly during a write, and writes another value; another process reads twice
     restarted_writer: verified(2_770_761, replicas(restarted_writer(owned(three()), &[Read, Read]))).slow();
     /// as `restarted_writer`, with one read
-    writes_again: resizable(38_853, [PROCESSES], |[n]| checked(restarted_writer(owned(Majority::new(n)), &[Read])));
-    /// as `writes_again`, but any process may write, and nothing is duplicated
-    restarted_owner: verified(1_189_101, replicas(restarted_owner(shared(three()))));
-    /// as `restarted_owner`, without the read and with duplication
-    owner_writes_again: resizable(56_729, [PROCESSES], |[n]| checked(restarted_writer(shared(Majority::new(n)), &[])));
+    restarted_writer_one_read: resizable(
+        38_853, [PROCESSES], |[n]| checked(restarted_writer(owned(Majority::new(n)), &[Read])),
+    );
+    /// as `restarted_writer_one_read`, but any process may write, and nothing is duplicated
+    restarted_multi_writer: verified(1_189_101, replicas(restarted_owner(shared(three()))));
+    /// as `restarted_multi_writer`, without the read and with duplication
+    restarted_multi_writer_no_read: resizable(
+        56_729, [PROCESSES], |[n]| checked(restarted_writer(shared(Majority::new(n)), &[])),
+    );
     /// the only writer of two processes restarts twice, and writes and reads after each restart
-    restarted_twice: verified(
+    writer_restarts_twice: verified(
         268, checked(properties::resumes(super::runs::restarted_writer(super::atomic(owned(Majority::new(2)))))),
     );
     /// a reader restarts, possibly during a read, and reads again
@@ -142,30 +150,32 @@ systems! {
     /// a process that neither reads nor writes restarts
     restarted_replica: resizable(1_551, [PROCESSES], |[n]| checked(restarted_replica(owned(Majority::new(n)))));
     /// as `restarted_writer`, but any process may restart
-    restarts: verified(6_742_676, replicas(restarts(owned(three())))).slow();
+    any_process_restarts: verified(6_742_676, replicas(restarts(owned(three())))).slow();
     /// a message is lost, and a quorum is reached without it
-    one_loss: resizable(12_209, [PROCESSES], |[n]| checked(one_loss(owned(Majority::new(n)))));
+    message_loss: resizable(12_209, [PROCESSES], |[n]| checked(one_loss(owned(Majority::new(n)))));
     /// the network partitions and heals
     partition: verified(11_508, checked(partition(owned(three()))));
     /// requests arrive while another is pending, and from processes that may not write
-    impatient: resizable(5_009, [PROCESSES], |[n]| checked(impatience(owned(Majority::new(n)))));
+    overlapping_requests: resizable(5_009, [PROCESSES], |[n]| checked(impatience(owned(Majority::new(n)))));
     /// fair-loss links with duplication: unanswered requests are retransmitted
-    asks_again: verified(ASKS_AGAIN, checked(retransmitting::asks_again()));
-    /// as `asks_again`, but the other process reads twice and any one may crash: requests are retransmitted to a
+    retransmission: verified(ASKS_AGAIN, checked(retransmitting::asks_again()));
+    /// as `retransmission`, but the other process reads twice and any one may crash: requests are retransmitted to a
     /// recovered process
-    asks_whoever_recovers: verified(1_626, checked(retransmitting::asks_whoever_recovers()));
+    retransmission_after_restart: verified(1_626, checked(retransmitting::asks_whoever_recovers()));
     /// one instance per key, dropped when idle: each operation starts a new instance, as a restarted process does
-    at_rest: verified(3_836, checked(keyed::at_rest()));
+    idle_instances_dropped: verified(3_836, checked(keyed::at_rest()));
     /// the regular register is not atomic: expects that a read returns an older value than the previous read
-    inversion: violated(2_514, "atomicity", 7, replicas(inversion(regular())));
+    new_old_inversion: violated(2_514, "atomicity", 7, replicas(inversion(regular())));
     /// two messages are lost: expects that an operation never completes
-    two_losses: violated(22, "operations end", 3, checked(two_losses(owned(three()))));
+    two_losses_block_write: violated(22, "termination", 3, checked(two_losses(owned(three()))));
     /// two of three processes crash: expects that an operation never completes
-    majority_stops: violated(42, "operations end", 3, checked(majority_stops(owned(three()))));
+    majority_crashes: violated(42, "termination", 3, checked(majority_stops(owned(three()))));
     /// CAP: during a permanent partition the register stays atomic, and the majority can write
-    cap_consistent: verified(11, checked(super::cap::majority_only(super::atomic(owned(three())))));
+    cap_partition_stays_atomic: verified(11, checked(super::cap::majority_only(super::atomic(owned(three())))));
     /// CAP: the atomic register is not available during a partition: expects that the minority's read never completes
-    cap_unavailable: violated(11, "operations end", 5, checked(super::cap::partitioned(super::atomic(owned(three())))));
+    cap_minority_unavailable: violated(
+        11, "termination", 5, checked(super::cap::partitioned(super::atomic(owned(three())))),
+    );
 }
 
 fn three() -> Majority {
@@ -195,8 +205,8 @@ fn repairing() -> Vec<Abd<Value, Majority>> {
 fn repaired() -> System<Abd<Value, ReadWrite>, super::AtLeastRegular> {
     let system = super::regular(vec![Abd::repairing(read_all_write_one(), Id::from(0)); 3]);
     doing(system.network(Network::unordered().loss(1)), &[&[Write(1), Read]])
-        .without_property("operations end")
-        .finally("a read that ends leaves no replica behind")
+        .without_property("termination")
+        .finally("a completed read leaves no replica stale")
         .everything(|view| {
             !view.history.judge.is_idle() || view.processes.stored().all(|(_, replica)| replica.version.is_some())
         })

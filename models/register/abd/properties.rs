@@ -31,7 +31,7 @@ pub fn writes_back<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Sy
 
 /// Requires a state in which a version is in flight to a replica that has a later one.
 pub fn overtaking<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
-    system.sometimes("a version is overtaken").everything(|view: View<'_, A, _>| {
+    system.sometimes("a stale version is in flight to a newer replica").everything(|view: View<'_, A, _>| {
         view.messages.iter().any(|envelope| {
             let stored = stored_at(view.processes, envelope.to);
             matches!(&envelope.message, Message::Store { version } if stored > Some(version))
@@ -41,7 +41,7 @@ pub fn overtaking<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Sys
 
 /// Requires a run in which two concurrent writers choose the same timestamp number.
 pub fn ties<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
-    system.sometimes("timestamps of one number").processes(|p| {
+    system.sometimes("two writers use the same timestamp number").processes(|p| {
         let stamps = || versions(p).map(|version| version.timestamp);
         stamps().any(|one| stamps().any(|other| one.number == other.number && one.writer != other.writer))
     })
@@ -59,14 +59,14 @@ pub fn everything_ends<A: Keeping, J: JudgeOfRegisters, const N: usize>(
     operations: [(usize, u16); N],
 ) -> Systems<A, J> {
     system
-        .sometimes("every operation ends")
+        .sometimes("all operations complete")
         .processes(move |p| operations.iter().all(|(process, operations)| has_ended(p, *process, *operations)))
 }
 
 /// Requires a run in which `process` completes `operations` operations and another process crashes permanently.
 pub fn stops<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>, process: usize, operations: u16) -> Systems<A, J> {
     system
-        .sometimes("a permanent crash, and operations end")
+        .sometimes("a permanent crash, and operations complete")
         .everything(move |view: View<'_, A, _>| view.spent.stops > 0 && has_ended(view.processes, process, operations))
 }
 
@@ -77,7 +77,7 @@ pub fn recoveries<A: Abdlike, J: JudgeOfRegisters>(
     process: usize,
     operations: u16,
 ) -> Systems<A, J> {
-    system.sometimes("a recovery, and operations end").everything(move |view: View<'_, A, _>| {
+    system.sometimes("a recovery, and operations complete").everything(move |view: View<'_, A, _>| {
         let all_are_up = view.processes.iter().all(|(_, process)| process.is_up());
         // A crash also ends the wait for a response, but it resets the count of queries.
         let has_queried = view.processes.get(Id::from(process)).state().is_some_and(|state| state.queries > 0);
@@ -111,13 +111,13 @@ pub fn losses<A: Abdlike, J: JudgeOfRegisters>(
     operations: u16,
 ) -> Systems<A, J> {
     system
-        .sometimes("a loss, and operations end")
+        .sometimes("a loss, and operations complete")
         .everything(move |view: View<'_, A, _>| view.spent.losses > 0 && has_ended(view.processes, process, operations))
 }
 
 /// Requires a run in which `process` completes `operations` operations and the network partitions.
 pub fn cuts<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>, process: usize, operations: u16) -> Systems<A, J> {
-    system.sometimes("a cut, and operations end").everything(move |view: View<'_, A, _>| {
+    system.sometimes("a partition, and operations complete").everything(move |view: View<'_, A, _>| {
         view.spent.cut.is_some() && has_ended(view.processes, process, operations)
     })
 }
@@ -127,6 +127,6 @@ pub fn refusals<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Syste
     system
         .sometimes("a request is refused")
         .history(|o: &Operations<J>| o.refused)
-        .sometimes("a request is granted")
+        .sometimes("a write is accepted")
         .processes(|p| versions(p).next().is_some())
 }

@@ -14,15 +14,17 @@ use synod_testkit::live::any_links;
 
 systems! {
     /// a write needs two acknowledgments, which may arrive between different retransmissions: it eventually completes
-    retransmits_stores: verified(101, retransmitting(read_one_write_all(), &[&[Write(1)]]));
+    write_retransmission_liveness: verified(101, retransmitting(read_one_write_all(), &[&[Write(1)]]));
     /// a read needs two replies, which may arrive between different retransmissions: it eventually completes
-    retransmits_queries: verified(65, retransmitting(read_all_write_one(), &[&[], &[Read]]));
+    read_retransmission_liveness: verified(65, retransmitting(read_all_write_one(), &[&[], &[Read]]));
     /// a read waits for the acknowledgment of its write-back: it eventually completes
-    retransmits_write_backs: verified(399, retransmitting(ReadWrite::new(2, 1, 2).expect("they meet"), PAIR));
+    write_back_retransmission_liveness: verified(
+        399, retransmitting(ReadWrite::new(2, 1, 2).expect("they meet"), PAIR),
+    );
     /// two processes write, one of them then reads, and either may restart: all later operations complete
-    resumes: verified(13_485, checked(resumes()));
+    progress_after_restart: verified(13_485, checked(resumes()));
     /// one instance per key, with retransmissions and a restart: all later operations eventually complete
-    resumes_at_rest: verified(15_051, checked(keyed::resumes()));
+    per_key_progress_after_restart: verified(15_051, checked(keyed::resumes()));
 }
 
 fn retransmitting(quorums: ReadWrite, scripts: Scripts) -> System<Stubborn<Value, ReadWrite>, Atomic> {
@@ -36,7 +38,7 @@ pub fn asks_again() -> System<Stubborn<Value, Majority>, Atomic> {
     properties::everything_ends(stubborn(), [(0, 1)])
 }
 
-/// Like `asks_again`, but the other process reads twice, and either process may crash and recover.
+/// Like `retransmission`, but the other process reads twice, and either process may crash and recover.
 pub fn asks_whoever_recovers() -> System<Stubborn<Value, Majority>, Atomic> {
     properties::recoveries(operating(stubborn().crash_recovery(1).fair_recovery(), 1, &[Read, Read]), 1, 2)
 }

@@ -33,31 +33,31 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two members, either of which may crash; two writes and two reads
-    two: verified(5_483, settled(stopping(process, copy, TWO)));
+    one_of_two_members_crashes: verified(5_483, settled(stopping(process, copy, TWO)));
     /// three members, any two of which may crash; one write and two reads
-    three: verified(28_101, settled(stopping(process, copy, THREE)));
+    two_of_three_members_crash: verified(28_101, settled(stopping(process, copy, THREE)));
     /// two live members swap roles, and the client joins as a third
-    regrouped: verified(18_682, settled(changing(process, &[&[1, 0, 2]], TWO)));
+    roles_swap_and_member_joins: verified(18_682, settled(changing(process, &[&[1, 0, 2]], TWO)));
     /// a live member that serves no reads is removed from the view, and rejoins
-    returns: verified(6_904, settled(changing(process, &[&[1], &[1, 0]], READERS)));
+    removed_member_rejoins: verified(6_904, settled(changing(process, &[&[1], &[1, 0]], READERS)));
     /// the tail restarts, is removed, and joins an older view through a retransmission
-    restarts: verified(17_580, safe(restarting(over_links(), &[&[0, 1]])));
+    tail_restarts_in_stale_view: verified(17_580, safe(restarting(over_links(), &[&[0, 1]])));
     /// a client has two open writes while the members swap roles
     pipelined: verified(5_209, settled(scenarios::pipelined(process)));
     /// the members swap roles and swap back, so that one view change overtakes another
-    overtaken: verified(5_149, settled(scenarios::overtaken(process)));
+    overlapping_view_changes: verified(5_149, settled(scenarios::overtaken(process)));
     /// a new member gets up to three chunks, in a transfer that the next view may interrupt; then it leads
-    transfer: verified(421, settled(scenarios::transfer(process)));
+    state_transfer: verified(421, settled(scenarios::transfer(process)));
     /// a client restarts twice with an open call, and its next call completes
     client_restarts: verified(940, settled(scenarios::client_restarts(process)));
     /// the head restarts, gets its replica back and leads again, and all calls complete
-    member_restarts: verified(419, settled(scenarios::member_restarts(process)));
+    head_restarts: verified(419, settled(scenarios::member_restarts(process)));
     /// a view whose head has lost its replica does not begin, and the next view completes all calls
-    empty_leader: verified(236, settled(scenarios::empty_leader(process)));
+    new_head_has_no_state: verified(236, settled(scenarios::empty_leader(process)));
     /// a restarted tail of three members is removed before it learns of that, and serves no stale read
-    removed_reader: verified(288, settled(scenarios::removed_reader(process, &[0, 1, 2])));
+    restarted_tail_removed: verified(288, settled(scenarios::removed_reader(process, &[0, 1, 2])));
     /// a live tail is removed from the view: expects that it serves a stale read
-    live_tail: violated(423, "atomicity", 6, safe(changing(process, &[&[0]], READERS)));
+    removed_tail_stale_read: violated(423, "atomicity", 6, safe(changing(process, &[&[0]], READERS)));
 }
 
 type Process = Stack<Chain<Journal>, PlainLinks<MessageOf<Journal>>>;
@@ -65,7 +65,7 @@ type Process = Stack<Chain<Journal>, PlainLinks<MessageOf<Journal>>>;
 /// Adds all invariants of chain replication.
 fn safe<A: Host<Member = State<Journal, Link>>, H: Data>(system: System<A, H>) -> System<A, H> {
     in_views(system)
-        .always("the members of its view and of all later ones have what a tail has")
+        .always("a tail's updates are on all current and later members")
         .processes(|all| tails_are_propagated(&members(all)))
 }
 

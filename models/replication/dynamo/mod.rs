@@ -33,7 +33,7 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// strict quorums, N = 3, R = W = 2; one client writes and another reads; a message is lost and one duplicated
-    strict: verified(
+    strict_quorums: verified(
         43_453,
         cluster(&[&[Put('a')], &[], &[Get(0)]], nodes(3, 0..3, (3, 2, 2), 1).strict())
             .network(Network::unordered().loss(1).duplication(1))
@@ -48,7 +48,7 @@ systems! {
             .fresh(),
     );
     /// two clients write through one coordinator, and one replaces what it reads; no timeout expires
-    siblings: verified(
+    concurrent_writes_make_siblings: verified(
         2_787,
         cluster(&[&[Put('a'), Get(0), Put('c')], &[], &[Put('b'), Get(0)]], nodes(3, 0..2, (2, 1, 2), 1))
             .firings(0)
@@ -58,7 +58,7 @@ systems! {
             .converging_on(&[0, 1]),
     );
     /// a client reads and deletes while another writes; no timeout expires
-    deletes: verified(
+    concurrent_delete: verified(
         1_522,
         cluster(&[&[Put('a'), Get(0), Delete, Get(0)], &[Put('b')]], nodes(2, 0..2, (2, 2, 1), 1))
             .firings(0)
@@ -67,17 +67,17 @@ systems! {
             .converging_on(&[0, 1]),
     );
     /// strict quorums; the contact node is no replica, and may suspect either replica wrongly
-    failover: verified(
+    coordinator_failover: verified(
         14_418,
         cluster(&[&[], &[], &[Put('a'), Get(0)]], nodes(3, 0..3, (2, 2, 1), 2).strict()).fresh(),
     );
     /// sloppy quorums, N = W = 2; any one of three nodes crashes, and the write succeeds and survives
-    fallback: verified(
+    sloppy_quorum_crash: verified(
         277,
         timely(cluster(&[&[Put('a')], &[], &[Put('b')]], nodes(3, 0..3, (2, 1, 2), 3))).crash_stop(1).available(),
     );
     /// the only replica is cut off; a fallback coordinates two writes and hands them off; a message is lost
-    handoff: verified(
+    hinted_handoff: verified(
         21_961,
         timely(cluster(&[&[], &[Put('a'), Put('b')]], nodes(2, 0..2, (1, 1, 1), 2).gossip(PERIOD)))
             .network(Network::unordered().partition([0], [1]).loss(1).copies(1))
@@ -85,7 +85,7 @@ systems! {
             .converging_on(&[0]),
     );
     /// the only replica may crash and is removed; the new replica takes over the hint
-    replaced: verified(
+    hint_for_removed_replica: verified(
         1_438,
         timely(changing(&[&[], &[Put('a'), Leave(0)]], 0..2, 2))
             .crash_stop(Faults::at_most(1).among([0]))
@@ -114,16 +114,18 @@ systems! {
             .converging_on(&[0, 1]),
     ).slow();
     /// a node joins and takes over two keys that are being written
-    joins: verified(5_161, timely(changing(&[&[Join(0)], &[Put('a'), Put('e')]], 1..2, 1)).converging_on(&[0]));
+    node_joins: verified(5_161, timely(changing(&[&[Join(0)], &[Put('a'), Put('e')]], 1..2, 1)).converging_on(&[0]));
     /// a node joins and leaves again, so a key moves there and back
-    leaves: verified(
+    node_joins_and_leaves: verified(
         20_806,
         timely(changing(&[&[Join(0), Leave(0)], &[Put('a'), Put('b')]], 1..2, 1)).converging_on(&[1]),
     );
     /// a node joins, and a delayed write reaches the former replica during the transfer; each timer fires once
-    late_write: verified(18_076, changing(&[&[Put('b')], &[Put('a'), Join(0)]], 1..2, 1).firings(1));
+    late_write_during_key_transfer: verified(
+        18_076, changing(&[&[Put('b')], &[Put('a'), Join(0)]], 1..2, 1).firings(1),
+    );
     /// a node joins and leaves, and each node takes the other for the replica; each timer fires twice
-    crossing: verified(
+    nodes_disagree_on_ring: verified(
         30_298,
         mixed(&[&[Put('a'), Join(0), Leave(0)], &[]], |id| {
             nodes(2, 1..2, (1, 1, 1), 1).gossip(PERIOD.filter(|_| id == 0)).anti_entropy(PERIOD)
@@ -134,7 +136,9 @@ systems! {
     /// one client has open writes to two keys, and another reads one of them; no timeout expires
     pipelined: verified(82, pipelined(nodes(2, 0..2, (2, 1, 2), 1)));
     /// as `pipelined`, but the second write waits for room in the window
-    window: verified(46, pipelined(nodes(2, 0..2, (2, 1, 2), 1).max_inflight(NonZeroUsize::MIN, u64::MAX)));
+    request_window_full: verified(
+        46, pipelined(nodes(2, 0..2, (2, 1, 2), 1).max_inflight(NonZeroUsize::MIN, u64::MAX)),
+    );
     /// a key may have one sibling; a client replaces the value that it has read, and no request fails
     sibling_limit: verified(
         18,
@@ -143,7 +147,7 @@ systems! {
             .available(),
     );
     /// strict quorums, N = W = 2; a replica crashes, and requests fail after their last attempt
-    unavailable: verified(
+    quorum_unavailable: verified(
         26,
         timely(cluster(&[&[Put('a'), Get(0)], &[]], nodes(2, 0..2, (2, 2, 2), 2).strict()))
             .network(Network::unordered().copies(1))
@@ -153,7 +157,7 @@ systems! {
             .history(|history| history.has_failure),
     );
     /// sloppy quorums, N = W = 2; both replicas are cut off, and two different fallbacks stand in for them
-    two_fallbacks: verified(
+    two_fallback_nodes: verified(
         74,
         timely(cluster(&[&[], &[], &[Put('a')], &[]], nodes(4, 0..4, (2, 1, 2), 4)))
             .network(Network::unordered().partition([0, 1], [2, 3]).copies(1))
@@ -181,7 +185,7 @@ systems! {
         cluster(&[&[Get(0)], &[Put('a')]], nodes(2, 0..2, (1, 1, 1), 2)).fresh(),
     );
     /// W = 1: expects that a write is lost with the only node that holds its hint
-    lost_hint: violated(
+    write_lost_with_hint: violated(
         34,
         "no acknowledged write is lost",
         4,
@@ -190,7 +194,7 @@ systems! {
             .crash_stop(Faults::at_most(1).among([1])),
     );
     /// clients merge carts by union: expects that a concurrent write brings back a removed item
-    cart: violated(
+    removed_cart_item_reappears: violated(
         111,
         "a removed item stays removed",
         9,
@@ -199,7 +203,7 @@ systems! {
             .without_removed_items(),
     );
     /// a put is duplicated: expects that its value returns after it was replaced
-    repeated_put: violated(
+    duplicate_put_revives_value: violated(
         138,
         "a replaced value stays replaced",
         6,
@@ -209,7 +213,7 @@ systems! {
             .without_obsolete_values(),
     );
     /// strict quorums: expects that a node that has just joined serves a read before it has the key
-    stale_newcomer: violated(
+    stale_read_at_new_node: violated(
         7,
         "a read sees every completed write",
         3,

@@ -54,7 +54,7 @@ pub fn system() -> System<Group<Process>, History> {
         .everything(|view| disks(&view.processes).all(|disk| view.history.is_on(disk)))
         .always(FRESH)
         .history(|history| !history.has_stale_read)
-        .sometimes("all operations end")
+        .sometimes("all operations complete")
         .history(|history| history.ended == OPERATIONS);
     (7..10).fold(system, |system, client| system.script(client, Script::in_turn(operations(), |_, _| true)))
 }

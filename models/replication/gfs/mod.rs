@@ -48,14 +48,14 @@ const fn write(index: u32) -> Operation {
 
 systems! {
     /// two clients append records to three replicas, and one reads
-    healthy: verified(492,
+    concurrent_appends: verified(492,
         live(3, agreeing(Setup { replicas: 3, ..Setup::new(3) }.system(&[&[APPEND, READ], &[APPEND]]))));
     /// two clients append records that do not fit into one chunk
-    overflow: verified(200, live(2, agreeing(Setup::new(2).system(&[&[APPEND], &[LARGE]]))));
+    append_overflows_chunk: verified(200, live(2, agreeing(Setup::new(2).system(&[&[APPEND], &[LARGE]]))));
     /// two clients overwrite the same byte
-    overwrites: verified(116, live(2, agreeing(Setup::new(2).system(&[&[write(0)], &[write(0)]]))));
+    concurrent_overwrites: verified(116, live(2, agreeing(Setup::new(2).system(&[&[write(0)], &[write(0)]]))));
     /// changes of the namespace are duplicated, and take effect once
-    namespace: verified(237, namespace());
+    duplicated_namespace_changes: verified(237, namespace());
     /// a replica lacks the pushed data, and the client retries under a new lease
     write_fails: verified(2_438, live(2, failing(Failure::Refused, Setup::patient(2).system(TWO))));
     /// the disk of a replica is full, and the client gets that error
@@ -67,22 +67,24 @@ systems! {
     primary_replaced: verified(18_708,
         succeeding(2, at_server(1, &[ServerInput::Clock(1)], at_server(2, &[ServerInput::Clock(1)], suspected(TWO)))));
     /// any chunk server crashes, with synchronous timeouts
-    server_crashes: verified(5_308, recovering(Setup::timed(3).system(ONE).crash_stop(among(1..=3))));
+    chunk_server_crashes: verified(5_308, recovering(Setup::timed(3).system(ONE).crash_stop(among(1..=3))));
     /// a replica is damaged, and is restored from the other
-    damage: verified(8_568, recovering(damaged(Setup::timed(2).system(ONE))));
+    replica_corrupted: verified(8_568, recovering(damaged(Setup::timed(2).system(ONE))));
     /// the primary restarts, and forgets its lease
-    server_restarts: verified(1_644, recovering(at_server(2, &[ServerInput::Restart], Setup::timed(2).system(ONE))));
+    primary_restarts: verified(1_644, recovering(at_server(2, &[ServerInput::Restart], Setup::timed(2).system(ONE))));
     /// the master restarts, and rebuilds the locations from heartbeats
     master_restarts: verified(5_204,
         restoring(live(2, at_master(&[MasterInput::Restart], Setup::timed(2).system(&[&[APPEND, READ]])))));
     /// a server is suspected falsely, and the extra replica is deleted when it returns
-    extra_replica: verified(17_747, recovering(at_master(&[suspect(1)], Setup::timed(3).system(ONE))));
+    extra_replica_deleted: verified(17_747, recovering(at_master(&[suspect(1)], Setup::timed(3).system(ONE))));
     /// one message is lost
-    lossy: verified(1_773, live(1, Setup::timed(2).system(ONE).network(network().loss(1))));
+    message_loss: verified(1_773, live(1, Setup::timed(2).system(ONE).network(network().loss(1))));
     /// the primary is suspected falsely, and reports its replica after it has become stale; safety only
     stale_replica: verified(52_294, succeeding(2, at_server(2, &[ServerInput::Heartbeat], suspected(TWO))));
     /// a message is duplicated, and a replica is damaged; safety only
-    old_commands: verified(9_382, succeeding(1, damaged(Setup::new(2).system(ONE).network(network().duplication(1)))));
+    duplication_and_corruption: verified(
+        9_382, succeeding(1, damaged(Setup::new(2).system(ONE).network(network().duplication(1)))),
+    );
     /// disks are slow, the client times out at any time, and a chunk server restarts; safety only
     slow_disks: verified(3_326,
         succeeding(1, crashing(1, Setup { slow_disks: true, ..Setup::new(2) }.retrying().system(ONE))));
@@ -92,29 +94,29 @@ systems! {
     /// a client restarts during or between two changes of the namespace, on fair-loss links
     client_restarts: verified(228, client_restarts());
     /// a file is deleted, and its replicas are collected
-    deletion: verified(347, deletion());
+    file_deletion: verified(347, deletion());
     /// a server with replicas of two chunks crashes, and they are copied one at a time
-    two_chunks: verified(13_990, restoring(live(2,
+    two_chunks_rereplicated: verified(13_990, restoring(live(2,
         Setup { copies: 1, ..Setup::timed(3) }.system(&[&[LARGE, LARGE]]).crash_stop(among(1..=1)))));
     /// a server crashes, and so does the server that gets the copy
-    copy_interrupted: verified(23_639,
+    rereplication_target_crashes: verified(23_639,
         recovering(Setup::timed(4).system(ONE).crash_stop(Faults::at_most(2).among([1, 3]))));
     /// three replicas of the master, four chunk servers and three clients, with all faults; simulation only
-    assembled: endless(assembled::system());
+    full_cluster_with_all_faults: endless(assembled::system());
     /// an append is retried: expects that the file has the record twice
-    duplicates: violated(47, "a record is stored once", 19, every_replica("a record is stored once",
+    retry_duplicates_record: violated(47, "a record is stored once", 19, every_replica("a record is stored once",
         |cells| cells.len() < 2 || cells[0] != cells[1], failing(Failure::Refused, Setup::new(2).system(ONE))));
     /// a record does not fit: expects that the file has bytes that no client wrote
-    padding: violated(19, "a file has only records", 13, every_replica("a file has only records",
+    append_leaves_padding: violated(19, "a file has no padding", 13, every_replica("a file has no padding",
         |cells| !cells.contains(&None), Setup::new(2).system(&[&[APPEND, LARGE]])));
     /// a client reads through its cache: expects that it misses a record, because its replica has become stale
     stale_read: violated(2_968, FRESH, 28, suspected(&[&[APPEND, READ, READ], &[APPEND]]));
     /// two clients write the same two chunks: expects that each chunk ends up with another client's data
-    no_order_across_chunks: violated(232, "writes have one order across chunks", 24, across_chunks());
+    no_order_across_chunks: violated(232, "writes are totally ordered across chunks", 24, across_chunks());
     /// the primary acknowledges before the secondaries have applied: expects that a replica lacks the record
-    early_acknowledgement: violated(16, DURABLE, 9, Setup { early: true, ..Setup::new(2) }.system(ONE));
+    early_ack_not_durable: violated(16, DURABLE, 9, Setup { early: true, ..Setup::new(2) }.system(ONE));
     /// the old primary's clock is outside its bound: expects two primaries
-    slow_clock: violated(955, "a chunk has at most one primary", 16, suspected(TWO)
+    slow_clock_two_primaries: violated(955, "a chunk has at most one primary", 16, suspected(TWO)
         .always("a chunk has at most one primary").processes(|all| properties::has_one_primary(&all, |_, _| true)));
 }
 
@@ -265,7 +267,7 @@ fn namespace() -> Gfs {
     let create = Query::Create(Clone::clone(&old), Access::Read);
     let queries = [create.clone(), Query::Rename(old, Clone::clone(&new)), create, Query::Delete(new)];
     let system = Setup::new(0).system(&[&queries.map(Operation::Query)]).network(network().duplication(2));
-    live(4, system).finally("each change has taken effect once").processes(|all| {
+    live(4, system).finally("each namespace change takes effect exactly once").processes(|all| {
         let listing =
             properties::master(&all).map(|master| master.read(0, &Query::List { directory: None, after: None }));
         format!("{listing:?}") == r#"Some(Ok(Paths(["/file", "/old"])))"#
@@ -292,7 +294,7 @@ fn deletion() -> Gfs {
 
 fn across_chunks() -> Gfs {
     let system = Setup { replicas: 1, ..Setup::new(2).degraded() }.system(&[&[write(0), write(1)][..]; 2]);
-    system.finally("writes have one order across chunks").processes(|all| {
+    system.finally("writes are totally ordered across chunks").processes(|all| {
         let writer =
             |handle| current(&all, handle).first().and_then(|replica| *replica.cells.first()?).map(|cell| cell.0);
         writer(1) == writer(2)

@@ -14,7 +14,7 @@ use synod::system::{Observation, ObservationOf, Processes, System, View};
 pub const DURABLE: &str = "an acknowledged record is on every current replica";
 
 /// The name of the property that a cached location can violate.
-pub const FRESH: &str = "a read returns every record that was acknowledged before it";
+pub const FRESH: &str = "a read returns all previously acknowledged records";
 
 /// What the clients have seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -172,7 +172,7 @@ pub fn safe(processes: Vec<Process>) -> Gfs {
         .always(FRESH)
         .history(|history| !history.has_stale_read)
         // A server's reading and the master's cannot both contain the true time if the former ends earlier.
-        .always("a chunk has at most one primary whose clock is within its bound")
+        .always("a chunk has at most one primary with a correct clock")
         .processes(|all| has_one_primary(&all, |host, master| host.server.now.latest >= master.now.earliest))
         .durable(|state, saved| match (state, saved) {
             (Either::First(master), Some(Either::First((namespace, _)))) => master.saved == *namespace,
@@ -184,7 +184,7 @@ pub fn safe(processes: Vec<Process>) -> Gfs {
             }
             _ => false,
         })
-        .always("a server has the current replicas that the master knows of")
+        .always("the master's replica locations are accurate")
         .processes(locations_are_true)
         .always("a server reports only durable versions")
         .processes(versions_are_durable)
@@ -205,7 +205,7 @@ pub fn succeeding(operations: u32, system: Gfs) -> Gfs {
 
 /// Requires that every operation ends.
 pub fn ending(system: Gfs) -> Gfs {
-    system.eventually_always("every operation ends").history(|history| history.open.is_empty())
+    system.eventually_always("all operations complete").history(|history| history.open.is_empty())
 }
 
 /// Requires that a chunk with records eventually has exactly two replicas on live servers, both current.

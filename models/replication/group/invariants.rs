@@ -67,7 +67,7 @@ pub fn invariants<A: Replicable + Durable, L: Log<A> + Durable, H: Data>(
             (None, Some(Storage::Actor(saved))) => A::is_saved(state.actor(), Some(saved)),
             _ => false,
         })
-        .always("replicas that have handled equally many inputs are equal")
+        .always("replicas at the same log position are equal")
         .processes(move |all| {
             let nodes = || all.states().map(|(node, state)| ((processes[usize::from(node)], state.steps()), state));
             nodes().all(|(key, one)| nodes().all(|(other_key, other)| key != other_key || one.actor() == other.actor()))

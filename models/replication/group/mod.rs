@@ -45,28 +45,38 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// ideal log; a timer is set at one of three replicas and cancelled at another; any replica crashes
-    timers: verified(13_145, crashing(ideal(3, false, &[&[Set], &[Cancel]]), 3).live(3).handling(TIMEOUT));
+    timer_set_and_canceled: verified(
+        13_145, crashing(ideal(3, false, &[&[Set], &[Cancel]]), 3).live(3).handling(TIMEOUT),
+    );
     /// ideal log; a choice is requested at one of three replicas and withdrawn at another; any replica crashes
-    choices: verified(26_543, crashing(ideal(3, false, &[&[Toss], &[Withdraw]]), 3).live(3).handling(RANDOM));
+    random_choice_withdrawn: verified(
+        26_543, crashing(ideal(3, false, &[&[Toss], &[Withdraw]]), 3).live(3).handling(RANDOM),
+    );
     /// ideal log; a live leader is replaced while a choice is requested twice
-    two_leaders: verified(6_060, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(RANDOM));
+    leader_change_during_choice: verified(6_060, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(RANDOM));
     /// ideal log, bounded delays; a timer is reset while it fires, and a live leader is replaced
-    resets: verified(160, timely(ideal(2, true, &[&[Set, SetBoth]])).live(2).punctual(2).handling(TIMEOUT));
+    timer_reset_while_firing: verified(
+        160, timely(ideal(2, true, &[&[Set, SetBoth]])).live(2).punctual(2).handling(TIMEOUT),
+    );
     /// ideal log; an unreplicated process pings a group whose leader stays: it gets exactly one pong
-    messages: verified(1_740, answered(answered_once(ideal(3, false, &[&[Set], &[], &[], &[], &[Ping]]))));
+    ping_answered_once: verified(1_740, answered(answered_once(ideal(3, false, &[&[Set], &[], &[], &[], &[Ping]]))));
     /// Raft, bounded delays; a follower's request sets a timer; any of three replicas crashes
-    raft: verified(3_023, timely(on_raft(3, timed, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
-    /// as `raft`, on Multi-Paxos
-    multi_paxos: verified(
+    over_raft: verified(3_023, timely(on_raft(3, timed, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
+    /// as `over_raft`, on Multi-Paxos
+    over_multi_paxos: verified(
         6_211,
         timely(on_multi_paxos(3, true, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT),
     );
     /// Raft with a snapshot after each input, bounded delays; the only replica restarts with a timer and a choice
-    restart: verified(368, restarting(on_raft(1, timed_compacting, &[&[Set, Toss]])).fair_recovery().live(1));
+    only_replica_restarts: verified(
+        368, restarting(on_raft(1, timed_compacting, &[&[Set, Toss]])).fair_recovery().live(1),
+    );
     /// Raft with a snapshot after each input, bounded delays; either of two replicas restarts; each timer fires twice
-    restarts: verified(125_820, restarting(on_raft(2, timed_compacting, &[&[Set], &[]])).firings(2)).slow();
+    either_replica_restarts: verified(
+        125_820, restarting(on_raft(2, timed_compacting, &[&[Set], &[]])).firings(2),
+    ).slow();
     /// Raft, bounded delays; a ping to a group of two replicas; a message is lost and one is duplicated
-    lossy: verified(
+    loss_and_duplication: verified(
         4_250,
         timely(on_raft(2, timed, &[&[], &[], &[Ping]]))
             .network(Network::unordered().loss(1).duplication(1))
@@ -74,38 +84,46 @@ systems! {
             .handling(Input::Message(Id::from(1), probe::Message::Ping)),
     );
     /// Raft with a window of one, bounded delays; a follower's requests wait in a backlog of two, or are refused
-    backlog: verified(230, refusing(timely(on_raft(2, narrow, &[&[], &[Cancel, Withdraw, Cancel, Withdraw]])).live(2)));
+    backlog_full: verified(
+        230, refusing(timely(on_raft(2, narrow, &[&[], &[Cancel, Withdraw, Cancel, Withdraw]])).live(2)),
+    );
     /// Raft, bounded delays; a learner's request sets a timer at the only voter
-    learner: verified(44, timely(with_a_learner(&[&[], &[Set]])).live(2).handling(TIMEOUT));
+    request_at_learner: verified(44, timely(with_a_learner(&[&[], &[Set]])).live(2).handling(TIMEOUT));
     /// the lock server and its client are two groups on Raft, of one and two replicas; bounded delays
     two_groups: verified(1_314, two_groups());
     /// two-phase commit on Raft, bounded delays; any of the coordinator's three replicas crashes, and nothing blocks
-    two_phase: verified(119_914, deciding(Layout::new().group(3).single()));
+    replicated_two_phase_commit: verified(119_914, deciding(Layout::new().group(3).single()));
     /// the lock server on Raft, bounded delays; the server releases the lock to a client; its leader may crash
-    central: verified(174_772, granting(protocols::lock(locks(1, timed), [(1, 2), (3, 1)])));
-    /// as `central`, but the client releases the lock and the server waits for it
-    central_release: verified(672_937, granting(protocols::lock(locks(1, timed), [(1, 1), (3, 2)]))).slow();
+    replicated_lock_server: verified(174_772, granting(protocols::lock(locks(1, timed), [(1, 2), (3, 1)])));
+    /// as `replicated_lock_server`, but the client releases the lock and the server waits for it
+    replicated_lock_server_release: verified(
+        672_937, granting(protocols::lock(locks(1, timed), [(1, 1), (3, 2)])),
+    ).slow();
     /// three replicas on Raft with snapshots, every kind of input, and all faults
-    everything: endless(skipping(hostile(on_raft(3, compacting, EVERYTHING))).handling(TIMEOUT));
-    /// as `everything`, on Multi-Paxos
-    everything_on_multi_paxos: endless(skipping(hostile(on_multi_paxos(3, false, EVERYTHING))).handling(TIMEOUT));
+    raft_with_all_faults: endless(skipping(hostile(on_raft(3, compacting, EVERYTHING))).handling(TIMEOUT));
+    /// as `raft_with_all_faults`, on Multi-Paxos
+    multi_paxos_with_all_faults: endless(skipping(hostile(on_multi_paxos(3, false, EVERYTHING))).handling(TIMEOUT));
     /// two-phase commit with two participants on Raft with snapshots, and all faults
-    two_phase_with_all_faults: endless(hostile(protocols::commit(Layout::new().group(3).singles(2), compacting)));
+    two_phase_commit_with_all_faults: endless(
+        hostile(protocols::commit(Layout::new().group(3).singles(2), compacting)),
+    );
     /// the lock server on Raft with snapshots, ten entries, and all faults
-    central_with_all_faults: endless(hostile(protocols::lock(locks(2, compacting), [(3, 10), (4, 10)])));
+    lock_server_with_all_faults: endless(hostile(protocols::lock(locks(2, compacting), [(3, 10), (4, 10)])));
     /// ideal log, reliable network: expects that a message is lost when the leader changes
-    lost_message: violated(94, "the ping is answered", 6, answered(ideal(2, true, &[&[], &[], &[], &[Ping]])));
+    leader_change_loses_message: violated(
+        94, "the ping is answered", 6, answered(ideal(2, true, &[&[], &[], &[], &[Ping]])),
+    );
     /// ideal log, reliable network: expects that a message is duplicated when the leader changes
-    repeated_message: violated(
+    leader_change_duplicates_message: violated(
         170,
         "the ping is answered at most once",
         11,
         answered_once(ideal(2, true, &[&[], &[], &[], &[Ping]])),
     );
-    /// as `two_phase`, with an unreplicated coordinator: expects that the participant blocks
-    unreplicated: violated(75, "everyone decides", 5, deciding(Layout::new().singles(2)));
+    /// as `replicated_two_phase_commit`, with an unreplicated coordinator: expects that the participant blocks
+    unreplicated_coordinator_blocks: violated(75, "termination (liveness)", 5, deciding(Layout::new().singles(2)));
     /// Raft, bounded delays: expects that a group stops when one of its two replicas crashes
-    no_majority: violated(
+    blocks_without_majority: violated(
         84,
         "every request, timer and choice is handled",
         4,
@@ -223,7 +241,7 @@ fn deciding(layout: Layout) -> System<Group<TwoPhase>, protocols::Outcomes> {
     timely(protocols::commit(layout, timed))
         .network(Network::fifo())
         .crash_stop(Faults::at_most(1).among(coordinator))
-        .eventually_always("everyone decides")
+        .eventually_always("termination (liveness)")
         .history(protocols::everyone_decides)
 }
 

@@ -135,7 +135,7 @@ pub fn safe<L: Log<Probe> + Durable>(nodes: Vec<Group<Probe, L>>, replicas: usiz
         .everything(move |View { processes, history, .. }| {
             !history.has_conflict && applied(processes, replicas).all(|inputs| history.agrees_with(inputs))
         })
-        .always("the inputs are a run of the actor alone")
+        .always("the inputs form a run of the unreplicated actor")
         .everything(move |View { processes, history, .. }| {
             applied(processes, replicas).all(|inputs| alone(inputs).is_some() && history.explains(inputs))
         })
@@ -173,7 +173,7 @@ impl<L: Log<Probe>> Properties for Probed<L> {
     }
 
     fn handling(self, input: Input) -> Self {
-        self.sometimes("the group handles the input of interest")
+        self.sometimes("the group handles the expected input")
             .history(move |history| history.indicated.values().any(|handled| *handled == input))
     }
 }

@@ -35,35 +35,35 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two members, either of which may crash; two writes and two reads
-    two: verified(4_438, settled(stopping(process, copy, TWO)));
+    one_of_two_members_crashes: verified(4_438, settled(stopping(process, copy, TWO)));
     /// three members, any two of which may crash; one write and two reads
-    three: verified(39_180, settled(stopping(process, copy, THREE)));
+    two_of_three_members_crash: verified(39_180, settled(stopping(process, copy, THREE)));
     /// two live members swap roles, and the client joins as a third
-    regrouped: verified(93_531, settled(changing(process, &[&[1, 0, 2]], TWO)));
+    roles_swap_and_member_joins: verified(93_531, settled(changing(process, &[&[1, 0, 2]], TWO)));
     /// a live member that serves no reads is removed from the view, and rejoins
-    returns: verified(10_111, settled(changing(process, &[&[0], &[0, 1]], READERS)));
+    removed_member_rejoins: verified(10_111, settled(changing(process, &[&[0], &[0, 1]], READERS)));
     /// the next primary restarts, is removed, and joins an older view through a retransmission
-    restarts: verified(191_654, safe(restarting(over_links(), &[&[0, 1], &[1, 0]])));
+    member_restarts_in_stale_view: verified(191_654, safe(restarting(over_links(), &[&[0, 1], &[1, 0]])));
     /// a client has two open writes while the members swap roles
     pipelined: verified(7_580, settled(scenarios::pipelined(process)));
     /// the members swap roles and swap back, so that one view change overtakes another
-    overtaken: verified(8_732, settled(scenarios::overtaken(process)));
+    overlapping_view_changes: verified(8_732, settled(scenarios::overtaken(process)));
     /// a new member gets up to three chunks, in a transfer that the next view may interrupt; then it leads
-    transfer: verified(632, settled(scenarios::transfer(process)));
+    state_transfer: verified(632, settled(scenarios::transfer(process)));
     /// a client restarts twice with an open call, and its next call completes
     client_restarts: verified(1_347, settled(scenarios::client_restarts(process)));
     /// the primary restarts, gets its replica back and leads again, and all calls complete
-    member_restarts: verified(745, settled(scenarios::member_restarts(process)));
+    primary_restarts: verified(745, settled(scenarios::member_restarts(process)));
     /// a view whose primary has lost its replica does not begin, and the next view completes all calls
-    empty_leader: verified(343, settled(scenarios::empty_leader(process)));
+    new_primary_has_no_state: verified(343, settled(scenarios::empty_leader(process)));
     /// a restarted primary of three members is removed before it learns of that, and serves no stale read
-    removed_reader: verified(1_334, settled(scenarios::removed_reader(process, &[2, 0, 1])));
+    restarted_primary_removed: verified(1_334, settled(scenarios::removed_reader(process, &[2, 0, 1])));
     /// a live primary is removed from the view: expects that it serves a stale read
-    live_primary: violated(446, "atomicity", 6, safe(changing(process, &[&[1]], READERS)));
+    removed_primary_stale_read: violated(446, "atomicity", 6, safe(changing(process, &[&[1]], READERS)));
     /// the primary of three members crashes, and both backups ask an arbitration server to take its place
-    arbitrated: verified(3_159, settled(failover::arbitrated()));
+    failover_by_arbiter: verified(3_159, settled(failover::arbitrated()));
     /// an arbitration server lets a readmitted backup become the primary only after it has the current state
-    readmitted: verified(65_051, settled(failover::readmitted()));
+    failover_to_readmitted_backup: verified(65_051, settled(failover::readmitted()));
     /// an arbitration server promotes a backup that falsely suspects the primary: expects a stale read (split brain)
     split_brain: violated(115, "atomicity", 5, safe(failover::split_brain()));
 }

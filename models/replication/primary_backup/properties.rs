@@ -74,9 +74,9 @@ pub fn in_views<S, A: Host<Member = State<Journal, S>>, H: Data>(system: System<
         .processes(|all| roles_match_views(&members(all)))
         .always("each command is applied at most once")
         .processes(|all| commands_are_applied_once(&members(all)))
-        .always("each replica of a view is a prefix of the first")
+        .always("each replica is a prefix of its view's first replica")
         .processes(|all| replicas_follow_the_first(&members(all)))
-        .always("a replica has the output of each pending command that it has applied")
+        .always("a replica keeps the outputs of pending commands")
         .processes(|all| pending_outputs_are_kept(&members(all)))
         .always("a replica discards the outputs of completed calls")
         .processes(|all| old_outputs_are_discarded(&members(all)))
@@ -84,7 +84,7 @@ pub fn in_views<S, A: Host<Member = State<Journal, S>>, H: Data>(system: System<
 
 /// Requires that the last view is completed. The links must be reliable.
 pub fn settling<S, A: Host<Member = State<Journal, S>>, H: Data>(system: System<A, H>) -> System<A, H> {
-    system.finally("all processes are in one view, with equal replicas and no pending call").processes(|all| {
+    system.finally("one view, equal replicas and no pending call").processes(|all| {
         let all = members(all);
         let view = &all[0].1.view;
         all.iter().all(|(id, state)| {
@@ -131,8 +131,8 @@ fn responses_wait_only_for_backups(all: &[Member<Primary<Journal>>]) -> bool {
 /// Adds all invariants of primary-backup replication.
 pub fn safe<A: Host<Member = State<Journal, Primary<Journal>>>, H: Data>(system: System<A, H>) -> System<A, H> {
     in_views(system)
-        .always("a backup has what the primary regards as acknowledged")
+        .always("a backup has every update recorded as acknowledged")
         .processes(|all| acknowledgments_are_true(&members(all)))
-        .always("a response is held only until every backup has acknowledged it")
+        .always("a response waits only for backup acknowledgments")
         .processes(|all| responses_wait_only_for_backups(&members(all)))
 }

@@ -45,24 +45,26 @@ const SECOND_TWICE: Scripts = &[&[Write(1)], &[Write(3), Write(2)], &[Read]];
 
 systems! {
     /// two processes update, a third scans, and a fourth hosts the base registers; a writer may crash
-    once: verified(10_211, checked(asking(group(3), ONCE)).crash_stop(Faults::at_most(1).among([0])));
+    two_writers_one_scanner: verified(
+        10_211, checked(asking(group(3), ONCE)).crash_stop(Faults::at_most(1).among([0])),
+    );
     /// one writer updates twice, so that a scan may borrow its view
-    borrowing: verified(57_409, checked(asking(group(3), TWICE)));
+    scan_borrows_view: verified(57_409, checked(asking(group(3), TWICE)));
     /// the second writer updates twice, so that a scan may borrow its view; the first hosts the base registers
-    second_writer: verified(11_028, checked(asking(group(0), SECOND_TWICE)));
+    scan_borrows_second_writers_view: verified(11_028, checked(asking(group(0), SECOND_TWICE)));
     /// both writers update and scan, and one may crash: the other's operations eventually complete
-    writers_scan: verified(1_788, writers_scan());
+    writers_also_scan: verified(1_788, writers_scan());
     /// requests arrive while another is pending
-    hurried: verified(150, hurried());
+    overlapping_requests: verified(150, hurried());
     /// one writer updates repeatedly: a scan still completes within three collects
-    wait_free: verified(504, wait_free());
+    wait_free_scan: verified(504, wait_free());
     /// a process that is not a writer refuses an update, and scans twice
-    no_writer: verified(20, checked(asking(group(3), &[&[], &[], &[Write(1), Read, Read]])));
+    write_by_reader: verified(20, checked(asking(group(3), &[&[], &[], &[Write(1), Read, Read]])));
     /// two processes over ABD registers: one updates and one scans
-    on_abd: verified(203, on_abd());
+    over_abd_registers: verified(203, on_abd());
     /// the host of the base registers crashes: expects that an operation never completes
-    memory_stops: violated(
-        25, "operations end", 3, checked(asking(group(3), PAIR)).crash_stop(Faults::at_most(1).among([3])),
+    memory_host_crashes: violated(
+        25, "termination", 3, checked(asking(group(3), PAIR)).crash_stop(Faults::at_most(1).among([3])),
     );
 }
 
@@ -162,9 +164,9 @@ fn linearizable<A: Scanning>(
         .everything(move |view| {
             !view.history.is_idle() || view.processes.states().all(|(_, state)| layer(state).request.is_none())
         })
-        .finally("operations end")
+        .finally("termination")
         .history(HistoryChecker::is_idle)
-        .sometimes("an operation is under way")
+        .sometimes("an operation is pending")
         .history(|judge| !judge.is_idle())
 }
 
@@ -189,7 +191,7 @@ fn on_abd() -> System<impl Scanning, Linearizable<Memory>> {
 fn writers_scan() -> System<Process, Linearizable<Memory>> {
     checked(asking(group(3), &[&[Write(1), Read], &[Read, Write(2)]]))
         .crash_stop(Faults::at_most(1).among([0]))
-        .without_property("operations end")
+        .without_property("termination")
         .leads_to(EVENTUALLY, history(|judge: &Linearizable<_>| !judge.is_idle()), history(HistoryChecker::is_idle))
 }
 
@@ -202,6 +204,6 @@ fn wait_free() -> System<Process, Linearizable<Memory>> {
     checked(asking(group(0), &[&[Write(1), Write(2), Write(3), Write(4)], &[Read]]))
         .always("a scan takes three collects at most")
         .processes(move |p| p.get(Id::from(1)).state().is_some_and(|state| state.layer.accesses <= reads))
-        .sometimes("it takes three")
+        .sometimes("a scan takes three collects")
         .processes(move |p| p.get(Id::from(1)).state().is_some_and(|state| state.layer.accesses == reads))
 }

@@ -33,37 +33,39 @@ systems! {
     /// two processes write different words of one page at the same time, under different locks
     false_sharing: verified(183, checked(runs::false_sharing(Lazy::new)));
     /// each of two processes keeps its own word while the other's diffs of the same page are collected
-    own_words: verified(2_299, checked(runs::own_words(collecting)));
+    local_writes_survive_diffs: verified(2_299, checked(runs::own_words(collecting)));
     /// three processes share two words, and a message carries only one
     small_messages: verified(344, checked(runs::small_messages(Lazy::new)));
     /// words on both sides of page boundaries are overwritten and restored, and a message carries part of a page
     page_boundaries: verified(142, checked(runs::page_boundaries(Lazy::new)));
     /// three processes queue for two locks, which one of them holds together
-    two_queues: verified(1_594, checked(runs::two_queues(Lazy::new)));
+    two_contended_locks: verified(1_594, checked(runs::two_queues(Lazy::new)));
     /// the source's example 8.1: a pointer passes through two locks, and its target reads 7
-    example: verified(534, checked(runs::example(Lazy::new)));
+    pointer_through_two_locks: verified(534, checked(runs::example(Lazy::new)));
     /// two processes write one word under different locks, and agree on it when they have both diffs
-    racing: verified(156, checked(racing()));
+    data_race: verified(156, checked(racing()));
     /// requests are queued, and invalid ones are refused
     pipelined: verified(207, checked(runs::pipelined(Lazy::new)));
     /// a single process collects its diffs without messages
-    alone: verified(5, checked(collected(runs::alone(collecting))));
+    one_process: verified(5, checked(collected(runs::alone(collecting))));
     /// the programs of `false_sharing`, with a garbage collection after each diff
-    collects: verified(21_065, checked(collected(runs::false_sharing(collecting))));
+    garbage_collection: verified(21_065, checked(collected(runs::false_sharing(collecting))));
     /// a process collects twice while a second takes the lock, and a third has only the collections
-    collects_three: verified(2_411, checked(collected(race_free(collecting(Config::new(3).max_message_bytes(0)), TWICE))));
+    gc_three_processes: verified(
+        2_411, checked(collected(race_free(collecting(Config::new(3).max_message_bytes(0)), TWICE))),
+    );
     /// two processes collect at the same time, and a third fetches the diffs of both, one word at a time
-    two_collectors: verified(
+    concurrent_gc: verified(
         4_454, checked(collected(race_free(collecting(Config::new(3).max_message_bytes(0)), TWO_AUTHORS))),
     );
     /// any one of three processes may crash: completed operations are release consistent
-    stops: verified(1_344, checked(runs::stops(Lazy::new)));
+    crash: verified(1_344, checked(runs::stops(Lazy::new)));
     /// a process that uses no lock crashes during a collection: the others finish
-    bystander_stops: verified(431, checked(runs::one_stops(collecting, 2)));
+    bystander_crashes: verified(431, checked(runs::one_stops(collecting, 2)));
     /// a process reads without the lock: expects a stale value
-    stale_read: violated(10, "reads are fresh", 3, checked(runs::stale_read(Lazy::new)));
+    stale_read: violated(10, "no stale read", 3, checked(runs::stale_read(Lazy::new)));
     /// a process never acquires the lock: expects that it never gets the write
-    stays_stale: violated(10, "copies converge", 4, checked(stays_stale()));
+    stale_forever_without_acquire: violated(10, "replicas converge", 4, checked(stays_stale()));
     /// two processes write and read without locks: expects that each misses the other's write
     store_buffering: violated(11, "sequential consistency", 4, checked(runs::store_buffering(Lazy::new)));
     /// a process reads without locks during a collection: expects that it sees a write, but not an earlier one
@@ -71,9 +73,9 @@ systems! {
     /// two processes acquire two locks in opposite orders: expects a deadlock
     deadlock: violated(56, "termination", 6, checked(runs::deadlock(Lazy::new)));
     /// the last holder of a lock crashes: expects that an acquire never completes
-    holder_stops: violated(65, "termination", 4, checked(runs::one_stops(Lazy::new, 1)));
+    holder_crashes: violated(65, "termination", 4, checked(runs::one_stops(Lazy::new, 1)));
     /// a process that uses no lock crashes: expects that diffs are kept forever
-    collection_stops: violated(431, "all diffs are discarded", 11, checked(collected(runs::one_stops(collecting, 2))));
+    crash_blocks_gc: violated(431, "all diffs are discarded", 11, checked(collected(runs::one_stops(collecting, 2))));
 }
 
 const TWICE: Programs = &[
@@ -109,7 +111,7 @@ fn checked(system: System<Lazy, Run>) -> System<Lazy, Run> {
     with_locks(system, lock_state)
         .always("no needed diff is discarded")
         .processes(move |all| all.states().all(|(_, one)| all.states().all(|(_, other)| can_serve(one, other))))
-        .always("same diffs, same memory")
+        .always("processes with the same diffs have the same memory")
         .processes(|all| {
             let clean = || all.states().map(|(_, state)| state).filter(|state| !has_unreleased_writes(state));
             let words =
@@ -141,7 +143,7 @@ fn racing() -> System<Lazy, Run> {
 
 fn stays_stale() -> System<Lazy, Run> {
     system(Lazy::new(Config::new(2)), runs::UNLOCKED)
-        .finally("copies converge")
+        .finally("replicas converge")
         .processes(|all| all.states().all(|(_, state)| word(state) == Some(1)))
 }
 

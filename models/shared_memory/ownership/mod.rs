@@ -33,22 +33,22 @@ const ALL: Scripts = &[&[Write(1), Read], &[Write(2), Read], &[Read, Read]];
 
 systems! {
     /// three processes read one variable, and two write it
-    three: verified(2_325, doing(checked::<3>(0), ALL).firings(0));
+    three_processes: verified(2_325, doing(checked::<3>(0), ALL).firings(0));
     /// one process writes a variable and two read it; each may write the page's other variable at any time
     false_sharing: verified(21_015, doing(checked::<3>(2), TWO_READERS));
     /// two processes queue their accesses and write both variables: all accesses eventually complete
     pipelined: verified(13_271, live(pipelined()));
     /// any one of three processes may crash: completed operations are atomic
-    stops: verified(
-        5_833, doing(checked::<3>(0), ALL).firings(0).without_property("operations end").crash_stop(1),
+    crash: verified(
+        5_833, doing(checked::<3>(0), ALL).firings(0).without_property("termination").crash_stop(1),
     );
     /// the writer crashes while it owns the page: expects that a read never completes
-    owner_stops: violated(
-        33, "operations end", 4,
+    owner_crashes: violated(
+        33, "termination", 4,
         doing(checked::<2>(1), PAIR).firings(0).crash_stop(Faults::at_most(1).among([0])),
     );
     /// a process replaces a manager that is still up: expects that a read misses a write
-    two_managers: violated(11, "atomicity", 4, doing(atomic(group([0, 1])), PAIR).firings(0));
+    split_brain: violated(11, "atomicity", 4, doing(atomic(group([0, 1])), PAIR).firings(0));
 }
 
 /// Uses the variable x as a register, and writes y when a timer runs out. Variables that are each atomic are so
@@ -129,7 +129,7 @@ fn invariants(system: System<Process, Atomic>, manager: Id) -> System<Process, A
             _ => true,
         })
     })
-    .finally("no access or page fault is left unless a process crashes")
+    .finally("accesses and page faults complete if no process crashes")
     .processes(|p| {
         p.states().count() < p.count()
             || p.states().all(|(_, state)| state.below.accesses.is_empty() && state.below.faults.is_empty())

@@ -154,7 +154,7 @@ pub fn with_locks<A: Releasing>(
 ) -> System<A, Run> {
     let config = Config::new(system.process_count());
     system
-        .always("each lock is at one process at most")
+        .always("each lock has at most one owner")
         .processes(move |all| {
             (0..LOCKS as Lock).all(|lock| {
                 let states = all.states().map(|(id, process)| state(process, &config, id, lock));

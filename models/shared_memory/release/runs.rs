@@ -116,7 +116,7 @@ pub fn two_queues<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> 
 pub fn example<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
     let prints = |run: &Run| run.reads[1] == [Some(POINTER)] && matches!(run.reads[2][..], [Some(POINTER), _]);
     sequential_without_races(system(new(Config::new(3).page_words(NonZeroU64::MIN)), EXAMPLE))
-        .always("prints 7")
+        .always("the reader sees the value behind the pointer")
         .given(history(prints))
         .history(move |run| !prints(run) || run.reads[2][1] == Some(7))
 }
@@ -155,7 +155,7 @@ pub fn one_stops<A: Releasing + Clone>(new: fn(Config) -> A, crashing: usize) ->
 
 /// Runs [`UNLOCKED`], and claims that every read returns the latest write.
 pub fn stale_read<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
-    system(new(Config::new(2)), UNLOCKED).always("reads are fresh").history(|run| !run.has_stale_read)
+    system(new(Config::new(2)), UNLOCKED).always("no stale read").history(|run| !run.has_stale_read)
 }
 
 /// Each process writes one word and then reads the other, without locks. In any sequential order, one read finds a

@@ -28,23 +28,23 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// a single process, whose snapshot is its own state
-    alone: verified(2, system(group([1]), 1, [0]).network(Network::fifo()));
+    one_process: verified(2, system(group([1]), 1, [0]).network(Network::fifo()));
     /// two processes without coins exchange only markers
-    idle: verified(4, system(group([0, 0]), 0, [0]).network(Network::fifo()));
+    markers_only: verified(4, system(group([0, 0]), 0, [0]).network(Network::fifo()));
     /// two processes with one coin each, and one snapshot
-    two: verified(155, late(system(group([1, 1]), 2, [0]).network(Network::fifo())));
+    two_processes: verified(155, late(system(group([1, 1]), 2, [0]).network(Network::fifo())));
     /// three processes and two coins
-    three: verified(7_324, late(system(group([1, 1, 0]), 2, [0]).network(Network::fifo())));
+    three_processes: verified(7_324, late(system(group([1, 1, 0]), 2, [0]).network(Network::fifo())));
     /// both processes start a snapshot
-    both: verified(304, late(system(group([1, 0]), 1, [0, 1]).network(Network::fifo())));
+    two_initiators: verified(304, late(system(group([1, 0]), 1, [0, 1]).network(Network::fifo())));
     /// two of three processes start a snapshot, so that their markers overlap on every link
-    overlapping: verified(60_220, system(group([1, 0, 0]), 1, [0, 1]).network(Network::fifo()));
+    three_processes_two_initiators: verified(60_220, system(group([1, 0, 0]), 1, [0, 1]).network(Network::fifo()));
     /// one process starts two snapshots
-    twice: verified(172, late(system(group([1, 0]), 1, [0, 0]).network(Network::fifo())));
+    two_snapshots: verified(172, late(system(group([1, 0]), 1, [0, 0]).network(Network::fifo())));
     /// a process is asked to pay, and chooses the recipient
-    asked: verified(2_602, paying(system(group([1, 0, 0]), 1, [1]).network(Network::fifo())));
+    application_request: verified(2_602, paying(system(group([1, 0, 0]), 1, [1]).network(Network::fifo())));
     /// links reorder messages: expects that a coin and a marker overtake each other
-    any_links: violated(82, "consistency", 4, system(group([1, 1]), 2, [0]));
+    reordering_breaks_consistency: violated(82, "consistency", 4, system(group([1, 1]), 2, [0]));
 }
 
 /// Process 0 is asked to pay. It pays the next one by itself; the other one only if it is asked.

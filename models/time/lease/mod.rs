@@ -29,7 +29,7 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes besides the grantor want the lease
-    two_holders: verified(8_687, served(2, alternating(system(4, 12, [IDLE, wants(0..3), EAGER]))));
+    two_contenders: verified(8_687, served(2, alternating(system(4, 12, [IDLE, wants(0..3), EAGER]))));
     /// the grantor holds the lease and releases it, and the other process gets it
     handover: verified(250, served(1, alternating(system(4, 10, [wants(0..3), EAGER]))));
     /// the lower bounds of both clocks are a tick behind
@@ -39,7 +39,7 @@ systems! {
     /// the holder may crash, and the grantor's own application takes over
     holder_crashes: verified(1_321, served(0, alternating(crashing(1, system(3, 10, [LATE, wants(0..3)])))));
     /// a message is lost, and one is duplicated
-    lossy: verified(10_067, served(1, alternating(system(4, 15, [wants(0..3), EAGER]).network(lossy()))));
+    message_loss: verified(10_067, served(1, alternating(system(4, 15, [wants(0..3), EAGER]).network(lossy()))));
     /// any message may be lost, so a lease may expire although its holder wants it; safety only
     renewals_lost: verified(1_283, alternating(system(4, 7, [leading(LATE), lagging(EAGER)]).network(any_loss())));
     /// the grantor restarts while it or the other process holds the lease
@@ -49,18 +49,18 @@ systems! {
     /// two processes wait while the grantor holds the lease: the one that has waited longer gets it
     two_waiters: verified(863, in_order(system(4, 10, [wants(0..3), EAGER, LATE])));
     /// the grantor's readings become invalid while the other process holds the lease
-    broken_grantor: verified(161, served(1, holding(system(5, 6, [Host { broken: 3, ..LATE }, EAGER]))));
+    grantor_clock_fails: verified(161, served(1, holding(system(5, 6, [Host { broken: 3, ..LATE }, EAGER]))));
     /// the holder's readings become invalid, and the grantor's own application takes over
-    broken_holder: verified(381, served(0, alternating(system(5, 12, [LATE, Host { broken: 4, ..wants(0..9) }]))));
+    holder_clock_fails: verified(381, served(0, alternating(system(5, 12, [LATE, Host { broken: 4, ..wants(0..9) }]))));
     /// the holder's clock is further behind than it says: expects two holders
-    wrong_clock: violated(91, EXCLUSION, 16, system(3, 6, [LATE, Host { hidden_lag: 3, ..EAGER }]));
+    two_holders_with_wrong_clock: violated(91, EXCLUSION, 16, system(3, 6, [LATE, Host { hidden_lag: 3, ..EAGER }]));
     /// a holder pauses before it acts: expects that it acts after its successor, so the resource needs a fence
-    paused_holder: violated(167, "actions are in the order of their tokens", 26,
+    stale_action_without_fencing: violated(167, "actions follow fencing token order", 26,
         unfenced(system(3, 8, [pausing(wants(0..3)), pausing(EAGER)])));
     /// the holder keeps renewing: expects that the grantor's own application never gets the lease
     starvation: violated(752, SERVED, 48, served(0, system(9, 13, [LATE, EAGER])));
     /// the grantor crashes: expects that no process gets the lease
-    grantor_stops: violated(582, SERVED, 11, served(1, crashing(0, system(4, 5, [IDLE, EAGER]))));
+    grantor_crash_blocks: violated(582, SERVED, 11, served(1, crashing(0, system(4, 5, [IDLE, EAGER]))));
 }
 
 const EXCLUSION: &str = "at most one process holds the lease";
@@ -136,10 +136,10 @@ fn system(term: u32, horizon: u32, hosts: impl IntoIterator<Item = Host>) -> Lea
         .observing(History::default(), |history: &mut History, seen| history.observe(seen))
         .always(EXCLUSION)
         .history(|history| history.holding.len() <= 1)
-        .always("tokens increase from holder to holder")
+        .always("fencing tokens increase")
         .history(|history| !history.is_token_stale)
         .durable(|state, saved| state.below.granted == saved.and_then(|saved| saved.below.as_deref().copied()))
-        .always("the grantor's last grant covers every grant that was received")
+        .always("the last saved grant covers every received grant")
         .processes(|processes| {
             let saved = processes.get(Id::from(0)).storage.as_ref().and_then(|saved| saved.below.as_deref());
             processes.states().all(|(id, state)| {
@@ -156,7 +156,7 @@ fn system(term: u32, horizon: u32, hosts: impl IntoIterator<Item = Host>) -> Lea
             let mut grants = view.processes.states().filter_map(|(_, state)| state.below.granted);
             grants.all(|(_, grant)| grant.lease.expires() <= (now(&view) + term) * TICK)
         })
-        .always("a process waits once, and only at the grantor")
+        .always("only the grantor queues requests, without duplicates")
         .processes(|processes| {
             processes.states().all(|(id, state)| {
                 let waiting = &state.below.waiting;
@@ -191,7 +191,7 @@ fn served(process: usize, system: Lease) -> Lease {
 }
 
 fn uninterrupted(system: Lease) -> Lease {
-    holding(system).always("the holder keeps the lease and its token while its clock runs").everything(|view| {
+    holding(system).always("a running holder keeps the lease and its token").everything(|view| {
         let is_running = view.processes.get(Id::from(1)).timers.iter().next().is_some();
         view.history
             .last
@@ -200,7 +200,7 @@ fn uninterrupted(system: Lease) -> Lease {
 }
 
 fn unfenced(system: Lease) -> Lease {
-    system.always("actions are in the order of their tokens").history(|history| !history.is_fenced_off)
+    system.always("actions follow fencing token order").history(|history| !history.is_fenced_off)
 }
 
 /// Returns the true time: the largest number of ticks that a process has counted.

@@ -35,7 +35,7 @@ systems! {
     /// one of three servers is a second ahead
     falseticker: verified(10_952, outvoting(live(Setup::new(&[40, -40, 1_000]).system())));
     /// one of three servers is wrong by so little that it agrees with a correct one
-    near_falseticker: verified(3_024, Setup { horizon: 2, ..Setup::new(&[40, -40, 150]) }.system());
+    falseticker_with_small_error: verified(3_024, Setup { horizon: 2, ..Setup::new(&[40, -40, 150]) }.system());
     /// two of five servers are wrong, and agree with each other
     two_falsetickers: verified(24_615, Setup { horizon: 1, ..Setup::new(&[40, -40, 0, 150, 150]) }.system());
     /// one of three servers may send either of two wrong times, at any moment
@@ -43,9 +43,9 @@ systems! {
     /// one of three servers crashes
     server_crashes: verified(17_490, live(crashing(3, Setup::new(&[40, -40, 0]).system())));
     /// a message is lost, and one is duplicated
-    lossy: verified(15_325, live(Setup { poll: 3, horizon: 7, ..Setup::new(&[40]) }.system().network(lossy())));
+    message_loss: verified(15_325, live(Setup { poll: 3, horizon: 7, ..Setup::new(&[40]) }.system().network(lossy())));
     /// the server starts with a wrong time and stratum 0
-    stratum_zero: verified(3_494, live(Setup { ready: 3, ..Setup::repeating(&[40]) }.system()));
+    unsynchronized_server: verified(3_494, live(Setup { ready: 3, ..Setup::repeating(&[40]) }.system()));
     /// the client restarts, and its clock begins again; an earlier response may still arrive
     client_restarts: verified(943, restarting(1, Setup::new(&[-40]).system()));
     /// as `client_restarts`, with two restarts
@@ -53,13 +53,15 @@ systems! {
     /// two servers, so a majority is both of them
     two_servers: verified(942, live(Setup::new(&[40, -40]).system()));
     /// two of three servers are a second ahead: expects an interval without the true time
-    wrong_majority: violated(542, CONTAINED, 8, Setup { horizon: 2, ..Setup::new(&[0, 1_000, 1_000]) }.system());
+    falseticker_majority_wrong_time: violated(
+        542, CONTAINED, 8, Setup { horizon: 2, ..Setup::new(&[0, 1_000, 1_000]) }.system(),
+    );
     /// the client's clock drifts more than configured: expects an interval without the true time
-    excessive_drift: violated(86, CONTAINED, 13, Setup { rate: 50, ..Setup::new(&[0]) }.system());
+    excessive_drift_wrong_time: violated(86, CONTAINED, 13, Setup { rate: 50, ..Setup::new(&[0]) }.system());
     /// the client's clock is stepped: expects that it runs backward
-    backward_step: violated(23, "the clock never runs backward", 5, monotonic(Setup::new(&[-1_000]).bare()));
+    clock_steps_backward: violated(23, "the clock never runs backward", 5, monotonic(Setup::new(&[-1_000]).bare()));
     /// one of two servers crashes: expects that the client never knows the time
-    no_majority: violated(1_504, SYNCHRONIZED, 15, live(crashing(2, Setup::new(&[0, 0]).system())));
+    unsynchronized_without_majority: violated(1_504, SYNCHRONIZED, 15, live(crashing(2, Setup::new(&[0, 0]).system())));
 }
 
 const CONTAINED: &str = "the interval contains the true time";
@@ -121,11 +123,11 @@ impl<'a> Setup<'a> {
             })
             .always("each start of the client has a new incarnation")
             .everything(|view| client(&view).is_none_or(|(_, it)| it.incarnation == u64::from(view.spent.crashes)))
-            .always("an interval rests on samples from a majority")
+            .always("an interval is based on samples from a majority")
             .everything(move |view| {
                 client(&view).is_none_or(|(host, client)| host.time.is_none() || 2 * client.samples.len() > servers)
             })
-            .always("the clock is less than a step away from the interval")
+            .always("the clock is within the step threshold of the interval")
             .everything(|view| time(&view).is_none_or(|time| time.reading.overlaps(Reading::around(time.clock, STEP))))
             .always("the client is one stratum below its servers")
             .everything(|view| time(&view).is_none_or(|time| time.stratum == 2))

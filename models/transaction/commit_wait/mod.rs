@@ -34,29 +34,31 @@ pub fn algorithm() -> Algorithm {
 systems! {
     /// two shards write their own keys without communicating: a transaction that starts after another ends has the
     /// larger timestamp
-    stamps: verified(1_963, stamps());
+    timestamps_respect_real_time: verified(1_963, stamps());
     /// both shards write their own keys, and one first reads both keys
-    snapshot: verified(6_805, timed(0, vec![vec![write(0, 1)], vec![read(), write(1, 2)]]));
+    snapshot_read: verified(6_805, timed(0, vec![vec![write(0, 1)], vec![read(), write(1, 2)]]));
     /// one shard writes the two keys in turn, and the other reads both
-    two_writes: verified(14_619, timed(0, vec![vec![read()], vec![write(0, 1), write(1, 2)]]));
+    snapshot_during_two_writes: verified(14_619, timed(0, vec![vec![read()], vec![write(0, 1), write(1, 2)]]));
     /// both shards write a key if it is empty, and one then reads it
-    lost_update: verified(8_683, timed(0, lost_update()));
-    /// as `two_writes`, and either shard may crash: completed transactions are strictly serializable
-    stops: verified(
+    no_lost_update: verified(8_683, timed(0, lost_update()));
+    /// as `snapshot_during_two_writes`, and either shard may crash: completed transactions are strictly serializable
+    crash: verified(
         21_197, ticking(serializable(group(0), vec![vec![read()], vec![write(0, 1), write(1, 2)]])).crash_stop(1),
     );
     /// one client has three open transactions on two keys of a shard, and removes a key; another reads both shards
     two_keys: verified(2_998, two_keys());
     /// two clients write a key if it is empty, and the smaller timestamp may arrive last; a third reads the key
-    late_write: verified(399, late_write());
+    writes_out_of_timestamp_order: verified(399, late_write());
     /// a snapshot reads an old and a new version on one shard, and a later snapshot may have a smaller timestamp
-    two_versions: verified(1_255, two_versions());
+    snapshot_of_old_and_new_versions: verified(1_255, two_versions());
     /// a key is overwritten, versions are kept briefly, and a shard's reading goes back; a read may be late
-    retention: verified(2_865, retention());
+    old_versions_discarded: verified(2_865, retention());
     /// a transaction is refused if its reading ends before it begins, or if it writes and spans shards
-    refusals: verified(48, refusals());
+    invalid_requests: verified(48, refusals());
     /// a clock lags by more than its error bound: expects that a read misses a completed write
-    wrong_clock: violated(2_119, "strict serializability", 15, timed(2, vec![vec![write(0, 1)], vec![read()]]));
+    clock_error_stale_read: violated(
+        2_119, "strict serializability", 15, timed(2, vec![vec![write(0, 1)], vec![read()]]),
+    );
 }
 
 type Request = Either<Submit, Reading>;
@@ -117,7 +119,7 @@ fn states(processes: Processes<'_, Process>) -> impl Iterator<Item = &State<usiz
 /// Adds the invariants of every system.
 fn invariants<H: Data>(system: System<Process, H>) -> System<Process, H> {
     system
-        .always("a later write gets a larger timestamp than every version")
+        .always("a new write's timestamp exceeds all stored versions")
         .processes(|processes| {
             states(processes).all(|state| state.keys.values().all(|all| all.at(Duration::MAX) == all.at(state.closed)))
         })
@@ -134,13 +136,15 @@ fn scripted(workload: Workload, reasons: &'static [Abort]) -> System<Process, Ou
         .drive(system)
         .always("a transaction aborts only for an expected reason")
         .history(move |outcomes| outcomes.aborts.iter().all(|abort| reasons.contains(abort)))
-        .finally("every transaction ends, and nothing is left over")
+        .finally("every transaction terminates and leaves no state")
         .everything(|view| {
             view.history.judge.is_idle() && states(view.processes).all(|it| it.open.is_empty() && it.held.is_empty())
         });
     match reasons.len() {
         0 => system,
-        all => system.sometimes("each expected reason occurs").history(move |outcomes| outcomes.aborts.len() == all),
+        all => {
+            system.sometimes("each expected abort reason occurs").history(move |outcomes| outcomes.aborts.len() == all)
+        }
     }
 }
 
@@ -180,7 +184,7 @@ fn refusals() -> System<Process, Outcomes> {
 }
 
 fn timed(behind: u32, scripts: Scripts) -> System<Process, Outcomes> {
-    ticking(serializable(group(behind), scripts)).eventually_always("termination, while the clocks go on").everything(
+    ticking(serializable(group(behind), scripts)).eventually_always("termination while the clocks advance").everything(
         |view| {
             let mut held = view.processes.states().flat_map(|(_, state)| &state.below.below.held);
             view.history.judge.is_idle() || held.any(|(stamp, ..)| *stamp >= Some(TICKS * TICK))
@@ -201,8 +205,8 @@ fn stamps() -> System<Process, [(Option<Duration>, Option<Duration>); 2]> {
         },
     );
     ticking(system)
-        .always("stamps keep real time")
+        .always("timestamps respect real time")
         .history(|stamps| stamps.iter().all(|(before, own)| own.is_none() || before < own))
-        .sometimes("one commits after the other")
+        .sometimes("one transaction commits after another")
         .history(|stamps| stamps.iter().any(|(before, own)| before.is_some() && own.is_some()))
 }

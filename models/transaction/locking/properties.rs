@@ -118,7 +118,7 @@ pub fn invariants<A: Sharding, H: Data>(system: System<A, H>) -> System<A, H> {
                 prepared.values().all(|part| part.find(|key| values.get(key).copied()).is_ok())
             })
         })
-        .always("a part waits only for an earlier one that conflicts")
+        .always("a transaction waits only for an earlier conflicting one")
         .processes(|processes| {
             processes.states().all(|(_, state)| {
                 let State { shard, waiting, .. } = A::layer(state);
@@ -126,7 +126,7 @@ pub fn invariants<A: Sharding, H: Data>(system: System<A, H>) -> System<A, H> {
                 (0..waiting.len()).all(|at| earlier(at).any(|other| conflict(other, &waiting[at].1)))
             })
         })
-        .always("an idle shard keeps nothing of past transactions")
+        .always("an idle shard keeps no state of past transactions")
         .processes(|processes| {
             processes.states().all(|(id, state)| !is_idle(&A::layer(state)) || A::has_no_other_state(id, state))
         })
@@ -151,13 +151,13 @@ pub fn checked<A: Sharding + Transacting>(actors: Vec<A>, scripts: Scripts) -> S
 
 /// Adds that in a quiescent state all transactions have ended, and no lock or queue entry remains.
 pub fn ending<A: Sharding>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    terminating(system).finally("nothing is left over").processes(are_idle)
+    terminating(system).finally("no lock or transaction state remains").processes(are_idle)
 }
 
 /// Adds that in every fair run all transactions end, and then no lock or queue entry remains.
 pub fn live<A: Sharding>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
-        .eventually_always("every transaction ends")
+        .eventually_always("termination (liveness)")
         .history(|outcomes| outcomes.judge.is_idle())
         .eventually_always("every lock is released")
         .processes(are_idle)

@@ -74,7 +74,7 @@ impl Heard {
 
 /// The coordinator retains one outcome.
 pub fn forgetting() -> System<Reporting, Heard> {
-    asking(AtOnce, 1, None).sometimes("an outcome is forgotten").history(|heard| heard.has(1, Status::Forgotten))
+    asking(AtOnce, 1, None).sometimes("an outcome is discarded").history(|heard| heard.has(1, Status::Forgotten))
 }
 
 /// Each transaction writes its number to a key of its own on each shard. The second one expects its key on shard 1
@@ -114,18 +114,18 @@ pub fn asking(control: Locking, retention: usize, expected: Option<u8>) -> Syste
             _ => {}
         });
     invariants(system)
-        .always("a transaction that has ended does not run again")
+        .always("a finished transaction does not run again")
         .history(|heard| !heard.is_revived)
         .always("the latest outcomes are retained")
         .history(move |heard| !heard.has(2, Status::Forgotten) && (retention < 2 || !heard.has(1, Status::Forgotten)))
-        .always("the status is true")
+        .always("the reported status matches the shard's state")
         .everything(|view| {
             view.processes.states().all(|(_, state)| view.history.agrees_with(state.below.layer.shard()))
         })
-        .sometimes("both transactions end")
+        .sometimes("both transactions finish")
         .history(|heard| heard.ended.len() == 2)
-        .sometimes("a commit is learned by asking")
+        .sometimes("a status query reveals a commit")
         .history(|heard| heard.has_only_by_asking(Status::Committed))
-        .sometimes("an abort is learned by asking")
+        .sometimes("a status query reveals an abort")
         .history(|heard| heard.has_only_by_asking(Status::Aborted))
 }

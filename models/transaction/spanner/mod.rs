@@ -35,47 +35,47 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two clients write to different shards, and no message connects them: the later one gets the larger timestamp
-    timestamps: verified(
+    timestamps_respect_real_time: verified(
         58,
         calm(2, &[&[update(&[], &[0], &[4])], &[update(&[], &[1], &[2, 4, 6])]])
             .strict()
             .progressing(false)
-            .sometimes("one commits after the other")
+            .sometimes("one transaction commits after another")
             .history(|history| {
                 history.entries.values().any(|it| it.is_clock_right && it.ended.is_some() && !it.floor.is_zero())
             }),
     );
     /// three clients read and write one key
-    lost_update: verified(
+    no_lost_update: verified(
         2_809,
         calm(1, &[&[update(&[0], &[0], &[4])], &[update(&[0], &[0], &[2])], &[update(&[0], &[0], &[2])]])
             .strict()
             .progressing(true),
     );
     /// each of two clients reads on one shard and writes on the other
-    write_skew: verified(
+    no_write_skew: verified(
         1_897, calm(2, &[&[update(&[0], &[1], &[4])], &[update(&[1], &[0], &[2])]]).strict().progressing(true),
     );
     /// two clients write on both shards, so each can be prepared on one and wait on the other
-    deadlock: verified(
+    no_deadlock: verified(
         1_607, calm(2, &[&[update(&[], &[0, 1], &[4])], &[update(&[], &[0, 1], &[2])]]).strict().progressing(true),
     );
     /// one client writes on both shards, and another reads both without locks, twice
-    snapshot: verified(
+    snapshot_read: verified(
         1_035,
         calm(2, &[&[update(&[], &[0, 1], &[4])], &[snapshot(&[0, 1], &[2, 6]), snapshot(&[0], &[2, 8])]])
             .strict_with_right_clocks()
             .progressing(false),
     );
-    /// as `write_skew`, and a third client reads both shards without locks
-    mixed: verified(
+    /// as `no_write_skew`, and a third client reads both shards without locks
+    snapshot_and_two_writers: verified(
         248_222,
         calm(2, &[&[update(&[0], &[1], &[4])], &[update(&[1], &[0], &[2, 6])], &[snapshot(&[0, 1], &[4, 8])]])
             .strict_with_right_clocks()
             .progressing(true),
     ).slow();
     /// a client crashes while it holds a read lock that another waits for, and nothing expires: a snapshot completes
-    lock_free: verified(
+    snapshot_not_blocked_by_locks: verified(
         736,
         single(1, &[&[update(&[0], &[0], &[2])], &[update(&[], &[0], &[2])], &[snapshot(&[0], &[6])]], None)
             .firings(0)
@@ -103,14 +103,14 @@ systems! {
             .strict_with_right_clocks(),
     );
     /// two replicas both believe that they lead, and one takes the lease from the other; a client writes and one reads
-    rival_leaders: verified(
+    lease_takeover: verified(
         7_498,
         replicated(1, &[0, 1], &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[16, LEASE + 6])]])
             .script(0, readings(&[10]))
             .strict_with_right_clocks(),
     );
     /// a follower serves a read in the past once the leader has advanced the safe time
-    follower: verified(
+    follower_read: verified(
         536,
         replicated(0, &[0], &[&[update(&[], &[0], &[2])], &[past(3, 1)]])
             .script(0, readings(&[2, 3]))
@@ -118,7 +118,7 @@ systems! {
             .terminating(),
     );
     /// a client may crash while it holds a lock; the lock expires, and a younger transaction commits
-    vanished: verified(
+    client_crashes_holding_lock: verified(
         2_289,
         single(1, &[&[update(&[0], &[0], &[2])], &[update(&[], &[0], &[40])]], PERIOD)
             .network(Network::unordered().copies(1))
@@ -130,7 +130,7 @@ systems! {
             .history(|history| history.has_error(|error| error == Error::Expired)),
     );
     /// a client may crash when only one of two shards has its commit request; the coordinator's timeout frees both
-    abandoned: verified(
+    client_crashes_during_commit: verified(
         4_967,
         single(2, &[&[update(&[], &[0, 1], &[2])]], PERIOD)
             .network(Network::unordered().copies(1))
@@ -141,7 +141,7 @@ systems! {
             .terminating(),
     );
     /// versions and outcomes are discarded while a read in the past and duplicates are in flight
-    garbage: verified(
+    garbage_collection: verified(
         2_503,
         single(1, &[&[update(&[], &[0], &[2]), update(&[], &[0], &[6])], &[past(3, 0)]], None)
             .network(Network::unordered().duplication(1))
@@ -151,11 +151,11 @@ systems! {
             .terminating()
             .sometimes("a read is too old")
             .history(|history| history.has_error(|error| matches!(error, Error::TooOld { .. })))
-            .eventually_always("one version remains")
+            .eventually_always("old versions and outcomes are garbage-collected")
             .processes(|processes| shards(processes).all(|it| it.versions() <= 1 && it.outcomes().count() == 0)),
     );
     /// the coordinator discards its outcomes while a participant is prepared; a message is lost
-    forgetting: verified(
+    coordinator_discards_outcomes: verified(
         11_551,
         single(2, &[&[update(&[], &[0, 1], &[2])]], PERIOD)
             .network(Network::unordered().loss(1).copies(1))
@@ -194,7 +194,7 @@ systems! {
             .progressing(false),
     );
     /// a client writes and then reads on fair-loss links, and the shard restarts twice: both transactions complete
-    resumes: verified(
+    progress_after_restart: verified(
         2_221,
         single(1, &[&[update(&[0], &[0], &[2]), snapshot(&[0], &[6, LEASE + 6])]], PERIOD)
             .network(Network::unordered().fair_loss().copies(1))
@@ -205,7 +205,7 @@ systems! {
             .terminating(),
     );
     /// a shard restarts during a commit on two shards, on fair-loss links: the commit completes
-    commit_resumes: verified(
+    shard_restarts_during_commit: verified(
         4_233,
         single(2, &[&[update(&[], &[0, 1], &[2])]], PERIOD)
             .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
@@ -215,8 +215,8 @@ systems! {
             .progressing(false)
             .terminating(),
     );
-    /// as `rival_leaders`, and the first leader may take its lease back
-    lease_returns: verified(
+    /// as `lease_takeover`, and the first leader may take its lease back
+    old_leader_regains_lease: verified(
         36_570,
         replicated(1, &[0, 1], &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[LEASE + 6])]])
             .script(0, readings(&[10]))
@@ -231,7 +231,7 @@ systems! {
             .progressing(false),
     );
     /// the horizon passes the first of two writes: a read between them, and a later one, still find their versions
-    retained: verified(
+    reads_after_garbage_collection: verified(
         71,
         single(1, &[&[update(&[], &[0], &[2]), update(&[], &[0], &[12]), past(10, 0), snapshot(&[0], &[60])]], None)
             .firings(0)
@@ -240,11 +240,11 @@ systems! {
             .terminating(),
     );
     /// a reading ends before the true time: expects that a read-only transaction misses a completed write
-    wrong_clock: violated(
+    clock_error_stale_read: violated(
         19, "strict serializability", 6, calm(1, &[&[update(&[], &[0], &[4])], &[snapshot(&[0], &[2])]]).strict(),
     );
     /// expects that a transaction, before it aborts, sees only one of another's two writes
-    aborted_reads: violated(
+    inconsistent_read_before_abort: violated(
         1_037,
         "every transaction reads a consistent state",
         11,
@@ -256,7 +256,7 @@ systems! {
             }),
     );
     /// the coordinator's group loses its majority permanently: expects that a prepared participant blocks
-    lost_group: violated(
+    coordinator_group_loss_blocks: violated(
         24,
         "no transaction blocks",
         3,

@@ -258,17 +258,17 @@ pub fn uniform_agreement<A: BroadcastActor>(system: System<A, Deliveries>) -> Sy
 /// Adds validity as a liveness property: from some point on, every correct process has delivered every message that
 /// correct processes have broadcast.
 pub fn validity_eventually<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    system.eventually_always("validity eventually").history(Deliveries::is_valid)
+    system.eventually_always("validity (liveness)").history(Deliveries::is_valid)
 }
 
 /// Adds agreement as a liveness property.
 pub fn agreement_eventually<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    system.eventually_always("agreement eventually").history(Deliveries::is_agreed)
+    system.eventually_always("agreement (liveness)").history(Deliveries::is_agreed)
 }
 
 /// Adds uniform agreement as a liveness property.
 pub fn uniform_agreement_eventually<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    system.eventually_always("uniform agreement eventually").history(Deliveries::is_uniformly_agreed)
+    system.eventually_always("uniform agreement (liveness)").history(Deliveries::is_uniformly_agreed)
 }
 
 /// Adds the liveness property that each sender either crashes, or broadcasts its messages and every correct process
@@ -280,7 +280,7 @@ pub fn delivery_eventually<A: BroadcastActor>(
     senders: impl IntoIterator<Item = (usize, u8)>,
 ) -> System<A, Deliveries> {
     let senders: Vec<(Id, u8)> = senders.into_iter().map(|(sender, messages)| (Id::from(sender), messages)).collect();
-    system.eventually("everything arrives eventually").history(move |deliveries: &Deliveries| {
+    system.eventually("all messages are delivered (liveness)").history(move |deliveries: &Deliveries| {
         let by = |id: Id| deliveries.broadcast.iter().filter(move |((sender, _), _)| *sender == id);
         let broadcast = |id: Id| by(id).map(|(_, copies)| copies).sum::<u8>();
         let done = |(id, messages): &(Id, u8)| deliveries.crashed.contains(*id) || broadcast(*id) == *messages;

@@ -6,7 +6,7 @@ use synod::system::{System, View};
 
 /// Requires a run in which all `messages` scripted messages are broadcast, and every process delivers all of them.
 pub fn all_delivered<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
-    system.sometimes("everyone delivers everything").history(move |d: &Deliveries| arrived(d, messages))
+    system.sometimes("all processes deliver all messages").history(move |d: &Deliveries| arrived(d, messages))
 }
 
 fn arrived(deliveries: &Deliveries, messages: u8) -> bool {
@@ -16,7 +16,7 @@ fn arrived(deliveries: &Deliveries, messages: u8) -> bool {
 
 /// Requires a run in which a sender crashes before delivering its own message, and a correct process still delivers it.
 pub fn sender_crash<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    system.sometimes("a message of a sender that stopped without delivering it").history(|d: &Deliveries| {
+    system.sometimes("a message is delivered, but not by its crashed sender").history(|d: &Deliveries| {
         d.correct().any(|process| {
             d.by(process).keys().any(|message| d.crashed.contains(message.0) && !d.by(message.0).contains_key(message))
         })
@@ -26,7 +26,7 @@ pub fn sender_crash<A: BroadcastActor>(system: System<A, Deliveries>) -> System<
 /// Requires a run in which a correct process delivers `senders` messages from crashed senders: one from each sender
 /// that may crash.
 pub fn sender_crashes<A: BroadcastActor>(system: System<A, Deliveries>, senders: u8) -> System<A, Deliveries> {
-    system.sometimes("the messages of all senders that may stop").history(move |d: &Deliveries| {
+    system.sometimes("the messages of all crashed senders are delivered").history(move |d: &Deliveries| {
         let of_the_stopped = |process| d.by(process).keys().filter(|(sender, _)| d.crashed.contains(*sender)).count();
         d.correct().any(|process| of_the_stopped(process) == usize::from(senders))
     })
@@ -51,7 +51,7 @@ pub fn relays<A: RelayActor>(system: System<A, Deliveries>, stopped: usize) -> S
 /// Requires a run in which a sender crashes mid-broadcast, and its message has reached one correct process but not
 /// another.
 pub fn partial_broadcast<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    system.sometimes("a broadcast that is cut off").history(|d: &Deliveries| {
+    system.sometimes("a crashed sender's broadcast is partially delivered").history(|d: &Deliveries| {
         d.broadcast.keys().filter(|(sender, _)| d.crashed.contains(*sender)).any(|message| {
             let has_it = |process| d.by(process).contains_key(message);
             d.correct().any(has_it) && !d.correct().all(has_it)
@@ -61,7 +61,7 @@ pub fn partial_broadcast<A: BroadcastActor>(system: System<A, Deliveries>) -> Sy
 
 /// Requires a run in which a process delivers a message before its sender does, while the sender is still up.
 pub fn sender_waits<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    system.sometimes("a sender waits for what others have delivered").history(|d: &Deliveries| {
+    system.sometimes("another process delivers a message before its sender").history(|d: &Deliveries| {
         d.delivered.iter().flat_map(|delivered| delivered.keys()).any(|message| {
             let sender = message.0;
             !d.crashed.contains(sender) && !d.by(sender).contains_key(message)
@@ -85,7 +85,7 @@ pub fn overtaking<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A,
 
 /// Requires a run in which the network partitions and heals, and all `messages` messages are delivered.
 pub fn partitions<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
-    system.sometimes("everything arrives after a heal").everything(move |view: View<'_, A, Deliveries>| {
+    system.sometimes("a heal, and everything arrives").everything(move |view: View<'_, A, Deliveries>| {
         view.spent.cuts > 0 && view.spent.cut.is_none() && arrived(view.history, messages)
     })
 }
@@ -93,14 +93,14 @@ pub fn partitions<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8
 /// Requires a run in which a message is lost, and all `messages` messages are still delivered.
 pub fn losses<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system
-        .sometimes("everything arrives after a loss")
+        .sometimes("a loss, and everything arrives")
         .everything(move |view: View<'_, A, Deliveries>| view.spent.losses > 0 && arrived(view.history, messages))
 }
 
 /// Requires a run in which a message is duplicated, and all `messages` messages are delivered.
 pub fn duplications<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system
-        .sometimes("everything arrives after a duplication")
+        .sometimes("a duplication, and everything arrives")
         .everything(move |view: View<'_, A, Deliveries>| view.spent.duplications > 0 && arrived(view.history, messages))
 }
 
@@ -108,6 +108,6 @@ pub fn duplications<A: BroadcastActor>(system: System<A, Deliveries>, messages: 
 /// deliver either message.
 pub fn replies<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system
-        .sometimes("a message follows another's")
+        .sometimes("a message causally follows another sender's message")
         .history(|d: &Deliveries| d.order.as_ref().is_some_and(Order::has_reply))
 }

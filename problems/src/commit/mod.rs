@@ -173,7 +173,7 @@ pub fn system<A: CommitActor>(actors: impl IntoIterator<Item = A>) -> System<A, 
         .always("validity")
         .given(history(Outcomes::has_commits))
         .history(|o: &Outcomes| o.are_valid())
-        .always("told once")
+        .always("a decision is reported once")
         .given(history(Outcomes::has_decisions))
         .history(|o: &Outcomes| !o.twice)
 }

@@ -32,9 +32,9 @@ pub fn voting<A: CommitActor>(
     });
     let concerned: ProcessSet = participants.iter().chain([&coordinator]).copied().map(Id::from).collect();
     system
-        .always("bystanders are not told")
+        .always("non-participants are not notified")
         .history(move |outcomes| outcomes.decided.keys().all(|(_, told)| concerned.contains(*told)))
-        .sometimes("everyone commits")
+        .sometimes("all participants commit")
         .history(|outcomes| outcomes.is_everywhere(Decision::Commit))
 }
 

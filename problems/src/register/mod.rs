@@ -154,7 +154,7 @@ pub fn safe<A: RegisterActor>(actors: Vec<A>) -> System<A, Operations<Safe<Value
 
 /// Adds termination: every operation of a process that stays up completes.
 pub fn termination<A: RegisterActor, J: RegisterChecker>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
-    system.finally("operations end").history(|o: &Operations<J>| o.judge.is_idle())
+    system.finally("termination").history(|o: &Operations<J>| o.judge.is_idle())
 }
 
 /// Makes `process` run the operations in order, each after the response to the previous one.

@@ -23,11 +23,11 @@ pub fn in_sequence<A: RegisterActor, J: RegisterChecker>(
     scripts: Scripts,
 ) -> System<A, Operations<J>> {
     let system = (0..).zip(scripts).fold(system, |system, (process, script)| sequential(system, process, script));
-    let system = termination(system).always("nothing is refused").history(|operations| !operations.refused);
+    let system = termination(system).always("no request is refused").history(|operations| !operations.refused);
     if scripts.iter().all(|script| script.is_empty()) {
         return system;
     }
-    system.sometimes("every operation ends").everything(move |view| {
+    system.sometimes("all operations complete").everything(move |view| {
         // A crash also ends the wait for a response.
         let mut clients = view.processes.iter().zip(scripts).filter(|(_, script)| !script.is_empty());
         view.spent.crashes == 0
@@ -49,7 +49,7 @@ pub fn restarted_reader<A: RegisterActor, J: RegisterChecker>(
     system: System<A, Operations<J>>,
 ) -> System<A, Operations<J>> {
     in_sequence(system, &[&[Write(1)], &[Read, Read]])
-        .without_property("operations end")
+        .without_property("termination")
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .crash_recovery(Faults::at_most(1).among([1]))
 }

@@ -141,7 +141,7 @@ impl<P: Data, D: Data> Coordinator<P, D> {
         if task.job != saved.number {
             return;
         }
-        // Without this: mutants counts_both_copies, commits_both_copies.
+        // Without this: mutants counts_map_and_its_backup, commits_reduce_and_its_backup.
         if !tasks.open(task.phase).contains(&task.index) {
             return;
         }

@@ -106,7 +106,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
     }
 
     fn on_new(&mut self, from: Id, version: &VectorClock, payload: P) {
-        // Without this: mutant causes_not_awaited.
+        // Without this: mutant checks_fifo_order_only.
         if version.iter().all(|(sender, number)| sender == from || number <= self.state.log.version.get(sender)) {
             self.append(vec![Update::last_of(from, version, payload)]);
         }
@@ -116,7 +116,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         self.forget_what_all_have();
         let has = self.state.peers[&from].version.clone();
         self.peer(from).leaving.take_if(|snapshot| snapshot.version.at_most(&has));
-        // Without this: mutant forgets_what_one_lacks.
+        // Without this: mutant snapshot_not_sent_to_lagging_peer.
         if !self.state.log.forgotten.at_most(&has) {
             return self.send_part(from, arrived);
         }

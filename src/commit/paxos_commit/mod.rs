@@ -240,7 +240,7 @@ impl PaxosCommit {
                             None => out.indicate(Indication::Prepare { transaction }),
                         }
                     }
-                    // Without this: mutant report_not_repeated.
+                    // Without this: mutant applied_ack_not_retransmitted.
                     if record.is_applied {
                         send(transaction.coordinator, Message::Applied(transaction), out);
                     }

@@ -42,7 +42,7 @@ pub fn outcome(votes: impl IntoIterator<Item = Option<Vote>>) -> Option<Decision
         match vote {
             Some(Vote::No) => return Some(Decision::Abort),
             Some(Vote::Yes) => {}
-            // Without this: mutant missing_vote_ignored.
+            // Without this: mutant missing_vote_counts_as_yes.
             None => missing = true,
         }
     }
@@ -59,7 +59,7 @@ impl TwoPhase {
         participants: ProcessSet,
         out: &mut Out<Self>,
     ) {
-        // Without this: mutant begins_again.
+        // Without this: mutant repeated_request_begins_again.
         if Some(transaction) <= state.log.last {
             return;
         }
@@ -85,7 +85,7 @@ impl TwoPhase {
         vote: Vote,
         out: &mut Out<Self>,
     ) {
-        // Without this: mutant votes_on_any_transaction.
+        // Without this: mutant vote_counted_for_wrong_transaction.
         let Some(Round::Voting { votes }) = state.rounds.get_mut(&transaction) else {
             return;
         };
@@ -131,7 +131,7 @@ impl TwoPhase {
 
     /// Tells one participant the decision, if there is one.
     pub(super) fn answer(&self, state: &State, participant: Id, transaction: Transaction, out: &mut Out<Self>) {
-        // Without this: mutant undecided_means_abort.
+        // Without this: mutant answers_abort_while_undecided.
         if let Some(Begun { decision: Some(decision), .. }) = state.log.begun.get(&transaction) {
             let mut earlier = state.rounds.range(..transaction);
             let unacknowledged = earlier.find(|(_, round)| round.awaited(transaction).contains(participant));
@@ -146,7 +146,7 @@ impl TwoPhase {
             return;
         };
         waiting.remove(from);
-        // Without this: mutant one_acknowledgement_is_enough.
+        // Without this: mutant forgets_decision_after_one_ack.
         if waiting.is_empty() {
             state.rounds.remove(&transaction);
             state.log.begun.remove(&transaction);

@@ -19,7 +19,7 @@ pub enum Unvoted {
 impl TwoPhase {
     /// Answers the coordinator, which asks for the vote of this process.
     pub(super) fn prepare(&self, id: Id, state: &mut State, transaction: Transaction, out: &mut Out<Self>) {
-        // Without this: mutant late_question_starts_anew.
+        // Without this: mutant late_prepare_reopens_transaction.
         if state.log.is_over(transaction) {
             return;
         }
@@ -38,15 +38,15 @@ impl TwoPhase {
     /// the application votes only when it is asked.
     pub(super) fn vote(&self, id: Id, state: &mut State, transaction: Transaction, vote: Vote, out: &mut Out<Self>) {
         let asked = state.unvoted.get(&transaction) == Some(&Unvoted::Asked);
-        // Without this: mutants takes_back_its_yes, votes_after_aborting.
+        // Without this: mutants retracts_yes_vote, votes_after_aborting.
         let voted = state.log.joined.contains_key(&transaction) || state.log.is_over(transaction);
-        // Without this: mutant votes_where_it_has_no_vote.
+        // Without this: mutant accepts_unrequested_local_vote.
         if voted || (transaction.coordinator == id && !asked) {
             return;
         }
         match vote {
             Vote::No => self.refuse(id, state, transaction, out),
-            // Without this: mutant yes_unasked.
+            // Without this: mutant votes_yes_before_prepare.
             Vote::Yes if asked => self.promise(state, transaction, out),
             Vote::Yes => self.wait_to_vote(state, transaction, Unvoted::Ready, out),
         }
@@ -114,7 +114,7 @@ impl TwoPhase {
 
     /// Forgets a transaction whose decision the application has applied.
     pub(super) fn forget(&self, state: &mut State, transaction: Transaction, out: &mut Out<Self>) {
-        // Without this: mutant forgets_in_doubt.
+        // Without this: mutant forgets_in_doubt_transaction.
         if let Some(Joined::Decided(_)) = state.log.joined.get(&transaction) {
             state.log.joined.remove(&transaction);
             state.log.over.entry(transaction.coordinator).or_default().insert(transaction.number);

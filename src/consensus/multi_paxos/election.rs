@@ -38,7 +38,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     pub(super) fn on_promise(&mut self, from: Id, votes: Votes) {
         let Role::Candidate(promises) = &mut self.state.role else { return };
         promises.insert(from, votes);
-        // Without this: mutant write_quorum_of_promises.
+        // Without this: mutant phase_1_uses_write_quorum.
         if self.paxos.quorums.is_read_quorum(promises.keys().copied().collect()) {
             self.state.role = Role::Recovering(std::mem::take(promises));
             self.recover();

@@ -37,7 +37,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     pub(super) fn begin_round(&mut self) {
         let decided = self.state.decided();
         let Role::Leader(leader) = &mut self.state.role else { return };
-        // Without this: mutant reads_before_recovered.
+        // Without this: mutant reads_before_recovery_completes.
         if decided >= leader.recovered
             && let Some(round) = leader.rounds.begin()
         {
@@ -50,7 +50,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         let decided = self.state.decided();
         let Role::Leader(leader) = &mut self.state.role else { return };
         leader.rounds.confirm(round, from);
-        // Without this: mutant reads_unconfirmed.
+        // Without this: mutant leader_read_without_quorum.
         if self.paxos.quorums.is_write_quorum(leader.rounds.confirmed()) {
             for (reader, turn) in leader.rounds.serve(decided) {
                 self.send(reader, Body::MayRead(turn, decided));

@@ -27,7 +27,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     }
 
     pub(super) fn on_message(&mut self, from: Id, Message { ballot, body }: Message<M::Command, PieceOf<M>>) {
-        // Without this: mutant votes_below_promise.
+        // Without this: mutant votes_below_promised_ballot.
         if ballot < self.state.acceptor.promised() {
             if let Body::Prepare | Body::Accept { .. } = body {
                 self.send(from, Body::Preempted);
@@ -72,7 +72,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
                 self.probe_source();
             }
             Role::Leader(leader) => {
-                // Without this: mutant confirmation_not_repeated.
+                // Without this: mutant read_confirmation_not_retried.
                 if let Some(round) = leader.rounds.current() {
                     self.send_to_others(&Body::Confirm(round));
                 }

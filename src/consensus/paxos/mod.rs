@@ -155,7 +155,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
 
     /// Promises a ballot, as an acceptor in phase 1: abstains from all smaller ballots, and tells its last vote.
     fn promise(&self, state: &mut State<V>, from: Id, ballot: Ballot, out: &mut Out<Self>) {
-        // Without this: mutant promises_below_promise.
+        // Without this: mutant promises_lower_ballot.
         if Some(ballot) <= state.acceptor.promised {
             return;
         }
@@ -167,7 +167,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
 
     /// Counts a promise. With those of a read quorum phase 1 ends: the ballot gets its value, and phase 2 begins.
     fn collect(&self, state: &mut State<V>, from: Id, ballot: Ballot, vote: Option<Vote<V>>, out: &mut Out<Self>) {
-        // Without this: mutant answers_of_any_ballot.
+        // Without this: mutant stale_ballot_promise_counted.
         let Some(proposal) = state.proposal.as_mut().filter(|own| own.ballot == ballot) else {
             return;
         };
@@ -175,7 +175,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
             return;
         };
         answers.insert(from, vote);
-        // Without this: mutants everyone_has_to_promise, quorum_of_half, write_quorum_for_answers.
+        // Without this: mutants waits_for_all_promises, half_is_a_quorum, phase_1_uses_write_quorum.
         if self.quorums.is_read_quorum(answers.keys().copied().collect()) {
             let value = choose(&proposal.value, answers.values());
             proposal.phase = Phase::voting(value.clone());
@@ -185,7 +185,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
 
     /// Votes for a ballot, as an acceptor in phase 2, unless the process has abstained from it.
     fn vote(&self, state: &mut State<V>, from: Id, ballot: Ballot, value: V, out: &mut Out<Self>) {
-        // Without this: mutant votes_below_promise.
+        // Without this: mutant votes_below_promised_ballot.
         if Some(ballot) < state.acceptor.promised {
             return;
         }
@@ -196,7 +196,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
 
     /// Counts a vote. With those of a write quorum phase 2 ends: the ballot succeeds.
     fn count(&self, state: &mut State<V>, from: Id, ballot: Ballot, out: &mut Out<Self>) {
-        // Without this: mutant votes_of_any_ballot.
+        // Without this: mutant stale_ballot_vote_counted.
         let Some(proposal) = state.proposal.as_mut().filter(|own| own.ballot == ballot) else {
             return;
         };
@@ -204,7 +204,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
             return;
         };
         votes.insert(from);
-        // Without this: mutants quorum_of_half, read_quorum_for_votes.
+        // Without this: mutants half_is_a_quorum, phase_2_uses_read_quorum.
         if self.quorums.is_write_quorum(*votes) {
             out.wire_all(self.everyone(), &Message::Decided { value: value.clone() });
             state.proposal = None;
@@ -213,7 +213,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
 
     /// Decides the value of a ballot that has succeeded, of whichever process.
     fn decide(&self, id: Id, state: &mut State<V>, value: V, out: &mut Out<Self>) {
-        // Without this: mutant decides_again.
+        // Without this: mutant decides_more_than_once.
         if state.decided.is_none() {
             state.decided = Some(value.clone());
             out.indicate(id, Decide(value));

@@ -47,7 +47,7 @@ impl<M: StateMachine> Server<'_, M> {
         match trigger {
             Trigger::Applied if self.state.proposals.is_empty() => self.cancel_timer(Timer::Propose),
             Trigger::Tick { .. } if !self.state.proposals.is_empty() => self.set_timer(Timer::Propose),
-            // Without this: mutant proposes_once.
+            // Without this: mutant proposal_not_retransmitted.
             _ if !messages.is_empty() => self.set_timer(Timer::Propose),
             _ => {}
         }
@@ -146,7 +146,7 @@ impl<M: StateMachine> Server<'_, M> {
                 Payload::Command(proposal) => proposal,
             };
             state.applied.admit(*process, *turn);
-            // Without this: mutant answers_for_an_earlier_command.
+            // Without this: mutant response_ignores_incarnation.
             let is_own = *process == self.id && turn.incarnation == state.durable.incarnation;
             let waiting = if is_own { state.proposals.applied(turn.serial) } else { None };
             if *process != self.id {

@@ -23,8 +23,8 @@ impl<M: StateMachine> Raft<M> {
     /// [node](crate::runtime::node::Builder::sending_early) or a [`System`](crate::system::System::sending_early).
     pub fn may_precede_save(durable: Option<&DurableOf<M>>, message: &MessageOf<M>) -> bool {
         let (Some(durable), Body::AppendEntries { commit, .. }) = (durable, &message.body) else { return false };
-        // Without the first condition: mutant `leads_before_its_vote`; without the second: mutant
-        // `commits_before_it_saves`.
+        // Without the first condition: mutant `leads_before_own_vote_saved`; without the second: mutant
+        // `commit_index_sent_before_save`.
         message.term == durable.ballot.term && *commit <= durable.log.last().index
     }
 }

@@ -18,7 +18,7 @@ impl<M: StateMachine> Server<'_, M> {
     pub(super) fn on_election_timeout(&mut self) {
         self.state.leader = None;
         self.set_timer(Timer::Election);
-        // Without this: mutant stands_only_as_a_voter.
+        // Without this: mutant removed_voter_never_campaigns.
         if self.is_promotable() {
             self.become_pre_candidate();
         }
@@ -45,7 +45,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.state.durable.ballot = Ballot { term: self.state.term() + 1, vote: Some(self.id) };
         self.save();
         // Another leader may divide the same snapshot differently.
-        // Without this: mutant keeps_parts_as_a_candidate.
+        // Without this: mutant candidate_keeps_snapshot_chunks.
         self.state.arrival = Arrival::default();
         let tally = Tally::of(self.id);
         self.state.role = Role::Candidate { tally };
@@ -71,7 +71,7 @@ impl<M: StateMachine> Server<'_, M> {
         };
         self.state.leader = Some(self.id);
         self.end_handover(self.id);
-        // Without this: mutant never_looks_around.
+        // Without this: mutant check_quorum_skipped.
         if self.raft.check_quorum {
             self.set_timer(Timer::Election);
         } else {
@@ -81,7 +81,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.set_timer(Timer::Heartbeat);
         if !self.state.reads.is_empty() {
             self.cancel_timer(Timer::Read);
-            // Without this: mutant leads_without_its_reads.
+            // Without this: mutant new_leader_stalls_pending_reads.
             self.ask_to_read(self.id);
         }
         self.begin_term();
@@ -90,7 +90,7 @@ impl<M: StateMachine> Server<'_, M> {
     /// Answers whether the server would vote for another, which is in the same term: not while it trusts a leader, nor
     /// for a log less up to date than its own. The answer promises nothing.
     pub(super) fn on_pre_vote(&mut self, from: Id, last: Position) {
-        // Without this: mutant would_vote_against_a_leader.
+        // Without this: mutant grants_pre_vote_despite_leader.
         if self.state.leader.is_none() && vote::is_up_to_date(last, self.state.durable.log.last()) {
             self.send(from, Body::PreVoteGranted);
         }
@@ -158,7 +158,7 @@ impl<M: StateMachine> Server<'_, M> {
     #[inline(always)]
     pub(super) fn follow(&mut self, leader: Id) {
         self.state.role = Role::Follower;
-        // Without this: mutant lets_its_timer_run.
+        // Without this: mutant election_timer_not_reset.
         self.set_timer(Timer::Election);
         if self.state.leader != Some(leader) {
             self.state.leader = Some(leader);

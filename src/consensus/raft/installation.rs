@@ -118,7 +118,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
         self.follow(from);
         let last = part.header.last.index;
-        // Without this: mutant installs_any_snapshot.
+        // Without this: mutant installs_stale_snapshot.
         if last <= self.state.commit {
             self.state.arrival = Arrival::default();
             // Entries that are committed here are in the leader's log.
@@ -150,7 +150,7 @@ impl<M: StateMachine> Server<'_, M> {
     /// Tells the application about those of its proposals that a snapshot stands for: they are applied. Their outcome
     /// is known if they belong to a session.
     fn tell_covered(&mut self) {
-        // Without this: mutant covered_by_an_earlier_command.
+        // Without this: mutant snapshot_reply_ignores_incarnation.
         let last = self.state.applied.last(self.id).filter(|turn| turn.incarnation == self.state.durable.incarnation);
         let waited = self.state.proposals.len();
         while let Some(waiting) = last.and_then(|turn| self.state.proposals.take_up_to(turn.serial)) {

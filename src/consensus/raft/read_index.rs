@@ -26,7 +26,7 @@ impl<M: StateMachine> Server<'_, M> {
     pub(super) fn read(&mut self, number: u64, query: M::Command) {
         let reason = match self.state.leader {
             None => Refusal::NoLeader,
-            // Without this: mutant lets_every_read_wait.
+            // Without this: mutant pending_reads_unbounded.
             Some(_) if self.state.reads.len() >= self.raft.window => Refusal::Full,
             Some(leader) => {
                 self.state.reads.add(number, query);
@@ -44,7 +44,7 @@ impl<M: StateMachine> Server<'_, M> {
             return self.on_read(self.id, turn);
         }
         self.send(leader, Body::Read { turn });
-        // Without this: mutant asks_to_read_once.
+        // Without this: mutant read_request_not_retransmitted.
         self.set_timer(Timer::Read);
     }
 
@@ -69,7 +69,7 @@ impl<M: StateMachine> Server<'_, M> {
     pub(super) fn begin_round(&mut self) {
         let term = self.state.term();
         let Role::Leader { rounds, .. } = &mut self.state.role else { return };
-        // Without this: mutant reads_before_its_term.
+        // Without this: mutant reads_before_commit_in_own_term.
         if rounds.is_due()
             && self.state.durable.log.term_at(self.state.commit) == Some(term)
             && let Some(round) = rounds.begin()
@@ -126,7 +126,7 @@ impl<M: StateMachine> Server<'_, M> {
 
     /// Takes the leader's answer, which says how far this server's reads must wait.
     pub(super) fn on_may_read(&mut self, turn: Turn, index: u64) {
-        // Without this: mutant reads_as_it_might_have.
+        // Without this: mutant read_index_of_earlier_incarnation.
         if turn.incarnation == self.state.durable.incarnation {
             self.state.reads.confirm(turn.serial, index);
             self.answer_reads();

@@ -27,7 +27,7 @@ pub fn committed<T>(
         return commit;
     }
     let reached = configuration.reached_by_quorum(index_of);
-    // Without this: mutant commits_by_counting.
+    // Without this: mutant commits_old_term_by_counting.
     if reached > commit && log.term_at(reached) == Some(term) { reached } else { commit }
 }
 
@@ -37,7 +37,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.state.durable.log.append(entries);
         self.save();
         self.replicate_to_all();
-        // Without this: mutant waits_for_an_answer.
+        // Without this: mutant commits_only_on_follower_ack.
         self.advance_commit();
     }
 
@@ -174,7 +174,7 @@ impl<M: StateMachine> Server<'_, M> {
         let (before, commit) = (progress.matched, self.state.commit);
         load.release(matched);
         if progress.acknowledged(matched) {
-            // Without this: mutant holds_on_to_its_snapshot.
+            // Without this: mutant resends_obsolete_snapshot.
             if self.state.transfers.get(&from).is_some_and(|transfer| transfer.snapshot.header.last.index <= matched) {
                 self.state.transfers.remove(&from);
             }

@@ -57,7 +57,7 @@ impl<M: StateMachine> Server<'_, M> {
         if term > self.state.term() {
             self.enter_term(term);
         }
-        // Without this: mutant votes_of_any_term.
+        // Without this: mutant stale_term_vote_counted.
         if term < self.state.term() {
             return self.on_earlier_term(from, &body);
         }

@@ -29,7 +29,7 @@ impl<M: StateMachine> Server<'_, M> {
         let refusal = match self.state.leader {
             None => Some(Refusal::NoLeader),
             Some(leader) if leader != self.id => Some(Refusal::NotLeader { leader }),
-            // Without this: mutant refuses_in_silence.
+            // Without this: mutant transfer_rejection_not_reported.
             Some(_) if self.state.handover.is_some() => Some(Refusal::Changing),
             Some(_) if !self.state.configurations.current().voters().contains(to) => Some(Refusal::NoVoter),
             Some(_) => None,
@@ -41,7 +41,7 @@ impl<M: StateMachine> Server<'_, M> {
             return self.indicate(Indication::Transferred { number });
         }
         self.state.handover = Some(Handover { number, to });
-        // Without this: mutant never_gives_a_transfer_up.
+        // Without this: mutant leader_transfer_never_times_out.
         self.set_timer(Timer::Election);
         self.hand_over(to);
     }

@@ -11,7 +11,7 @@ pub use crate::consensus::replicated_log::Ballot;
 /// Returns `true` if a log that ends at `candidate` is at least as up to date as one that ends at `last`. A server
 /// votes only for such a candidate, so an elected leader has every entry that may be committed.
 pub fn is_up_to_date(candidate: Position, last: Position) -> bool {
-    // Without this: mutant votes_for_any_log.
+    // Without this: mutant votes_for_outdated_log.
     candidate >= last
 }
 

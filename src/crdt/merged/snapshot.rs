@@ -60,7 +60,7 @@ impl<T: MergeableMap> Snapshot<T> {
 
     /// Answers a query, unless it is about another snapshot. The reply ends with the entry that exceeds `limit` bytes.
     pub fn reply(&self, Query { versions, descriptions, spans }: Query, limit: u64) -> Option<Reply<T::Key, T::Entry>> {
-        // Without this: mutant answers_from_another_snapshot.
+        // Without this: mutant answers_from_wrong_snapshot.
         if versions.0 != self.copy.version {
             return None;
         }

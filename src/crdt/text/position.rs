@@ -67,7 +67,7 @@ pub fn between(left: Option<&Position>, right: Option<&Position>, dot: Dot, base
     loop {
         let (low, high) = (left.next().copied().unwrap_or_default(), right.as_mut().and_then(Iterator::next));
         let half = high.map_or(base, |high| high.digit).saturating_sub(low.digit) / 2;
-        // Without this: mutant no_room_between_equals.
+        // Without this: mutant no_gap_between_equal_digits.
         if half > 0 {
             let digit = match (low.digit, high) {
                 (0, Some(high)) => high.digit - half.min(stride),

@@ -26,11 +26,11 @@ pub(super) enum Arrival {
 impl Incoming {
     /// Takes message number `sequence` of an incarnation in which all messages below `base` were acknowledged.
     pub(super) fn receive(&mut self, incarnation: u64, base: u64, sequence: u64, window: u64) -> Arrival {
-        // Without this: mutant incarnations_that_are_over_heard.
+        // Without this: mutant stale_incarnation_message_accepted.
         if incarnation < self.incarnation {
             return Arrival::Untimely;
         }
-        // Without this: mutant incarnations_not_told_apart.
+        // Without this: mutant new_incarnation_not_detected.
         if incarnation > self.incarnation {
             *self = Incoming { incarnation, received: Received::default() };
         }

@@ -193,17 +193,17 @@ impl<M: Data> Actor for PerfectLinks<M> {
                 let incoming = state.incoming.entry(from).or_default();
                 let arrival = incoming.receive(incarnation, base, sequence, self.window);
                 // Acknowledged each time that it arrives: the last acknowledgement may have been lost.
-                // Without this: mutants acknowledges_once, acknowledges_what_it_drops.
+                // Without this: mutants duplicate_not_acked, dropped_message_acked.
                 if arrival != Arrival::Untimely {
                     out.wire(from, Frame::Acknowledgement { incarnation, sequence });
                 }
-                // Without this: mutants acknowledges_without_delivering, delivers_every_copy.
+                // Without this: mutants ack_without_delivery, delivers_duplicates.
                 if arrival == Arrival::New {
                     out.indicate(id, Deliver { from, message });
                 }
             }
             Event::Wire(Frame::Acknowledgement { incarnation, sequence }) => {
-                // Without this: mutant acknowledgement_of_any_incarnation.
+                // Without this: mutant stale_incarnation_ack_accepted.
                 if incarnation == state.incarnation {
                     self.acknowledge(state, from, sequence, out);
                 }
@@ -228,7 +228,7 @@ impl<M: Data> Actor for PerfectLinks<M> {
 impl<M: Data> PerfectLinks<M> {
     fn send(&self, state: &mut State<M>, to: Id, message: M, out: &mut Out<Self>) {
         // A timer that runs already must not start anew: a busy sender would never send again.
-        // Without this: mutants timer_never_armed, timer_starts_anew.
+        // Without this: mutants timer_never_armed, timer_reset_on_every_send.
         if state.is_idle() {
             out.set_timer(Retransmit, self.interval.clone());
         }

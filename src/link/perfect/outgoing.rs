@@ -42,7 +42,7 @@ impl<M: Hash> Outgoing<M> {
 
     /// Forgets a message that was acknowledged, and admits the held messages that fit now.
     pub(super) fn acknowledge(&mut self, sequence: u64, window: u64, bytes: u64) {
-        // Without this: mutant forgets_what_is_held_back.
+        // Without this: mutant late_ack_removes_queued_message.
         if sequence < self.next {
             self.unacknowledged.remove(&sequence);
         }
@@ -59,7 +59,7 @@ impl<M: Hash> Outgoing<M> {
     /// `bytes`. Any acknowledgement admits the others again.
     pub(super) fn go_back(&mut self, window: u64, bytes: u64) {
         // If the last message was acknowledged before others, only `next` shows that its number is taken.
-        // Without this: mutant number_given_twice.
+        // Without this: mutant sequence_reused_after_timeout.
         if self.after_last() < self.next {
             return;
         }

@@ -98,14 +98,14 @@ impl<M: Data> Tcp<M> {
                 let sender = Socket::new(me, from, connection.asking);
                 let socket = sender.opposite(peer);
                 // The client sends only on an open connection, so its segment stands in for a lost or late ACK.
-                // Without this: mutant data_does_not_confirm.
+                // Without this: mutant data_does_not_complete_handshake.
                 if from == Role::Client {
                     self.pass(me, state, peer, Event::Wire(handshake::Message::Confirm(connection)), out);
                 }
                 let own_number = if from == Role::Client { connection.agreeing } else { connection.asking };
                 match state.ends.get_mut(&socket) {
                     Some(end) => end.on_segment(me, socket, sequence, data, out),
-                    // Without this: mutants acknowledges_after_restart, resets_after_close.
+                    // Without this: mutants no_reset_after_restart, resets_after_close.
                     None if own_number < state.first_number => out.wire(peer, Message::Reset(sender)),
                     // This incarnation has received every segment and released the socket, but an ACK was lost.
                     None => out.wire(peer, Message::Ack { socket: sender, next: sequence.saturating_add(1) }),

@@ -26,7 +26,7 @@ impl<V> Answers<V> {
     /// Adds the answer of `process`, which may have answered before.
     pub fn add(&mut self, process: Id, version: Option<Version<V>>) {
         self.from.insert(process);
-        // Without this: mutants last_answer_preferred, later_answers_hold_the_latest.
+        // Without this: mutants last_reply_wins, later_reply_counted_as_current.
         if timestamp(&version) > timestamp(&self.latest) {
             self.latest = version;
             self.holders = ProcessSet::new();

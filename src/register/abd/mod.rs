@@ -229,11 +229,11 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
     fn begin(&self, id: Id, state: &mut State<V>, request: Request<V>, out: &mut Out<Self>) {
         let number = request.number();
         match &request {
-            // Without this: mutant begins_while_busy.
+            // Without this: mutant request_replaces_pending_one.
             _ if state.operation.is_some() => out.indicate(id, Indication::Refused { number, reason: Refusal::Busy }),
             Request::Write { value, .. } => match self.writer {
                 None => self.ask(state, request, out),
-                // Without this: mutant nobody_is_refused.
+                // Without this: mutant non_writer_may_write.
                 Some(writer) if writer == id => {
                     let version = next_version(state.replica.timestamp(), id, value.clone());
                     self.spread(state, request, version, ProcessSet::new(), out);
@@ -266,7 +266,7 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
         version: Option<Version<V>>,
         out: &mut Out<Self>,
     ) {
-        // Without this: mutants answers_of_any_incarnation, answers_to_any_query.
+        // Without this: mutants pre_crash_reply_counted, stale_reply_counted.
         if query != state.query() {
             return;
         }
@@ -274,7 +274,7 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
             return;
         };
         answers.add(from, version);
-        // Without this: mutants quorum_of_half, write_quorum_of_answers.
+        // Without this: mutants half_is_a_quorum, query_uses_write_quorum.
         if !self.quorums.is_read_quorum(answers.from) {
             return;
         }
@@ -290,7 +290,7 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
                 self.spread(state, request.clone(), latest.clone(), answers.holders, out);
                 self.end(id, state, request, Some(latest), out);
             }
-            // Without this: mutants quorum_of_half, read_quorum_knows_already, reads_without_writing_back.
+            // Without this: mutants half_is_a_quorum, write_back_skipped_on_read_quorum, reads_without_writing_back.
             (Request::Read { .. }, Some(latest))
                 if self.reads == Reads::Atomic && !self.quorums.is_write_quorum(answers.holders) =>
             {
@@ -334,12 +334,12 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
         let Some(Operation { request, phase: Phase::Storing { version, holders } }) = &mut state.operation else {
             return;
         };
-        // Without this: mutant acknowledgements_of_any_version.
+        // Without this: mutant stale_ack_counted.
         if timestamp != version.timestamp {
             return;
         }
         holders.insert(from);
-        // Without this: mutants quorum_of_half, read_quorum_of_holders.
+        // Without this: mutants half_is_a_quorum, write_uses_read_quorum.
         if self.quorums.is_write_quorum(*holders) {
             let (request, version) = (request.clone(), version.clone());
             self.end(id, state, request, Some(version), out);

@@ -30,7 +30,7 @@ impl<V> Replica<V> {
     /// Keeps a version if it is newer than the replica's own; returns whether it was.
     pub fn adopt(&mut self, version: Version<V>) -> bool {
         let newer = Some(version.timestamp) > self.timestamp();
-        // Without this: mutant overwrites_without_comparing.
+        // Without this: mutant stores_without_timestamp_check.
         if newer {
             self.version = Some(version);
         }

@@ -15,7 +15,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
             return Message::Refused(tag);
         }
         let dot = Dot { author: self.id, number: self.last_counter(&key) + 1 };
-        // Without this: mutant fallback_forgets_its_counter.
+        // Without this: mutant fallback_counter_not_saved.
         if replica != self.id {
             self.storage().counters.insert(key.clone(), dot.number);
         }

@@ -29,7 +29,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
     pub(super) fn on_handed_off(&mut self, replica: Id, outlines: Vec<(K, Outline)>) {
         for (key, outline) in outlines {
             let place = (replica, Some(key));
-            // Without this: mutant deletes_a_hint_that_has_grown.
+            // Without this: mutant stale_ack_deletes_updated_hint.
             if self.state.storage.hints.get(&place).is_some_and(|hint| outline.covers(hint)) {
                 self.storage().hints.remove(&place);
             }

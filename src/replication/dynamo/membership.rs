@@ -93,7 +93,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         self.out.wire(peer, Message::Gossip(self.state.storage.membership.clone()));
         // The answer travels behind the acknowledgement of any batch of hints, so it shows whether that was lost.
         self.state.handing_off.remove(&peer);
-        // Without this: mutant keeps_hints_for_a_former_member.
+        // Without this: mutant keeps_hints_for_removed_node.
         if !self.state.layout.members.contains(&peer) {
             self.adopt_hints(peer);
         }

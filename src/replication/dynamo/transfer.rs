@@ -38,7 +38,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         let data = &self.state.storage.data;
         let holds_all = outlines.iter().all(|(key, outline)| data.get(key).is_some_and(|ours| ours.covers(outline)));
         // With different rings, two nodes could each delete a key because the other holds it.
-        // Without this: mutants releases_across_rings, releases_what_is_not_held.
+        // Without this: mutants transfer_acked_despite_other_ring, transfer_acked_before_keys_pulled.
         if holds_all && *membership == self.state.storage.membership {
             self.out.wire(from, Message::Released(digest(&(membership, outlines))));
         }
@@ -52,7 +52,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         release.awaited.remove(&from);
         let Some(release) = self.state.release.take_if(|release| release.awaited.is_empty()) else { return };
         for (key, outline) in release.outlines {
-            // Without this: mutant releases_a_key_that_has_changed.
+            // Without this: mutant drops_key_written_after_transfer.
             if outline.covers(&self.state.storage.data[&key]) {
                 self.delete(key);
             }

@@ -109,7 +109,7 @@ pub struct State {
 impl State {
     /// Returns `true` if the server holds a lease on the chunk, according to its latest reading.
     pub fn is_primary(&self, handle: Handle) -> bool {
-        // Without this: mutant primary_ignores_expiry.
+        // Without this: mutant primary_ignores_lease_expiry.
         self.sessions.get(&handle).is_some_and(|session| session.lease.is_valid(self.now))
     }
 
@@ -286,7 +286,7 @@ impl ChunkServer {
             }
             Message::Apply(mutation) => Self::on_apply(me, state, from, mutation, out),
             Message::Applied(mutation, result) => Self::on_applied(state, from, mutation, result, out),
-            // Without this: mutant obeys_earlier_epoch.
+            // Without this: mutant stale_epoch_accepted.
             Message::Advance { epoch, .. } | Message::Copy { epoch, .. } if epoch != state.epoch => {}
             Message::Advance { handle, base, version, .. } => self.on_advance(me, state, handle, base, version, out),
             Message::Copy { handle, version, .. } if state.version(handle) >= version => {

@@ -197,7 +197,7 @@ impl Master {
             }
             return;
         };
-        // Without this: mutant hands_out_stale_replica.
+        // Without this: mutant master_accepts_stale_replica.
         if version < chunk.version {
             // Until the chunk is restored, a stale replica is better than none for an operator.
             if state.holders(handle).len() >= self.settings.replicas {

@@ -213,7 +213,7 @@ impl Namespace {
         self.floors.insert(client, floor);
         let old = Vec::from_iter(self.results.range((client, Ticket::default())..(client, floor)).map(|(key, _)| *key));
         old.iter().for_each(|key| _ = self.results.remove(key));
-        // Without this: mutant repeats_old_change.
+        // Without this: mutant late_duplicate_reexecuted.
         if ticket < floor {
             return None;
         }

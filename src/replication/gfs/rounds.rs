@@ -62,7 +62,7 @@ impl Master {
         let (chunk, holders) = (&state.saved.chunks[&handle], state.holders(handle));
         if let Some(grant) = &chunk.grant
             && grant.version == chunk.proposed
-            // Without this: mutant keeps_failed_lease.
+            // Without this: mutant lease_reused_after_failed_write.
             && failed != Some((handle, grant.version))
             && grant.lease.is_some_and(|lease| lease.is_valid(state.now))
             && grant.replicas.iter().all(|replica| holders.contains(replica))
@@ -138,7 +138,7 @@ impl Master {
         let previous = state.saved.chunks[&handle].primary();
         members.len() >= self.settings.min_replicas
             && Lease::starting(state.now, self.settings.lease).is_valid(state.now)
-            // Without this: mutant grants_before_expiry.
+            // Without this: mutant new_lease_before_old_expires.
             && previous.is_none_or(|(primary, lease)| members.contains(&primary) || lease.has_expired(state.now))
     }
 

@@ -145,7 +145,7 @@ impl<A: Replicable> Machine<A> {
             Command::Request(request) => Some(Input::Request(request)),
             Command::Message(from, message) => Some(Input::Wire { from, message }),
             Command::Timeout(serial, timer) => {
-                // Without this: mutant fires_a_timer_that_was_reset.
+                // Without this: mutant stale_timeout_accepted.
                 if self.timer(&timer)?.0 != serial {
                     return None;
                 }

@@ -13,7 +13,7 @@
 //!
 //! **Deviations.** The source has one flag, which allows a single failover. Here the view number is the flag.
 //!
-//! **Checked by** the systems `primary_backup/arbitrated`, `primary_backup/readmitted` and
+//! **Checked by** the systems `primary_backup/failover_by_arbiter`, `primary_backup/failover_to_readmitted_backup` and
 //! `primary_backup/split_brain`, and mutation testing.
 
 #![doc(alias("arbitration server", "configuration service", "test-and-set", "view service"))]
@@ -100,7 +100,7 @@ impl Arbitration {
         if !next.is_among(self.processes) {
             return Err(BadView::Members);
         }
-        // Without this: mutant grants_a_number_twice.
+        // Without this: mutant view_number_granted_twice.
         if self.view.number.checked_add(1) != Some(next.number) {
             return Err(BadView::Number);
         }

@@ -122,7 +122,7 @@ impl<M: StateMachine, S: Scheme<M>> Layer for InViews<M, S> {
 
     fn on_indication(&self, me: Id, state: &mut State<M, S>, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
         let Deliver { from, message: Message(view, body) } = below;
-        // Without this: mutant heeds_old_views.
+        // Without this: mutant stale_view_accepted.
         if view.number < state.view.number {
             return;
         }
@@ -198,7 +198,7 @@ impl<M: StateMachine, S: Scheme<M>> State<M, S> {
     /// left the view. No later view can begin without one of them.
     fn read(&mut self, me: Id, call: Call<M::Command>, out: &mut Outputs<InViews<M, S>>) {
         let has_restarted = self.next.incarnation > 0;
-        // Without this: mutants relays_forever, restarted_reader_trusts_its_view.
+        // Without this: mutants read_relayed_forever, reads_in_stale_view_after_restart.
         let must_relay = if call.is_relayed() { me != S::reader(&self.view) } else { has_restarted };
         if must_relay {
             let to = member_after(&self.view, me);

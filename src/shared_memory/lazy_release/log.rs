@@ -67,7 +67,7 @@ impl<V: Data> Log<V> {
             return;
         }
         for (address, value) in &entry.diff {
-            // Without this: mutant applies_in_arrival_order.
+            // Without this: mutant applies_diffs_in_arrival_order.
             if self.timestamp(*address) < Some(entry.timestamp) {
                 self.timestamps.insert(*address, entry.timestamp);
                 apply(*address, value);

@@ -138,7 +138,7 @@ impl<V: Data> Actor for LazyRelease<V> {
                     state.log.merge(entry, |address, value| pages.apply(&self.config, address, value.clone()));
                 }
                 match purpose {
-                    // Without this: mutant acquires_after_one_batch.
+                    // Without this: mutant acquires_before_all_diffs_arrive.
                     _ if !target.at_most(state.log.clock()) => {
                         out.wire(from, Message::Fetch(purpose, target, state.log.clock().clone()));
                     }
@@ -214,7 +214,7 @@ impl<V: Data> LazyRelease<V> {
     }
 
     fn finish_collection(&self, id: Id, state: &mut State<V>, out: &mut Out<Self>) {
-        // Without this: mutant discards_before_all_have_fetched.
+        // Without this: mutant discards_diffs_before_all_fetched.
         if state.awaited == 0 {
             state.log.discard(id, state.collected);
             out.wire_all(others(self.config.processes(), id), &Message::Discard(state.collected));

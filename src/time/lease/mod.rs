@@ -139,7 +139,7 @@ impl Actor for Leases {
                 hold(id, state, None, out);
             }
             Event::Request(Request::Time(now)) => {
-                // Without this: mutant trusts_an_invalid_reading.
+                // Without this: mutant trusts_invalid_clock_reading.
                 let now = if now.earliest <= now.latest { now } else { Reading::UNKNOWN };
                 if now != Reading::UNKNOWN {
                     self.grant(state, now, out);
@@ -167,7 +167,7 @@ impl Leases {
 
     /// Renews the running lease if its holder has asked, or grants an expired one to the longest-waiting process.
     fn grant(&self, state: &mut State, now: Reading, out: &mut Out<Self>) {
-        // Without this: mutants grants_before_expiry, grantor_ignores_its_error.
+        // Without this: mutants grants_before_expiry, grantor_ignores_clock_error.
         let (holder, grant) = match state.granted {
             Some((holder, last)) if !last.lease.has_expired(now) => {
                 (holder, Grant { lease: last.lease.renewed(now, self.term), ..last })

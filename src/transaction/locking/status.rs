@@ -169,7 +169,7 @@ impl State {
             Some(Decision::Commit) => Some(Status::Committed),
             Some(Decision::Abort) => Some(Status::Aborted),
             None if self.pending.contains(&number) => Some(Status::Pending),
-            // Without this: mutant forgotten_means_aborted.
+            // Without this: mutant forgotten_reported_as_never_run.
             None if Some(number) <= self.outcomes.forgotten => Some(Status::Forgotten),
             None => None,
         }

@@ -9,8 +9,8 @@ use crate::event::{Data, Module};
 type Struck<A, H> = fn(View<'_, A, H>) -> bool;
 
 impl<A: Module, H: Data> System<A, H> {
-    /// Adds a `sometimes` property for each allowed fault, to show that it occurs: "a process stops", "a crash", "a
-    /// recovery", "an omission", "a process turns Byzantine", "a loss", "a duplication", "a cut" and "a heal".
+    /// Adds a `sometimes` property for each allowed fault, to show that it occurs: "a permanent crash", "a crash", "a
+    /// recovery", "an omission", "a process turns Byzantine", "a loss", "a duplication", "a partition" and "a heal".
     ///
     /// Unlimited losses, duplications and omissions, and recoveries from unlimited crashes, leave no record in the
     /// state and get no property. Call this after setting the network and the faults.
@@ -24,7 +24,7 @@ impl<A: Module, H: Data> System<A, H> {
         let is_counted = |limit| matches!(limit, Limit::Budget(_));
         let cuts = rules.network.cuts > 0;
         let claims: [(bool, &'static str, Struck<A, H>); 9] = [
-            (may(rules.stops.total), "a process stops", |view| some(view, |life| matches!(life, Life::Stopped))),
+            (may(rules.stops.total), "a permanent crash", |view| some(view, |life| matches!(life, Life::Stopped))),
             (may(rules.recoveries.total), "a crash", |view| some(view, |life| matches!(life, Life::Down))),
             (is_counted(rules.recoveries.total), "a recovery", |view| {
                 view.spent.crashes > 0 && !some(view, |life| matches!(life, Life::Down))
@@ -35,7 +35,7 @@ impl<A: Module, H: Data> System<A, H> {
             }),
             (is_counted(rules.network.loss), "a loss", |view| view.spent.losses > 0),
             (is_counted(rules.network.duplication), "a duplication", |view| view.spent.duplications > 0),
-            (cuts, "a cut", |view| view.spent.cut.is_some()),
+            (cuts, "a partition", |view| view.spent.cut.is_some()),
             (cuts, "a heal", |view| view.spent.cuts > 0 && view.spent.cut.is_none()),
         ];
         let allowed = claims.into_iter().filter(|(allowed, _, _)| *allowed);

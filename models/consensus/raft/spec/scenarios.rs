@@ -58,9 +58,9 @@ fn restricted(
             && state.leader.is_none_or(|leader| supports(id, leader))
     };
     system
-        .explore_while("candidates and leaders are given")
+        .explore_while("fixed candidates and leaders")
         .processes(move |p| p.states().all(|(id, state)| is_allowed(id, state)))
-        .explore_while("pre-votes are given")
+        .explore_while("fixed pre-votes")
         .messages(move |messages| {
             messages.iter().all(|sent| sent.message.body != Body::PreVoteGranted || supports(sent.from, sent.to))
         })

@@ -93,11 +93,15 @@ fn one_word<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, directory
 
 #[test]
 fn who_does_not_deliver_its_own_is_refused() {
-    use wrong::best_effort::forgets_itself::BestEffort;
+    use wrong::best_effort::sender_skips_itself::BestEffort;
     let directory = tempfile::tempdir().unwrap();
     one_word("best_effort", BestEffort::<String>::new, directory.path());
-    let mutant =
-        alone("best_effort", BestEffort::new, BestEffort::new, wrong::best_effort::forgets_itself::spec::broadcasting);
+    let mutant = alone(
+        "best_effort",
+        BestEffort::new,
+        BestEffort::new,
+        wrong::best_effort::sender_skips_itself::spec::broadcasting,
+    );
     is_refused(&judged(&mutant, directory.path()), "request", "Broadcast");
 }
 
@@ -115,19 +119,19 @@ fn who_relays_nothing_is_refused() {
 
 #[test]
 fn who_delivers_without_a_quorum_is_refused() {
-    use wrong::uniform::delivers_at_once::Uniform;
+    use wrong::uniform::delivers_without_quorum::Uniform;
     fn make<P>(processes: usize) -> Uniform<P> {
         Uniform::new(Majority::new(processes))
     }
     let directory = tempfile::tempdir().unwrap();
     one_word("uniform", make, directory.path());
-    let mutant = alone("uniform", make, make, wrong::uniform::delivers_at_once::spec::broadcasting);
+    let mutant = alone("uniform", make, make, wrong::uniform::delivers_without_quorum::spec::broadcasting);
     is_refused(&judged(&mutant, directory.path()), "request", "Broadcast");
 }
 
 #[test]
 fn who_depends_on_nothing_that_it_heard_is_refused() {
-    use wrong::causal::depends_on_its_own_alone::{Causal, Clocked};
+    use wrong::causal::dependencies_omit_other_senders::{Causal, Clocked};
     fn make<P: Data>(processes: usize) -> Stack<Causal<P>, Eager<Clocked<P>>> {
         Stack::new(Causal::new(), Eager::new(processes))
     }
@@ -138,7 +142,7 @@ fn who_depends_on_nothing_that_it_heard_is_refused() {
     say(&cluster, 1, "yes");
     cluster.told(2);
     cluster.shut_down();
-    let mutant = alone("causal", make, make, wrong::causal::depends_on_its_own_alone::spec::broadcasting);
+    let mutant = alone("causal", make, make, wrong::causal::dependencies_omit_other_senders::spec::broadcasting);
     is_refused(&judged(&mutant, directory.path()), "request", "Broadcast");
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use synod::consensus::paxos::Paxos;
 use synod::consensus::{Decide, Propose};
 use synod::quorum::Majority;
-use synod_mutants::wrong::paxos::vote_not_told;
+use synod_mutants::wrong::paxos::promise_omits_vote;
 use synod_replay::paxos::{hold, judge};
 use synod_replay::{Actor, Json};
 
@@ -62,8 +62,8 @@ fn what_fewer_nodes_did_is_judged_by_the_actor_alone() {
     is_not_judged(&judgement, "the recording of node 2 is missing (3 nodes in total)");
 }
 
-fn forgetful<V>(processes: usize) -> vote_not_told::Paxos<V, Majority> {
-    vote_not_told::Paxos::new(Majority::new(processes))
+fn forgetful<V>(processes: usize) -> promise_omits_vote::Paxos<V, Majority> {
+    promise_omits_vote::Paxos::new(Majority::new(processes))
 }
 
 /// Actors that do what they recorded, which is not what the spec allows.
@@ -76,6 +76,6 @@ fn what_a_mutant_did_is_refused_by_the_spec() {
     cluster.request(0, propose("milk"));
     cluster.shut_down();
     let mutant = Actor::new("paxos", forgetful::<Json>)
-        .with_spec(|run| hold(vote_not_told::spec::in_the_words_of, forgetful, run));
+        .with_spec(|run| hold(promise_omits_vote::spec::in_the_words_of, forgetful, run));
     is_refused(&judged(&mutant, directory.path()), "request", "Propose");
 }

@@ -7,7 +7,7 @@ use synod::commit::two_phase::TwoPhase;
 use synod::commit::{Decision, Indication, Request, Transaction, Vote};
 use synod::event::Module;
 use synod::runtime::Runnable;
-use synod_mutants::wrong::two_phase::missing_vote_ignored;
+use synod_mutants::wrong::two_phase::missing_vote_counts_as_yes;
 use synod_replay::Actor;
 use synod_replay::two_phase::{hold, judge};
 
@@ -72,8 +72,8 @@ fn what_three_nodes_did_is_allowed_by_the_spec() {
 /// Who takes a vote that has not come for a yes commits what the spec does not.
 #[test]
 fn who_does_not_wait_for_votes_is_refused() {
-    fn make(_: usize) -> missing_vote_ignored::TwoPhase {
-        missing_vote_ignored::TwoPhase::new(Duration::from_secs(20), Duration::from_millis(50))
+    fn make(_: usize) -> missing_vote_counts_as_yes::TwoPhase {
+        missing_vote_counts_as_yes::TwoPhase::new(Duration::from_secs(20), Duration::from_millis(50))
     }
     let directory = tempfile::tempdir().unwrap();
     let cluster = Cluster::start("two_phase", make, directory.path());
@@ -82,7 +82,8 @@ fn who_does_not_wait_for_votes_is_refused() {
     vote(&cluster, 1, transaction, Vote::Yes);
     decides(&cluster, 0, transaction, Decision::Commit);
     cluster.shut_down();
-    let mutant = Actor::new("two_phase", make).with_spec(|run| hold(missing_vote_ignored::spec::committing, make, run));
+    let mutant =
+        Actor::new("two_phase", make).with_spec(|run| hold(missing_vote_counts_as_yes::spec::committing, make, run));
     is_refused(&judged(&mutant, directory.path()), "deliver", "Count");
 }
 

@@ -246,7 +246,7 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
     /// Returns the time up to which no transaction will be prepared.
     fn safe_time(&self) -> Duration {
         // An input in flight may lack the latest promise. Any later input has it, and closes that time.
-        // Without this: mutant reads_past_inputs_in_flight.
+        // Without this: mutant lease_read_skips_pending_writes.
         if self.has_lease() && self.state.in_flight == 0 {
             self.shard().closed.max(self.shard().lease.expires())
         } else {

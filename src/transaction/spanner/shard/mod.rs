@@ -245,7 +245,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         }
         let outcome = match (self.state.outcomes.get(&name), from) {
             (Some(outcome), _) => *outcome,
-            // Without this: mutant readmits_a_forgotten_transaction.
+            // Without this: mutant late_duplicate_reexecuted.
             (None, _) if name.begun >= self.state.horizon => {
                 let (reads, awaited, part, prepared, votes) = Default::default();
                 self.state.active.insert(name, Active { reads, awaited, part, prepared, votes });

@@ -121,7 +121,11 @@ fn check(history: &[Entry<Change, Told>]) -> Result<(), String> {
             }
             Indication(Told::Edited(_)) => {
                 acknowledged[*node] += 1;
-                require!(version.get((*node).into()) >= acknowledged[*node], entry, "own edits");
+                require!(
+                    version.get((*node).into()) >= acknowledged[*node],
+                    entry,
+                    "an edit takes effect at its author"
+                );
             }
             Restart => copies[*node] = Default::default(),
             _ => {}
@@ -147,5 +151,7 @@ pub fn rejects() {
     let second = [(1, Request(set(2))), changed(1, &[1], vec![set(2)])];
     let each_keeps_its_own = [changed(0, &[0, 1], Vec::new()), changed(1, &[0, 1], Vec::new())];
     checks.reject("convergence", &[first, second, each_keeps_its_own].concat());
-    checks.oracle().reject("own edits", &[(0, Request(set(1))), (0, Indication(Told::Edited(1)))]);
+    checks
+        .oracle()
+        .reject("an edit takes effect at its author", &[(0, Request(set(1))), (0, Indication(Told::Edited(1)))]);
 }

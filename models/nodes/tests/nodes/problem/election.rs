@@ -39,8 +39,12 @@ fn check(orderly: bool, history: &[Entry<Request, Leads>]) -> Result<(), String>
         };
         let before: Option<usize> = named[*node].replace(usize::from(*leader));
         if orderly && before != named[*node] {
-            require!(before.is_none_or(|before| stopped[before]), entry, "succession");
-            require!((0..NODES).filter(|node| named[*node] == Some(*node)).count() <= 1, entry, "one leader at a time");
+            require!(before.is_none_or(|before| stopped[before]), entry, "a leader is replaced only after it crashes");
+            require!(
+                (0..NODES).filter(|node| named[*node] == Some(*node)).count() <= 1,
+                entry,
+                "at most one leader at a time"
+            );
         }
     }
     Ok(())
@@ -52,6 +56,6 @@ pub fn rejects() {
         spec: Some(&|history| Ok(election::map(NODES, true, history))),
     };
     let name = |node, leader: usize| (node, Indication(Leads(leader.into())));
-    checks.reject("succession", &[name(0, 4), (4, Stop), name(0, 3), name(0, 2)]);
-    checks.reject("one leader at a time", &[name(4, 4), name(3, 3)]);
+    checks.reject("a leader is replaced only after it crashes", &[name(0, 4), (4, Stop), name(0, 3), name(0, 2)]);
+    checks.reject("at most one leader at a time", &[name(4, 4), name(3, 3)]);
 }

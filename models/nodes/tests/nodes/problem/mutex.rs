@@ -54,7 +54,7 @@ fn check(history: &[Entry<mutex::Request, mutex::Indication>]) -> Result<(), Str
             Indication(Entered { number }) => {
                 require!(!places.contains(&Place::Inside), entry, "mutual exclusion");
                 require!(places[*node] == Place::Waiting, entry, "no entry without a request");
-                require!(last.replace(number) < Some(number), entry, "growing numbers");
+                require!(last.replace(number) < Some(number), entry, "fencing tokens increase");
                 Place::Inside
             }
             Indication(Left) => {
@@ -72,5 +72,5 @@ pub fn rejects() {
     let (ask, leave) = (|node| (node, Request(Enter)), |node| (node, Request(Leave)));
     let enter = |node, number| (node, Indication(Entered { number }));
     checks.reject("mutual exclusion", &[ask(0), ask(1), enter(0, 1), enter(1, 2)]);
-    checks.oracle().reject("growing numbers", &[ask(0), ask(1), enter(0, 2), leave(0), enter(1, 1)]);
+    checks.oracle().reject("fencing tokens increase", &[ask(0), ask(1), enter(0, 2), leave(0), enter(1, 1)]);
 }
