@@ -9,7 +9,7 @@ use synod::runtime::store::{Disk, Owner, disk::Changes};
 use synod::runtime::{Handle, Node, transport::memory::Hub};
 use synod::sharding::{Ring, hash};
 use synod::stack::{Both, Stack};
-use synod::transaction::locking::{Locking, Sharded};
+use synod::transaction::two_phase_locking::{Locking, Sharded};
 use synod::transaction::{Abort, Ended, Placement, Submit, Transaction, Values};
 
 type Fallible<T> = Result<T, Box<dyn Error>>;

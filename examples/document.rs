@@ -7,7 +7,7 @@ use std::error::Error;
 use std::io::{BufRead, BufReader, Lines, Write, stdin};
 use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
-use synod::broadcast::logged::{BYTES, Indication, Log, Logged, Request, Snapshot};
+use synod::broadcast::durable_causal::{BYTES, Indication, Log, Logged, Request, Snapshot};
 use synod::bytes::Bytes;
 use synod::runtime::store::{Disk, Owner, disk::Changes};
 use synod::runtime::{Handle, Node, transport::tcp::Tcp};

@@ -1,7 +1,7 @@
 //! A custom CRDT: a grow-only counter that three servers increment without coordination, and that survives restarts.
 
 use std::error::Error;
-use synod::broadcast::logged::Logged;
+use synod::broadcast::durable_causal::Logged;
 use synod::crdt::{Crdt, Dot, Indication, Mergeable, Refusal, Replica, Request, Versioned};
 use synod::runtime::store::{Disk, Owner, disk::Changes};
 use synod::runtime::{Node, transport::memory::Hub};

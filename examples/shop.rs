@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use synod::check::check;
-use synod::link::call::{Answer, Call, Calls};
+use synod::link::rpc::{Answer, Call, Calls};
 use synod::stack::{Layer, Outputs, Stack};
 use synod::stateright::actor::Id;
 use synod::system::{Limit, Network, Processes, Script, System};

@@ -9,7 +9,7 @@ pub const TOPICS: &[(&str, &[&str])] = &[
     ("flp", &["paxos/dueling_proposers_livelock"]),
     ("two-generals", &["two_generals/lost_message_breaks_agreement"]),
     ("linearization-points", &["abd/linearization_points", "abd/linearization_needs_write_back"]),
-    ("nondeterminism", &["active/nondeterminism_diverges", "active/sender_resolves_nondeterminism"]),
+    ("nondeterminism", &["state_machine/nondeterminism_diverges", "state_machine/sender_resolves_nondeterminism"]),
     (
         "arbitration",
         &[

@@ -1,10 +1,10 @@
 //! The former names of the methods that set limits. They are kept here so that the algorithms need not mention them.
 
-use crate::broadcast::rounds::Rounds;
+use crate::broadcast::consensus_broadcast::Rounds;
 use crate::commit::two_phase::scalable::Scalable;
 use crate::consensus::{multi_paxos::MultiPaxos, raft::Raft};
-use crate::crdt::merged::MerkleExchange;
-use crate::link::{call::Calls, perfect::PerfectLinks, tcp::Tcp};
+use crate::crdt::state_based::MerkleExchange;
+use crate::link::{perfect::PerfectLinks, rpc::Calls, tcp::Tcp};
 use crate::quorum::Quorums;
 use crate::replication::dynamo::Dynamo;
 use crate::shared_memory::release::Config;

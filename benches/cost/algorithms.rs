@@ -7,10 +7,10 @@ use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, gfs, run, time, w
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::time::Duration;
-use synod::broadcast::{agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo};
+use synod::broadcast::{best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, raft_broadcast::Agreed};
 use synod::broadcast::{
-    full_history::FullHistory, gossip::Gossip, logged, rounds::Rounds, sequencer::Sequencer, stamped::Stamped,
-    uniform::Uniform,
+    consensus_broadcast::Rounds, durable_causal, full_history::FullHistory, gossip::Gossip, lamport_broadcast::Stamped,
+    sequencer::Sequencer, uniform::Uniform,
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{self, Configuration, Raft, StateMachine, compaction::Compaction};
@@ -19,27 +19,29 @@ use synod::crdt::{self, Put, Replica, Splice, last_writer::LastWriter, multi_val
 use synod::detector::ping::Ping;
 use synod::event::{Data, Emit, Event, Module};
 use synod::generals::two_generals::General;
-use synod::link::call::{Call, Calls};
-use synod::link::{self, mailbox::Mailboxes, ordered::OrderedLinks, perfect::PerfectLinks, tcp::Tcp};
+use synod::link::rpc::{Call, Calls};
+use synod::link::{self, fifo_link::OrderedLinks, mailbox::Mailboxes, perfect::PerfectLinks, tcp::Tcp};
 use synod::mutex::{central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue};
 use synod::mutex::{ricart_agrawala::RicartAgrawala, token::Token};
 use synod::quorum::{Majority, ProcessSet};
 use synod::register::abd::{Abd, Stubborn};
 use synod::register::bitwise::Bitwise;
-use synod::register::{announcing::Announcing, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders};
+use synod::register::{
+    abd_fast_reads::Announcing, invalidation::Invalidation, many_readers::ManyReaders, quorum_locking::Locked,
+};
 use synod::register::{many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed};
 use synod::replication::dynamo::{self, Dynamo};
 use synod::replication::group::{self, Group, Layout};
 use synod::replication::view::{self, View};
-use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup};
+use synod::replication::{chain::Chain, primary_backup::PrimaryBackup, state_machine::Active};
 use synod::service::job_handler::{self, Handle, JobHandler};
-use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy::SingleCopy};
+use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, dsm::Ownership, single_copy::SingleCopy};
 use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease, release};
 use synod::signature::Ideal;
 use synod::stack::{Both, Linked, Many, Stack, linked};
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::time::clock::Clock;
-use synod::transaction::locking::{Control, Locking, Sharded};
+use synod::transaction::two_phase_locking::{Control, Locking, Sharded};
 use synod::transaction::{Placement, commit_wait::CommitWait, optimistic::Optimistic};
 
 /// An algorithm with its workload.
@@ -214,7 +216,7 @@ fn replication() -> Vec<Algorithm> {
             let group = |id: usize| Group::raft(Adder, &Layout::new().group(N), id.into());
             run(|id| group(id).configure(|raft| raft.max_pending_requests(WINDOW)), ADDITIONS, changes, load)
         }),
-        Algorithm::new("active", |load| {
+        Algorithm::new("state_machine", |load| {
             let layer = || Active::new((), |(), command: &Value| command.clone());
             run(|_| Stack::new(layer(), over_fifo_links(Sequencer::new(N))), Broadcasts, whole, load)
         }),
@@ -226,14 +228,14 @@ fn links() -> Vec<Algorithm> {
         Requests { request: |number| link::Send { to: 1.into(), message: Value(number) }, finishes: |_, _| 1 };
     vec![
         Algorithm::new("perfect", |load| run(|_| PerfectLinks::new(), MESSAGES, whole, load)),
-        Algorithm::new("ordered", |load| run(|_| fifo_links(), MESSAGES, whole, load)),
+        Algorithm::new("fifo_link", |load| run(|_| fifo_links(), MESSAGES, whole, load)),
         Algorithm::new("tcp", |load| run(|_| Tcp::new(), Stream::default(), whole, load)),
         Algorithm::new("mailbox", |load| {
             let cells = || over_links(SingleCopy::cells(1.into()));
             run(|_| Stack::new(Mailboxes::new(N, INTERVAL), cells()), MESSAGES, whole, load)
         })
         .short_lived(),
-        Algorithm::new("call", |load| {
+        Algorithm::new("rpc", |load| {
             let request = |number| Call { to: 1.into(), number, command: Value(number) };
             run(
                 |_| Calls::exactly_once(0, |sum: &mut u64, more: &Value| *sum += more.0),
@@ -264,14 +266,14 @@ fn broadcasts() -> Vec<Algorithm> {
         Algorithm::new("two_generals", |load| run(|_| over_links(General::new(N, N)), Broadcasts, whole, load))
             .needing_all(),
         Algorithm::new("sequencer", |load| run(|_| over_fifo_links(Sequencer::new(N)), Broadcasts, whole, load)),
-        Algorithm::new("stamped", |load| run(|_| over_fifo_links(Stamped::new(N)), Broadcasts, whole, load))
+        Algorithm::new("lamport_broadcast", |load| run(|_| over_fifo_links(Stamped::new(N)), Broadcasts, whole, load))
             .needing_all(),
-        Algorithm::new("rounds", |load| {
+        Algorithm::new("consensus_broadcast", |load| {
             let consensus = || Stack::new(ProposalRetry::new(INTERVAL..3 * INTERVAL), Paxos::new(majority()));
             let below = || Both::new(Eager::new(N), Many::new(consensus()).forgetting());
             run(|_| over_links(Stack::new(Rounds::new(N), below())), Broadcasts, changes, load)
         }),
-        Algorithm::new("agreed", |load| run(|_| Agreed::new(N), Broadcasts, changes, load)),
+        Algorithm::new("raft_broadcast", |load| run(|_| Agreed::new(N), Broadcasts, changes, load)),
     ]
 }
 
@@ -290,7 +292,7 @@ fn crdts() -> Vec<Algorithm> {
         T::Part: Serialize + serde::de::DeserializeOwned,
     {
         let workload = Requests { request, finishes: |_, answer| matches!(answer, crdt::Indication::Edited(_)).into() };
-        run(|_| Stack::new(Replica::on_log(first.clone()), logged::Logged::new(N)), workload, changes, load)
+        run(|_| Stack::new(Replica::on_log(first.clone()), durable_causal::Logged::new(N)), workload, changes, load)
     }
     fn put(number: u64) -> crdt::Request<Put<u64, Value>> {
         crdt::Request::Edit { number, edit: Put { key: number % 1000, value: Some(Value(number)) } }
@@ -298,9 +300,9 @@ fn crdts() -> Vec<Algorithm> {
     vec![
         Algorithm::new("last_writer", |load| edits(LastWriter::default(), put, load)),
         Algorithm::new("multi_value", |load| edits(MultiValue::default(), put, load)),
-        Algorithm::new("merged/merkle", |load| {
+        Algorithm::new("state_based/merkle", |load| {
             let finishes = |_, answer| matches!(answer, crdt::Indication::Edited(_)).into();
-            let actor = |_| crdt::merged::Merged::new(N, LastWriter::default(), INTERVAL).merkle();
+            let actor = |_| crdt::state_based::Merged::new(N, LastWriter::default(), INTERVAL).merkle();
             run(actor, Requests { request: put, finishes }, changes, load)
         }),
         Algorithm::new("text", |load| {
@@ -354,9 +356,11 @@ fn transactions() -> Vec<Algorithm> {
         run(|_| Stack::new(Sharded::new(placement(), control.clone()), below()), workload, changes, load)
     }
     vec![
-        Algorithm::new("locking", |load| sharded(Locking::InOrder, Transfers::Disjoint, load)),
-        Algorithm::new("locking/scalable", |load| scalable(Locking::InOrder, Transfers::Disjoint, load)),
-        Algorithm::new("locking/scalable, hot", |load| scalable(Locking::InOrder, Transfers::Contended, load)),
+        Algorithm::new("two_phase_locking", |load| sharded(Locking::InOrder, Transfers::Disjoint, load)),
+        Algorithm::new("two_phase_locking/scalable", |load| scalable(Locking::InOrder, Transfers::Disjoint, load)),
+        Algorithm::new("two_phase_locking/scalable, hot", |load| {
+            scalable(Locking::InOrder, Transfers::Contended, load)
+        }),
         Algorithm::new("optimistic", |load| sharded(Optimistic::new(), Transfers::Disjoint, load)),
         Algorithm::new("optimistic/scalable", |load| scalable(Optimistic::new(), Transfers::Disjoint, load)),
         Algorithm::new("commit_wait", |load| {
@@ -412,7 +416,7 @@ fn registers() -> Vec<Algorithm> {
         Many::new(Stubborn::new(Abd::many_writers(majority())))
     }
     let single = [
-        Algorithm::new("announcing", |load| {
+        Algorithm::new("abd_fast_reads", |load| {
             run(|_| over_links(Announcing::one_writer(majority(), 0.into())), InTurn::default(), whole, load)
         }),
         // Three processes tolerate no Byzantine one, and the signatures are ideal: these two show the protocols alone.
@@ -435,8 +439,10 @@ fn registers() -> Vec<Algorithm> {
         Algorithm::new("invalidation", |load| {
             run(|_| over_fifo_links(Invalidation::new(0.into())), InTurn::default(), whole, load)
         }),
-        Algorithm::new("locked", |load| run(|_| over_links(Locked::new(majority())), InTurn::default(), whole, load))
-            .needing_all(),
+        Algorithm::new("quorum_locking", |load| {
+            run(|_| over_links(Locked::new(majority())), InTurn::default(), whole, load)
+        })
+        .needing_all(),
         Algorithm::new("bitwise", |load| {
             run(|_| Stack::new(Bitwise::new(0.into()), cells()), Bytes::default(), changes, load)
         }),
@@ -449,7 +455,7 @@ fn registers() -> Vec<Algorithm> {
         Algorithm::new("atomic_snapshot", |load| {
             run(|_| Stack::new(AtomicSnapshot::new(N), cells()), InTurn::default(), changes, load)
         }),
-        Algorithm::new("ownership", |load| {
+        Algorithm::new("dsm", |load| {
             run(|_| over_fifo_links(Ownership::new(N, 0.into())), InTurn::default(), whole, load)
         })
         .needing_all(),

@@ -1,12 +1,12 @@
-//! Prints the messages and bytes with which the variants of `merged` update a replica that differs in 10 of 100,000
-//! keys.
+//! Prints the messages and bytes with which the variants of `state_based` update a replica that differs in 10 of
+//! 100,000 keys.
 //!
 //! `cargo bench -p synod-cost --bench anti_entropy`
 
 use serde::Serialize;
 use std::time::Duration;
 use synod::by_hand::Cluster;
-use synod::crdt::{Put, Request, Versioned, last_writer::LastWriter, merged::Merged};
+use synod::crdt::{Put, Request, Versioned, last_writer::LastWriter, state_based::Merged};
 use synod::event::Module;
 use synod::runtime::transport::size_on_wire;
 

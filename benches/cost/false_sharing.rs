@@ -9,7 +9,7 @@ use synod::event::Module;
 use synod::register;
 use synod::runtime::transport::size_on_wire;
 use synod::shared_memory::release::{Config, Operation, Request};
-use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease, ownership::Ownership};
+use synod::shared_memory::{dsm::Ownership, eager_release::EagerRelease, lazy_release::LazyRelease};
 use synod::stack::Keyed;
 
 const PROCESSES: usize = 4;
@@ -60,7 +60,7 @@ fn measure<A: Module<Wire: Serialize> + Clone>(
     (each(messages), each(bytes), sum)
 }
 
-/// `ownership` is linearizable, so its programs need no locks.
+/// `dsm` is linearizable, so its programs need no locks.
 fn without_locks(operation: Operation<u64>) -> Option<Keyed<u64, register::Request<u64>>> {
     match operation {
         Operation::Read(address) => Some(Keyed::new(address, register::Request::Read { number: 0 })),
@@ -71,7 +71,7 @@ fn without_locks(operation: Operation<u64>) -> Option<Keyed<u64, register::Reque
 
 fn main() {
     println!("messages / bytes per critical section, {PROCESSES} processes\n");
-    println!("{:<28}{:>18}{:>18}{:>18}", "workload", "ownership", "eager_release", "lazy_release");
+    println!("{:<28}{:>18}{:>18}{:>18}", "workload", "dsm", "eager_release", "lazy_release");
     let workloads = [
         ("1 write, no reads", Workload { writes: 1, read_every: u64::MAX }),
         ("10 writes, no reads", Workload { writes: 10, read_every: u64::MAX }),

@@ -10,7 +10,7 @@ const CROWDED: Load = Load { in_flight: 500, earlier: 0, measured: 500, ..BASE }
 const PEER_DOWN: Load = Load { peer_down: true, earlier: 800, ..BASE };
 
 /// The algorithms whose documentation says that their cost is linear, and points to the scalable variant.
-const LINEAR: [&str; 4] = ["two_phase", "paxos_commit", "locking", "optimistic"];
+const LINEAR: [&str; 4] = ["two_phase", "paxos_commit", "two_phase_locking", "optimistic"];
 
 /// Returns a line for each kind of work that is more than three times as large under a load as under the base load.
 fn growth(algorithm: &Algorithm) -> Vec<String> {

@@ -1,5 +1,5 @@
-//! Messages per second that `broadcast::agreed` (total order broadcast) delivers, compared with puts to the key-value
-//! store.
+//! Messages per second that `broadcast::raft_broadcast` (total order broadcast) delivers, compared with puts to the
+//! key-value store.
 //!
 //! `cargo bench -p synod-peers --bench agreed`
 //!
@@ -8,7 +8,7 @@
 //! delivered or applied them.
 
 use std::time::{Duration, Instant};
-use synod::broadcast::agreed::{self, Agreed};
+use synod::broadcast::raft_broadcast::{self, Agreed};
 use synod::broadcast::{Broadcast, Deliver};
 use synod::consensus::raft::{Indication, Request};
 use synod::runtime::store::disk::Changes;
@@ -84,7 +84,7 @@ async fn deliveries(clients: usize) -> f64 {
         .heartbeat_interval(Duration::from_millis(100));
     rate(actor, clients, |node, number| async move {
         let delivered = node.call(Broadcast((number, value())), move |_, told| {
-            matches!(told, agreed::Indication::Deliver(Deliver { payload: (delivered, _), .. }) if *delivered == number)
+            matches!(told, Indication::Deliver(Deliver { payload: (delivered, _), .. }) if *delivered == number)
         });
         delivered.await.expect("the node is up");
     })

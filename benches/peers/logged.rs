@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 use std::time::Instant;
-use synod::broadcast::logged::{BYTES, Indication, Log, Logged, Request, Snapshot};
+use synod::broadcast::durable_causal::{BYTES, Indication, Log, Logged, Request, Snapshot};
 use synod::bytes::Bytes;
 use synod::runtime::Core;
 use synod::step::{Input, InputOf};

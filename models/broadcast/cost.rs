@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::causal::Causal;
 use synod::broadcast::eager::Eager;
-use synod::broadcast::stamped::Stamped;
+use synod::broadcast::lamport_broadcast::Stamped;
 use synod::broadcast::uniform::{State, Uniform};
 use synod::broadcast::{Broadcast, Deliver};
 use synod::by_hand::Cluster;

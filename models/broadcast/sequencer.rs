@@ -3,7 +3,7 @@
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
 use synod::broadcast::sequencer::{Message, Sequencer};
 use synod::event::Data;
-use synod::link::ordered::OrderedLinks;
+use synod::link::fifo_link::OrderedLinks;
 use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
 use synod::stateright::actor::Id;

@@ -3,8 +3,8 @@
 use super::runs::{deciding, terminating, three_proposals, two_proposals};
 use super::{Decisions, Value, spec, system, terminating_fairly};
 use synod::broadcast::eager::Eager;
+use synod::broadcast::lamport_broadcast::Stamped;
 use synod::broadcast::sequencer::Sequencer;
-use synod::broadcast::stamped::Stamped;
 use synod::consensus::Propose;
 use synod::consensus::first_delivered::FirstDelivered;
 use synod::stack::Stack;

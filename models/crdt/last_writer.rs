@@ -5,7 +5,7 @@ use super::runs::{briefly, logged, lossy, putting, restarting, unordered, whole}
 use super::spec::{LOSSY, held};
 use super::{Copies, lossless, single_valued};
 use synod::crdt::last_writer::LastWriter;
-use synod::crdt::merged::Merged;
+use synod::crdt::state_based::Merged;
 use synod::event::Module;
 use synod::system::{Network, System};
 use synod_testkit::Algorithm;

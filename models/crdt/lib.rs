@@ -13,11 +13,11 @@ use synod::system::{Observation, Script, System, history};
 use synod::time::vector::VectorClock;
 
 pub mod last_writer;
-pub mod merged;
 pub mod multi_value;
 pub mod replicas;
 pub mod runs;
 pub mod spec;
+pub mod state_based;
 pub mod text;
 pub mod transformation;
 
@@ -26,7 +26,7 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
         last_writer::algorithm(),
         multi_value::algorithm(),
-        merged::algorithm(),
+        state_based::algorithm(),
         text::algorithm(),
         transformation::algorithm(),
     ]

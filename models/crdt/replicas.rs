@@ -1,8 +1,8 @@
 //! The properties of CRDTs that read the replicas themselves, and not only their indications.
 
 use super::Copies;
-use synod::broadcast::logged::Logged;
-use synod::crdt::merged::Merged;
+use synod::broadcast::durable_causal::Logged;
+use synod::crdt::state_based::Merged;
 use synod::crdt::{Crdt, Mergeable, Replica, Versioned};
 use synod::event::Module;
 use synod::stack::Stack;

@@ -4,7 +4,7 @@ use super::replicas::{eventually_identical, identical, log_based, state_based};
 use super::runs::{briefly, causal, logged, lossy, restarting, splicing, typing, whole};
 use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
-use synod::crdt::merged::Merged;
+use synod::crdt::state_based::Merged;
 use synod::crdt::text::Text;
 use synod::crdt::{Crdt, Dot, Splice};
 use synod::event::Module;

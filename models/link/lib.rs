@@ -10,29 +10,29 @@ use synod::link::{Deliver, Send};
 use synod::quorum::ProcessSet;
 use synod::system::{Observation, ObservationOf, Script, System, history};
 
-pub mod call;
+pub mod authenticated;
+pub mod deduplication;
 pub mod delivery;
+pub mod fair_loss;
+pub mod fifo_link;
 pub mod handshake;
 pub mod happens;
 pub mod mailbox;
-pub mod once;
-pub mod ordered;
 pub mod perfect;
-pub mod plain;
-pub mod sealed;
+pub mod rpc;
 pub mod stubborn;
 pub mod tcp;
 
 /// Returns the family's algorithms.
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
-        plain::algorithm(),
+        fair_loss::algorithm(),
         stubborn::algorithm(),
-        once::algorithm(),
-        sealed::algorithm(),
+        deduplication::algorithm(),
+        authenticated::algorithm(),
         perfect::algorithm(),
-        ordered::algorithm(),
-        call::algorithm(),
+        fifo_link::algorithm(),
+        rpc::algorithm(),
         handshake::algorithm(),
         tcp::algorithm(),
         mailbox::algorithm(),

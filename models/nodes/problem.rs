@@ -22,7 +22,7 @@ pub enum Problem {
         order: Order,
         /// The processes that deliver a message.
         reach: Reach,
-        /// Whether the interface is that of [`synod::broadcast::logged`].
+        /// Whether the interface is that of [`synod::broadcast::durable_causal`].
         logged: bool,
     },
     /// Consensus on one value.
@@ -118,7 +118,7 @@ pub enum Machine {
     Log,
     /// That of [`synod::replication::view`].
     Views,
-    /// That of [`synod::link::call`], with the machine at process [`SERVER`].
+    /// That of [`synod::link::rpc`], with the machine at process [`SERVER`].
     Calls,
 }
 

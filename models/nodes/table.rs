@@ -8,8 +8,9 @@ use crate::{Deployment, Erased, Faults, Links, Payload, Tolerance};
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::broadcast::{
-    agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, full_history::FullHistory,
-    gossip::Gossip, logged::Logged, rounds::Rounds, sequencer::Sequencer, stamped::Stamped, uniform::Uniform,
+    best_effort::BestEffort, causal::Causal, consensus_broadcast::Rounds, durable_causal::Logged, eager::Eager,
+    fifo::Fifo, full_history::FullHistory, gossip::Gossip, lamport_broadcast::Stamped, raft_broadcast::Agreed,
+    sequencer::Sequencer, uniform::Uniform,
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{Configuration, Raft, compaction::Compaction};
@@ -18,15 +19,16 @@ use synod::consensus::{
     multi_paxos::MultiPaxos, paxos::Paxos,
 };
 use synod::crdt::{
-    Replica, last_writer::LastWriter, merged::Merged, multi_value::MultiValue, text::Text, transformation::Transformed,
+    Replica, last_writer::LastWriter, multi_value::MultiValue, state_based::Merged, text::Text,
+    transformation::Transformed,
 };
 use synod::detector::{eventually_perfect::EventuallyPerfect, ping::Ping};
 use synod::election::{bully::Bully, monarch::Monarch, ring::Ring};
 use synod::event::{Data, processes};
 use synod::generals::{oral_messages::OralMessages, signed_messages::SignedMessages, two_generals::General};
 use synod::link::{
-    call::Calls, handshake::Handshake, hmac::SharedKeys, mailbox::Mailboxes, once::Once, perfect::PerfectLinks,
-    plain::PlainLinks, sealed::Sealed, stubborn::StubbornLinks, tcp::Tcp,
+    authenticated::Sealed, deduplication::Once, fair_loss::PlainLinks, handshake::Handshake, hmac::SharedKeys,
+    mailbox::Mailboxes, perfect::PerfectLinks, rpc::Calls, stubborn::StubbornLinks, tcp::Tcp,
 };
 use synod::map_reduce::{Coordinator, Worker};
 use synod::mutex::{
@@ -36,20 +38,22 @@ use synod::mutex::{
 use synod::quorum::Majority;
 use synod::register::abd::{Abd, Stubborn};
 use synod::register::{
-    announcing::Announcing, bitwise::Bitwise, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
-    many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed,
+    abd_fast_reads::Announcing, bitwise::Bitwise, invalidation::Invalidation, many_readers::ManyReaders,
+    many_writers::ManyWriters, masking::Masking, quorum_locking::Locked, read_one::ReadOne, signed::Signed,
 };
 use synod::replication::gfs::{self, ChunkServer, Master};
 use synod::replication::group::Group;
-use synod::replication::{active::Active, chain::Chain, dynamo::Dynamo, primary_backup::PrimaryBackup, view::View};
+use synod::replication::{
+    chain::Chain, dynamo::Dynamo, primary_backup::PrimaryBackup, state_machine::Active, view::View,
+};
 use synod::service::job_handler::JobHandler;
-use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy};
+use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, dsm::Ownership, single_copy};
 use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease, release::Config};
 use synod::signature::Ed25519;
 use synod::snapshot::chandy_lamport::ChandyLamport;
 use synod::stack::{Both, Many, Role, Stack, linked};
 use synod::time::{lease::Leases, ntp};
-use synod::transaction::locking::{Locking, Sharded};
+use synod::transaction::two_phase_locking::{Locking, Sharded};
 use synod::transaction::{Placement, commit_wait::CommitWait, optimistic::Optimistic};
 
 /// The bound on delays that synchronous algorithms are given, and the unit of the other timeouts in the table.
@@ -98,17 +102,17 @@ pub fn deployments() -> Vec<Deployment> {
     let consensus = Problem::Consensus { binary: false, retried: false };
     let atomic = Memory(Cells::ManyWriters, Atomic);
     table! { |n, id|
-        plain: link(true, Order::None), Transport, Faults { loss: Tolerance::Safe, ..RECOVERS } =>
+        fair_loss: link(true, Order::None), Transport, Faults { loss: Tolerance::Safe, ..RECOVERS } =>
             PlainLinks::<P>::new();
         stubborn: link(false, Order::None), Transport, RECOVERS => StubbornLinks::<P>::new();
-        once: link(true, Order::None), Transport, STOPS => Stack::new(Once::<P>::new(), StubbornLinks::new());
+        deduplication: link(true, Order::None), Transport, STOPS => Stack::new(Once::<P>::new(), StubbornLinks::new());
         perfect: link(true, Order::None), Transport, RECOVERS => PerfectLinks::<P>::new();
-        ordered: link(true, Order::Fifo), Transport, RECOVERS => PerfectLinks::<P>::new().in_order();
-        call: StateMachine(Machine::Calls), Transport, RECOVERS => Calls::exactly_once(Head::default(), Head::apply);
+        fifo_link: link(true, Order::Fifo), Transport, RECOVERS => PerfectLinks::<P>::new().in_order();
+        rpc: StateMachine(Machine::Calls), Transport, RECOVERS => Calls::exactly_once(Head::default(), Head::apply);
         handshake: Problem::Handshake, Transport, RECOVERS => Handshake::new();
         tcp: Problem::Stream, Transport, RECOVERS => Tcp::<P>::new();
         mailbox: link(true, Order::Fifo), Perfect, STOPS => Stack::new(Mailboxes::<P>::new(n, DELAY), cells(n));
-        sealed: link(true, Order::None), Transport, RECOVERS =>
+        authenticated: link(true, Order::None), Transport, RECOVERS =>
             Stack::new(Sealed::<P, _>::new(SharedKeys::deal(&[0; 32], Id::from(id), n)), PerfectLinks::new());
 
         best_effort: broadcast(Order::None, Reach::Validity), Perfect, RECOVERS => BestEffort::<P>::new(n);
@@ -121,11 +125,11 @@ pub fn deployments() -> Vec<Deployment> {
         full_history: broadcast(Order::Causal, Reach::Validity), Perfect, STOPS =>
             Stack::new(FullHistory::<P>::new(), BestEffort::new(n));
         sequencer: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, STOPS => Sequencer::<P>::new(n);
-        stamped: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, BLOCKS => Stamped::<P>::new(n);
-        agreed: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Agreed::<P>::new(n);
-        rounds: broadcast(Order::Total, Reach::Uniform), Perfect, STOPS =>
+        lamport_broadcast: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, BLOCKS => Stamped::<P>::new(n);
+        raft_broadcast: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Agreed::<P>::new(n);
+        consensus_broadcast: broadcast(Order::Total, Reach::Uniform), Perfect, STOPS =>
             Stack::new(Rounds::<P>::new(n), Both::new(Eager::new(n), Many::new(impatient_paxos(n)).forgetting()));
-        logged: Problem::Broadcast { order: Order::Causal, reach: Reach::Agreement, logged: true }, Transport,
+        durable_causal: Problem::Broadcast { order: Order::Causal, reach: Reach::Agreement, logged: true }, Transport,
             RECOVERS => Logged::<P>::new(n);
 
         arbiter: consensus, Perfect, STOPS => Arbiter::<P>::new(n);
@@ -148,7 +152,7 @@ pub fn deployments() -> Vec<Deployment> {
         two_generals: broadcast(Order::None, Reach::Validity), Perfect, BLOCKS => General::<P>::new(n, 2 * n);
 
         abd: atomic, Transport, RECOVERS => Stubborn::new(Abd::<P, _>::many_writers(Majority::new(n)));
-        announcing: atomic, Perfect, RECOVERS => Announcing::<P, _>::many_writers(Majority::new(n));
+        abd_fast_reads: atomic, Perfect, RECOVERS => Announcing::<P, _>::many_writers(Majority::new(n));
         bitwise: Memory(Cells::Bits, Safe), Perfect, STOPS => Stack::new(Bitwise::new(Id::from(SERVER)), cells(n));
         many_readers: Memory(OneWriter, Atomic), Perfect, STOPS =>
             Stack::new(ManyReaders::<P>::new(n, Id::from(SERVER)), cells(n));
@@ -156,7 +160,7 @@ pub fn deployments() -> Vec<Deployment> {
         read_one: Memory(OneWriter, Regular), Perfect, TIMED =>
             Stack::new(ReadOne::<P>::new(n, Id::from(SERVER)), Both::new(Ping::new(n, DELAY), PlainLinks::new()));
         invalidation: atomic, Ordered, BLOCKS => Invalidation::<P>::new(Id::from(SERVER));
-        locked: atomic, Perfect, BLOCKS => Locked::<P, _>::new(Majority::new(n));
+        quorum_locking: atomic, Perfect, BLOCKS => Locked::<P, _>::new(Majority::new(n));
         signed: Memory(OneWriter, Regular), Perfect, Faults { stopped: 1, ..RECOVERS } =>
             Signed::<P, _>::new(n, 1, Id::from(SERVER), keys(n, id)).expect("there are more than three replicas");
         masking: Memory(OneWriter, Safe), Perfect, Faults { stopped: 1, ..RECOVERS } =>
@@ -164,7 +168,7 @@ pub fn deployments() -> Vec<Deployment> {
 
         single_copy: atomic, Perfect, STOPS => single_copy::Register::<P>::register(Id::from(SERVER));
         atomic_snapshot: Memory(Scanned, Atomic), Perfect, STOPS => Stack::new(AtomicSnapshot::<P>::new(n), cells(n));
-        ownership: Memory(Keyed, Atomic), Perfect, BLOCKS => Ownership::<P, P>::new(n, Id::from(SERVER));
+        dsm: Memory(Keyed, Atomic), Perfect, BLOCKS => Ownership::<P, P>::new(n, Id::from(SERVER));
         eager_release: Problem::ReleaseConsistency, Perfect, BLOCKS => EagerRelease::<P>::new(Config::new(n));
         lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS => LazyRelease::<P>::new(Config::new(n));
         lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS =>
@@ -185,11 +189,11 @@ pub fn deployments() -> Vec<Deployment> {
             Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting()),
         );
 
-        locking: Transaction { clocked: false }, Transport, WAITS => Stack::new(
+        two_phase_locking: Transaction { clocked: false }, Transport, WAITS => Stack::new(
             Sharded::<P, P, _>::new(by_number(n), Locking::InOrder),
             Both::new(PerfectLinks::new(), two_phase()),
         );
-        locking: Transaction { clocked: false }, Transport, WAITS => Stack::new(
+        two_phase_locking: Transaction { clocked: false }, Transport, WAITS => Stack::new(
             Sharded::<P, P, _>::new(by_number(n), Locking::InOrder).scalable(),
             Both::new(PerfectLinks::new(), two_phase().scalable()),
         );
@@ -225,9 +229,9 @@ pub fn deployments() -> Vec<Deployment> {
         evicting_queue: Mutex, Ordered, TIMED =>
             Stack::new(EvictingQueue, Both::new(Ping::new(n, DELAY), Sequencer::new(n)));
 
-        active: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, STOPS =>
+        state_machine: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, STOPS =>
             Stack::new(Active::new(Head::default(), apply_and_echo), Sequencer::new(n));
-        active: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS =>
+        state_machine: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS =>
             Stack::new(Active::new(Head::default(), apply_and_echo), Agreed::new(n));
         primary_backup: StateMachine(Machine::Views), Transport, RECOVERS => Stack::new(
             PrimaryBackup::new(n, View::new(0, 0..n), Ledger::default()).expect("the view has all processes"),
@@ -249,13 +253,13 @@ pub fn deployments() -> Vec<Deployment> {
             Stack::new(Replica::on_log(LastWriter::<P, P>::default()), Logged::new(n));
         multi_value: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
             Stack::new(Replica::on_log(MultiValue::<P, P>::default()), Logged::new(n));
-        merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
+        state_based: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Merged::new(n, LastWriter::<P, P>::default(), DELAY);
-        merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
+        state_based: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Merged::new(n, LastWriter::<P, P>::default(), DELAY).probing();
-        merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
+        state_based: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Merged::new(n, LastWriter::<P, P>::default(), DELAY).merkle();
-        merged: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
+        state_based: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
             Merged::new(n, MultiValue::<P, P>::default(), DELAY).merkle();
         text: Problem::Crdt(Crdt::Text), Transport, RECOVERS =>
             Stack::new(Replica::on_log(Text::default()), Logged::new(n));

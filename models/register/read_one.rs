@@ -7,7 +7,7 @@ use super::{AtLeastRegular, Value, atomic, regular};
 use stateright::actor::Id;
 use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::event::Data;
-use synod::link::plain::PlainLinks;
+use synod::link::fair_loss::PlainLinks;
 use synod::register::read_one::{Message, ReadOne};
 use synod::stack::{Both, Either, Stack};
 use synod::system::System;

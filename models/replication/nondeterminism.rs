@@ -6,7 +6,7 @@
 use stateright::actor::Id;
 use synod::broadcast::sequencer::Sequencer;
 use synod::broadcast::{Broadcast, Deliver};
-use synod::replication::active::Active;
+use synod::replication::state_machine::Active;
 use synod::stack::{Layer, Outputs, Stack};
 use synod::system::{Script, System};
 

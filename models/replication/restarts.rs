@@ -3,7 +3,7 @@
 use super::views::{Replicating, as_command};
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
-use synod::link::{Deliver, Send, plain::PlainLinks};
+use synod::link::{Deliver, Send, fair_loss::PlainLinks};
 use synod::register::{Indication, Request};
 use synod::replication::view::{self, View};
 use synod::stack::{Both, Either, Layer, Outputs, Stack};

@@ -5,9 +5,9 @@
 extern crate synod_testkit;
 
 pub mod atomic_snapshot;
+pub mod dsm;
 pub mod eager_release;
 pub mod lazy_release;
-pub mod ownership;
 pub mod release;
 pub mod single_copy;
 
@@ -16,7 +16,7 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
         single_copy::algorithm(),
         atomic_snapshot::algorithm(),
-        ownership::algorithm(),
+        dsm::algorithm(),
         eager_release::algorithm(),
         lazy_release::algorithm(),
     ]

@@ -11,15 +11,15 @@ use synod::system::{Observation, ObservationOf, Script, System};
 use synod::transaction::{self, Abort, Tables};
 
 pub mod commit_wait;
-pub mod locking;
 pub mod optimistic;
 pub mod runs;
 pub mod spanner;
 pub mod spec;
+pub mod two_phase_locking;
 
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
-    vec![locking::algorithm(), optimistic::algorithm(), commit_wait::algorithm(), spanner::algorithm()]
+    vec![two_phase_locking::algorithm(), optimistic::algorithm(), commit_wait::algorithm(), spanner::algorithm()]
 }
 
 /// A transaction as the systems use it. Key `k` is on shard `k % 2`.

@@ -1,10 +1,10 @@
 //! The systems of [`synod::transaction::optimistic`].
 
-use super::locking::properties::{WithList, checked, ending, live, with_list};
 use super::runs::{
     disjoint, lost_update, read, recovering, remote_then_local, retrying, torn_read, two_keys, write_skew,
 };
 use super::spec::held;
+use super::two_phase_locking::properties::{WithList, checked, ending, live, with_list};
 use super::{Outcomes, Scripts, progressing};
 use synod::system::{Network, System};
 use synod::transaction::optimistic::Optimistic;

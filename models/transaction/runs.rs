@@ -4,7 +4,7 @@ use super::{Outcomes, Scripts, Transaction};
 use std::time::Duration;
 use synod::commit::two_phase::TwoPhase;
 use synod::event::{Data, Module};
-use synod::link::plain::PlainLinks;
+use synod::link::fair_loss::PlainLinks;
 use synod::stack::Both;
 use synod::system::{Limit, Network, System};
 use synod::transaction::Placement;

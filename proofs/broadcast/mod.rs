@@ -1,4 +1,4 @@
 //! Broadcast.
 
 mod causal;
-mod logged;
+mod durable_causal;

@@ -1,6 +1,6 @@
 //! The cores of shared memory.
 
+mod dsm;
 mod eager_release;
 mod lazy_release;
-mod ownership;
 mod paging;

@@ -11,8 +11,8 @@
 //! | causal order | a message is delivered only after all messages that happened before it |
 //! | total order | of the sequences that any two processes deliver, one is a prefix of the other |
 //!
-//! Every algorithm guarantees no creation and no duplication; [`agreed`] and [`logged`] redeliver messages after a
-//! restart. In the tables, B is the broadcast below a layer.
+//! Every algorithm guarantees no creation and no duplication; [`raft_broadcast`] and [`durable_causal`] redeliver
+//! messages after a restart. In the tables, B is the broadcast below a layer.
 //!
 //! | algorithm | validity | agreement | crashes tolerated |
 //! | --- | --- | --- | --- |
@@ -24,9 +24,9 @@
 //! | [`causal`] | on `eager` or `uniform` | as B | as B |
 //! | [`full_history`] | yes | as B | as B |
 //! | [`sequencer`] | if the sequencer is correct | uniform, if the sequencer is correct | all but the sequencer |
-//! | [`stamped`] | if all are up | uniform, if all are up | none |
-//! | [`agreed`] | while a majority is up | uniform, while a majority is up | a minority, with recovery |
-//! | [`rounds`] | while consensus terminates | uniform, while consensus terminates | as the consensus |
+//! | [`lamport_broadcast`] | if all are up | uniform, if all are up | none |
+//! | [`raft_broadcast`] | while a majority is up | uniform, while a majority is up | a minority, with recovery |
+//! | [`consensus_broadcast`] | while consensus terminates | uniform, while consensus terminates | as the consensus |
 //!
 //! | algorithm | FIFO order | causal order | total order |
 //! | --- | --- | --- | --- |
@@ -35,11 +35,12 @@
 //! | [`fifo`] | yes | no | no |
 //! | [`causal`], [`full_history`] | yes | yes | no |
 //! | [`sequencer`] | on FIFO links | on FIFO links | yes |
-//! | [`stamped`] | on FIFO links | on FIFO links | on FIFO links |
-//! | [`agreed`] | yes | yes | yes |
-//! | [`rounds`] | as B | no | yes |
+//! | [`lamport_broadcast`] | on FIFO links | on FIFO links | on FIFO links |
+//! | [`raft_broadcast`] | yes | yes | yes |
+//! | [`consensus_broadcast`] | as B | no | yes |
 //!
-//! [`logged`] guarantees causal order and agreement on lossy links, while any number of processes crash and recover.
+//! [`durable_causal`] guarantees causal order and agreement on lossy links, while any number of processes crash and
+//! recover.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui and
 //! Rodrigues (Bern 2020), §7.
@@ -50,19 +51,43 @@ use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-pub mod agreed;
 pub mod best_effort;
 pub mod causal;
+pub mod consensus_broadcast;
+pub mod durable_causal;
 pub mod eager;
 pub mod fifo;
 pub mod full_history;
 pub mod gossip;
-pub mod logged;
+pub mod lamport_broadcast;
 mod message;
-pub mod rounds;
+pub mod raft_broadcast;
 pub mod sequencer;
-pub mod stamped;
 pub mod uniform;
+
+/// The former name of [`lamport_broadcast`].
+#[deprecated(note = "renamed to `lamport_broadcast`")]
+pub mod stamped {
+    pub use super::lamport_broadcast::*;
+}
+
+/// The former name of [`raft_broadcast`].
+#[deprecated(note = "renamed to `raft_broadcast`")]
+pub mod agreed {
+    pub use super::raft_broadcast::*;
+}
+
+/// The former name of [`consensus_broadcast`].
+#[deprecated(note = "renamed to `consensus_broadcast`")]
+pub mod rounds {
+    pub use super::consensus_broadcast::*;
+}
+
+/// The former name of [`durable_causal`].
+#[deprecated(note = "renamed to `durable_causal`")]
+pub mod logged {
+    pub use super::durable_causal::*;
+}
 
 pub use message::Message;
 

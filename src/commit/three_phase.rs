@@ -266,7 +266,7 @@ mod tests {
     use super::*;
     use crate::by_hand::Process;
     use crate::detector::oracle::Oracle;
-    use crate::link::plain::PlainLinks;
+    use crate::link::fair_loss::PlainLinks;
     use crate::stack::{Both, Stack};
 
     #[test]

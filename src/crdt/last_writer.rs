@@ -3,7 +3,7 @@
 //! **Guarantees** convergence, own edits, and that nothing comes back. Of concurrent writes to a key all but one are
 //! lost.
 //!
-//! **Model**: a reliable broadcast in any order, or [whole states](super::merged).
+//! **Model**: a reliable broadcast in any order, or [whole states](super::state_based).
 //!
 //! **Faults**: crash, restart; others as the module below.
 //!

@@ -17,7 +17,7 @@
 //! | [`transformation`] | a text | total order | yes | no |
 //!
 //! Each type is a plain value that implements [`Crdt`]. [`Replica`] broadcasts its updates (operation-based), and
-//! [`merged`] sends whole states (state-based). `examples/likes.rs` defines a custom type.
+//! [`state_based`] sends whole states (state-based). `examples/likes.rs` defines a custom type.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 5.1 and 8.1.
 
@@ -25,14 +25,20 @@
 
 pub mod last_writer;
 mod map;
-pub mod merged;
 pub mod multi_value;
 mod replica;
 mod sequence;
+pub mod state_based;
 #[cfg(test)]
 mod tests;
 pub mod text;
 pub mod transformation;
+
+/// The former name of [`state_based`].
+#[deprecated(note = "renamed to `state_based`")]
+pub mod merged {
+    pub use super::state_based::*;
+}
 mod value;
 
 pub use map::MergeableMap;
@@ -40,7 +46,7 @@ pub use replica::{OnBroadcast, OnLog, Replica, State};
 pub use sequence::Sequence;
 pub use value::{Crdt, Dot, Mergeable, Versioned, in_bounded_parts, in_parts};
 
-use crate::broadcast::logged;
+use crate::broadcast::durable_causal;
 use crate::time::vector::VectorClock;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -80,10 +86,10 @@ pub enum Indication<T, C> {
     Value(u64, T),
     /// The edit with this request ID was rejected and had no effect.
     Refused(u64, Refusal),
-    /// The number of updates that the underlying log [lacks](logged::Indication::Lacking).
+    /// The number of updates that the underlying log [lacks](durable_causal::Indication::Lacking).
     Lacking(u64),
     /// The underlying log found a peer or a saved log with a different format.
-    Error(logged::Error),
+    Error(durable_causal::Error),
 }
 
 impl<E> Request<E> {
@@ -106,7 +112,7 @@ pub enum Refusal {
     /// A counter, such as the key's timestamp, would overflow.
     Overflow,
     /// The underlying log rejected the update.
-    Log(logged::Error),
+    Log(durable_causal::Error),
 }
 
 impl fmt::Display for Refusal {

@@ -3,7 +3,7 @@
 //! **Guarantees** convergence, own edits, that nothing comes back, and that nothing is lost. A write survives a
 //! concurrent removal.
 //!
-//! **Model**: a broadcast in causal order, or [whole states](super::merged).
+//! **Model**: a broadcast in causal order, or [whole states](super::state_based).
 //!
 //! **Faults**: crash, restart; others as the module below.
 //!

@@ -1,10 +1,10 @@
 //! Operation-based CRDT replication: each edit is broadcast as an update, and each delivered update is applied.
 //!
-//! **Guarantees** those of the type, on a broadcast with the order that the type requires. On [`logged`], edits survive
-//! crashes.
+//! **Guarantees** those of the type, on a broadcast with the order that the type requires. On [`durable_causal`], edits
+//! survive crashes.
 
 use super::{Crdt, Dot, Indication, Mergeable, Refusal, Request, Versioned};
-use crate::broadcast::logged::{self, Snapshot};
+use crate::broadcast::durable_causal::{self, Snapshot};
 use crate::broadcast::{Broadcast, Deliver};
 use crate::stack::{Layer, Outputs};
 use stateright::actor::Id;
@@ -19,7 +19,7 @@ pub struct Replica<T, Below = OnLog> {
     below: PhantomData<Below>,
 }
 
-/// Marks a replica that runs on [`logged`].
+/// Marks a replica that runs on [`durable_causal`].
 #[derive(Clone, Debug)]
 pub struct OnLog;
 
@@ -67,7 +67,7 @@ impl<T: Crdt> Replicating<T> for Replica<T, OnBroadcast> {
 
 impl<T: Mergeable> Replicating<T> for Replica<T, OnLog> {
     fn broadcast(update: T::Update) -> Self::RequestBelow {
-        logged::Request::Broadcast(update)
+        durable_causal::Request::Broadcast(update)
     }
 }
 
@@ -152,8 +152,8 @@ impl<T: Crdt> Layer for Replica<T, OnBroadcast> {
 impl<T: Mergeable> Layer for Replica<T, OnLog> {
     type Request = Request<T::Edit>;
     type Indication = Indication<T, T::Change>;
-    type RequestBelow = logged::Request<T::Update, T::Part>;
-    type IndicationBelow = logged::Indication<T::Update, T::Part>;
+    type RequestBelow = durable_causal::Request<T::Update, T::Part>;
+    type IndicationBelow = durable_causal::Indication<T::Update, T::Part>;
     type State = State<T, T::Edit>;
     type Storage = ();
     type Timer = ();
@@ -170,17 +170,20 @@ impl<T: Mergeable> Layer for Replica<T, OnLog> {
 
     fn on_indication(&self, me: Id, state: &mut Self::State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
         match below {
-            logged::Indication::Deliver(updates) => state.deliver(me, updates, out),
-            logged::Indication::Merge(Snapshot { version, parts }) => {
+            durable_causal::Indication::Deliver(updates) => state.deliver(me, updates, out),
+            durable_causal::Indication::Merge(Snapshot { version, parts }) => {
                 let changes = state.copy.merge(&Versioned { version, value: T::from_parts(&parts) });
                 out.indicate(state.copy.changed(changes));
             }
-            logged::Indication::SnapshotWanted(version) => {
-                out.request(logged::Request::Snapshot(Snapshot { version, parts: state.copy.value.parts().into() }));
+            durable_causal::Indication::SnapshotWanted(version) => {
+                out.request(durable_causal::Request::Snapshot(Snapshot {
+                    version,
+                    parts: state.copy.value.parts().into(),
+                }));
             }
-            logged::Indication::Lacking(updates) => out.indicate(Indication::Lacking(updates)),
+            durable_causal::Indication::Lacking(updates) => out.indicate(Indication::Lacking(updates)),
             // The log answers a broadcast within the step, so an error meanwhile is about that.
-            logged::Indication::Error(error) => {
+            durable_causal::Indication::Error(error) => {
                 out.indicate(match state.editing.take() {
                     Some(number) => Indication::Refused(number, Refusal::Log(error)),
                     None => Indication::Error(error),

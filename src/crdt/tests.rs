@@ -1,12 +1,12 @@
 //! Long random runs of each way to replicate a text, and the errors of the log as a replica tells them.
 
 use super::last_writer::LastWriter;
-use super::merged::Merged;
 use super::multi_value::MultiValue;
+use super::state_based::Merged;
 use super::text::Text;
 use super::transformation::Transformed;
 use super::*;
-use crate::broadcast::logged::Logged;
+use crate::broadcast::durable_causal::Logged;
 use crate::broadcast::sequencer::Sequencer;
 use crate::by_hand::Cluster;
 use crate::bytes::Bytes;
@@ -83,8 +83,8 @@ fn what_the_log_refuses_changes_no_copy() {
         cluster.request(0, Request::Edit { number, edit: Splice::insert(0, text) });
     }
     cluster.settle();
-    assert_eq!(cluster.told[0][0], Indication::Refused(1, Refusal::Log(logged::Error::TooHeavy(4))));
-    assert_eq!(cluster.told[1], [Indication::Error(logged::Error::PeerFormat(0.into(), 1))]);
+    assert_eq!(cluster.told[0][0], Indication::Refused(1, Refusal::Log(durable_causal::Error::TooHeavy(4))));
+    assert_eq!(cluster.told[1], [Indication::Error(durable_causal::Error::PeerFormat(0.into(), 1))]);
     assert_eq!([0, 1].map(|id| cluster.processes[id].state.layer.copy.value.to_string()), ["two", ""]);
 }
 
@@ -105,7 +105,7 @@ where
     }
     let parts = copy.value.parts();
     assert!(applied == copy && followed == copy && T::from_parts(&parts) == copy.value);
-    assert!(parts.iter().all(|part| part.len() == 1 || size::of(part) <= logged::BYTES as u64 + 8));
+    assert!(parts.iter().all(|part| part.len() == 1 || size::of(part) <= durable_causal::BYTES as u64 + 8));
     parts.iter().map(Vec::len).collect()
 }
 

@@ -1,7 +1,7 @@
 //! The traits that a replicated data type implements.
 
 use super::{Indication, Refusal};
-use crate::broadcast::logged::{BATCH, BYTES};
+use crate::broadcast::durable_causal::{BATCH, BYTES};
 use crate::event::Data;
 use crate::patch::Patch;
 use crate::size;

@@ -39,7 +39,7 @@ use stateright::actor::Id;
 /// use synod::check::check;
 /// use synod::detector::ping::Ping;
 /// use synod::election::ring::Ring;
-/// use synod::link::plain::PlainLinks;
+/// use synod::link::fair_loss::PlainLinks;
 /// use synod::stack::{Both, Stack};
 /// use synod::stateright::actor::Id;
 /// use synod::system::{Faults, System, Timing};
@@ -189,7 +189,7 @@ mod tests {
     use super::*;
     use crate::by_hand::Cluster;
     use crate::detector::oracle::{CrashNotification, Oracle};
-    use crate::link::plain::PlainLinks;
+    use crate::link::fair_loss::PlainLinks;
     use crate::stack::{Both, Stack};
 
     #[test]

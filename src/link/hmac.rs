@@ -1,8 +1,8 @@
-//! HMAC-SHA-256 message authentication codes, for [authenticated links](super::sealed) on nodes.
+//! HMAC-SHA-256 message authentication codes, for [authenticated links](super::authenticated) on nodes.
 
 #![doc(alias = "MAC")]
 
-use super::sealed::Keys;
+use super::authenticated::Keys;
 use crate::signature::canonical;
 use ring::hmac::{HMAC_SHA256, Key, sign, verify};
 use serde::Serialize;
@@ -15,7 +15,7 @@ use stateright::actor::Id;
 ///
 /// ```
 /// use synod::link::hmac::SharedKeys;
-/// use synod::link::sealed::Keys;
+/// use synod::link::authenticated::Keys;
 /// use synod::stateright::actor::Id;
 ///
 /// let secret = [7; 32]; // Only the dealer needs it.

@@ -9,40 +9,70 @@
 //!
 //! | link | reliable delivery | no duplication | no creation | FIFO order |
 //! | --- | --- | --- | --- | --- |
-//! | [`plain`]: the bare network | as the network | as the network | yes | as the network |
+//! | [`fair_loss`]: the bare network | as the network | as the network | yes | as the network |
 //! | [`stubborn`] | yes, infinitely often | no | yes | no |
-//! | [`once`], on stubborn links | yes | yes | yes | no |
+//! | [`deduplication`], on stubborn links | yes | yes | yes | no |
 //! | [`perfect`] | yes | yes | yes | no |
-//! | [`ordered`] | yes | yes | yes | yes |
+//! | [`fifo_link`] | yes | yes | yes | yes |
 //! | [`mailbox`], on shared memory | yes | yes | yes | yes |
 //!
 //! On a fair-loss network, plain links deliver a message reliably only if their user keeps retransmitting it.
 //!
-//! The family also has remote procedure calls ([`call`]), a three-way [`handshake`], connections with data and FIN
-//! ([`tcp`]), and authenticated links ([`sealed`]), which reject forged messages.
+//! The family also has remote procedure calls ([`rpc`]), a three-way [`handshake`], connections with data and FIN
+//! ([`tcp`]), and authenticated links ([`authenticated`]), which reject forged messages.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, slide 33; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §2.3.
 
 #![doc(alias("point-to-point links", "channels"))]
 
-use ordered::OrderedLinks;
+use fifo_link::OrderedLinks;
 use perfect::PerfectLinks;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-pub mod call;
+pub mod authenticated;
+pub mod deduplication;
+pub mod fair_loss;
+pub mod fifo_link;
 pub mod handshake;
 #[cfg(feature = "nodes-tls")]
 pub mod hmac;
 pub mod mailbox;
-pub mod once;
-pub mod ordered;
 pub mod perfect;
-pub mod plain;
-pub mod sealed;
+pub mod rpc;
 pub mod stubborn;
 pub mod tcp;
+
+/// The former name of [`fair_loss`].
+#[deprecated(note = "renamed to `fair_loss`")]
+pub mod plain {
+    pub use super::fair_loss::*;
+}
+
+/// The former name of [`deduplication`].
+#[deprecated(note = "renamed to `deduplication`")]
+pub mod once {
+    pub use super::deduplication::*;
+}
+
+/// The former name of [`fifo_link`].
+#[deprecated(note = "renamed to `fifo_link`")]
+pub mod ordered {
+    pub use super::fifo_link::*;
+}
+
+/// The former name of [`authenticated`].
+#[deprecated(note = "renamed to `authenticated`")]
+pub mod sealed {
+    pub use super::authenticated::*;
+}
+
+/// The former name of [`rpc`].
+#[deprecated(note = "renamed to `rpc`")]
+pub mod call {
+    pub use super::rpc::*;
+}
 
 /// Request: sends a message to a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -64,7 +94,7 @@ pub struct Deliver<M> {
 
 impl<M> PerfectLinks<M> {
     /// Converts these links to FIFO links, which deliver messages in the order in which they were sent. See
-    /// [`ordered`].
+    /// [`fifo_link`].
     #[doc(alias = "fifo")]
     pub fn in_order(self) -> OrderedLinks<M> {
         OrderedLinks::new(self)

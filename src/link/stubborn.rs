@@ -9,7 +9,7 @@
 //! **When to use them.** Most applications need [perfect links](super::perfect), which stop retransmitting an
 //! acknowledged message and tolerate restarts. Stubborn links suit idempotent messages that should be repeated
 //! indefinitely, such as the current state of a sensor. They also show how little reliable delivery takes: with
-//! [`once`](super::once) on top, each message is delivered exactly once.
+//! [`deduplication`](super::deduplication) on top, each message is delivered exactly once.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!

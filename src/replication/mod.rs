@@ -1,10 +1,10 @@
 //! Replication: several processes each hold a replica of one state machine, and any one can continue after the others
 //! crash.
 //!
-//! [`active`] (state machine replication) delivers the commands to each replica by a broadcast. In [`primary_backup`]
-//! and [`chain`], one member of a [`view`] orders them. [`dynamo`] orders nothing: it keeps concurrent writes as
-//! siblings, and so stays available during partitions. [`gfs`] replicates the chunks of large files, each under a
-//! primary with a lease.
+//! [`state_machine`] (state machine replication) delivers the commands to each replica by a broadcast. In
+//! [`primary_backup`] and [`chain`], one member of a [`view`] orders them. [`dynamo`] orders nothing: it keeps
+//! concurrent writes as siblings, and so stays available during partitions. [`gfs`] replicates the chunks of large
+//! files, each under a primary with a lease.
 //!
 //! Replicas stay equal if they apply the same commands in the same order. A state machine that tolerates reordered or
 //! missing commands needs less. The table shows whether the replicas converge over each kind of broadcast:
@@ -18,11 +18,17 @@
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104.
 
-pub mod active;
 pub mod chain;
 pub mod dynamo;
 pub mod gfs;
 pub mod group;
 pub mod primary_backup;
 pub mod raid;
+pub mod state_machine;
 pub mod view;
+
+/// The former name of [`state_machine`].
+#[deprecated(note = "renamed to `state_machine`")]
+pub mod active {
+    pub use super::state_machine::*;
+}

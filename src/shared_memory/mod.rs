@@ -3,7 +3,7 @@
 //! | module | object | built on | operations complete |
 //! | --- | --- | --- | --- |
 //! | [`single_copy`] | any object | links | while the owner is up |
-//! | [`ownership`] | a page of variables that migrates on access | links | while no process crashes |
+//! | [`dsm`] | a page of variables that migrates on access | links | while no process crashes |
 //! | [`eager_release`] | words and locks, with [`release`] consistency | links | while no process crashes |
 //! | [`lazy_release`] | words and locks, with [`release`] consistency | links | while a lock's processes are up |
 //! | [`atomic_snapshot`] | one value per writer, all read atomically | registers | despite crashes (wait-free) |
@@ -17,12 +17,18 @@
 #![doc(alias("DSM", "distributed shared memory"))]
 
 pub mod atomic_snapshot;
+pub mod dsm;
 pub mod eager_release;
 pub mod lazy_release;
 pub mod multiple_writer;
-pub mod ownership;
 pub mod paging;
 pub mod release;
 pub mod single_copy;
+
+/// The former name of [`dsm`].
+#[deprecated(note = "renamed to `dsm`")]
+pub mod ownership {
+    pub use super::dsm::*;
+}
 
 pub use crate::register::{Access, Accessed, found};

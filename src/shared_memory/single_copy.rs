@@ -4,7 +4,7 @@
 //! response as long as the owner is up. A process may have several pending requests.
 //!
 //! **Model**: asynchronous crash-stop processes; perfect links. For crash-recovery processes or lossy links, see
-//! [`call`](crate::link::call).
+//! [`rpc`](crate::link::rpc).
 //!
 //! **Faults**: crash, reordering.
 //!

@@ -38,7 +38,7 @@ use std::collections::BTreeMap;
 /// ```
 /// use synod::broadcast::{Broadcast, best_effort::BestEffort};
 /// use synod::check::check;
-/// use synod::link::plain::PlainLinks;
+/// use synod::link::fair_loss::PlainLinks;
 /// use synod::snapshot::{Indication, Request, chandy_lamport::ChandyLamport};
 /// use synod::stack::Stack;
 /// use synod::system::{Network, Observation, Script, System};

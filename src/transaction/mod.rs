@@ -7,7 +7,7 @@
 //!
 //! | algorithm | on conflict | writes to | crash recovery |
 //! | --- | --- | --- | --- |
-//! | [`locking`] | waits | any shards | yes |
+//! | [`two_phase_locking`] | waits | any shards | yes |
 //! | [`optimistic`] | aborts | any shards | yes |
 //! | [`commit_wait`] | orders by timestamp; reads across shards take no locks | one shard | no |
 //! | [`spanner`] | wound-wait; read-only transactions take no locks | any shards | yes |
@@ -26,13 +26,19 @@
 #![doc(alias("distributed transactions", "concurrency control"))]
 
 pub mod commit_wait;
-pub mod locking;
 pub mod optimistic;
 pub mod spanner;
 #[cfg(checkers)]
 mod tables;
+pub mod two_phase_locking;
 pub mod validation;
 pub mod versions;
+
+/// The former name of [`two_phase_locking`].
+#[deprecated(note = "renamed to `two_phase_locking`")]
+pub mod locking {
+    pub use super::two_phase_locking::*;
+}
 
 #[cfg(checkers)]
 pub use tables::Tables;
@@ -139,7 +145,7 @@ impl<K: Ord, V> Submit<K, V> {
 }
 
 /// Indication: a transaction has committed or aborted. If the coordinator crashes before this indication, the outcome
-/// is unknown; [`Sharded::with_status`](locking::Sharded::with_status) lets the client query it.
+/// is unknown; [`Sharded::with_status`](two_phase_locking::Sharded::with_status) lets the client query it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Ended<K: Ord, V> {
     /// The number of the request.

@@ -4,15 +4,16 @@
 //! **Guarantees** strict serializability in every execution. Progress is not guaranteed: two transactions can abort one
 //! another.
 //!
-//! **Model**: that of [locking](super::locking), whose layer [`Sharded`](super::locking::Sharded) it shares.
+//! **Model**: that of [locking](super::two_phase_locking), whose layer [`Sharded`](super::two_phase_locking::Sharded)
+//! it shares.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.1.
 //!
 //! **Cost** with k shards: a two-phase commit, and 3k more messages in one round trip. On nodes, use
-//! [`Sharded::scalable`](super::locking::Sharded::scalable), which finds conflicts without visiting all undecided
-//! transactions.
+//! [`Sharded::scalable`](super::two_phase_locking::Sharded::scalable), which finds conflicts without visiting all
+//! undecided transactions.
 //!
 //! **Deviations.** The source validates batches, and aborts a whole batch if it has no serial order, as
 //! [`validation`](super::validation) does. Here each transaction is validated on arrival. The source uses timestamps to
@@ -25,10 +26,10 @@
 
 #![doc(alias("OCC", "optimistic concurrency control"))]
 
-use crate::transaction::locking::{Admission, Control, Name};
+use crate::transaction::two_phase_locking::{Admission, Control, Name};
 use stateright::actor::Id;
 
-/// Optimistic concurrency control, for [`Sharded`](crate::transaction::locking::Sharded).
+/// Optimistic concurrency control, for [`Sharded`](crate::transaction::two_phase_locking::Sharded).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Optimistic {
     /// The stamp of the last transaction that was admitted, where they are ordered by stamps.

@@ -8,7 +8,7 @@ use network::{Network, SLOW, time_for};
 use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
-use synod::broadcast::{Broadcast, agreed::Agreed};
+use synod::broadcast::{Broadcast, raft_broadcast::Agreed};
 use synod::consensus::multi_paxos::{self, MultiPaxos};
 use synod::consensus::raft::compaction::Compaction;
 use synod::consensus::raft::{BATCH_BYTES, Configuration, Raft, Request, StateMachine, Timer};

@@ -2,19 +2,19 @@
 
 use crate::soon;
 use std::time::Duration;
-use synod::broadcast::agreed::Agreed;
+use synod::broadcast::raft_broadcast::Agreed;
 use synod::commit::paxos_commit::PaxosCommit;
 use synod::commit::{self, Decision, Transaction, Vote};
 use synod::consensus::Propose;
 use synod::consensus::ben_or::BenOr;
 use synod::consensus::paxos::Paxos;
 use synod::event::Module;
-use synod::link::call::{Answer, Call, Calls};
 use synod::link::perfect::PerfectLinks;
+use synod::link::rpc::{Answer, Call, Calls};
 use synod::mutex::{self, queue::Queue};
 use synod::quorum::{Majority, ProcessSet};
 use synod::register::abd::{Abd, Stubborn};
-use synod::register::announcing::Announcing;
+use synod::register::abd_fast_reads::Announcing;
 use synod::register::masking::Masking;
 use synod::register::signed::Signed;
 use synod::register::{Indication, Refusal, Request};

@@ -1,9 +1,9 @@
 //! Nodes that deliver only what is authentic.
 
 use crate::soon;
+use synod::link::authenticated::Sealed;
+use synod::link::deduplication::Once;
 use synod::link::hmac::SharedKeys;
-use synod::link::once::Once;
-use synod::link::sealed::Sealed;
 use synod::link::stubborn::StubbornLinks;
 use synod::link::{Deliver, Send};
 use synod::runtime::Node;

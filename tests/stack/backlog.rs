@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use synod::by_hand::Process;
 use synod::event::{Emit, Event};
-use synod::link::plain::PlainLinks;
+use synod::link::fair_loss::PlainLinks;
 use synod::stack::{Both, Either, Instance, Keyed, Many, Stack, ToInstances, linked};
 use synod::step::{Input, Misuse, react, start};
 use synod_tests::Toy;

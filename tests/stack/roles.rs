@@ -3,8 +3,8 @@
 use std::time::Duration;
 use synod::by_hand::Process;
 use synod::check::check;
+use synod::link::fair_loss::PlainLinks;
 use synod::link::perfect::PerfectLinks;
-use synod::link::plain::PlainLinks;
 use synod::link::{Deliver, Send};
 use synod::map_reduce::{Coordinator, Job, Worker, coordinator};
 use synod::patch::Patch;

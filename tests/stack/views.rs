@@ -2,7 +2,7 @@
 
 use synod::by_hand::Cluster;
 use synod::consensus::raft::StateMachine;
-use synod::link::plain::PlainLinks;
+use synod::link::fair_loss::PlainLinks;
 use synod::replication::chain::Link;
 use synod::replication::primary_backup::{InViews, Primary, Scheme};
 use synod::replication::view::{Indication, Request, View};

@@ -198,7 +198,9 @@ mod tests {
     fn usual_names_select_in_any_spelling() {
         let all = catalog::of_synod();
         let first = |name| first_system(&all, name).map(|chosen| (chosen.algorithm.name, chosen.by_name));
-        for (name, algorithm) in [("rpc", "call"), ("2PL", "locking"), ("total-order", "agreed"), ("Raft", "raft")] {
+        for (name, algorithm) in
+            [("call", "rpc"), ("2PL", "two_phase_locking"), ("total-order", "raft_broadcast"), ("Raft", "raft")]
+        {
             assert_eq!(first(name), Ok((algorithm, false)));
         }
         let system = first_system(&all, "2pc/Blocked-For-Ever").map(|chosen| (chosen.name(), chosen.by_name));

@@ -70,8 +70,8 @@ fn the_search_box_knows_the_usual_names() {
     };
     let all = search("");
     assert_eq!(all.as_array().map(Vec::len), Some(synod_models::algorithms().len()));
-    assert_eq!(search("RPC"), json!(["call"]));
-    assert_eq!(search("two-phase lock"), json!(["locking"]));
+    assert_eq!(search("RPC"), json!(["rpc"]));
+    assert_eq!(search("two-phase lock"), json!(["two_phase_locking"]));
     assert_eq!(search("no such thing"), json!([]));
     assert_eq!(browser.text("//*[@id='matches']"), "0 algorithms");
     assert_eq!(search(""), all);

@@ -30,7 +30,7 @@ fn log_entries_and_positions_are_records() {
 
 #[test]
 fn a_field_has_one_type_in_all_files_of_a_cover() {
-    let files = cover("ownership/owner_crashes --max-states 20000");
+    let files = cover("dsm/owner_crashes --max-states 20000");
     assert!(files.len() > 1);
     assert!(files.iter().all(|file| file.contains(r##""variables":{"#map""##)));
     assert!(files.iter().all(|file| !file.contains(r##""variables":{"#set""##)));

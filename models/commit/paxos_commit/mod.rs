@@ -16,7 +16,7 @@ use synod::commit::{Indication, Request, Transaction, Vote};
 use synod::consensus::arbiter::Arbiter;
 use synod::consensus::paxos::Paxos;
 use synod::consensus::{Decide, Propose};
-use synod::link::plain::PlainLinks;
+use synod::link::fair_loss::PlainLinks;
 use synod::quorum::Majority;
 use synod::stack::{Both, Forgetting, Instance, Many, Part, Stack};
 use synod::system::{Faults, Limit, Network, Processes, Script, System, Timing};

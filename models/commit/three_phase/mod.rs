@@ -10,7 +10,7 @@ use stateright::actor::Id;
 use synod::commit::three_phase::{Awaited, Message, Record, ThreePhase};
 use synod::commit::{Decision, Vote};
 use synod::detector::oracle::{CrashNotification, Oracle};
-use synod::link::plain::PlainLinks;
+use synod::link::fair_loss::PlainLinks;
 use synod::quorum::ProcessSet;
 use synod::stack::{Both, Either, Stack};
 use synod::system::{Faults, Network, System, View};

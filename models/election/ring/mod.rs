@@ -5,7 +5,7 @@ use synod::detector::eventually_perfect::EventuallyPerfect;
 use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::detector::ping::Ping;
 use synod::election::ring::{Message, Ring};
-use synod::link::plain::PlainLinks;
+use synod::link::fair_loss::PlainLinks;
 use synod::quorum::ProcessSet;
 use synod::stack::{Both, Either, Stack};
 use synod::system::System;

@@ -2,7 +2,7 @@
 
 use super::{Entry, Mapped, Unmapped, numbers, step, translated};
 use std::collections::BTreeSet;
-use synod::broadcast::{self, Broadcast, logged};
+use synod::broadcast::{self, Broadcast, durable_causal};
 use synod::link;
 use synod::runtime::replay::Observed;
 use synod_models::conformance::Trace;
@@ -20,7 +20,7 @@ pub struct Sent(pub Option<usize>, pub Payload);
 #[derive(Clone, Debug)]
 pub struct Delivered(pub usize, pub Payload);
 
-type Logged = logged::Indication<Payload, Payload>;
+type Logged = durable_causal::Indication<Payload, Payload>;
 
 /// Returns the history of links.
 pub fn of_links(history: &[Entry]) -> Vec<Entry<Sent, Delivered>> {
@@ -41,9 +41,9 @@ pub fn of_links(history: &[Entry]) -> Vec<Entry<Sent, Delivered>> {
 pub fn of_broadcast(logged: bool, history: &[Entry]) -> Vec<Entry<Sent, Delivered>> {
     translated(
         history,
-        |_, request| match logged.then(|| request.get::<logged::Request<Payload, Payload>>()) {
+        |_, request| match logged.then(|| request.get::<durable_causal::Request<Payload, Payload>>()) {
             None => Some(Sent(None, request.get::<Broadcast<Payload>>().0.clone())),
-            Some(logged::Request::Broadcast(payload)) => Some(Sent(None, payload.clone())),
+            Some(durable_causal::Request::Broadcast(payload)) => Some(Sent(None, payload.clone())),
             Some(_) => None,
         },
         |indication| deliveries(logged, indication),

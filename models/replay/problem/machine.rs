@@ -3,7 +3,7 @@
 use super::memory::{self, Access};
 use super::{Entry, Mapped, translated};
 use synod::consensus::raft;
-use synod::link::call;
+use synod::link::rpc;
 use synod::replication::view;
 use synod::runtime::replay::Observed;
 use synod_nodes::Payload;
@@ -51,7 +51,7 @@ fn command(machine: Machine, request: &Request) -> Option<Command> {
             _ => return None,
         },
         Machine::Calls => {
-            let call::Call::<Payload> { number, command, .. } = request.get();
+            let rpc::Call::<Payload> { number, command, .. } = request.get();
             (number, command)
         }
     };
@@ -74,9 +74,9 @@ pub fn answer(machine: Machine, indication: &Indication) -> Option<Answer> {
             view::Indication::Busy(number) => (number, Outcome::Refused),
             _ => return None,
         },
-        Machine::Calls => match indication.get::<call::Answer<Head>>() {
-            call::Answer::Returned { number, output } => (number, Outcome::Output(*output)),
-            call::Answer::Unknown { number } => (number, Outcome::Unknown),
+        Machine::Calls => match indication.get::<rpc::Answer<Head>>() {
+            rpc::Answer::Returned { number, output } => (number, Outcome::Output(*output)),
+            rpc::Answer::Unknown { number } => (number, Outcome::Unknown),
         },
     };
     Some(Answer(*number, outcome))

@@ -5,7 +5,7 @@
 //!
 //! | problem | specification | the check ends |
 //! | --- | --- | --- |
-//! | links, broadcast, active replication | `Delivery.tla` | at a restart, or a snapshot of `logged` |
+//! | links, broadcast, active replication | `Delivery.tla` | at a restart, or a snapshot of `durable_causal` |
 //! | handshake | `Handshake.tla` | at a restart |
 //! | TCP | `Stream.tla`, for each connection | at a restart |
 //! | job handlers | `Jobs.tla`, for each node | at a restart |

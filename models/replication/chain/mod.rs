@@ -8,7 +8,7 @@ use super::scenarios;
 use super::views::{Host, READERS, THREE, TWO, changing, stopping};
 use stateright::actor::Actor;
 use synod::event::Data;
-use synod::link::{ordered::OrderedLinks, perfect::PerfectLinks, plain::PlainLinks};
+use synod::link::{fair_loss::PlainLinks, fifo_link::OrderedLinks, perfect::PerfectLinks};
 use synod::replication::chain::{Chain, Link};
 use synod::replication::primary_backup::{MessageOf, State};
 use synod::replication::view::View;

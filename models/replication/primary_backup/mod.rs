@@ -10,7 +10,7 @@ use super::views::{Host, READERS, THREE, TWO, changing, stopping};
 use properties::{safe, settling};
 use stateright::actor::Actor;
 use synod::event::Data;
-use synod::link::{ordered::OrderedLinks, perfect::PerfectLinks, plain::PlainLinks};
+use synod::link::{fair_loss::PlainLinks, fifo_link::OrderedLinks, perfect::PerfectLinks};
 use synod::replication::primary_backup::{MessageOf, Primary, PrimaryBackup, State};
 use synod::replication::view::View;
 use synod::stack::Stack;

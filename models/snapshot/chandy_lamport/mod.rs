@@ -2,7 +2,7 @@
 
 use crate::purse::{Coin, Purse};
 use crate::{Snapshots, late, system};
-use synod::link::plain::PlainLinks;
+use synod::link::fair_loss::PlainLinks;
 use synod::snapshot::Request;
 use synod::snapshot::chandy_lamport::{ChandyLamport, Message};
 use synod::stack::Stack;

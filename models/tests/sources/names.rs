@@ -28,10 +28,10 @@ fn a_name_or_alias_selects_one_algorithm_and_no_family() {
 fn lookup_ignores_case_and_the_kind_of_separator() {
     let all = algorithms();
     let find = |name| Algorithm::find(&all, name).map(|algorithm| algorithm.name);
-    assert_eq!(find("RPC"), Some("call"));
+    assert_eq!(find("RPC"), Some("rpc"));
     assert_eq!(find("Multi-Paxos"), Some("multi_paxos"));
-    assert_eq!(find("total_order"), Some("agreed"));
-    assert_eq!(find("two phase locking"), Some("locking"));
+    assert_eq!(find("total_order"), Some("raft_broadcast"));
+    assert_eq!(find("two phase locking"), Some("two_phase_locking"));
     assert_eq!([find(""), find("2"), find("pbft")], [None; 3]);
 }
 

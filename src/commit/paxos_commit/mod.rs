@@ -349,7 +349,7 @@ mod tests {
     use crate::by_hand::{Cluster, Process};
     use crate::commit::Decision;
     use crate::consensus::paxos::{self, Paxos};
-    use crate::link::plain::PlainLinks;
+    use crate::link::fair_loss::PlainLinks;
     use crate::quorum::Majority;
     use crate::stack::{Both, Forgetting, Many, Part, Stack};
     use crate::step::Input;

@@ -139,7 +139,7 @@ mod tests {
     use crate::by_hand::Cluster;
     use crate::commit::Vote;
     use crate::consensus::paxos::Paxos;
-    use crate::link::plain::PlainLinks;
+    use crate::link::fair_loss::PlainLinks;
     use crate::quorum::{Majority, ProcessSet};
     use crate::stack::{Both, Many, Part, Stack};
     use std::time::Duration;

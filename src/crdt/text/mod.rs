@@ -4,9 +4,9 @@
 //! **Guarantees** convergence, own edits, that nothing comes back or is lost, and one order. The characters of one edit
 //! stay together. Words that are typed letter by letter at the same place may be interleaved: "ab" and "x" give "axb".
 //!
-//! **Model**: a broadcast in causal order, or [whole states](super::merged). An index refers to the replica's text at
-//! the moment it handles the edit. An editor should therefore keep a [`Versioned`] text in its own thread, and pass the
-//! updates to the broadcast.
+//! **Model**: a broadcast in causal order, or [whole states](super::state_based). An index refers to the replica's text
+//! at the moment it handles the edit. An editor should therefore keep a [`Versioned`] text in its own thread, and pass
+//! the updates to the broadcast.
 //!
 //! **Faults**: crash, restart; others as the module below.
 //!

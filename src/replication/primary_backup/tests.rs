@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::by_hand::Cluster;
-use crate::link::plain::PlainLinks;
+use crate::link::fair_loss::PlainLinks;
 use crate::replication::view::{BadView, Indication, Request};
 use crate::stack::Stack;
 

@@ -37,7 +37,7 @@ pub use program::{Program, Record};
 use super::{Handle, node};
 use crate::batch::map_reduce::{Coordinator, Worker};
 use crate::event::Module;
-use crate::link::plain::PlainLinks;
+use crate::link::fair_loss::PlainLinks;
 use crate::stack::{Both, Role};
 use data::{Attempt, Data, Plan};
 use std::io;

@@ -141,7 +141,7 @@ impl<R, I> Handle<R, I> {
     /// # Examples
     ///
     /// ```
-    /// use synod::link::call::{Answer, Call};
+    /// use synod::link::rpc::{Answer, Call};
     /// use synod::runtime::{Handle, node::Error};
     ///
     /// fn number_of(answer: &Answer<u64>) -> Option<u64> {

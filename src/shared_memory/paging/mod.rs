@@ -1,7 +1,7 @@
 //! Virtual memory on one machine: multi-level [page tables](PageTable), a translation lookaside buffer (TLB), swapping,
 //! and the [effective memory access time](Latencies) (EMAT).
 //!
-//! [Distributed shared memory](super::ownership) divides addresses into pages in the same way; see [`shared`]. It
+//! [Distributed shared memory](super::dsm) divides addresses into pages in the same way; see [`shared`]. It
 //! serves a page fault from another process instead of the disk, and has no frames, TLB or swap.
 //!
 //! **Guarantees** that memory behaves as a flat, zero-initialized array of bytes, regardless of the number of frames.
@@ -43,7 +43,7 @@ pub fn physical(address: usize, frame: usize, page_size: usize) -> usize {
 }
 
 /// Returns the request that accesses the virtual `address` in a distributed memory of [`Many`](crate::stack::Many)
-/// [`Ownership`](super::ownership::Ownership) pages: the page number selects the instance, and the offset the variable.
+/// [`Ownership`](super::dsm::Ownership) pages: the page number selects the instance, and the offset the variable.
 ///
 /// # Panics
 ///

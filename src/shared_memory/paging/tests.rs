@@ -3,7 +3,7 @@
 use super::*;
 use crate::by_hand::Cluster;
 use crate::random::Random;
-use crate::shared_memory::{found, ownership::Ownership};
+use crate::shared_memory::{dsm::Ownership, found};
 use crate::stack::Many;
 use std::time::Duration;
 

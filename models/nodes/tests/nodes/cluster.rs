@@ -244,7 +244,7 @@ impl Member {
 /// Returns whether the record of an algorithm should have only the changes of its storage.
 fn saves_much(row: &Deployment) -> bool {
     matches!(row.problem, Problem::Crdt(_) | Problem::Transaction { .. })
-        || matches!(row.algorithm, "logged" | "multi_paxos" | "paxos_commit" | "spanner")
+        || matches!(row.algorithm, "durable_causal" | "multi_paxos" | "paxos_commit" | "spanner")
 }
 
 /// A disk that selects the actor's types on the thread that uses it.

@@ -42,7 +42,7 @@ pub fn long(row: &Deployment, kind: Long) -> Vec<Vec<Phase>> {
         matches!(row.problem, Problem::Memory(..) | Problem::ReleaseConsistency | Problem::Mutex | Problem::Handshake);
     let has_stream = !is_one_shot(row) && !matches!(row.problem, Problem::Detector { .. } | Problem::Election { .. });
     // Stubborn links send each message for ever, so their load has to be small.
-    let repeats_for_ever = matches!(row.algorithm, "stubborn" | "once");
+    let repeats_for_ever = matches!(row.algorithm, "stubborn" | "deduplication");
     let phases = match kind {
         Long::Large => {
             // Without retransmission, a burst has to fit into the transport's queues.

@@ -80,7 +80,11 @@ fn causal_order_is_allowed_by_its_spec() {
 
 #[test]
 fn rounds_of_paxos_are_allowed_by_their_spec() {
-    is_allowed_in(&*judge("rounds"), synod_models::broadcast::rounds::over_links, &["NextDeliver"]);
+    is_allowed_in(
+        &*judge("consensus_broadcast"),
+        synod_models::broadcast::consensus_broadcast::over_links,
+        &["NextDeliver"],
+    );
 }
 
 /// What one broadcasts, another delivers.

@@ -12,7 +12,7 @@
 //!
 //! **Retransmissions.** A live connection loses nothing, so a retransmission is dropped while the original is queued,
 //! in transit, or not yet handled by the peer. This applies to the numbered messages of [perfect
-//! links](crate::link::perfect) and [RPC](crate::link::call). It also applies to any message that a timer
+//! links](crate::link::perfect) and [RPC](crate::link::rpc). It also applies to any message that a timer
 //! [resends](Outbox::send_from_timer) unchanged, if at least 8 KiB are in flight up to the end of the original.
 //! Algorithms therefore need no backoff of their own for a slow link or peer, and retransmit at their usual rate after
 //! a loss.

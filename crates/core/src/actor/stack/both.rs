@@ -30,7 +30,7 @@ pub enum Either<A, B> {
 /// ```
 /// use std::time::Duration;
 /// use synod::detector::ping::Ping;
-/// use synod::link::{Deliver, Send, plain::PlainLinks};
+/// use synod::link::{Deliver, Send, fair_loss::PlainLinks};
 /// use synod::stack::{Both, Either};
 /// use synod::stateright::actor::Id;
 /// use synod::step::{Input, react, start};

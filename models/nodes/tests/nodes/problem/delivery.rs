@@ -4,7 +4,7 @@ use super::{Checks, Workload, consult, converted, value};
 use crate::clients::Clients;
 use crate::cluster::NODES;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use synod::broadcast::{self, Broadcast, logged};
+use synod::broadcast::{self, Broadcast, durable_causal};
 use synod::link::{Deliver, Send};
 use synod::runtime::replay::Observed::{Indication, Request};
 use synod_nodes::problem::{Order, Reach};
@@ -76,7 +76,7 @@ impl Workload for Broadcasts {
     fn offer(&mut self, clients: &mut Clients, node: usize) -> bool {
         let request = self.workload.offer(clients, node);
         match self.logged {
-            true => clients.request_any(node, request.map(|it| logged::Request::<_, Payload>::Broadcast(it.0))),
+            true => clients.request_any(node, request.map(|it| durable_causal::Request::<_, Payload>::Broadcast(it.0))),
             false => clients.request_any(node, request),
         }
     }

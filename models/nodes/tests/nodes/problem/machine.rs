@@ -5,7 +5,7 @@ use crate::clients::Clients;
 use crate::cluster::NODES;
 use std::collections::{HashMap, HashSet};
 use synod::consensus::raft;
-use synod::link::call::Call;
+use synod::link::rpc::Call;
 use synod::replication::view::{self, View};
 use synod::runtime::replay::Observed::{Indication, Request};
 use synod_nodes::application::Head;

@@ -1,0 +1,215 @@
+//! The systems of [`synod::crdt::state_based`].
+
+use super::replicas::{eventually_identical, identical, is_saved, mirrored};
+use super::runs::{lossy, putting, recovering, restarting};
+use super::spec::{LOSSLESS, LOSSY, held};
+use super::{Copies, lossless, map, single_valued};
+use std::time::Duration;
+use synod::crdt::last_writer::{LastWriter, Write};
+use synod::crdt::multi_value::{MultiValue, Siblings};
+use synod::crdt::state_based::{Merged, MerkleExchange, Probing};
+use synod::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned};
+use synod::shared_map::SharedMap;
+use synod::system::{Limit, Network, System, Timing};
+use synod::time::lamport::Timestamp;
+use synod::time::vector::VectorClock;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+use synod_testkit::live::over_fair_links;
+
+/// Returns the registry entry for state-based CRDT replication.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "state_based",
+        family: "crdt",
+        summary: "state-based CRDT replication: each process periodically sends its state and merges others'",
+        spec: "Convergence.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+    .known_as("state-based CRDT replication", &["cvrdt", "anti-entropy", "merged"])
+}
+
+systems! {
+    /// three processes; one adds and removes a key, and another writes; states are lost and duplicated
+    three_processes: verified(3_771, lossy(writing(&["a-", "b", ""])));
+    /// the workload of `three_processes` on two processes, one of which restarts
+    recovers: verified(1_918, recovering(writing(&["a-", "b"])));
+    /// two processes write, and send their state only after a probe; one restarts
+    probing_with_restart: verified(103_340, recovering(probing(&["a", "b"])));
+    /// one process writes and probes; messages are lost, and either process restarts: the replicas converge
+    probing_liveness: verified(3_113, eventually_identical(restarting(probing(&["a", ""])), |state| &state.copy));
+    /// three processes, of which one writes; states are lost, and one process restarts: the replicas converge
+    liveness: verified(608, eventually_identical(restarting(writing(&["a", "", ""])), |copy| copy));
+    /// Merkle exchange: one process writes; messages are lost without limit, and the replicas converge
+    merkle_message_loss: verified(2_291, converges(over_fair_links(exchanging(0, &["a", ""]))));
+    /// Merkle exchange: one process writes twice, so a second snapshot must replace the first; messages are timely
+    merkle_two_snapshots: verified(
+        356, converges(exchanging(0, &["ab", "C"]).timing(Timing::Synchronous { unit: INTERVAL })),
+    );
+    /// Merkle exchange: a key is added and removed during two exchanges, and a message is duplicated
+    merkle_key_removed: verified(
+        6_650, exchanging(0, &["a-", ""]).firings(2).network(Network::unordered().duplication(1)),
+    );
+    /// Merkle exchange: two processes write, and one has more entries than a message carries
+    merkle_two_writers: verified(541, exchanging(0, &["aB", "c"]).firings(1));
+    /// Merkle exchange: a second process overwrites a key, and a third fetches from both at once
+    merkle_three_processes: verified(29_479, exchanging(0, &["a", "b", ""]).firings(1).network(Network::fifo()));
+    /// Merkle exchange: one process writes, and either restarts
+    merkle_recovers: verified(
+        9_717, converges(over_fair_links(exchanging(0, &["a", ""])).crash_recovery(1).fair_recovery()),
+    );
+    /// Merkle exchange: a process overwrites a key, and loses its snapshot in a restart during an exchange
+    merkle_snapshot_lost_in_restart: verified(
+        6_840, exchanging(0, &["ab", ""]).firings(2).network(Network::fifo().loss(Limit::Unlimited)).crash_recovery(1),
+    );
+    /// Merkle exchange: the maps have 17 further keys, so the comparison descends into the trees
+    merkle_deep_tree: verified(700, exchanging(17, &["a-", ""]).firings(2).network(Network::fifo()));
+    /// Merkle exchange: two writers, 17 further keys and timely messages: the replicas converge
+    merkle_deep_tree_liveness: verified(
+        426, converges(exchanging(17, &["a-", "B"]).timing(Timing::Synchronous { unit: INTERVAL })),
+    );
+    /// wall-clock timestamps, with one clock ahead: expects that a write loses to one that its author had already seen
+    clock_skew_loses_write: violated(
+        25, "an edit takes effect at its author", 4,
+        lossy(map(vec![Merged::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))),
+    );
+}
+
+/// Returns the suite that checks conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let whole = |words| held(LOSSY, lossy(writing(words)));
+    let mut suite = Suite::of(whole(&["a-", "b"]).taking(51), whole(&["a-", "b-", "c"]));
+    suite.sampled.push(held(LOSSLESS, exchanging(0, &["a-", "b"]).firings(3).network(Network::fifo())));
+    suite
+}
+
+type Map = LastWriter<bool, char>;
+type Edit = Put<bool, char>;
+
+fn writing(words: &[&str]) -> System<Merged<Map>, Copies> {
+    let actor = Merged::new(words.len(), Map::default(), INTERVAL);
+    identical(single_valued(vec![actor; words.len()], putting(words)), |copy| copy, letters).durable(is_saved)
+}
+
+fn probing(words: &[&str]) -> System<Probing<Map>, Copies> {
+    let actor = Merged::new(words.len(), Map::default(), INTERVAL).probing();
+    identical(single_valued(vec![actor; words.len()], putting(words)), |state| &state.copy, letters)
+        .durable(|state, saved| is_saved(&state.copy, saved))
+}
+
+fn letters(map: &Map) -> Vec<char> {
+    [true, false].iter().filter_map(|key| map.get(key).copied()).collect()
+}
+
+/// A map whose timestamps are seconds. The clock of each process is a minute ahead of the one before.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+struct Skewed(Map);
+
+impl Crdt for Skewed {
+    type Edit = Edit;
+    type Update = <Map as Crdt>::Update;
+    type Change = Edit;
+
+    fn prepare(&self, Dot { author, number }: Dot, Put { key, value }: Edit) -> Result<Self::Update, Refusal> {
+        Ok((
+            key,
+            Write { timestamp: Timestamp { time: 60 * usize::from(author) as u64 + number, process: author }, value },
+        ))
+    }
+
+    fn apply(&mut self, dot: Dot, update: Self::Update) -> Vec<Edit> {
+        self.0.apply(dot, update)
+    }
+}
+
+impl Mergeable for Skewed {
+    type Part = <Map as Mergeable>::Part;
+
+    fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Edit> {
+        self.0.merge(version, &Versioned { version: other.version.clone(), value: other.value.0.clone() })
+    }
+
+    fn parts(&self) -> Vec<Self::Part> {
+        self.0.parts()
+    }
+
+    fn from_parts(parts: &[Self::Part]) -> Self {
+        Skewed(Map::from_parts(parts))
+    }
+}
+
+const INTERVAL: Duration = Duration::from_millis(10);
+
+type Exchanging = System<MerkleExchange<Padded>, Copies>;
+
+/// Returns replicas that start with `padding` keys which no edit touches, and send one entry in a message.
+fn exchanging(padding: u8, words: &[&str]) -> Exchanging {
+    let first =
+        Padded::from_entries((2..2 + padding).map(|key| (key, Siblings::from([(Dot::default(), '.')]))).collect());
+    let actor = Merged::new(words.len(), first, INTERVAL).merkle().max_message_bytes(0);
+    // Each interval takes a snapshot that the next reply drops, so no state is quiescent.
+    let system = lossless(map(vec![actor; words.len()], putting(words)))
+        .without_property("all live replicas have seen the same edits");
+    mirrored(system, |state| state.copy(), |map| [map.0.get(&1), map.0.get(&0)].concat())
+        .durable(|state, saved| is_saved(state.copy(), saved))
+}
+
+fn converges(system: Exchanging) -> Exchanging {
+    system
+        .eventually_always("replicas converge")
+        .processes(|all| all.states().all(|(_, one)| all.states().all(|(_, other)| one.copy() == other.copy())))
+}
+
+/// A multi-value map with room for further keys besides the two of the workloads. It keeps no tombstones, so the
+/// exchange must also find the keys that the sender lacks.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Padded(MultiValue<u8, char>);
+
+fn unpadded(changes: Vec<(u8, Vec<char>)>) -> Vec<(bool, Vec<char>)> {
+    changes.into_iter().map(|(key, letters)| (key == 1, if key < 2 { letters } else { vec!['?'] })).collect()
+}
+
+impl Crdt for Padded {
+    type Edit = Edit;
+    type Update = <MultiValue<u8, char> as Crdt>::Update;
+    type Change = (bool, Vec<char>);
+
+    fn prepare(&self, dot: Dot, Put { key, value }: Edit) -> Result<Self::Update, Refusal> {
+        self.0.prepare(dot, Put { key: key.into(), value })
+    }
+
+    fn apply(&mut self, dot: Dot, update: Self::Update) -> Vec<Self::Change> {
+        unpadded(self.0.apply(dot, update))
+    }
+}
+
+impl Mergeable for Padded {
+    type Part = <MultiValue<u8, char> as Mergeable>::Part;
+
+    fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Self::Change> {
+        unpadded(self.0.merge(version, &Versioned { version: other.version.clone(), value: other.value.0.clone() }))
+    }
+
+    fn parts(&self) -> Vec<Self::Part> {
+        self.0.parts()
+    }
+
+    fn from_parts(parts: &[Self::Part]) -> Self {
+        Padded(MultiValue::from_parts(parts))
+    }
+}
+
+impl MergeableMap for Padded {
+    type Key = u8;
+    type Entry = Siblings<char>;
+
+    fn entries(&self) -> &SharedMap<u8, Siblings<char>> {
+        self.0.entries()
+    }
+
+    fn from_entries(entries: SharedMap<u8, Siblings<char>>) -> Self {
+        Padded(MultiValue::from_entries(entries))
+    }
+}

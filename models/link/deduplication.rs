@@ -1,0 +1,93 @@
+//! The systems of [`synod::link::deduplication`].
+
+use super::{Payload, Traffic, delivery, happens, reliable_delivery, sending, system};
+use synod::link::deduplication::{Numbered, Once};
+use synod::link::stubborn::StubbornLinks;
+use synod::stack::Stack;
+use synod::system::{Faults, Limit, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+
+/// Returns the registry entry for message deduplication.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "deduplication",
+        family: "link",
+        summary: "message deduplication: delivers each message once over stubborn links",
+        spec: "Delivery.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+    .known_as("message deduplication", &["dedup", "once"])
+}
+
+/// The states of one direction: of two messages none was sent, one, which was delivered or not, or both. What is sent
+/// stays in flight.
+const TWO_MESSAGES: u64 = 1 + 2 + 4;
+
+/// The states of `three_processes`. Of the messages of process 0, each to another, the first two were delivered or not,
+/// and the third goes to itself; the one of process 1 was not sent, sent, or delivered.
+///
+/// - Nobody has stopped: 1 + 2 + 4 + 4 of process 0.
+/// - Process 0 has: these, and 4 where it stopped before it delivered its own.
+/// - Process 1 has: the first message was delivered, or not, or sent afterwards. 1 + 3 + 3 * 2 + 3 * 2.
+/// - Process 2 has: the same is true of the second, 1 + 2 + 2 * 3 + 2 * 3, and of that of process 1.
+const THREE_PROCESSES: u64 = 11 * 3 + (11 + 4) * 3 + 16 * 3 + 15 * 4;
+
+systems! {
+    /// two messages in each direction, with unlimited loss and duplication; the state count is derived by hand
+    loss_and_duplication: verified(TWO_MESSAGES * TWO_MESSAGES, both_send(guarantees(2)));
+    /// the same payload is sent twice, and is delivered twice
+    equal_payloads: verified(TWO_MESSAGES, happens::everything_arrives(sending(guarantees(2), 0, [(1, 1), (1, 1)]), 2));
+    /// each link has its own sequence numbers, and a process crashes
+    three_processes: verified(THREE_PROCESSES, happens::stops(three_processes(guarantees(3).crash_stop(1))));
+    /// liveness: three messages over fair-loss links
+    liveness: verified(85, eventually());
+    /// the sender restarts: expects that the receiver mistakes its next message for a duplicate
+    sender_restart_loses_message: violated(
+        38, "reliable delivery", 5, two_messages(guarantees(2).crash_recovery(Faults::at_most(1).among([0]))),
+    );
+}
+
+/// Returns the suite that checks conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let conformance = |system| delivery::conformance("MCDeliveryLinks", system);
+    Suite::in_full_view(
+        conformance(sending(two_messages(links(2).crash_recovery(1)), 1, [(0, 3)]))
+            .taking(57)
+            .besides("what arrives again"),
+        conformance(both_send(links(2).crash_recovery(1))),
+    )
+}
+
+type Process = Stack<Once<Payload>, StubbornLinks<Numbered<Payload>>>;
+
+/// So many processes, on links that lose, duplicate and reorder as they like, but deliver what is sent again and again.
+fn links(n: usize) -> System<Process, Traffic> {
+    let network = Network::unordered().fair_loss().duplication(Limit::Unlimited);
+    system(vec![Stack::new(Once::new(), StubbornLinks::new()); n]).network(network)
+}
+
+/// What the layer and stubborn links guarantee together.
+fn guarantees(n: usize) -> System<Process, Traffic> {
+    reliable_delivery(links(n))
+}
+
+fn two_messages(system: System<Process, Traffic>) -> System<Process, Traffic> {
+    sending(system, 0, [(1, 1), (1, 2)])
+}
+
+fn both_send(system: System<Process, Traffic>) -> System<Process, Traffic> {
+    happens::everything_arrives(sending(two_messages(system), 1, [(0, 3), (0, 4)]), 4)
+}
+
+/// One process sends to another, to the third, and to itself; the second sends to the third, too.
+fn three_processes(system: System<Process, Traffic>) -> System<Process, Traffic> {
+    happens::everything_arrives(sending(sending(system, 0, [(1, 1), (2, 2), (0, 3)]), 1, [(2, 4)]), 4)
+}
+
+fn eventually() -> System<Process, Traffic> {
+    let system = sending(synod_testkit::live::over_fair_links(links(2)), 0, [(1, 1), (1, 2), (1, 3)]);
+    super::reliable_delivery_eventually(happens::everything_arrives(system, 3))
+}

@@ -1,0 +1,83 @@
+//! The systems of [`synod::link::fair_loss`].
+
+use super::{Payload, Traffic, delivery, happens, sending};
+use synod::link::fair_loss::PlainLinks;
+use synod::system::{Limit, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+
+/// Returns the registry entry for fair-loss links.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "fair_loss",
+        family: "link",
+        summary: "fair-loss links: the raw network as a module, for layers that need links",
+        spec: "Delivery.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+    .known_as("fair-loss links", &["plain"])
+}
+
+/// The states of `reliable_network`: of the two messages to the other process none was sent, one, which has arrived or
+/// not, or both. What a process sends to itself arrives in the same step: that is one more, and both others have
+/// arrived or not.
+const RELIABLE: u64 = 1 + 2 + 4 + 4;
+
+/// The states of `fifo_channels`, likewise; but a message arrives only after those before it.
+const IN_ORDER: u64 = 1 + 2 + 3 + 3;
+
+systems! {
+    /// no loss and no duplication; the state count is derived by hand
+    reliable_network: verified(RELIABLE, three_messages(guarantees()));
+    /// FIFO channels; the state count is derived by hand
+    fifo_channels: verified(IN_ORDER, three_messages(super::in_order(guarantees()).network(Network::fifo())));
+    /// every network fault, and a restart: no message is created
+    network_faults_and_restart: verified(527, three_messages(any_faults()));
+    /// liveness of `reliable_network`
+    liveness: verified(RELIABLE, super::reliable_delivery_eventually(three_messages(super::system(pair()))));
+    /// expects that a message lost by the network is not delivered
+    lost_message: violated(4, "reliable delivery", 2, one_message(guarantees().network(Network::unordered().loss(1))));
+    /// expects that a message duplicated by the network is delivered twice
+    duplicate_delivery: violated(
+        5, "no duplication", 3, one_message(guarantees().network(Network::unordered().duplication(1))),
+    );
+    /// expects that a message overtakes another on an unordered network
+    not_fifo: violated(10, "FIFO order", 3, three_messages(super::in_order(guarantees())));
+}
+
+/// Returns the suite that checks conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let links = || super::system(pair()).network(Network::unordered().fair_loss()).crash_recovery(1);
+    let conformance = |system| delivery::conformance("MCDeliveryLinks", system);
+    Suite::in_full_view(
+        conformance(sending(sending(links(), 0, [(1, 1), (1, 2)]), 1, [(0, 3)])).taking(57).besides("a recovery"),
+        conformance(sending(sending(links(), 0, [(1, 1), (1, 2)]), 1, [(0, 3), (0, 4)])),
+    )
+}
+
+fn pair() -> [PlainLinks<Payload>; 2] {
+    [PlainLinks::new(), PlainLinks::new()]
+}
+
+/// What plain links guarantee on a network that is reliable.
+fn guarantees() -> System<PlainLinks<Payload>, Traffic> {
+    super::reliable_delivery(super::system(pair()))
+}
+
+/// One process sends two messages to the other, and one to itself.
+fn three_messages(system: System<PlainLinks<Payload>, Traffic>) -> System<PlainLinks<Payload>, Traffic> {
+    happens::everything_arrives(sending(system, 0, [(1, 1), (1, 2), (0, 3)]), 3)
+}
+
+fn one_message(system: System<PlainLinks<Payload>, Traffic>) -> System<PlainLinks<Payload>, Traffic> {
+    sending(system, 0, [(1, 1)])
+}
+
+fn any_faults() -> System<PlainLinks<Payload>, Traffic> {
+    super::system(pair())
+        .without_property("no duplication")
+        .network(Network::unordered().loss(Limit::Unlimited).duplication(1))
+        .crash_recovery(1)
+}

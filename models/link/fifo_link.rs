@@ -1,0 +1,152 @@
+//! The systems of [`synod::link::fifo_link`].
+
+use super::{Linking, Payload, Traffic, delivery, happens, sending};
+use synod::link::fifo_link::{Incoming, OrderedLinks};
+use synod::link::perfect::{Frame, Outgoing, PerfectLinks};
+use synod::system::{Faults, Network, Processes, System, processes};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+use synod_testkit::live::{any_links, over_fair_links};
+
+/// Returns the registry entry for FIFO perfect links.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "fifo_link",
+        family: "link",
+        summary: "FIFO perfect links: messages are delivered in the order sent",
+        spec: "Delivery.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+    .known_as("FIFO perfect links", &["fifo-links", "ordered"])
+}
+
+systems! {
+    /// two messages and one loss: a message that arrives early is buffered
+    message_loss: verified(
+        167, waits(two_messages(guarantees(pair()).network(Network::unordered().loss(1).copies(1)))),
+    );
+    /// two messages in each direction, with unlimited loss and duplication
+    loss_and_duplication: verified(324, waits(both_send(guarantees(pair()).network(any_links()))));
+    /// three messages, at most two in flight
+    window_of_two: verified(1_233, waits(three_messages(guarantees([windowed(2), windowed(2)]))));
+    /// the receiver restarts, and does not wait for messages that it already acknowledged
+    receiver_recovers: verified(256, waits(recovering(Faults::at_most(1).among([1]))));
+    /// any two restarts
+    two_restarts: verified(1_379, waits(recovering(Faults::at_most(2))));
+    /// liveness: two messages over fair-loss links
+    liveness: verified(111, eventually(waits(two_messages(guarantees(pair())))));
+    /// four messages, and the sender restarts: buffered messages of its first incarnation are dropped
+    sender_recovers: verified(2_438, waits(sender_recovers()));
+    /// two processes send to the third, which has a smaller window and buffers one message of each
+    small_receive_window: verified(1_710, waits(narrow_receiver()));
+    /// unordered links: expects that a message overtakes another
+    unordered_link_not_fifo: violated(
+        27, "FIFO order", 3, two_messages(super::in_order(super::system([links(), links()]))),
+    );
+}
+
+/// Returns the suite that checks conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let links = || super::system(pair()).network(Network::unordered().fair_loss().copies(1)).crash_recovery(1);
+    let conformance = |system| delivery::conformance("MCDeliveryLinksInOrder", system);
+    Suite::in_full_view(
+        conformance(sending(two_messages(links()), 1, [(0, 3)]))
+            .taking(53)
+            .besides("acknowledgements, what waits, and a recovery"),
+        conformance(both_send(links())),
+    )
+}
+
+fn links() -> PerfectLinks<Payload> {
+    PerfectLinks::new()
+}
+
+fn pair() -> [OrderedLinks<Payload>; 2] {
+    [OrderedLinks::new(links()), OrderedLinks::new(links())]
+}
+
+fn windowed(messages: u64) -> OrderedLinks<Payload> {
+    OrderedLinks::new(links().max_inflight_messages(messages))
+}
+
+/// What links that keep the order guarantee.
+fn guarantees(actors: impl IntoIterator<Item = OrderedLinks<Payload>>) -> System<OrderedLinks<Payload>, Traffic> {
+    super::in_order(super::reliable_delivery(super::system(actors)))
+        .durable(|state, saved| saved == Some(&state.incarnation))
+        .always("the timer runs exactly while a message is unacknowledged")
+        .processes(|p| {
+            p.states().all(|(id, state)| {
+                state.outgoing.values().all(Outgoing::is_acknowledged) == p.get(id).timers.is_empty()
+            })
+        })
+        .finally("every message is acknowledged")
+        .processes(|p| p.states().all(|(_, state)| state.outgoing.values().all(Outgoing::is_acknowledged)))
+}
+
+fn eventually(system: System<OrderedLinks<Payload>, Traffic>) -> System<OrderedLinks<Payload>, Traffic> {
+    super::silence_eventually(super::reliable_delivery_eventually(over_fair_links(system)))
+}
+
+fn sender_recovers() -> System<OrderedLinks<Payload>, Traffic> {
+    let system = guarantees(pair()).network(any_links()).crash_recovery(Faults::at_most(1).among([0])).fair_recovery();
+    happens::recoveries(sending(system, 0, [(1, 1), (1, 2), (1, 3), (1, 4)]))
+        .always("a crash of the sender leaves no gap")
+        .history(|traffic| {
+            let is_delivered = |payload| traffic.delivered.contains_key(&(0.into(), 1.into(), payload));
+            let mut lost = traffic.sent.keys().filter(|message| !traffic.owed.contains_key(message));
+            lost.all(|(_, _, payload)| *payload == 1 || !is_delivered(*payload) || is_delivered(payload - 1))
+        })
+}
+
+fn narrow_receiver() -> System<OrderedLinks<Payload>, Traffic> {
+    let system = guarantees([windowed(3), windowed(2), windowed(3)]).network(any_links());
+    happens::everything_arrives(sending(sending(system, 0, [(1, 1), (1, 2), (1, 3)]), 2, [(1, 4), (1, 5)]), 5)
+        .always("a delivered message is acknowledged at once")
+        .everything(|view| {
+            let acknowledgements =
+                view.messages.iter().filter(|it| matches!(it.message, Frame::Acknowledgement { .. }));
+            acknowledgements.count() == view.history.delivered.len()
+        })
+        .always("the buffer fits into the receiver's window")
+        .processes(|p| {
+            let mut received = p.states().flat_map(|(_, state)| state.incoming.values());
+            received.all(|Incoming { messages, .. }| messages.early().all(|(number, _)| number < messages.next() + 2))
+        })
+}
+
+/// A message that comes early waits for those that were sent before it, and no longer.
+fn waits(system: System<OrderedLinks<Payload>, Traffic>) -> System<OrderedLinks<Payload>, Traffic> {
+    let some_wait = |processes: Processes<'_, OrderedLinks<Payload>>| {
+        let mut received = processes.states().flat_map(|(_, state)| state.incoming.values());
+        received.any(|Incoming { messages, .. }| messages.early().next().is_some())
+    };
+    system
+        .always("no deliverable message stays buffered")
+        .given(processes(some_wait))
+        .processes(|processes| {
+            let mut received = processes.states().flat_map(|(_, state)| state.incoming.values());
+            received.all(|Incoming { messages, .. }| messages.early().all(|(number, _)| number > messages.next()))
+        })
+        .sometimes("a message waits for an earlier one")
+        .processes(some_wait)
+}
+
+fn two_messages<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
+    happens::everything_arrives(sending(system, 0, [(1, 1), (1, 2)]), 2)
+}
+
+fn three_messages<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
+    let system = system.network(Network::unordered().loss(1).copies(1));
+    happens::everything_arrives(sending(system, 0, [(1, 1), (1, 2), (1, 3)]), 3)
+}
+
+fn both_send<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
+    happens::everything_arrives(sending(sending(system, 0, [(1, 1), (1, 2)]), 1, [(0, 3), (0, 4)]), 4)
+}
+
+/// One process sends two messages, and these crashes happen.
+fn recovering(crashes: Faults) -> System<OrderedLinks<Payload>, Traffic> {
+    two_messages(guarantees(pair()).network(any_links()).crash_recovery(crashes).fair_recovery())
+}

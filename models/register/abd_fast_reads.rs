@@ -1,0 +1,137 @@
+//! The systems of [`synod::register::abd_fast_reads`].
+
+use super::abd::invariants::{self, Replicated, holding, replicas};
+use super::abd::properties::resumes;
+use super::properties::live;
+use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, TWO_WRITERS, doing, hurried, read_only};
+use super::runs::{restarted_reader, restarted_writer};
+use super::spec::{ATOMIC, held, recording};
+use super::{Atomic, Value, atomic};
+use stateright::actor::Id;
+use synod::consistency::Operation::{Read, Write};
+use synod::quorum::{Majority, Quorums};
+use synod::register::abd;
+use synod::register::abd_fast_reads::{Announcing, Message};
+use synod::system::System;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+
+/// Returns the registry entry for ABD with fast reads.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "abd_fast_reads",
+        family: "register",
+        summary: "ABD with fast reads: reading a version announced as complete takes one round trip",
+        spec: "Histories.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+    .known_as("ABD register with fast reads", &["fast-reads", "announcing"])
+}
+
+// `two_writes_two_reads` omits "a new read would be consistent", which would take most of its time.
+systems! {
+    /// three processes: one writes and the other two read
+    two_readers: verified(67_220, checked(doing(atomic(group(3)), TWO_READERS)));
+    /// one process writes twice, and another reads twice
+    two_writes_two_reads: verified(1_189_802, announcements(replicas(doing(atomic(group(3)), TWICE))));
+    /// two processes both write and read
+    two_writers: verified(1_138, checked(doing(atomic(shared(2)), TWO_WRITERS)));
+    /// four processes, so that a write-back takes a round trip; one writes and one reads
+    four_processes: verified(30_242, checked(doing(atomic(group(4)), PAIR)));
+    /// the reader restarts and reads again, with loss and duplication
+    restarted_reader: verified(138_894, checked(restarted_reader(atomic(group(3)))));
+    /// the writer reads its own writes, whose values decrease, and another process reads: all eventually complete
+    decreasing_values: verified(473, checked(live(doing(atomic(group(2)), DESCENDING))));
+    /// two of three processes write, so that a write may find that a later one is already announced
+    write_superseded: verified(89_047, checked(doing(atomic(shared(3)), &[&[Write(2)], &[Write(1)]])));
+    /// the writer of two processes restarts twice, and writes and reads after each restart
+    restarted_writer: verified(763, checked(resumes(restarted_writer(atomic(group(2))))));
+    /// a request arrives while another is pending
+    overlapping_requests: verified(193, checked(hurried(atomic(group(3)))));
+    /// a process that is not the writer rejects a write, and a read while it is busy
+    write_by_reader: verified(11, checked(read_only(atomic(group(2)), 1)));
+    /// two of three processes crash: expects that an operation never completes
+    majority_crashes: violated(139, "termination", 3, checked(doing(atomic(group(3)), PAIR).crash_stop(2)));
+}
+
+/// Returns the checks of conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let explored = recording(group(3), &[&[Write(1)], &[Read, Read]]);
+    Suite::of(held(ATOMIC, explored).taking(82), held(ATOMIC, recording(group(5), TWICE).crash_stop(2)))
+}
+
+type Process = Announcing<Value, Majority>;
+
+fn group(n: usize) -> Vec<Process> {
+    vec![Announcing::one_writer(Majority::new(n), Id::from(0)); n]
+}
+
+fn shared(n: usize) -> Vec<Process> {
+    vec![Announcing::many_writers(Majority::new(n)); n]
+}
+
+/// Adds all invariants: those of ABD, and that announcements are true.
+fn checked(system: System<Process, Atomic>) -> System<Process, Atomic> {
+    announcements(invariants::checked(system))
+}
+
+fn announcements(system: System<Process, Atomic>) -> System<Process, Atomic> {
+    let quorums = Majority::new(system.process_count());
+    system.always("a write quorum stores every announced version").everything(move |view| {
+        let sent = view.messages.iter().filter_map(|envelope| match envelope.message {
+            Message::Complete(timestamp) => Some(timestamp),
+            Message::Register(_) => None,
+        });
+        let latest = view.processes.states().filter_map(|(_, state)| state.complete).chain(sent).max();
+        quorums.is_write_quorum(holding(view.processes, latest))
+    })
+}
+
+impl Replicated for Process {
+    type Payload = Value;
+
+    fn register(state: &Self::State) -> Option<&abd::State<Self::Payload>> {
+        Some(&state.register)
+    }
+
+    fn replica(storage: &Self::Storage) -> Option<&abd::Replica<Self::Payload>> {
+        Some(storage)
+    }
+
+    fn message(wire: &Self::Wire) -> Option<&abd::Message<Self::Payload>> {
+        if let Message::Register(message) = wire { Some(message) } else { None }
+    }
+
+    fn value(value: &Self::Payload) -> Value {
+        *value
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Keeping, abd, cost::Measure};
+    use synod::by_hand::Cluster;
+    use synod::quorum::ProcessSet;
+    use synod::register::abd::Timestamp;
+
+    /// A write has reached processes 0, 3 and 4. Process 1 reads, and gets its first answers from 0 and 2.
+    fn round_trips<A: Keeping>(actors: Vec<A>, announcement: Option<A::Wire>) -> usize {
+        let mut group = Cluster::new(actors);
+        group.write(0, 1, ProcessSet::from_bits(0b11001));
+        if let Some(message) = announcement {
+            group.act(1, |process| process.receive(0, message));
+        }
+        group.read(1, 1, Some(1)).round_trips
+    }
+
+    #[test]
+    fn an_announcement_saves_the_second_round_trip() {
+        assert_eq!(round_trips(abd::owned(Majority::new(5)), None), 2);
+        assert_eq!(round_trips(group(5), None), 2);
+        assert_eq!(round_trips(group(5), Some(Message::Complete(Timestamp::after(None, Id::from(0))))), 1);
+        assert_eq!(Cluster::new(group(5)).write(0, 1, ProcessSet::all(5)).messages, 3 * 4);
+    }
+}

@@ -1,0 +1,229 @@
+//! State-based CRDT replication: each process periodically sends its whole state to its peers, and merges the states
+//! that it receives. It runs any [`Mergeable`] type, such as [`LastWriter`](super::last_writer::LastWriter).
+//!
+//! **Guarantees** those of the type. An acknowledged edit survives crashes, and reaches every process that is reachable
+//! for long enough.
+//!
+//! **Model**: asynchronous crash-recovery processes with stable storage; fair-loss links. A process that has lost its
+//! store must not rejoin under the same ID.
+//!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 94, 146 and 147.
+//!
+//! **Cost** among n processes: each sends n-1 messages per interval. Each message carries the whole state, which must
+//! fit into one transport message. With [`Merged::probing`] the messages are small, and the state goes only to a peer
+//! that has answered and lacks an edit. With [`Merged::merkle`] a map sends only the entries that differ, after about
+//! log₁₆ k round trips for k keys. A store of changes writes only what an edit or a merge has changed. For large
+//! values, use a [`Replica`](super::Replica).
+//!
+//! **Deviations.** The source sends a state once, after its edit. If the last such message is lost, the replicas never
+//! converge.
+//!
+//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
+//! the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing.
+//! `docs/learn/runs/state_based.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("state-based CRDT", "CvRDT"))]
+
+mod exchange;
+#[cfg(test)]
+mod exchange_tests;
+mod snapshot;
+
+pub use exchange::{ExchangeMessage, ExchangeState, MerkleExchange};
+pub use snapshot::{Query, Reply};
+
+use crate::crdt::{Indication, Mergeable, Request, Versioned};
+use crate::event::{Emit, Event, others};
+use crate::stack::inner;
+use crate::time::vector::VectorClock;
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::convert::identity;
+use std::time::Duration;
+
+/// A process that holds a state-based replica of a value `T`.
+#[derive(Clone, Debug)]
+pub struct Merged<T> {
+    processes: usize,
+    first: T,
+    interval: Duration,
+}
+
+impl<T> Merged<T> {
+    /// Creates one process in a cluster of size `processes`. It sends its state to its peers every `interval`. All
+    /// processes must start from the same value, `first`.
+    pub fn new(processes: usize, first: T, interval: Duration) -> Self {
+        Merged { processes, first, interval }
+    }
+
+    /// Returns a variant that asks a peer for its version before sending the state. Use it for states above a few kB.
+    ///
+    /// Requests, indications and storage are unchanged, but the messages differ: all processes must switch together.
+    pub fn probing(self) -> Probing<T> {
+        Probing(self)
+    }
+}
+
+impl<T: Mergeable> Actor for Merged<T> {
+    type Msg = Event<Request<T::Edit>, Indication<T, T::Change>, Versioned<T>>;
+    type State = Versioned<T>;
+    type Storage = Versioned<T>;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<Versioned<T>>, out: &mut Out<Self>) -> Versioned<T> {
+        let mut copy = Versioned::new(self.first.clone());
+        if let Some(saved) = storage {
+            let changes = copy.merge(saved);
+            out.indicate(id, copy.changed(changes));
+        }
+        out.set_timer((), self.interval..self.interval);
+        copy
+    }
+
+    fn on_msg(&self, id: Id, copy: &mut Cow<Versioned<T>>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        match event {
+            Event::Request(Request::Read { number }) => out.indicate(id, Indication::Value(number, copy.value.clone())),
+            Event::Request(Request::Edit { number, edit }) => match copy.to_mut().edit(id, edit) {
+                Ok((_, changes)) => {
+                    publish(id, copy, changes, out);
+                    out.indicate(id, Indication::Edited(number));
+                }
+                Err(refusal) => out.indicate(id, Indication::Refused(number, refusal)),
+            },
+            Event::Wire(other) if !other.version.at_most(&copy.version) => {
+                let changes = copy.to_mut().merge(&other);
+                publish(id, copy, changes, out);
+            }
+            Event::Wire(_) | Event::Indication(_) => {}
+        }
+    }
+
+    fn on_timeout(&self, id: Id, copy: &mut Cow<Versioned<T>>, (): &(), out: &mut Out<Self>) {
+        if copy.version.events() > 0 {
+            out.wire_all(others(self.processes, id), &**copy);
+        }
+        out.set_timer((), self.interval..self.interval);
+    }
+
+    fn name(&self) -> String {
+        "Merged states".to_string()
+    }
+}
+
+fn publish<T: Mergeable>(id: Id, copy: &Versioned<T>, changes: Vec<T::Change>, out: &mut Out<Merged<T>>) {
+    out.save(copy.clone());
+    out.indicate(id, copy.changed(changes));
+}
+
+/// A [`Merged`] process that sends its state only to peers that lack an edit, with one transfer to each at a time.
+#[derive(Clone, Debug)]
+pub struct Probing<T>(Merged<T>);
+
+/// The state of a [`Probing`] process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct ProbingState<T> {
+    /// The local value and its version.
+    pub copy: Versioned<T>,
+    /// For each process, a bit that alternates with each copy sent to it. A probe with the current bit has travelled
+    /// behind the last copy, so its reply shows whether that copy was lost.
+    phases: Vec<bool>,
+}
+
+/// A message between [`Probing`] processes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Message<T> {
+    /// Asks for the receiver's version. The bit distinguishes the reply from replies to earlier probes.
+    Probe(bool),
+    /// The bit of a probe, and the sender's version.
+    Version(bool, VectorClock),
+    /// The sender's whole state.
+    Copy(Versioned<T>),
+}
+
+impl<T: Mergeable> Actor for Probing<T> {
+    type Msg = Event<Request<T::Edit>, Indication<T, T::Change>, Message<T>>;
+    type State = ProbingState<T>;
+    type Storage = Versioned<T>;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<Versioned<T>>, out: &mut Out<Self>) -> ProbingState<T> {
+        let mut commands = Out::new();
+        let copy = self.0.on_start(id, storage, &mut commands);
+        inner::forward(id, commands, out, Message::Copy, identity);
+        ProbingState { copy, phases: vec![false; self.0.processes] }
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<ProbingState<T>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let event = match event {
+            Event::Wire(Message::Probe(phase)) => {
+                return out.wire(from, Message::Version(phase, state.copy.version.clone()));
+            }
+            Event::Wire(Message::Version(phase, version)) => {
+                if state.phases.get(usize::from(from)) == Some(&phase) && !state.copy.version.at_most(&version) {
+                    state.to_mut().phases[usize::from(from)] = !phase;
+                    out.wire(from, Message::Copy(state.copy.clone()));
+                }
+                return;
+            }
+            Event::Wire(Message::Copy(other)) => Event::Wire(other),
+            Event::Request(request) => Event::Request(request),
+            Event::Indication(_) => return,
+        };
+        let commands = inner::handle(&mut state.to_mut().copy, |copy, out| self.0.on_msg(id, copy, from, event, out));
+        inner::forward(id, commands, out, Message::Copy, identity);
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<ProbingState<T>>, (): &(), out: &mut Out<Self>) {
+        if state.copy.version.events() > 0 {
+            others(self.0.processes, id).for_each(|to| out.wire(to, Message::Probe(state.phases[usize::from(to)])));
+        }
+        out.set_timer((), self.0.interval..self.0.interval);
+    }
+
+    fn name(&self) -> String {
+        self.0.name()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::{Cluster, Process};
+    use crate::crdt::{Refusal, Splice, text::Text};
+    use crate::step::Input;
+
+    #[test]
+    fn what_changes_nothing_is_neither_saved_nor_sent() {
+        let mut process = Process::new(Merged::new(2, Text::from("a"), Duration::ZERO), 0, 2);
+        let refused = process.request(Request::Edit { number: 1, edit: Splice::delete(1, 1) });
+        assert_eq!(refused.indications, [Indication::Refused(1, Refusal::BeyondTheEnd(1))]);
+        assert_eq!(process.request(Request::Read { number: 2 }).indications, [Indication::Value(2, Text::from("a"))]);
+        assert!(process.receive(1, process.state.clone()).is_empty());
+        assert_eq!((process.step(Input::Timeout(())).sent, process.storage), (vec![], None));
+    }
+
+    #[test]
+    fn a_peer_gets_probes_until_it_answers_and_then_one_copy() {
+        let mut cluster = Cluster::new(vec![Merged::new(2, Text::default(), Duration::ZERO).probing(); 2]);
+        let is_copy = |(_, _, message): &(_, _, _)| matches!(message, Message::Copy(_));
+        cluster.timeout(0, ());
+        cluster.request(0, Request::Edit { number: 1, edit: Splice::insert(0, "a") });
+        (0..20).for_each(|_| cluster.timeout(0, ()));
+        assert!(!cluster.in_flight.iter().any(is_copy));
+        (0..40).for_each(|_| cluster.deliver(0));
+        assert!(cluster.in_flight.len() == 1 && is_copy(&cluster.in_flight[0]));
+        // That copy is lost. The next is slow, and probes queue behind it.
+        cluster.in_flight.clear();
+        cluster.timeout(0, ());
+        (0..2).for_each(|_| cluster.deliver(0));
+        (0..20).for_each(|_| cluster.timeout(0, ()));
+        assert_eq!(cluster.settle(), 1 + 2 * 20);
+        assert_eq!(cluster.processes[1].state.copy.value.to_string(), "a");
+    }
+}

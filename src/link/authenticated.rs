@@ -1,0 +1,101 @@
+//! Authenticated links: a layer that adds a message authentication code (MAC) to each message, computed with a key that
+//! sender and receiver share.
+//!
+//! **Guarantees** no creation (authenticity): a message is delivered only if the claimed sender sent it to this
+//! receiver. The layer preserves the reliable delivery of the links below. It does not prevent replay; put
+//! [`deduplication`](super::deduplication) on top of it for that. With `deduplication` below it, the sequence numbers
+//! would not be authenticated.
+//!
+//! **Model**: that of the links below, on which an adversary can read every message and inject messages under any
+//! sender's name. Each pair of processes shares a secret key, and a MAC cannot be forged without it.
+//!
+//! **Faults**: none; others as the module below.
+//!
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.2, which names the functions and no
+//! algorithm.
+//!
+//! **Cost** of a message: that of the links below, plus a MAC that both ends compute. Nothing is saved. Messages are
+//! not encrypted. For confidentiality, use the nodes' TLS, which also authenticates whole connections.
+//!
+//! **Checked by** systems of three processes, one of which eavesdrops and injects messages, with ideal MACs (nodes use
+//! [`hmac`](super::hmac)); conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
+//! `docs/learn/runs/authenticated.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("authenticated links", "authenticated channels"))]
+
+use crate::event::Data;
+use crate::link::{Deliver, Send};
+use crate::stack::{Layer, Outputs};
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::marker::PhantomData;
+
+/// The keys that a process shares with each of its peers, for messages `M`.
+pub trait Keys<M>: std::marker::Send + Sync + 'static {
+    /// A message authentication code.
+    type Code: Data;
+
+    /// Returns the MAC of a message, computed with the key that `from` and `to` share.
+    fn authenticate(&self, from: Id, to: Id, message: &M) -> Self::Code;
+
+    /// Returns `true` if `code` is the MAC of this message from `from` to `to`.
+    fn is_authentic(&self, from: Id, to: Id, message: &M, code: &Self::Code) -> bool;
+}
+
+/// The authentication layer. It runs on any links that carry `AuthenticatedMessage<M, K::Code>`.
+#[doc(alias = "AuthenticatedLinks")]
+#[derive(Clone, Debug)]
+pub struct Sealed<M, K> {
+    keys: K,
+    messages: PhantomData<fn() -> M>,
+}
+
+impl<M, K: Keys<M>> Sealed<M, K> {
+    /// Creates the layer of the process that has these keys.
+    pub fn new(keys: K) -> Self {
+        Sealed { keys, messages: PhantomData }
+    }
+}
+
+/// A message with its MAC, as sent on the links below.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename = "Letter")]
+pub struct AuthenticatedMessage<M, C> {
+    /// The message.
+    pub message: M,
+    /// The MAC of the message.
+    pub code: C,
+}
+
+#[doc(hidden)]
+pub use self::AuthenticatedMessage as Letter;
+
+impl<M: Data, K: Keys<M>> Layer for Sealed<M, K> {
+    type Request = Send<M>;
+    type Indication = Deliver<M>;
+    type RequestBelow = Send<AuthenticatedMessage<M, K::Code>>;
+    type IndicationBelow = Deliver<AuthenticatedMessage<M, K::Code>>;
+    type State = ();
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) {}
+
+    fn on_request(&self, me: Id, _state: &mut (), Send { to, message }: Send<M>, out: &mut Outputs<Self>) {
+        let code = self.keys.authenticate(me, to, &message);
+        out.request(Send { to, message: AuthenticatedMessage { message, code } });
+    }
+
+    fn on_indication(&self, me: Id, _state: &mut (), below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        let Deliver { from, message: AuthenticatedMessage { message, code } } = below;
+        // Without this: mutants mac_not_verified, mac_omits_direction, mac_omits_sender, mac_omits_recipient.
+        if self.keys.is_authentic(from, me, &message, &code) {
+            out.indicate(Deliver { from, message });
+        }
+    }
+
+    fn name(&self) -> String {
+        "Authenticated links".to_string()
+    }
+}

@@ -1,0 +1,121 @@
+//! Duplicate elimination: a layer that delivers each message once. On [stubborn links](super::stubborn) it implements
+//! perfect links.
+//!
+//! **Guarantees** no duplication: each message is delivered at most once. The layer preserves the reliable delivery and
+//! no creation of the links below.
+//!
+//! **Model**: crash-stop processes, and the model of the links below. A restarted process would number its messages
+//! from 0 again, and its peers would drop them as duplicates. [Perfect links](super::perfect) tolerate restarts, and
+//! also stop retransmitting.
+//!
+//! **Faults**: crash; others as the module below.
+//!
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.3.
+//!
+//! **Cost** of a message: that of the links below, plus a sequence number. Nothing is saved.
+//!
+//! **Deviations.** The source identifies a message by its sender and content, so it delivers only one of two equal
+//! messages. Here messages have sequence numbers, and a contiguous prefix of them is stored as [a single
+//! bound](crate::received).
+//!
+//! **Checked by** systems of two and three processes over stubborn links, with losses, duplicates and a crash;
+//! conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
+//! `docs/learn/runs/deduplication.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("deduplication", "eliminate duplicates"))]
+
+use crate::event::Data;
+use crate::link::{Deliver, Send};
+use crate::received::Received;
+use crate::stack::{Layer, Outputs};
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::collections::BTreeMap;
+use std::marker::PhantomData;
+
+/// The duplicate elimination layer. It runs on any links that carry `Numbered<M>`.
+///
+/// ```
+/// use synod::check::check;
+/// use synod::link::{Send, deduplication::Once, stubborn::StubbornLinks};
+/// use synod::stack::Stack;
+/// use synod::stateright::actor::Id;
+/// use synod::system::{Limit, Network, Observation, Script, System};
+///
+/// let knock = Send { to: Id::from(1), message: "knock" };
+/// let system = System::new(vec![Stack::new(Once::new(), StubbornLinks::new()); 2])
+///     .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
+///     .script(0, Script::at_any_time([knock.clone(), knock]))
+///     .observing(0, |heard, seen| *heard += u8::from(matches!(seen, Observation::Indication { .. })))
+///     .finally("it knocks twice").history(|heard| *heard == 2);
+/// check(&system).verified();
+/// ```
+#[derive(Clone, Debug)]
+pub struct Once<M> {
+    messages: PhantomData<fn() -> M>,
+}
+
+impl<M> Once<M> {
+    /// Creates the layer of one process.
+    pub fn new() -> Self {
+        Once { messages: PhantomData }
+    }
+}
+
+impl<M> Default for Once<M> {
+    fn default() -> Self {
+        Once::new()
+    }
+}
+
+/// A message with its sequence number, as sent on the links below.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Numbered<M> {
+    /// The sequence number for this sender and receiver, starting at 0.
+    pub sequence: u64,
+    /// The message.
+    pub message: M,
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+pub struct State {
+    /// The number of messages sent to each process.
+    pub sent: BTreeMap<Id, u64>,
+    /// The sequence numbers delivered from each process.
+    pub delivered: BTreeMap<Id, Received>,
+}
+
+impl<M: Data> Layer for Once<M> {
+    type Request = Send<M>;
+    type Indication = Deliver<M>;
+    type RequestBelow = Send<Numbered<M>>;
+    type IndicationBelow = Deliver<Numbered<M>>;
+    type State = State;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
+        out.assume_crash_stop("once");
+        State::default()
+    }
+
+    fn on_request(&self, _me: Id, state: &mut State, Send { to, message }: Send<M>, out: &mut Outputs<Self>) {
+        let sent = state.sent.entry(to).or_default();
+        out.request(Send { to, message: Numbered { sequence: *sent, message } });
+        *sent += 1;
+    }
+
+    fn on_indication(&self, _me: Id, state: &mut State, below: Deliver<Numbered<M>>, out: &mut Outputs<Self>) {
+        let Deliver { from, message: Numbered { sequence, message } } = below;
+        // Without this: mutant delivers_duplicates.
+        if state.delivered.entry(from).or_default().insert(sequence) {
+            out.indicate(Deliver { from, message });
+        }
+    }
+
+    fn name(&self) -> String {
+        "Each message once".to_string()
+    }
+}

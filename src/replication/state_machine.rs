@@ -1,0 +1,104 @@
+//! State machine replication (active replication): every process applies every command to its own replica. It is a
+//! layer on any broadcast.
+//!
+//! **Guarantees** that each delivered command is applied exactly once, in delivery order. Over total order broadcast,
+//! the commands applied by one replica are a prefix of those applied by another, or the reverse. Over a weaker
+//! broadcast, convergence depends on the state machine; see [the family's table](super).
+//!
+//! **Model**: that of the broadcast below. A restarted process rebuilds its replica if the broadcast delivers
+//! everything again, as [`raft_broadcast`](crate::broadcast::raft_broadcast) does.
+//!
+//! **Faults**: crash, restart; others as the module below.
+//!
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104; lecture notes
+//! after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.8.
+//!
+//! **Cost** of a command: one broadcast. Nothing is saved.
+//!
+//! **Checked by** systems of three processes over four broadcasts, in which one process may crash; conformance of the
+//! applied commands to `tla/broadcast/Delivery.tla`; mutation testing. `docs/learn/runs/state_machine.md` has
+//! counterexamples for state machines that need more than their broadcast guarantees.
+
+#![doc(alias("state machine replication", "SMR"))]
+
+use crate::broadcast::{Broadcast, Deliver};
+use crate::event::Data;
+use crate::stack::{Layer, Outputs};
+use stateright::actor::Id;
+
+/// One replica of a state machine with state `S`, commands `C` and outputs `O`, as a layer on any broadcast of `C`.
+///
+/// A command is broadcast like any payload. Every process indicates the command's output and its sender.
+///
+/// ```
+/// use synod::broadcast::{Broadcast, Deliver, sequencer::Sequencer};
+/// use synod::check::check;
+/// use synod::replication::state_machine::Active;
+/// use synod::stack::Stack;
+/// use synod::system::{Observation, Script, System};
+///
+/// fn append(text: &mut String, letter: &char) -> String {
+///     text.push(*letter);
+///     text.clone()
+/// }
+/// let system = System::new(vec![Stack::new(Active::new(String::new(), append), Sequencer::new(3)); 3])
+///     .script(1, Script::at_any_time([Broadcast('a')]))
+///     .script(2, Script::at_any_time([Broadcast('b')]))
+///     .observing(vec![String::new(); 3], |texts, seen| {
+///         if let Observation::Indication { process, indication: Deliver { payload, .. } } = seen {
+///             texts[usize::from(*process)] = payload.clone();
+///         }
+///     })
+///     .sometimes("ab").history(|texts| texts[0] == "ab")
+///     .sometimes("ba").history(|texts| texts[0] == "ba")
+///     .finally("the replicas converge")
+///     .history(|texts| texts[0].len() == 2 && texts.iter().all(|text| *text == texts[0]));
+/// check(&system).verified();
+/// ```
+#[derive(Debug)]
+pub struct Active<S, C, O> {
+    first: S,
+    apply: fn(&mut S, &C) -> O,
+}
+
+impl<S, C, O> Active<S, C, O> {
+    /// Creates a replica in the state `first`. All replicas must start in the same state, and `apply` must be
+    /// deterministic.
+    pub fn new(first: S, apply: fn(&mut S, &C) -> O) -> Self {
+        Active { first, apply }
+    }
+}
+
+impl<S: Clone, C, O> Clone for Active<S, C, O> {
+    fn clone(&self) -> Self {
+        Active { first: self.first.clone(), apply: self.apply }
+    }
+}
+
+impl<S: Data, C: Data, O: Data> Layer for Active<S, C, O> {
+    type Request = Broadcast<C>;
+    type Indication = Deliver<O>;
+    type RequestBelow = Broadcast<C>;
+    type IndicationBelow = Deliver<C>;
+    type State = S;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> S {
+        self.first.clone()
+    }
+
+    fn on_request(&self, _me: Id, _machine: &mut S, command: Broadcast<C>, out: &mut Outputs<Self>) {
+        out.request(command);
+    }
+
+    fn on_indication(&self, _me: Id, machine: &mut S, command: Deliver<C>, out: &mut Outputs<Self>) {
+        let Deliver { sender, payload } = command;
+        out.indicate(Deliver { sender, payload: (self.apply)(machine, &payload) });
+    }
+
+    fn name(&self) -> String {
+        "Active replication".to_string()
+    }
+}
