@@ -84,7 +84,7 @@ async fn deliveries(clients: usize) -> f64 {
         .heartbeat_interval(Duration::from_millis(100));
     rate(actor, clients, |node, number| async move {
         let delivered = node.call(Broadcast((number, value())), move |_, told| {
-            matches!(told, Indication::Deliver(Deliver { payload: (delivered, _), .. }) if *delivered == number)
+            matches!(told, raft_broadcast::Indication::Deliver(Deliver { payload: (it, _), .. }) if *it == number)
         });
         delivered.await.expect("the node is up");
     })

@@ -112,12 +112,12 @@ fn chosen<'a>(
     algorithms: Algorithms,
     name: &str,
 ) -> Result<&'a dyn Checker, Refusal> {
+    // The algorithms only supply aliases, which recordings may use too. A program that only replays has none.
+    let algorithms = algorithms.build().unwrap_or_default();
     let named = |name: &str| checkers.iter().find(|checker| plain(checker.algorithm()) == plain(name));
     if let Some(checker) = named(name) {
         return Ok(checker.as_ref());
     }
-    // The algorithms only supply aliases, and a program that only replays has none.
-    let algorithms = algorithms.build().unwrap_or_default();
     let checker = Algorithm::find(&algorithms, name).and_then(|algorithm| named(algorithm.name));
     checker.map(Box::as_ref).ok_or_else(|| {
         let replayable = algorithms.iter().filter(|algorithm| named(algorithm.name).is_some());

@@ -16,6 +16,12 @@ pub fn normalize(name: &str) -> String {
     name.to_ascii_lowercase().replace(['_', ' '], "-")
 }
 
+/// Returns `true` if `alias` is declared for an algorithm with this name.
+pub(crate) fn is_alias(algorithm: &str, alias: &str) -> bool {
+    let names = NAMES.read().unwrap_or_else(PoisonError::into_inner);
+    names.iter().any(|((_, name), (_, aliases))| *name == algorithm && aliases.contains(&alias))
+}
+
 impl Algorithm {
     /// Declares the [usual name](Self::usual_name) and the [aliases](Self::aliases). Set the family first: the
     /// declaration applies to every algorithm of this process with the same family and name.

@@ -10,7 +10,7 @@ use super::ledger::{Fact, Ledger};
 use super::pool::Pool;
 use super::refused::unless_panics;
 use super::source::{Copies, Drops, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
-use super::trace::readable;
+use super::trace;
 use crate::system::{
     Behaviour, Cause, Chosen, Content, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local, LocalInWords,
     Mark, Outcome, Reads, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped, caught, in_words, readable,
@@ -243,7 +243,7 @@ impl Source for Pools {
     }
 
     fn trace(&self, run: &[NumberedStep]) -> Trace {
-        readable(self, self, run)
+        trace::build(self, self, run)
     }
 
     fn assumptions(&self) -> Vec<String> {

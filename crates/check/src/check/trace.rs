@@ -5,7 +5,7 @@ use super::source::{NumberedStep, Source, Values};
 use crate::system::{EnvelopeInWords, LocalInWords, Mark, ProcessInWords, StateIn, Trace, Words, trace};
 
 /// Returns the trace of a run from the initial state.
-pub(super) fn readable(source: &dyn Source, values: &dyn Values, run: &[NumberedStep]) -> Trace {
+pub(super) fn build(source: &dyn Source, values: &dyn Values, run: &[NumberedStep]) -> Trace {
     trace(source.rules(), &mut Interned::new(source), &Told(values), run)
 }
 

@@ -52,14 +52,15 @@ use synod::runtime::replay::{Error, Records};
 ///
 /// # Errors
 ///
-/// Fails if the recordings cannot be read, or are those of another algorithm.
+/// Fails if the recordings cannot be read, or are those of another algorithm. They may name the algorithm by a
+/// declared [alias](crate::Algorithm::known_as), such as its former name.
 pub fn replay(
     checker: &dyn Checker,
     paths: impl IntoIterator<Item = impl AsRef<Path>>,
     steps: usize,
 ) -> Result<Report, ReplayError> {
     let records = Records::open(paths).map_err(ReplayError::Unreadable)?;
-    if records.algorithm != checker.algorithm() {
+    if records.algorithm != checker.algorithm() && !crate::names::is_alias(checker.algorithm(), &records.algorithm) {
         return Err(ReplayError::OtherAlgorithm { recorded: records.algorithm, expected: checker.algorithm() });
     }
     checker.check(&records, steps).map_err(ReplayError::Unreadable)
