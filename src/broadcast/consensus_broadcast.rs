@@ -119,7 +119,7 @@ impl<P: Data> Layer for Rounds<P> {
     type Random = ();
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<P> {
-        out.assume_crash_stop("rounds");
+        out.assume_crash_stop("consensus_broadcast");
         let (unordered, delivered, rounds) = Default::default();
         State { broadcast: 0, unordered, delivered, rounds, has_proposed: false, reached: vec![0; self.processes] }
     }

@@ -100,7 +100,7 @@ impl<P: Data> Actor for Stamped<P> {
     type Random = ();
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
-        crash_stop::assume("stamped", out);
+        crash_stop::assume("lamport_broadcast", out);
         State { clock: 0, heard: vec![0; self.processes], waiting: BTreeMap::new() }
     }
 

@@ -22,7 +22,7 @@
 //! conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
 //! `docs/learn/runs/deduplication.md` has counterexamples for the properties that it does not guarantee.
 
-#![doc(alias("deduplication", "eliminate duplicates"))]
+#![doc(alias("eliminate duplicates"))]
 
 use crate::event::Data;
 use crate::link::{Deliver, Send};
@@ -97,7 +97,7 @@ impl<M: Data> Layer for Once<M> {
     type Random = ();
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
-        out.assume_crash_stop("once");
+        out.assume_crash_stop("deduplication");
         State::default()
     }
 

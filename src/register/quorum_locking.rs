@@ -89,7 +89,7 @@ impl<V: Data, Q: Quorums> Actor for Locked<V, Q> {
     type Random = ();
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<V> {
-        crash_stop::assume("locked", out);
+        crash_stop::assume("quorum_locking", out);
         State { version: None, queue: VecDeque::new(), operation: None }
     }
 

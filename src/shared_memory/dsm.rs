@@ -152,7 +152,7 @@ impl<K: Data, V: Data> Actor for Ownership<K, V> {
     type Random = ();
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<K, V> {
-        crash_stop::assume("ownership", out);
+        crash_stop::assume("dsm", out);
         let (version, variables, accesses, faults) = Default::default();
         State {
             page: Page { version, variables },
