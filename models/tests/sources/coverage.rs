@@ -3,24 +3,21 @@
 use super::{first_file, project, read};
 use std::collections::BTreeSet;
 use std::path::Path;
-use synod::system::Kind;
 use synod_models::{Algorithm, Case, Expectation, algorithms};
 
 const COLUMNS: &str = "\
 - **Processes**, **systems** and **most states** describe the systems that are model-checked to completion with every
   property holding, including those that need `synod check --slow`. Systems that demonstrate a violation, or are too
   large to finish, are not counted. Under symmetry reduction, a class of equivalent states counts once.
-- **Liveness** is `fair runs` if one of these systems checks a temporal property, such as `eventually`, under fairness;
-  `probability` if one checks that a goal is reached with a minimum probability; and `quiescence` if progress is only
-  checked in states where nothing more can happen (`finally`).
 - **TLA+ specification** is `protocol` if it describes the algorithm's own state and steps, and `problem` if it only
   describes what applications may observe.
-- **Kani harness** covers an arithmetic core, not the whole algorithm. Kani itself was not run: a substitute enumerates
-  the inputs within stated bounds.
-- **On nodes** is `yes` if the tests run the algorithm on five nodes with TCP and disks.
+- **Harness** covers an arithmetic core within stated bounds. It is `Kani` if `cargo kani` would compile a proof, and
+  `enumeration` if only our substitute for Kani can run it. **Kani itself was not run**: the substitute runs both kinds.
+- **Mutants** are the [generated mutants](../check/mutants.md) that are caught by a property/caught only by a unit
+  test/harmless. None is left over.
 
-| algorithm | usual name | processes | systems | most states | liveness | TLA+ specification | Kani harness | on nodes |
-| --- | --- | --- | ---: | ---: | --- | --- | --- | --- |
+| algorithm | usual name | processes | systems | most states | TLA+ specification | harness | mutants |
+| --- | --- | --- | ---: | ---: | --- | --- | ---: |
 ";
 
 /// Returns the path of the algorithm's specification, and whether it specifies a protocol. The header of a problem's
@@ -32,30 +29,37 @@ fn specification(algorithm: &Algorithm) -> (String, bool) {
     (path.display().to_string().replace('\\', "/"), !is_problem)
 }
 
-/// Returns the harness that the algorithm's header names. Another test checks that the file exists.
-fn harness(algorithm: &Algorithm) -> Option<String> {
+/// Returns the harness file that the algorithm's header names, and whether Kani would compile a proof of the algorithm.
+/// Another test checks that the file exists.
+fn harness(algorithm: &Algorithm) -> Option<(String, bool)> {
     let source = read(&first_file(algorithm));
     let header = source.lines().filter(|line| line.starts_with("//!"));
     let mut quoted = header.flat_map(|line| line.split('`'));
-    quoted.find(|text| text.starts_with("proofs/") && text.ends_with(".rs")).map(str::to_string)
+    let path = quoted.find(|text| text.starts_with("proofs/") && text.ends_with(".rs"))?;
+    let harnesses = read(Path::new(path));
+    // In a file that algorithms share, a proof belongs to the one whose imported items it names.
+    let is_own_file = path.ends_with(&format!("/{}.rs", algorithm.name));
+    let prefix = format!("use synod::{}::{}::", algorithm.family, algorithm.name);
+    let imports = Vec::from_iter(harnesses.lines().filter_map(|line| line.strip_prefix(&prefix)).flat_map(words));
+    let mut proofs = harnesses.split("\n#[kani::proof]").skip(1).filter_map(|rest| rest.split("\n}").next());
+    Some((path.to_string(), proofs.any(|proof| is_own_file || words(proof).any(|word| imports.contains(&word)))))
+}
+
+fn words(code: &str) -> impl Iterator<Item = &str> {
+    code.split(|letter: char| !letter.is_alphanumeric() && letter != '_').filter(|word| !word.is_empty())
+}
+
+/// Returns the numbers of caught, tested and harmless generated mutants.
+fn mutant_scores(algorithm: &Algorithm) -> String {
+    let (table, start) = (read(Path::new("models/mutants/scores.md")), format!("| `{}` |", algorithm.name));
+    let row = table.lines().find_map(|line| line.strip_prefix(&start));
+    let row = row.unwrap_or_else(|| panic!("models/mutants/scores.md needs a row for {}", algorithm.name));
+    Vec::from_iter(words(row).skip(1)).join("/")
 }
 
 fn runs_on_nodes(algorithm: &Algorithm) -> bool {
     let row = format!("        {}: ", algorithm.name);
     read(Path::new("models/nodes/table.rs")).lines().any(|line| line.starts_with(&row))
-}
-
-fn liveness(systems: &[&Case]) -> &'static str {
-    let kinds: Vec<_> = systems.iter().flat_map(|case| case.system.properties()).map(|(_, kind)| kind).collect();
-    if kinds.iter().any(|kind| matches!(kind, Kind::Eventually | Kind::LeadsTo | Kind::EventuallyAlways)) {
-        "fair runs"
-    } else if kinds.iter().any(|kind| matches!(kind, Kind::WithProbability(_))) {
-        "probability"
-    } else if kinds.contains(&Kind::Finally) {
-        "quiescence"
-    } else {
-        "no"
-    }
 }
 
 fn with_commas(number: u64) -> String {
@@ -73,10 +77,11 @@ fn row(algorithm: &Algorithm) -> String {
         sizes.iter().map(usize::to_string).collect::<Vec<_>>().join(", "),
         systems.len().to_string(),
         with_commas(systems.iter().map(|case| case.unique).max().expect("a system is verified")),
-        liveness(&systems).to_string(),
         format!("{}: [{}](../../{spec})", if is_protocol { "protocol" } else { "problem" }, algorithm.spec),
-        harness(algorithm).map_or("no".to_string(), |path| format!("[yes](../../{path})")),
-        if runs_on_nodes(algorithm) { "yes" } else { "no" }.to_string(),
+        harness(algorithm).map_or("no".to_string(), |(path, is_for_kani)| {
+            format!("[{}](../../{path})", if is_for_kani { "Kani" } else { "enumeration" })
+        }),
+        mutant_scores(algorithm),
     ];
     format!("| {} |\n", cells.join(" | "))
 }
@@ -86,16 +91,19 @@ fn the_coverage_page_is_current() {
     let all = algorithms();
     let count = |test: fn(&Algorithm) -> bool| all.iter().filter(|algorithm| test(algorithm)).count();
     let protocols = count(|algorithm| specification(algorithm).1);
+    let not_on_nodes = Vec::from_iter(all.iter().filter(|it| !runs_on_nodes(it)).map(|it| format!("`{}`", it.name)));
     let page = format!(
         "# What is checked for each algorithm\n\n\
-         All {} algorithms are model-checked. {protocols} are checked for conformance to a TLA+ specification of their \
-         protocol, and {}\nto a specification of the problem only. {} have a Kani harness, and {} are run on nodes.\n\
-         [Guarantees](guarantees.md) explains the limits of each kind of check.\n\n\
+         All {} algorithms are model-checked, for safety and liveness. {protocols} conform to a TLA+ specification of \
+         their protocol,\nand {} to one of their problem only. {} have a Kani harness, and {} a harness for \
+         enumeration only.\nAll but {} are run on nodes. [Guarantees](guarantees.md) explains the limits of each \
+         kind of check.\n\n\
          This page is generated: `SYNOD_WRITE=1 cargo test -p synod-models --test sources` rewrites it.\n\n{COLUMNS}{}",
         all.len(),
         all.len() - protocols,
-        count(|algorithm| harness(algorithm).is_some()),
-        count(runs_on_nodes),
+        count(|algorithm| matches!(harness(algorithm), Some((_, true)))),
+        count(|algorithm| matches!(harness(algorithm), Some((_, false)))),
+        not_on_nodes.join(", "),
         all.iter().map(row).collect::<String>(),
     );
     let file = Path::new("docs/assurance/coverage.md");
