@@ -29,9 +29,9 @@ pub struct Init {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod members --at 10.0.0.1:8000                              list the members
-  synod members --at 10.0.0.1:8000 remove 2                     remove node 2
-  synod members --at 10.0.0.1:8000 move 1 10.0.0.9:7000         change node 1's address
+  synod members --endpoint 10.0.0.1:8000                         list the members
+  synod members --endpoint 10.0.0.1:8000 remove 2                remove node 2
+  synod members --endpoint 10.0.0.1:8000 move 1 10.0.0.9:7000    change node 1's address
 
 Any node accepts these requests, and the cluster keeps serving meanwhile. IDs are never reused.
 
@@ -83,7 +83,7 @@ pub enum MemberChange {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod backup --at 10.0.0.1:8000 shop.backup
+  synod backup --endpoint 10.0.0.1:8000 shop.backup
   synod backup --config node.toml shop.backup      from a stopped node, if the majority is lost
   synod restore --config node.toml shop.backup     on each machine of a new cluster
 
@@ -143,8 +143,8 @@ Each node has its own configuration file, with its own id:
 
   [record]                          # for synod replay raft_key_value /var/log/orders
   directory = \"/var/log/orders\"     # if unset, nothing is recorded
-  part_bytes = 67108864             # maximum size of one file
-  parts = 16                        # number of files to keep
+  max_file_bytes = 67108864         # maximum size of one file
+  max_files = 16                    # number of files to keep
 
   [transport]                       # must match on all nodes; in bytes and milliseconds
   frame_limit = 4194304             # maximum frame size; larger messages are fragmented
@@ -159,7 +159,7 @@ Each node has its own configuration file, with its own id:
   backoff_limit = 2000              # maximum reconnect delay
 
   [transport.tls]                   # if unset, peer traffic is plaintext: use a trusted network
-  authorities = \"authorities.pem\"   # the cluster's CA certificates
+  ca = \"ca.pem\"                     # the cluster's CA certificates
   certificate = \"node-0.pem\"        # for the DNS name node-0.orders
   key = \"node-0.key\"
 

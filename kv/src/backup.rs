@@ -51,7 +51,7 @@ pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
             write(file, backup_file::sections(&node.cluster, &store)).map_err(|error| wrong(&error))?;
             (Copy { cluster: node.cluster, store }, format!("; the log of node {} ends at {position}", node.id))
         }
-        (None, None) => return Err(Refusal("pass --at HOST:PORT or --config FILE".to_string())),
+        (None, None) => return Err(Refusal("pass --endpoint HOST:PORT or --config FILE".to_string())),
     };
     out.line(format_args!("saved {} keys of cluster {cluster:?} to {}{source}", keys(&store), file.display()));
     Ok(Exit::Fine)

@@ -49,7 +49,7 @@ fn saved<K: Backend>(settings: &Settings) -> Result<<K::Actor as Actor>::Storage
         Ok(None) => Err(Refusal(format!("the node in {data} has never run, so it has no data to back up"))),
         Err(error) => Err(match error.fault {
             Fault::Vanished => Refusal(format!("no store found in {data}")),
-            Fault::InUse => Refusal(format!("the node in {data} is running: stop it, or use --at HOST:PORT")),
+            Fault::InUse => Refusal(format!("the node in {data} is running: stop it, or use --endpoint HOST:PORT")),
             _ => unopened::<K>(error),
         }),
     }

@@ -10,6 +10,7 @@ mod crash_recovery;
 mod crash_stop;
 mod cut;
 mod duplication;
+mod former;
 mod happens;
 mod history;
 mod ignored;

@@ -9,7 +9,7 @@ pub fn renamed(name: &str) -> Result<String, Infallible> {
     Ok(catalog::get().renamed.iter().fold(name.to_string(), |name, (old, new)| name.replace(old, new)))
 }
 
-/// Returns the former names of a system or a mutant of `algorithm`. `kind` is "system" or "mutant".
+/// Returns the former names of a system or a mutant of `algorithm`, or of itself. `kind` says which.
 pub fn names_of(kind: &str, algorithm: &str, name: &str) -> Vec<&'static str> {
     let former = |line: &'static str| {
         let rest = line.strip_prefix(kind)?.strip_prefix('\t')?.strip_prefix(algorithm)?.strip_prefix('\t')?;
@@ -19,8 +19,13 @@ pub fn names_of(kind: &str, algorithm: &str, name: &str) -> Vec<&'static str> {
 }
 
 /// Returns the former names of a system, as NAME/SYSTEM.
-pub fn systems(algorithm: &str, system: &str) -> Vec<String> {
-    names_of("system", algorithm, system).into_iter().map(|former| format!("{algorithm}/{former}")).collect()
+pub fn systems(algorithm: &str, system: &'static str) -> Vec<String> {
+    let former_algorithm = names_of("algorithm", algorithm, algorithm).pop();
+    let mut names = names_of("system", algorithm, system);
+    if names.is_empty() && former_algorithm.is_some() {
+        names.push(system);
+    }
+    names.into_iter().map(|former| format!("{}/{former}", former_algorithm.unwrap_or(algorithm))).collect()
 }
 
 /// Returns the one of `names` that is `wanted`, or was formerly called so, in any spelling.

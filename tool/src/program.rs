@@ -155,7 +155,8 @@ impl Tool {
     /// URLs, and `--json` lists them.
     ///
     /// Each line of `table` has four fields, separated by tabs: `system` or `mutant`, the algorithm, the former name
-    /// and the current name.
+    /// and the current name. A line that starts with `algorithm` gives the algorithm's own former name, for `--json`;
+    /// to select, that name must also be an [alias](synod_testkit::Algorithm::known_as).
     pub fn former_names(mut self, table: &'static str) -> Self {
         self.catalog.former_names = table;
         self

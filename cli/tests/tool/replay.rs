@@ -62,6 +62,18 @@ fn an_alias_names_the_algorithm() {
 }
 
 #[test]
+fn a_recording_may_name_its_algorithm_by_an_alias() {
+    let directory = recorded();
+    for file in fs::read_dir(directory.path()).unwrap().map(|entry| entry.unwrap().path()) {
+        let text = fs::read_to_string(&file).unwrap();
+        assert!(text.contains("\"paxos\""));
+        fs::write(&file, text.replace("\"paxos\"", "\"basic-paxos\"")).unwrap();
+    }
+    let ended = replay(directory.path(), "");
+    assert!(ended.stdout.ends_with(": allowed\n"), "{}{}", ended.stdout, ended.stderr);
+}
+
+#[test]
 fn steps_beyond_the_limit_are_no_success() {
     let directory = recorded();
     let ended = replay(directory.path(), "--steps 2");

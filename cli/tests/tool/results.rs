@@ -163,6 +163,16 @@ fn check_prints_a_table() {
 }
 
 #[test]
+fn former_names_select_and_are_listed() {
+    let row = &run("check call/eventually --json").json()[0];
+    assert_eq!(row["name"], "rpc/liveness");
+    assert_eq!(row["former_names"], serde_json::json!(["call/eventually"]));
+    let row = &run("mutants paxos/quorum_of_half --json").json()[0];
+    assert_eq!(row["mutant"], "half_is_a_quorum");
+    assert_eq!(row["former_names"], serde_json::json!(["quorum_of_half"]));
+}
+
+#[test]
 fn slow_systems_are_counted_where_they_are_skipped() {
     let slow = run("list --json").json().into_iter().find(|row| row["slow"] == true).expect("some system is slow");
     let (name, system) = (slow["name"].as_str().expect("a name"), slow["system"].as_str().expect("a system"));

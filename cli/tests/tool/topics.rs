@@ -81,7 +81,7 @@ fn every_command_exists() {
 #[test]
 fn every_module_exists_under_its_name() {
     for [topic, module, _] in rows() {
-        let link = module.strip_prefix("[`").and_then(|link| link.strip_suffix(')')?.split_once("`](../"));
+        let link = module.strip_prefix("[`").and_then(|link| link.strip_suffix(')')?.split_once("`](../../"));
         let (name, path) = link.unwrap_or_else(|| panic!("{topic} must link to one module"));
         assert!(project().join(path).is_file(), "{topic}: {path}");
         let stem = path.trim_end_matches(".rs").trim_end_matches("/mod").trim_end_matches("/main");
