@@ -9,7 +9,7 @@ fn verified(algorithm: &Algorithm) -> impl Iterator<Item = &Case> {
     algorithm.systems.iter().filter(|case| case.expects == Expectation::Verified && !case.endless)
 }
 
-/// Unlike `finally`, these kinds are violated by a livelock.
+/// Unlike `finally`, these kinds are also violated by a cycle that a run could leave.
 fn sees_livelocks(kind: Kind) -> bool {
     matches!(kind, Kind::Eventually | Kind::EventuallyAlways | Kind::LeadsTo | Kind::WithProbability(_))
 }
