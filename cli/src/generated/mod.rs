@@ -169,7 +169,7 @@ mod tests {
             chosen(&algorithms, &[name.to_string()]).map(|all| Vec::from_iter(all.iter().map(|(_, _, it)| it.name)))
         };
         assert_eq!([users("2pc"), users("quorum")], [Ok(vec!["two_phase"]), Ok(vec!["paxos"])]);
-        let why = "unknown algorithm \"uniform/five_processes\"; did you mean uniform?";
-        assert_eq!(users("uniform/five_processes"), Err(Refusal(why.to_string())));
+        let why = "unknown algorithm \"uniform/five\"; did you mean uniform?";
+        assert_eq!(users("uniform/five"), Err(Refusal(why.to_string())));
     }
 }

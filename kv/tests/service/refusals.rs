@@ -92,12 +92,15 @@ fn a_configuration_that_is_wrong_is_refused_with_the_key() {
 }
 
 /// The keys that the help shows under their aliases.
-const ALIASES: [(&str, &str); 5] = [
+const ALIASES: [(&str, &str); 8] = [
     ("folder", "directory"),
     ("handshake", "handshake_timeout"),
     ("half_open", "max_handshakes"),
     ("silence", "idle_timeout"),
     ("stall", "write_timeout"),
+    ("authorities", "ca"),
+    ("part_bytes", "max_file_bytes"),
+    ("parts", "max_files"),
 ];
 
 /// The file that the help shows is one, and leaves out nothing that can be said.
