@@ -88,7 +88,9 @@ impl Interface {
         }
         let renamed = |signature: &str| {
             // A declaration keeps its own path, because each public path is a promise.
-            let own = declared_type(signature).filter(|path| self.definitions.contains_key(*path));
+            // An associated type is listed under the definition of its type instead, which may move.
+            let is_associated = signature.split_once(" = ").is_some_and(|(head, _)| head.contains(">::"));
+            let own = declared_type(signature).filter(|path| !is_associated && self.definitions.contains_key(*path));
             let (head, rest) =
                 signature.split_at(own.and_then(|own| Some(signature.find(own)? + own.len())).unwrap_or(0));
             with_sorted_bounds(format!("{head}{}", with_names(rest, &names)))

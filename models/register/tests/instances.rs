@@ -13,6 +13,6 @@ fn registers_at_rest_have_the_states_of_one_that_is_not() {
     let states = check(&operating(register, 1, &[Read, Read])).verified().unique;
     let algorithms = algorithms();
     let systems = algorithms.iter().find(|algorithm| algorithm.name == "abd").map(|abd| &abd.systems);
-    let at_rest = systems.and_then(|systems| systems.iter().find(|case| case.name == "at_rest"));
+    let at_rest = systems.and_then(|systems| systems.iter().find(|case| case.name == "idle_instances_dropped"));
     assert_eq!(at_rest.map(|case| case.unique), Some(states));
 }
