@@ -38,7 +38,7 @@ fn readable(place: &str, text: &str) {
 fn what_matters_is_shown() {
     let algorithms = algorithms();
     let paxos = algorithms.iter().find(|algorithm| algorithm.name == "paxos").expect("paxos is in the table");
-    let case = paxos.systems.iter().find(|case| case.name == "lossy").expect("lossy is a system of it");
+    let case = paxos.systems.iter().find(|case| case.name == "message_loss").expect("it is a system of Paxos");
     let mut shown = String::new();
     for seed in 0..WALKS {
         let mut choices = Random::new(seed);
