@@ -3,13 +3,15 @@
 //! `archive [MEMORY_MB [DATA_MB]]` starts three processes, each under `ulimit -d MEMORY_MB`, which Linux enforces. It
 //! kills one, writes the data, and starts that one again. The log has long been compacted, so it fetches a snapshot.
 
+mod process;
+
+use process::Process;
 use redb::{Database, Durability, ReadableDatabase, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::io::{BufRead, BufReader, Lines, Write};
 use std::net::TcpListener;
 use std::path::Path;
-use std::process::{Child, ChildStdout, Command, Stdio};
+use std::process::Command;
 use std::time::Duration;
 use synod::runtime::Config;
 use synod::runtime::replica::{DiskStateMachine, MachineError, Options, Outcome, Replica};
@@ -136,31 +138,12 @@ async fn serve(directory: &Path, id: usize, addresses: &[String]) -> Result<()> 
     Ok(replica.shutdown().await?)
 }
 
-/// The process of a replica, which is killed when this is dropped.
-struct Process(Child, Lines<BufReader<ChildStdout>>);
-
-impl Process {
-    fn start(directory: &Path, id: usize, addresses: &[String], memory_mb: u64) -> Result<Self> {
-        let mut shell = Command::new("sh");
-        shell.args(["-c", &format!("ulimit -d {} && exec \"$0\" \"$@\"", memory_mb * 1_000_000 / 1024)]);
-        shell.arg(std::env::current_exe()?).arg("serve").arg(directory.join(id.to_string())).arg(id.to_string());
-        // The limit also counts the stacks of threads, and what glibc keeps in an arena for each.
-        shell.env("RUST_MIN_STACK", "524288").env("MALLOC_ARENA_MAX", "1");
-        let mut child = shell.args(addresses).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-        let output = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
-        Ok(Process(child, output))
-    }
-
-    fn write(&mut self, documents: u64) -> Result<u64> {
-        writeln!(self.0.stdin.as_ref().ok_or("no input")?, "{documents}")?;
-        Ok(self.1.next().ok_or("the replica has exited")??.parse()?)
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        let _ = self.0.kill().and_then(|()| self.0.wait());
-    }
+fn start(directory: &Path, id: usize, addresses: &[String], memory_mb: u64) -> Result<Process> {
+    let mut shell = Command::new("sh");
+    shell.args(["-c", &format!("ulimit -d {} && exec \"$0\" \"$@\"", memory_mb * 1_000_000 / 1024)]);
+    shell.arg(std::env::current_exe()?).arg("serve").arg(directory.join(id.to_string())).arg(id.to_string());
+    // The limit also counts the stacks of threads, and what glibc keeps in an arena for each.
+    Ok(Process::spawn(shell.env("RUST_MIN_STACK", "524288").env("MALLOC_ARENA_MAX", "1").args(addresses))?)
 }
 
 fn main() -> Result<()> {
@@ -180,16 +163,16 @@ fn main() -> Result<()> {
     for port in [(); 3].map(|()| TcpListener::bind("127.0.0.1:0")) {
         addresses.push(port?.local_addr()?.to_string());
     }
-    let start = |id| Process::start(directory.path(), id, &addresses, memory_mb);
+    let start = |id| start(directory.path(), id, &addresses, memory_mb);
     let (mut first, mut second, mut third) = (start(0)?, start(1)?, start(2)?);
     for replica in [&mut first, &mut second, &mut third] {
-        replica.write(0)?;
+        replica.call("0")?;
     }
     drop(third);
-    assert_eq!(first.write(documents)?, expected.finish());
+    assert_eq!(first.call(&documents.to_string())?, expected.finish().to_string());
     println!("two replicas with {memory_mb} MB of memory have stored {data_mb} MB");
     let mut third = start(2)?;
-    assert_eq!([third.write(0)?, second.write(0)?, first.write(0)?], [expected.finish(); 3]);
+    assert_eq!([third.call("0")?, second.call("0")?, first.call("0")?], [&*expected.finish().to_string(); 3]);
     println!("the third has caught up");
     Ok(())
 }

@@ -3,12 +3,14 @@
 //! Five servers store the keys and a shopping cart. Both sides of a partition add to the cart, a server is killed and
 //! restarted, and a sixth joins while clients keep writing.
 
+mod process;
+
+use process::{Process, addresses};
 use std::error::Error;
-use std::io::{BufRead, BufReader, Lines, Write, stdin};
+use std::io::stdin;
 use std::net::TcpListener;
 use std::ops::Range;
 use std::path::Path;
-use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use synod::bytes::Bytes;
@@ -130,57 +132,16 @@ fn owner(id: usize) -> Owner {
     Owner { cluster: "shop".into(), node: id.into(), algorithm: "dynamo".into() }
 }
 
-/// A server's child process, which is killed on drop.
-struct Server {
-    child: Child,
-    answers: Lines<BufReader<ChildStdout>>,
-    address: String,
-}
-
-impl Server {
-    fn spawn(id: usize, directory: &Path) -> Fallible<Self> {
-        let mut command = Command::new(std::env::current_exe()?);
-        let mut child =
-            command.arg(id.to_string()).arg(directory).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-        let answers = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
-        let mut server = Server { child, answers, address: String::new() };
-        server.address = server.receive()?;
-        Ok(server)
-    }
-
-    fn send(&mut self, line: &str) -> Fallible {
-        Ok(writeln!(self.child.stdin.as_mut().ok_or("no input")?, "{line}")?)
-    }
-
-    fn receive(&mut self) -> Fallible<String> {
-        Ok(self.answers.next().ok_or("a server has exited")??)
-    }
-
-    fn call(&mut self, line: &str) -> Fallible<String> {
-        self.send(line).and_then(|()| self.receive())
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        _ = self.child.kill().and_then(|()| self.child.wait());
-    }
-}
-
-fn addresses(servers: &[Server]) -> String {
-    Vec::from_iter(servers.iter().map(|server| server.address.as_str())).join(" ")
-}
-
 /// Has all servers run a command at once, each on its share of the keys.
-fn bulk(servers: &mut [Server], command: &str, keys: Range<usize>) -> Fallible {
+fn bulk(servers: &mut [Process], command: &str, keys: Range<usize>) -> Fallible {
     let count = servers.len();
     let bound = |share| keys.start + keys.len() * share / count;
     (0..count).try_for_each(|id| servers[id].send(&format!("{command} {} {}", bound(id), bound(id + 1))))?;
-    servers.iter_mut().try_for_each(|server| server.receive().map(drop))
+    Ok(servers.iter_mut().try_for_each(|server| server.receive().map(drop))?)
 }
 
 /// Points servers 0 and 1 and the other servers at each other, or at the address of a port that never answers.
-fn route(servers: &mut [Server], instead: Option<&str>) -> Fallible {
+fn route(servers: &mut [Process], instead: Option<&str>) -> Fallible {
     for (from, to) in (0..2).flat_map(|left| (2..5).flat_map(move |right| [(left, right), (right, left)])) {
         let line = format!("route {to} {}", instead.unwrap_or(&servers[to].address));
         servers[from].call(&line)?;
@@ -189,9 +150,9 @@ fn route(servers: &mut [Server], instead: Option<&str>) -> Fallible {
 }
 
 /// Waits until all servers are members, and each key is on exactly three. Returns each server's number of keys.
-fn settle(servers: &mut [Server], keys: usize) -> Fallible<Vec<usize>> {
+fn settle(servers: &mut [Process], keys: usize) -> Fallible<Vec<usize>> {
     loop {
-        let status = |server: &mut Server| server.call("status")?.split(' ').map(|word| Ok(word.parse()?)).collect();
+        let status = |server: &mut Process| server.call("status")?.split(' ').map(|word| Ok(word.parse()?)).collect();
         let all: Vec<Vec<usize>> = servers.iter_mut().map(status).collect::<Fallible<_>>()?;
         let counts = Vec::from_iter(all.iter().map(|status| status[1]));
         if all.iter().all(|status| status[0] == all.len() && status[2] == 0) && counts.iter().sum::<usize>() == 3 * keys
@@ -211,7 +172,7 @@ fn main() -> Fallible {
     let directory = tempfile::tempdir()?;
     let directory = directory.path();
     (0..6).try_for_each(|id| Store::create(directory.join(id.to_string()), &owner(id)).map(drop))?;
-    let mut servers = (0..5).map(|id| Server::spawn(id, directory)).collect::<Fallible<Vec<_>>>()?;
+    let mut servers = (0..5).map(|id| Process::node(&[id], directory)).collect::<Result<Vec<_>, _>>()?;
     let all = addresses(&servers);
     servers.iter_mut().try_for_each(|server| server.send(&all))?;
 
@@ -236,13 +197,13 @@ fn main() -> Fallible {
     servers[2].call("add jam")?;
 
     servers.pop();
-    servers.push(Server::spawn(4, directory)?);
+    servers.push(Process::node(&[4], directory)?);
     let (all, line) = (addresses(&servers), format!("route 4 {}", servers[4].address));
     servers[4].send(&all)?;
     servers[..4].iter_mut().try_for_each(|server| server.call(&line).map(drop))?;
     println!("merged, and read from a server that was killed: {}", servers[4].call("cart")?);
 
-    servers.push(Server::spawn(5, directory)?);
+    servers.push(Process::node(&[5], directory)?);
     let (all, line) = (addresses(&servers), format!("meet 5 {}", servers[5].address));
     servers[..5].iter_mut().try_for_each(|server| server.call(&line).map(drop))?;
     servers[5].send(&all)?;

@@ -4,10 +4,12 @@
 //! synchronize: one grants a lease, and two want it. The holder and the grantor are killed. When the grantor is back,
 //! the other process gets the lease with a larger fencing token.
 
+mod process;
+
+use process::{Process, addresses};
 use std::error::Error;
-use std::io::{BufRead, BufReader, Lines, Write, stdin};
+use std::io::stdin;
 use std::path::Path;
-use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::{Duration, Instant};
 use synod::runtime::clock::ClockSource;
 use synod::runtime::store::{Disk, Owner};
@@ -19,8 +21,8 @@ use synod::time::lease::{self, Fence, Leases};
 use synod::time::ntp::{self, ServerTime};
 
 type Fallible<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
-type Process = Both<Role<ntp::Client, ntp::Server>, Leases>;
-type Store = Disk<<Process as synod::stateright::actor::Actor>::Storage>;
+type Host = Both<Role<ntp::Client, ntp::Server>, Leases>;
+type Store = Disk<<Host as synod::stateright::actor::Actor>::Storage>;
 
 const GRANTOR: usize = 0;
 const SERVERS: [usize; 3] = [3, 4, 5];
@@ -36,7 +38,7 @@ async fn run(id: usize, directory: &Path) -> Fallible {
     let addresses = stdin().lines().next().ok_or("no addresses")??;
     let client = ntp::Client::new(SERVERS.map(Into::into)).poll(TERM / 4);
     let role = if SERVERS.contains(&id) { Role::Second(ntp::Server) } else { Role::First(client) };
-    let process: Process = Both::new(role, Leases::new(GRANTOR.into(), TERM));
+    let process: Host = Both::new(role, Leases::new(GRANTOR.into(), TERM));
     let node = Node::builder(process).id(id).addresses(addresses.split(' ')).transport(port);
     let node = node.store(Store::open(directory.join(id.to_string()), &owner(id))?).start().await?;
 
@@ -83,40 +85,6 @@ fn owner(id: usize) -> Owner {
     Owner { cluster: "clocks".into(), node: id.into(), algorithm: "ntp and lease".into() }
 }
 
-/// A child process, which is killed on drop.
-struct Running {
-    child: Child,
-    lines: Lines<BufReader<ChildStdout>>,
-}
-
-impl Running {
-    fn spawn(id: usize, directory: &Path) -> Fallible<Self> {
-        let mut command = Command::new(std::env::current_exe()?);
-        command.arg(id.to_string()).arg(directory).stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut child = command.spawn()?;
-        let lines = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
-        Ok(Running { child, lines })
-    }
-
-    fn send(&mut self, line: &str) -> Fallible {
-        Ok(writeln!(self.child.stdin.as_mut().ok_or("no input")?, "{line}")?)
-    }
-
-    fn receive(&mut self) -> Fallible<String> {
-        Ok(self.lines.next().ok_or("a process has exited")??)
-    }
-
-    fn kill(&mut self) {
-        _ = self.child.kill().and_then(|()| self.child.wait());
-    }
-}
-
-impl Drop for Running {
-    fn drop(&mut self) {
-        self.kill();
-    }
-}
-
 fn main() -> Fallible {
     if let [_, id, directory] = &Vec::from_iter(std::env::args())[..] {
         return run(id.parse()?, Path::new(directory));
@@ -124,20 +92,19 @@ fn main() -> Fallible {
     let directory = tempfile::tempdir()?;
     let directory = directory.path();
     (0..6).try_for_each(|id| Store::create(directory.join(id.to_string()), &owner(id)).map(drop))?;
-    let mut processes = (0..6).map(|id| Running::spawn(id, directory)).collect::<Fallible<Vec<_>>>()?;
-    let mut addresses = processes.iter_mut().map(Running::receive).collect::<Fallible<Vec<_>>>()?;
-    processes.iter_mut().try_for_each(|process| process.send(&addresses.join(" ")))?;
+    let mut processes = (0..6).map(|id| Process::node(&[id], directory)).collect::<Result<Vec<_>, _>>()?;
+    let all = addresses(&processes);
+    processes.iter_mut().try_for_each(|process| process.send(&all))?;
 
-    processes[1].send("acquire")?;
-    let first: u64 = processes[1].receive()?.parse()?;
+    let first: u64 = processes[1].call("acquire")?.parse()?;
     println!("process 1 has outvoted server 5, and holds the lease with token {first}");
 
     processes[2].send("acquire")?;
     [1, GRANTOR].into_iter().for_each(|id| processes[id].kill());
     // The process with the smaller ID opens a connection, so the others need not learn the grantor's new port.
-    processes[GRANTOR] = Running::spawn(GRANTOR, directory)?;
-    addresses[GRANTOR] = processes[GRANTOR].receive()?;
-    processes[GRANTOR].send(&addresses.join(" "))?;
+    processes[GRANTOR] = Process::node(&[GRANTOR], directory)?;
+    let all = addresses(&processes);
+    processes[GRANTOR].send(&all)?;
     println!("process 1 is killed, and the grantor is killed and restarted");
 
     let second: u64 = processes[2].receive()?.parse()?;

@@ -1,12 +1,14 @@
 //! Replicates a text document of the CRDT library yrs on three server processes, which are killed and restarted.
 //!
-//! A server persists nothing itself. It passes its updates to the logged broadcast, applies the delivered updates, and
+//! A server persists nothing itself. It passes its updates to the durable broadcast, applies the delivered updates, and
 //! provides a snapshot on request.
 
+mod process;
+
+use process::{Process, addresses};
 use std::error::Error;
-use std::io::{BufRead, BufReader, Lines, Write, stdin};
+use std::io::stdin;
 use std::path::Path;
-use std::process::{Child, ChildStdout, Command, Stdio};
 use synod::broadcast::durable_causal::{BYTES, Indication, Log, Logged, Request, Snapshot};
 use synod::bytes::Bytes;
 use synod::runtime::store::{Disk, Owner, disk::Changes};
@@ -53,15 +55,15 @@ async fn serve(id: usize, directory: &Path) -> Fallible {
     let document = Doc::new();
     let (text, mut indications, mut line) = (document.get_or_insert_text("text"), node.indications(), read_line());
     loop {
-        let order = tokio::select! {
+        let command = tokio::select! {
             biased;
             told = indications.next() => {
                 take(told.ok_or("the node has stopped")?, &document, &node).await?;
                 continue;
             }
-            order = &mut line => order?.ok_or("no more orders")?,
+            command = &mut line => command?.ok_or("no more commands")?,
         };
-        match Vec::from_iter(order.split(' '))[..] {
+        match Vec::from_iter(command.split(' '))[..] {
             ["moved", peer, address] => node.peers().change(peer.parse()?, address)?,
             ["type", word] => {
                 let update = {
@@ -76,7 +78,7 @@ async fn serve(id: usize, directory: &Path) -> Fallible {
                     take(indications.next().await.ok_or("the node has stopped")?, &document, &node).await?;
                 }
             }
-            _ => return Err(format!("unknown order: {order}").into()),
+            _ => return Err(format!("unknown command: {command}").into()),
         }
         println!("{}", text.get_string(&document.transact()));
         line = read_line();
@@ -87,67 +89,29 @@ fn owner(id: usize) -> Owner {
     Owner { cluster: "notes".into(), node: id.into(), algorithm: "yrs on logged".into() }
 }
 
-/// A server's child process, which is killed on drop.
-struct Server(Child, Lines<BufReader<ChildStdout>>);
-
-impl Server {
-    fn start(id: usize, directory: &Path) -> Fallible<Self> {
-        let mut child = Command::new(std::env::current_exe()?)
-            .arg(id.to_string())
-            .arg(directory)
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .spawn()?;
-        let lines = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
-        Ok(Server(child, lines))
-    }
-
-    fn tell(&mut self, line: &str) -> Fallible<&mut Self> {
-        writeln!(self.0.stdin.as_mut().ok_or("no input")?, "{line}")?;
-        Ok(self)
-    }
-
-    fn hear(&mut self) -> Fallible<String> {
-        Ok(self.1.next().ok_or("the server has ended")??)
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        _ = self.0.kill().and_then(|()| self.0.wait());
-    }
-}
-
 fn main() -> Fallible {
     if let [_, id, directory] = &Vec::from_iter(std::env::args())[..] {
         return serve(id.parse()?, Path::new(directory));
     }
-    let directory = tempfile::tempdir()?;
-    let (mut servers, mut addresses, mut typed) = (Vec::new(), Vec::new(), 0);
+    let (directory, mut typed) = (tempfile::tempdir()?, 0);
     (0..3).try_for_each(|id| Store::create(directory.path().join(id.to_string()), &owner(id)).map(drop))?;
-    for id in 0..3 {
-        servers.push(Server::start(id, directory.path())?);
-        addresses.push(servers[id].hear()?);
-    }
-    servers.iter_mut().try_for_each(|server| server.tell(&addresses.join(" ")).map(drop))?;
+    let mut servers = (0..3).map(|id| Process::node(&[id], directory.path())).collect::<Result<Vec<_>, _>>()?;
+    let all = addresses(&servers);
+    servers.iter_mut().try_for_each(|server| server.send(&all))?;
     for (away, letter) in (0..3).cycle().zip('a'..='f') {
-        drop(servers.remove(away));
+        servers[away].kill();
+        let others = Vec::from_iter((0..3).filter(|id| *id != away));
         for turn in 0..40 {
-            servers[turn % 2].tell(&format!("type {letter}{}", turn % 10))?.hear()?;
+            servers[others[turn % 2]].call(&format!("type {letter}{}", turn % 10))?;
             typed += 2;
         }
-        let mut back = Server::start(away, directory.path())?;
-        addresses[away] = back.hear()?;
-        back.tell(&addresses.join(" "))?;
-        for server in &mut servers {
-            server.tell(&format!("moved {away} {}", addresses[away]))?.hear()?;
-        }
-        servers.insert(away, back);
+        servers[away] = Process::node(&[away], directory.path())?;
+        let (all, moved) = (addresses(&servers), format!("moved {away} {}", servers[away].address));
+        servers[away].send(&all)?;
+        others.iter().try_for_each(|id| servers[*id].call(&moved).map(drop))?;
     }
-    let texts = servers
-        .iter_mut()
-        .map(|server| server.tell(&format!("await {typed}"))?.hear())
-        .collect::<Fallible<Vec<_>>>()?;
+    let texts = servers.iter_mut().map(|server| server.call(&format!("await {typed}")));
+    let texts = texts.collect::<Result<Vec<_>, _>>()?;
     assert!(texts.iter().all(|text| *text == texts[0]), "{texts:?}");
     println!("after six kills, all three have the same {} characters", texts[0].len());
     Ok(())

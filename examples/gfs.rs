@@ -4,13 +4,15 @@
 //! Usage: `gfs [MEGABYTES]`, the size of the large file (16 MB by default). Every node is a process of its own: three
 //! masters, four chunk servers and the clients. Their directories are temporary, and take three times that size.
 
+mod process;
+
+use process::{Process, peak_megabytes};
 use std::collections::BTreeSet;
 use std::error::Error;
 use std::fs;
-use std::io::{self, BufRead, BufReader, Lines, Read, Seek, SeekFrom, Write};
+use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::Duration;
 use synod::replication::gfs::Settings;
 use synod::runtime::clock::ClockSource;
@@ -81,35 +83,6 @@ async fn node(id: usize, megabytes: u64, directory: &Path) -> Fallible {
     next_line().await.map(drop)
 }
 
-/// A node's process, which is killed on drop.
-struct Process(Child, Lines<BufReader<ChildStdout>>);
-
-impl Process {
-    fn send(&mut self, line: &str) -> Fallible {
-        Ok(writeln!(self.0.stdin.as_mut().ok_or("no input")?, "{line}")?)
-    }
-
-    fn receive(&mut self) -> Fallible<String> {
-        Ok(self.1.next().ok_or("a node has ended")??)
-    }
-
-    fn ask(&mut self) -> Fallible<String> {
-        self.send("").and_then(|()| self.receive())
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        _ = self.0.kill().and_then(|()| self.0.wait());
-    }
-}
-
-/// Returns the peak resident memory of a process in MB, on Linux.
-fn peak_megabytes(process: u32) -> Option<u64> {
-    let status = fs::read_to_string(format!("/proc/{process}/status")).ok()?;
-    Some(status.split("VmHWM:").nth(1)?.split_whitespace().next()?.parse::<u64>().ok()? * 1024 / 1_000_000)
-}
-
 /// Returns one of the 16 MB parts of the large file, or one of 16 parts of a smaller one. Each kilobyte is numbered.
 fn part(index: u64, bytes: usize) -> Vec<u8> {
     let mut part = vec![index as u8; bytes];
@@ -146,19 +119,11 @@ async fn check_records(client: &Client, mut missing: BTreeSet<Vec<u8>>) -> Falli
     Ok(())
 }
 
-async fn conduct(megabytes: u64, directory: &Path) -> Fallible {
-    let (mut nodes, mut addresses) = (Vec::new(), String::new());
-    for id in (0..WRITER).map(|id| id.to_string()) {
-        let mut command = Command::new(std::env::current_exe()?);
-        command.arg(&id).arg(megabytes.to_string()).arg(directory.join(&id));
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-        let lines = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
-        let mut process = Process(child, lines);
-        addresses += &(process.receive()? + " ");
-        nodes.push(process);
-    }
+async fn coordinate(megabytes: u64, directory: &Path) -> Fallible {
+    let start = |id: usize| Process::node(&[id as u64, megabytes], &directory.join(id.to_string()));
+    let mut nodes = (0..WRITER).map(start).collect::<io::Result<Vec<_>>>()?;
     let (endpoint, own) = bind().await?;
-    addresses += &own;
+    let addresses = format!("{} {own}", process::addresses(&nodes));
     nodes.iter_mut().try_for_each(|node| node.send(&addresses))?;
     let (cluster, own) = (cluster(&addresses, megabytes), directory.join("writer"));
     cluster.format(WRITER, &own)?;
@@ -170,12 +135,12 @@ async fn conduct(megabytes: u64, directory: &Path) -> Fallible {
     for index in 0..parts {
         large.write_at(index * bytes as u64, &part(index, bytes)).await?;
         if index == 0 {
-            nodes[APPENDERS].iter_mut().try_for_each(|appender| appender.ask().map(drop))?;
+            nodes[APPENDERS].iter_mut().try_for_each(|appender| appender.call("").map(drop))?;
         } else if index == parts / 4 {
-            let leader = MASTERS.cycle().find(|id| nodes[*id].ask().map_or(true, |is_leader| is_leader == "true"));
+            let leader = MASTERS.cycle().find(|id| nodes[*id].call("").map_or(true, |is_leader| is_leader == "true"));
             for victim in leader.into_iter().chain([SERVERS.start]) {
-                peak = peak.max(peak_megabytes(nodes[victim].0.id()));
-                nodes[victim].0.kill()?;
+                peak = peak.max(peak_megabytes(nodes[victim].id()));
+                nodes[victim].kill();
             }
             println!("killed the master's leader and a chunk server");
         } else if index == parts / 2 {
@@ -188,7 +153,7 @@ async fn conduct(megabytes: u64, directory: &Path) -> Fallible {
     }
     let mut expected = BTreeSet::new();
     for id in APPENDERS {
-        expected.extend((0..nodes[id].ask()?.parse()?).map(|number| record(id, number)));
+        expected.extend((0..nodes[id].call("")?.parse()?).map(|number| record(id, number)));
     }
     check_records(&client, expected).await?;
     let mut buffer = Vec::new();
@@ -206,7 +171,7 @@ async fn conduct(megabytes: u64, directory: &Path) -> Fallible {
         sleep(Duration::from_millis(100)).await;
     }
     println!("the damage is repaired, and each of the {chunks} chunks has three replicas again");
-    let processes = nodes.iter().map(|node| node.0.id()).chain([std::process::id()]);
+    let processes = nodes.iter().map(Process::id).chain([std::process::id()]);
     if let Some(peak) = processes.map(peak_megabytes).fold(peak, Option::max) {
         println!("the largest process used {peak} MB");
         assert!(peak < 256);
@@ -223,5 +188,5 @@ async fn main() -> Fallible {
         _ => None,
     };
     let megabytes = megabytes.ok_or("usage: gfs [MEGABYTES], with 1 to 1000000 megabytes")?;
-    conduct(megabytes, tempfile::tempdir()?.path()).await
+    coordinate(megabytes, tempfile::tempdir()?.path()).await
 }

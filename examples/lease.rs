@@ -83,7 +83,7 @@ fn system(writer: Writer) -> System<Stack<Clock<Reading, u64>, Stack<Writer, Lea
                 writes.dedup();
             }
         })
-        .always("nobody writes after the next one")
+        .always("no stale lock holder writes after its successor")
         .history(|(_, writes)| writes.is_sorted())
         .sometimes("both write")
         .history(|(_, writes)| writes.len() == 2)
@@ -94,9 +94,9 @@ fn main() -> Result<(), Unsimulated> {
     let careful = Writer { is_careful: true, ..trusting };
     let pausing = Writer { pause: 6 * SECOND, ..careful };
     let fenced = Writer { fences: true, ..pausing };
-    println!("{}", check(&system(trusting)).violated("nobody writes after the next one"));
+    println!("{}", check(&system(trusting)).violated("no stale lock holder writes after its successor"));
     println!("{}", check(&system(careful)).verified());
-    println!("{}", check(&system(pausing)).violated("nobody writes after the next one"));
+    println!("{}", check(&system(pausing)).violated("no stale lock holder writes after its successor"));
     println!("{}", check(&system(fenced)).verified());
 
     // The same systems in virtual time: each seed is another run.

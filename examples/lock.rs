@@ -86,11 +86,11 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let server = server.start().await?;
     let mut file = Protected::default();
 
-    let ann = ask(&server, 1, Command::Acquire("Ann".into())).await?.expect("nobody has the lock");
+    let ann = ask(&server, 1, Command::Acquire("Ann".into())).await?.expect("the lock is free");
     assert_eq!(ask(&server, 2, Command::Acquire("Bob".into())).await?, None, "Ann has it");
     // Ann stays silent until she is presumed dead.
     ask(&server, 3, Command::Release(ann)).await?;
-    let bob = ask(&server, 4, Command::Acquire("Bob".into())).await?.expect("nobody has the lock");
+    let bob = ask(&server, 4, Command::Acquire("Bob".into())).await?.expect("the lock is free");
     println!("Bob, with number {bob}, may write: {}", file.write(bob, "Bob was here"));
     println!("Ann, with number {ann}, may write: {}", file.write(ann, "so was Ann"));
     assert_eq!(file.lines, ["Bob was here"]);

@@ -3,10 +3,12 @@
 //! The lock server is `mutex::central`, which keeps its queue in memory and must never crash. Here a group of three
 //! replicas runs it unchanged. Its leader is killed while the lock is held, and later all replicas are.
 
+mod process;
+
+use process::Process;
 use std::error::Error;
-use std::io::{BufRead, BufReader, Lines, Write, stdin};
+use std::io::stdin;
 use std::path::Path;
-use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::Duration;
 use synod::link::perfect::PerfectLinks;
 use synod::mutex::{Indication, Request, central::Central};
@@ -50,47 +52,6 @@ fn owner(id: usize) -> Owner {
     Owner { cluster: "locks".into(), node: id.into(), algorithm: "group".into() }
 }
 
-/// A node's process, which is killed on drop.
-struct Process {
-    child: Child,
-    answers: Lines<BufReader<ChildStdout>>,
-    address: String,
-}
-
-impl Process {
-    fn spawn(id: usize, directory: &Path) -> Fallible<Self> {
-        let mut command = Command::new(std::env::current_exe()?);
-        let mut child =
-            command.arg(id.to_string()).arg(directory).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-        let answers = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
-        let mut process = Process { child, answers, address: String::new() };
-        process.address = process.receive()?;
-        Ok(process)
-    }
-
-    fn send(&mut self, line: &str) -> Fallible {
-        Ok(writeln!(self.child.stdin.as_mut().ok_or("no input")?, "{line}")?)
-    }
-
-    fn receive(&mut self) -> Fallible<String> {
-        Ok(self.answers.next().ok_or("a node has exited")??)
-    }
-
-    fn call(&mut self, line: &str) -> Fallible<String> {
-        self.send(line).and_then(|()| self.receive())
-    }
-
-    fn kill(&mut self) {
-        _ = self.child.kill().and_then(|()| self.child.wait());
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        self.kill();
-    }
-}
-
 fn introduce(processes: &mut [Process], newcomers: usize) -> Fallible {
     let all = Vec::from_iter(processes.iter().map(|process| process.address.clone()));
     let (new, old) = processes.split_at_mut(newcomers);
@@ -119,7 +80,7 @@ fn main() -> Fallible {
     let directory = tempfile::tempdir()?;
     let directory = directory.path();
     (0..5).try_for_each(|id| Store::create(directory.join(id.to_string()), &owner(id)).map(drop))?;
-    let mut processes = (0..5).map(|id| Process::spawn(id, directory)).collect::<Fallible<Vec<_>>>()?;
+    let mut processes = (0..5).map(|id| Process::node(&[id], directory)).collect::<Result<Vec<_>, _>>()?;
     introduce(&mut processes, 5)?;
 
     println!("Alice has the lock, with token {}", processes[alice].call("enter")?);
@@ -130,7 +91,7 @@ fn main() -> Fallible {
 
     processes[..3].iter_mut().for_each(Process::kill);
     for (id, process) in processes[..3].iter_mut().enumerate() {
-        *process = Process::spawn(id, directory)?;
+        *process = Process::node(&[id], directory)?;
     }
     introduce(&mut processes, 3)?;
     processes[alice].send("enter")?;

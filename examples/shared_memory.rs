@@ -3,10 +3,12 @@
 //! Each process counts in its own word under its own lock, and adds to a total under a common lock. All four words are
 //! on one page.
 
+mod process;
+
+use process::Process;
 use std::error::Error;
-use std::io::{BufRead, BufReader, Write, stdin};
+use std::io::stdin;
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
 use synod::link::perfect::PerfectLinks;
 use synod::runtime::store::{Disk, Owner};
 use synod::runtime::{Handle, Node, transport::tcp::Tcp};
@@ -69,45 +71,19 @@ async fn serve(algorithm: &str, id: usize, directory: &Path) -> Fallible {
     Ok(())
 }
 
-/// A child process, which is killed on drop.
-struct Process(Child);
-
-impl Process {
-    fn send(&mut self, line: &str) -> Fallible {
-        Ok(writeln!(self.0.stdin.as_mut().ok_or("no input")?, "{line}")?)
-    }
-
-    /// A process prints one line for each that it reads, so the buffer holds nothing beyond this one.
-    fn receive(&mut self) -> Fallible<String> {
-        let output = BufReader::new(self.0.stdout.as_mut().ok_or("no output")?);
-        Ok(output.lines().next().ok_or("the process has ended")??)
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        _ = self.0.kill().and_then(|()| self.0.wait());
-    }
-}
-
 fn main() -> Fallible {
     if let [_, algorithm, id, directory] = &Vec::from_iter(std::env::args())[..] {
         return serve(algorithm, id.parse()?, Path::new(directory));
     }
     for algorithm in ["lazy", "eager"] {
-        let (directory, mut processes) = (tempfile::tempdir()?, Vec::new());
-        for id in (0..PROCESSES).map(|id| id.to_string()) {
-            let mut command = Command::new(std::env::current_exe()?);
-            command.args([algorithm, &id]).arg(directory.path().join(&id));
-            processes.push(Process(command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?));
-        }
-        let addresses = processes.iter_mut().map(Process::receive).collect::<Fallible<Vec<_>>>()?;
-        for line in [&addresses.join(" "), "count"] {
+        let directory = tempfile::tempdir()?;
+        let start = |id: String| Process::node(&[algorithm, &id], &directory.path().join(&id));
+        let mut processes = (0..PROCESSES).map(|id| start(id.to_string())).collect::<Result<Vec<_>, _>>()?;
+        for line in [&process::addresses(&processes), "count"] {
             processes.iter_mut().try_for_each(|process| process.send(line))?;
         }
         processes.iter_mut().try_for_each(|process| process.receive().map(drop))?;
-        processes[0].send("read")?;
-        println!("{algorithm}: {}", processes[0].receive()?);
+        println!("{algorithm}: {}", processes[0].call("read")?);
     }
     Ok(())
 }

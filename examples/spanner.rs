@@ -3,10 +3,12 @@
 //! Three clients transfer money and audit the total, while the leader of each shard is killed and restarted. Each clock
 //! is skewed within its bound. At the end, the whole history is checked for strict serializability.
 
+mod process;
+
+use process::Process;
 use std::error::Error;
-use std::io::{BufRead, BufReader, Lines, Write, stdin};
+use std::io::stdin;
 use std::path::Path;
-use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 use synod::random::Random;
@@ -53,45 +55,6 @@ async fn serve(id: usize, directory: &Path) -> Fallible {
         println!("{}", server.is_leader());
     }
     Ok(())
-}
-
-/// A server's child process, which is killed on drop.
-struct Process {
-    child: Child,
-    answers: Lines<BufReader<ChildStdout>>,
-}
-
-impl Process {
-    /// Returns the process and its address.
-    fn spawn(id: usize, directory: &Path) -> Fallible<(Self, String)> {
-        let mut command = Command::new(std::env::current_exe()?);
-        let mut child =
-            command.arg(id.to_string()).arg(directory).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-        let answers = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
-        let mut process = Process { child, answers };
-        let address = process.receive()?;
-        Ok((process, address))
-    }
-
-    fn send(&mut self, line: &str) -> Fallible {
-        Ok(writeln!(self.child.stdin.as_mut().ok_or("no input")?, "{line}")?)
-    }
-
-    fn receive(&mut self) -> Fallible<String> {
-        Ok(self.answers.next().ok_or("a server has exited")??)
-    }
-
-    /// Sends a line, and returns whether the server leads its shard.
-    fn call(&mut self, line: &str) -> Fallible<bool> {
-        self.send(line)?;
-        Ok(self.receive()?.parse()?)
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        _ = self.child.kill().and_then(|()| self.child.wait());
-    }
 }
 
 /// The history of all clients, on one clock.
@@ -164,9 +127,8 @@ async fn run(transactions: usize, directory: &Path) -> Fallible {
     let (mut servers, mut addresses, mut ports, mut banks) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
     for id in 0..SERVERS {
         Server::create::<usize, i64>(&config()?, &runtime::Config::new(id, [""; 0]), directory.join(id.to_string()))?;
-        let (server, address) = Process::spawn(id, directory)?;
-        servers.push(server);
-        addresses.push(address);
+        servers.push(Process::node(&[id], directory)?);
+        addresses.push(servers[id].address.clone());
     }
     for _ in 0..3 {
         ports.push(Tcp::bind("127.0.0.1:0").await?);
@@ -183,7 +145,7 @@ async fn run(transactions: usize, directory: &Path) -> Fallible {
     let mut tellers = JoinSet::from_iter((0..TELLERS).map(teller));
     for shard in 0..3 {
         let mut leader = 3 * shard;
-        while ledger.count() < (shard + 1) * transactions / 4 || !servers[leader].call("")? {
+        while ledger.count() < (shard + 1) * transactions / 4 || servers[leader].call("")? != "true" {
             tellers.try_join_next().transpose()?.transpose()?;
             tokio::time::sleep(Duration::from_millis(20)).await;
             leader = 3 * shard + (leader + 1) % 3;
@@ -191,7 +153,8 @@ async fn run(transactions: usize, directory: &Path) -> Fallible {
         drop(servers.remove(leader));
         // The shard must go on without it.
         banks[0].transact(async |transaction| transaction.read(shard).await).await?;
-        let (server, address) = Process::spawn(leader, directory)?;
+        let server = Process::node(&[leader], directory)?;
+        let address = server.address.clone();
         servers.iter_mut().try_for_each(|server| server.call(&format!("{leader} is at {address}")).map(drop))?;
         banks.iter().try_for_each(|bank| bank.peers().change(leader, &address))?;
         addresses[leader] = address;

@@ -26,9 +26,13 @@ fn protocols_are_checked() {
     assert!(run(env!("CARGO_BIN_EXE_countdown")).contains("verified"));
     assert!(run(env!("CARGO_BIN_EXE_layers")).contains("verified"));
     let said = run(env!("CARGO_BIN_EXE_lease"));
-    assert!(said.contains("nobody writes after the next one: violated") && said.contains("\nverified: "), "{said}");
     assert!(
-        said.contains("\"nobody writes after the next one\" is violated in ") && said.contains("nothing is wrong in "),
+        said.contains("no stale lock holder writes after its successor: violated") && said.contains("\nverified: "),
+        "{said}"
+    );
+    assert!(
+        said.contains("\"no stale lock holder writes after its successor\" is violated in ")
+            && said.contains("nothing is wrong in "),
         "{said}"
     );
     let said = run(env!("CARGO_BIN_EXE_shop"));

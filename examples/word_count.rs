@@ -4,11 +4,14 @@
 //! Usage: `word_count [MEGABYTES]`. The program generates that much text (32 MB by default) in a temporary directory,
 //! and compares the counts with those of `sort | uniq -c`. It needs the Unix tools `kill`, `tr`, `sort` and `uniq`.
 
+mod process;
+
+use process::{Process, peak_megabytes};
 use std::error::Error;
 use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, BufWriter, IsTerminal, Write};
+use std::io::{self, BufWriter, IsTerminal, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use synod::random::Random;
@@ -77,26 +80,9 @@ async fn work(id: usize, directory: &Path) -> Fallible {
     Ok(executor.fetch_timeout(Duration::from_secs(2)).run(node).await?)
 }
 
-/// A worker's process, which is killed on drop.
-struct Worker(Child);
-
-impl Worker {
-    fn signal(&self, signal: &str) {
-        let status = Command::new("sh").args(["-c", &format!("kill -{signal} {}", self.0.id())]).status();
-        assert!(status.is_ok_and(|status| status.success()), "cannot send the signal {signal}");
-    }
-
-    /// Returns the peak resident memory in MB, on Linux.
-    fn peak_megabytes(&self) -> Option<u64> {
-        let status = fs::read_to_string(format!("/proc/{}/status", self.0.id())).ok()?;
-        Some(status.split("VmHWM:").nth(1)?.split_whitespace().next()?.parse::<u64>().ok()? * 1024 / 1_000_000)
-    }
-}
-
-impl Drop for Worker {
-    fn drop(&mut self) {
-        _ = self.0.kill().and_then(|()| self.0.wait());
-    }
+fn signal(worker: u32, signal: &str) {
+    let status = Command::new("sh").args(["-c", &format!("kill -{signal} {worker}")]).status();
+    assert!(status.is_ok_and(|status| status.success()), "cannot send the signal {signal}");
 }
 
 fn show(Progress { splits, mapped, partitions, committed, .. }: Progress) {
@@ -139,31 +125,23 @@ async fn coordinate(megabytes: u64, directory: &Path) -> Fallible {
     let text = directory.join("text");
     generate(&text, megabytes * 1_000_000)?;
     let port = Tcp::bind("127.0.0.1:0").await?;
-    let (mut workers, mut addresses) = (Vec::new(), port.address().to_string());
-    for id in ["1", "2", "3"] {
-        let mut command = Command::new(std::env::current_exe()?);
-        let mut worker = Worker(command.arg(id).arg(directory).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?);
-        let mut lines = BufReader::new(worker.0.stdout.take().ok_or("no output")?).lines();
-        addresses = format!("{addresses} {}", lines.next().ok_or("a worker has ended")??);
-        workers.push(worker);
-    }
-    for worker in &mut workers {
-        writeln!(worker.0.stdin.as_mut().ok_or("no input")?, "{addresses}")?;
-    }
+    let mut workers = (1..=3).map(|id| Process::node(&[id], directory)).collect::<io::Result<Vec<_>>>()?;
+    let addresses = format!("{} {}", port.address(), process::addresses(&workers));
+    workers.iter_mut().try_for_each(|worker| worker.send(&addresses))?;
     let client = Client::new(start(options(), 0, port, &addresses, directory).await?)?;
 
     // Worker 1 is killed after a quarter of the maps. Worker 2 is paused after half of them, until the first commit.
-    let (workers, peaks) = (Arc::new(workers), Arc::new(Mutex::new(Vec::new())));
-    let (victims, killed, mut stage) = (workers.clone(), peaks.clone(), 0);
+    let peaks = Arc::new(Mutex::new(Vec::new()));
+    let (victims, killed, mut stage) = ([workers[0].id(), workers[1].id()], peaks.clone(), 0);
     let disturb = move |progress: Progress| {
         show(progress);
         match stage {
             0 if 4 * progress.mapped >= progress.splits => {
-                killed.lock().expect("no panic").extend(victims[0].peak_megabytes());
-                victims[0].signal("KILL");
+                killed.lock().expect("no panic").extend(peak_megabytes(victims[0]));
+                signal(victims[0], "KILL");
             }
-            1 if 2 * progress.mapped >= progress.splits => victims[1].signal("STOP"),
-            2 if progress.committed > 0 => victims[1].signal("CONT"),
+            1 if 2 * progress.mapped >= progress.splits => signal(victims[1], "STOP"),
+            2 if progress.committed > 0 => signal(victims[1], "CONT"),
             _ => return,
         }
         stage += 1;
@@ -179,7 +157,7 @@ async fn coordinate(megabytes: u64, directory: &Path) -> Fallible {
     assert_eq!(once, counts.lines().filter(|line| line.starts_with("1 ")).count().to_string());
 
     let mut peaks = peaks.lock().expect("no panic");
-    peaks.extend(workers[1..].iter().filter_map(Worker::peak_megabytes));
+    peaks.extend(workers[1..].iter().map(Process::id).filter_map(peak_megabytes));
     println!("peak memory of the workers: {peaks:?} MB");
     assert!(peaks.iter().all(|peak| *peak < 256));
 
