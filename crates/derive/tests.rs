@@ -10,7 +10,7 @@ fn refused(item: DeriveInput, message: &str) {
 }
 
 #[test]
-fn what_is_no_way_to_rename_a_field() {
+fn an_invalid_attribute_is_rejected() {
     let message = "invalid rename attribute: remove it, or use one of \
         #[rename(indexed)], #[rename(sorted)], #[rename(each_sorted)], #[rename(unchanged)]";
     refused(
@@ -23,20 +23,20 @@ fn what_is_no_way_to_rename_a_field() {
 }
 
 #[test]
-fn two_attributes() {
+fn two_attributes_on_a_field_are_rejected() {
     let item = parse_quote! { struct State(#[rename(indexed)] #[rename(sorted)] Vec<u64>); };
     refused(item, "a field can have only one #[rename(…)] attribute");
 }
 
 #[test]
-fn ways_of_more_than_a_field() {
+fn an_attribute_on_a_type_or_variant_is_rejected() {
     let message = "#[rename(…)] is only allowed on a field";
     refused(parse_quote! { #[rename(unchanged)] struct State(u64); }, message);
     refused(parse_quote! { enum Message { #[rename(unchanged)] Text(String) } }, message);
 }
 
 #[test]
-fn unions() {
+fn a_union_is_rejected() {
     let item = parse_quote! { union Word { number: u64, bytes: [u8; 8] } };
     refused(item, "Rename cannot be derived for a union");
 }

@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_can_mean_is_refused() {
+    fn invalid_amounts_are_refused() {
         for text in ["", "-1", "+1", "1.5", "many", "513", "99999999999999999999999"] {
             assert!(threads(text).is_err(), "{text}");
         }

@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_port_in_use_is_refused_and_port_zero_is_any() {
+    fn a_port_in_use_is_refused_and_port_zero_picks_a_free_one() {
         let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("some port is free");
         let address = taken.local_addr().expect("it is bound");
         assert!(listen(address).is_err_and(|refusal| refusal.0.starts_with(&format!("cannot listen on {address}: "))));
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_that_means_all_is_reached_as_this_machine() {
+    fn the_wildcard_address_is_reached_through_loopback() {
         assert_eq!(reachable(([0, 0, 0, 0], 80).into()), ([127, 0, 0, 1], 80).into());
         assert_eq!(reachable(([10, 0, 0, 1], 80).into()), ([10, 0, 0, 1], 80).into());
     }

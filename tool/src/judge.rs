@@ -137,14 +137,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_as_expected() {
+    fn expected_verdicts_pass() {
         assert_eq!(judged("holds", Options::default()), (Exit::Fine, "verified".to_string()));
         let words = "counterexample to delivered at most once in 2 steps (expected)";
         assert_eq!(judged("fails", Options::default()), (Exit::Fine, words.to_string()));
     }
 
     #[test]
-    fn what_is_not() {
+    fn unexpected_verdicts_fail() {
         let not_so = |system: &str| {
             let (exit, words) = judged(system, Options::default());
             assert_eq!(exit, Exit::NotSo, "{words}");
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn what_never_happens() {
+    fn vacuous_and_unreached_properties_are_described() {
         let words = |kind| {
             let (name, verdict) = ("a reply is true", Verdict::Violated);
             violation(&PropertyReport {
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_less_probable_than_claimed() {
+    fn a_probability_violation_shows_the_minimum() {
         let kind = Kind::WithProbability((8, 9).into());
         let (verdict, steps, probability) = (Verdict::Violated, Some(7), Some((3, 4).into()));
         let heard =
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_left_open() {
+    fn an_undecided_property_is_incomplete() {
         let (exit, words) = judged("unfinished", Options::default());
         assert_eq!(exit, Exit::Incomplete);
         let why = "incomplete: delivered twice eventually was not decided, because a state constraint truncates runs";
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_cut_short() {
+    fn a_limited_search_is_incomplete_unless_it_finds_an_unexpected_violation() {
         let shallow = Options::default().max_steps(1);
         let words = "incomplete: the search reached the depth limit";
         assert_eq!(judged("holds", shallow.clone()), (Exit::Incomplete, words.to_string()));

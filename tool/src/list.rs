@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn every_system_has_a_line_for_people() {
+    fn every_system_has_a_line_of_text() {
         let text = listed(false);
         assert!(text.starts_with("flood (broadcast): a broadcast to two processes\n"), "{text}");
         let slow = "  flood/slow                     3 states   3 properties, slow";

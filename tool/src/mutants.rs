@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mutant_that_falls_otherwise_is_not_caught() {
+    fn a_mutant_that_violates_another_property_is_not_caught() {
         let (exit, text) = checked("flood", false);
         assert_eq!(exit, Exit::NotSo);
         assert!(text.contains("flood/missed: NOT CAUGHT: expected delivered at most twice in 2 steps"), "{text}");
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_of_json_has_the_fields_that_are_promised() {
+    fn a_json_line_has_the_documented_fields() {
         let (_, text) = checked("flood", true);
         let rest = r#""property":"delivered at most once","caught":true,"steps":2,"expected_steps":2}"#;
         let first = format!(r#"{{"name":"flood","mutant":"deaf","system":"flood/holds",{rest}"#);

@@ -61,19 +61,19 @@ mod tests {
     const NAMES: [&str; 6] = ["paxos", "paxos/grid", "paxos/lossy", "eager", "eager/two", "eager/lossy"];
 
     #[test]
-    fn a_slip_is_understood() {
+    fn a_typo_gets_a_suggestion() {
         assert_eq!(nearest("paxso", &NAMES), ["paxos"]);
         assert_eq!(nearest("Eager", &NAMES)[0], "eager");
         assert_eq!(nearest("paxos/gird", &NAMES)[0], "paxos/grid");
     }
 
     #[test]
-    fn half_a_name_is_understood() {
+    fn a_partial_name_gets_suggestions() {
         assert_eq!(nearest("lossy", &NAMES), ["paxos/lossy", "eager/lossy"]);
     }
 
     #[test]
-    fn where_nothing_is_similar_everything_is_named() {
+    fn without_a_similar_name_the_choices_are_listed() {
         assert_eq!(unknown("system", "zzz", ["a", "b"]), "unknown system \"zzz\"; expected a or b");
         assert_eq!(unknown("mutant", "x", []), "unknown mutant \"x\"; none exist");
         assert!(unknown("system", "zzz", ["a"; 40]).ends_with("; see 'synod list'"));

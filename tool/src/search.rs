@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn steps_are_counted_as_verdicts_count_them() {
+    fn the_depth_limit_is_one_more_than_max_steps() {
         let depth_of = |max_steps, max_depth| depth(&Effort { max_steps, max_depth, ..Effort::default() });
         assert_eq!((depth_of(Some(7), None), depth_of(None, Some(8))), (Some(8), Some(8)));
         assert_eq!((depth_of(Some(0), None), depth_of(None, None)), (Some(1), None));

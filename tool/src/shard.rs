@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn a_share_has_its_part_and_without_one_everything_is_to_be_done() {
+    fn a_shard_selects_its_part_and_no_shard_selects_everything() {
         let second = parsed("2/4").expect("a share");
         assert_eq!([0, 1, 2, 3, 4, 5].map(|place| second.has(place)), [false, true, false, false, false, true]);
         assert_eq!((second.part(8), Sharding::default().part(8)), (2..4, 0..8));
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_share_is_refused_with_the_reason() {
+    fn an_invalid_shard_is_refused_with_the_reason() {
         for (text, why) in [
             ("0/4", "the shard number must be between 1 and 4"),
             ("5/4", "the shard number must be between 1 and 4"),
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_result_says_of_which_share_it_is() {
+    fn a_result_names_its_shard() {
         let command = "simulate --runs 8".to_string();
         let second = parsed("2/4").expect("a share");
         let origin = second.origin(command.clone(), Exit::NotSo, false).expect("there are shares");

@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn what_holds_and_what_falls() {
+    fn passing_and_violating_systems_are_reported() {
         let (exit, results, _) = simulated(&["flood/holds"], 1_000, false);
         assert_eq!(exit, Exit::Fine, "{results}");
         assert!(results.starts_with("flood/holds: no violation in 1,000 events in "), "{results}");
@@ -257,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_seed_says_the_same() {
+    fn the_same_seed_gives_the_same_output() {
         let all = |_| simulated(&["flood/holds", "flood/broken"], 500, true).1;
         assert_eq!(all(1), all(2));
         assert!(all(1).contains("\"as_expected\":false"), "{}", all(1));

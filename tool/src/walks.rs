@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn what_holds_is_not_verified_by_walks() {
+    fn walks_never_verify_a_system() {
         let words = "incomplete: 2 random walks of at most 10 steps from seed 5 saw 3 states, 100.0 % of all";
         assert_eq!(judged("holds", &Options::default(), 2), (Exit::Incomplete, words.to_string()));
         let words = "incomplete: 1 random walk of at most 10 steps from seed 5 saw 3 states, 0.3 % of all";
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn a_violation_that_nobody_expects_counts() {
+    fn an_unexpected_violation_fails() {
         let words = "violated: delivered at most once in 2 steps; \
                      1 random walk of at most 10 steps from seed 5 saw 3 states, 100.0 % of all";
         assert_eq!(judged_by_one("broken"), (Exit::NotSo, words.to_string()));
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_that_ends_the_walks_is_told() {
+    fn a_limit_that_ends_the_walks_is_reported() {
         let options = Options { max_states: Some(1), ..Options::default() };
         let (exit, words) = judged("restless", &options, 500);
         assert_eq!(exit, Exit::Incomplete);
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn shares_are_readable() {
+    fn percentages_are_readable() {
         assert_eq!(
             [0.0, 0.0004, 0.000_6, 0.123_4, 1.0].map(percent),
             ["less than 0.1 %", "less than 0.1 %", "0.1 %", "12.3 %", "100.0 %"]

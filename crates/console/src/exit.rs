@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_several_outcomes_the_worst_counts() {
+    fn the_worst_outcome_determines_the_exit_code() {
         let codes = |outcomes: &[Exit]| outcomes.iter().max().map(|exit| exit.code());
         assert_eq!(codes(&[Exit::Fine, Exit::Incomplete]), Some(3));
         assert_eq!(codes(&[Exit::Incomplete, Exit::NotSo, Exit::Fine]), Some(1));

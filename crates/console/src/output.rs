@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reader_may_leave_and_a_full_disk_is_a_failure() {
+    fn a_full_disk_is_a_failure_but_a_broken_pipe_is_not() {
         for (kind, fails) in [(ErrorKind::BrokenPipe, false), (ErrorKind::StorageFull, true)] {
             let mut out = Output::to(OneLine(kind, false), io::sink());
             out.line("one");

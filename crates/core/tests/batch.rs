@@ -46,7 +46,7 @@ fn is_even(_: Option<&Acceptor<u8>>, message: &Message<u8>) -> bool {
 }
 
 #[test]
-fn what_is_declared_leaves_early_and_in_order() {
+fn declared_messages_are_released_early_and_in_order() {
     let mut batch = Batch::new();
     batch.add_declared(step(false, &[Sent(1), Told(1)]), None, &is_even);
     batch.add_declared(step(true, &[Sent(2), Sent(4), Sent(5), Sent(6), Told(2)]), None, &is_even);
@@ -58,7 +58,7 @@ fn what_is_declared_leaves_early_and_in_order() {
 }
 
 #[test]
-fn of_two_steps_that_save_nothing_leaves_early() {
+fn messages_are_not_released_early_if_two_steps_save() {
     let mut batch = Batch::new();
     batch.add_declared(step(false, &[Told(1)]), None, &is_even);
     batch.add_declared(step(true, &[Sent(2)]), None, &is_even);
@@ -71,7 +71,7 @@ fn of_two_steps_that_save_nothing_leaves_early() {
 }
 
 #[test]
-fn what_is_not_declared_waits() {
+fn undeclared_messages_wait_for_the_save() {
     let mut batch = Batch::new();
     batch.add(step(true, &[Sent(2)]));
     assert!(left(batch.release_early()).is_empty());

@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn what_ends_before_another_begins_stands_before_it() {
+    fn bars_are_drawn_in_real_time_order() {
         let bars = [bar(1, 0, Some(3), "write 1"), bar(2, 5, Some(7), "read: nothing"), bar(10, 1, None, "write 2")];
         let picture = "\
 client  1  | write 1 |

@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_cargo_says_is_read() {
+    fn cargo_output_is_parsed() {
         let lines = [
             r#"{"reason":"build-script-executed","package_id":"x"}"#,
             "no JSON",

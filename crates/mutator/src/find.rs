@@ -477,7 +477,7 @@ mod tests {
     }
 
     #[test]
-    fn conditions_are_constant() {
+    fn conditions_are_replaced_with_constants() {
         assert_changes("if ready() {}", vec!["replace ready() with true", "replace ready() with false"]);
         assert_changes("while ready() {}", vec!["replace ready() with false"]);
         assert_changes("while true {}", vec![]);
@@ -494,7 +494,7 @@ mod tests {
     }
 
     #[test]
-    fn operands_decide_nothing() {
+    fn boolean_operands_are_replaced_with_the_neutral_value() {
         assert_changes(
             "g(a && b() && c);",
             vec!["leave out g(a && b() && c)", "replace a with true", "replace b() with true", "replace c with true"],
@@ -534,7 +534,7 @@ mod tests {
     }
 
     #[test]
-    fn statements_are_left_out_where_nobody_uses_their_value() {
+    fn statements_with_unused_values_are_removed() {
         assert_changes(
             "x.insert(1); y += 1; z = 2; let a = b(); return;",
             vec!["leave out x.insert(1)", "leave out y += 1", "leave out z = 2"],
@@ -561,7 +561,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_system_can_notice_is_left_alone() {
+    fn unobservable_code_is_not_mutated() {
         let text = "
             /// ```
             /// if a < b {}
@@ -578,7 +578,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stands_in_several_lines_reads_like_one() {
+    fn multiline_code_is_joined_into_one_line() {
         assert_eq!(one_line("self\n    .set\n    .add(\n        A { b, .. },\n    )?"), "self.set.add(A { b, .. })?");
     }
 

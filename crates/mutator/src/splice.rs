@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn alternatives_stand_around_what_they_take_the_place_of() {
+    fn alternatives_wrap_the_code_that_they_replace() {
         let source = "fn f() { g(a < b); if let Some(x) = y {} }";
         let spliced = splice(
             source,

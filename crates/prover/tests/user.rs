@@ -205,7 +205,7 @@ fn a_proof_module_cannot_change_the_specification() {
 }
 
 #[test]
-fn what_is_not_understood_is_an_error_with_its_line() {
+fn unsupported_input_is_an_error_with_its_line() {
     for (guard, expected) in [
         ("Cardinality(holders) = 0", "Cardinality is supported only"),
         ("Unknown", "`Unknown` is not defined"),

@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn each_thing_is_in_one_share() {
+    fn each_item_is_in_exactly_one_shard() {
         for of in 1..6 {
             for place in 0..12 {
                 assert_eq!(shares(of).filter(|share| share.has(place)).count(), 1, "{place} of {of}");
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn the_parts_of_a_row_follow_one_another() {
+    fn shards_split_a_range_into_contiguous_parts() {
         for (count, of) in [(0, 3), (2, 4), (7, 3), (12, 4), (u64::MAX, 7)] {
             let parts: Vec<_> = shares(of).map(|share| share.part(count)).collect();
             assert_eq!((parts[0].start, parts[parts.len() - 1].end), (0, count));
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn a_share_reads_like_it_is_written() {
+    fn a_shard_round_trips_through_text() {
         for text in ["1/1", "2/4", "64/64"] {
             assert_eq!(text.parse::<Share>().map(|share| share.to_string()), Ok(text.to_string()));
         }

@@ -30,7 +30,7 @@ fn check_of(names: &[&str]) -> (Exit, String) {
 }
 
 #[test]
-fn what_is_as_expected_passes() {
+fn expected_verdicts_pass() {
     let (exit, text) = check_of(&["flood/holds", "flood/fails"]);
     assert_eq!(exit, Exit::Fine);
     let lines: Vec<&str> = text.lines().collect();
@@ -42,7 +42,7 @@ fn what_is_as_expected_passes() {
 }
 
 #[test]
-fn of_the_only_one_the_whole_report_is_printed() {
+fn a_single_named_system_gets_a_full_report() {
     let (exit, text) = check_of(&["flood/holds"]);
     assert_eq!(exit, Exit::Fine);
     assert!(text.contains("\n  assuming 2 processes; unordered network"), "{text}");
@@ -51,7 +51,7 @@ fn of_the_only_one_the_whole_report_is_printed() {
 }
 
 #[test]
-fn another_count_than_the_pinned_one_is_not_as_it_should_be() {
+fn a_state_count_that_differs_from_the_pinned_one_fails() {
     let (exit, text) = check_of(&["flood/miscounted"]);
     assert_eq!(exit, Exit::NotSo);
     assert!(text.contains("NOT AS EXPECTED: verified, but it has 3 states; expected 1,004"), "{text}");
@@ -139,7 +139,7 @@ fn an_interrupt_ends_the_search_and_nothing_more_is_checked() {
 }
 
 #[test]
-fn what_cannot_be_checked_is_refused_in_a_line_and_the_rest_is_checked() {
+fn an_uncheckable_system_gets_a_one_line_error_and_the_rest_are_checked() {
     let why = "flood/refused cannot be checked: the normal form \"nothing in flight\" is wrong: \
                for a state and its normal form, the successors differ";
     for json in [false, true] {
@@ -153,7 +153,7 @@ fn what_cannot_be_checked_is_refused_in_a_line_and_the_rest_is_checked() {
 }
 
 #[test]
-fn where_json_is_printed_the_rest_is_remarked() {
+fn with_json_other_output_goes_to_stderr() {
     let (exit, text, remarks) = checked(&["flood/holds", "flood"], |args| args.json = true);
     assert_eq!((exit, text.lines().count()), (Exit::NotSo, samples::algorithms()[0].systems.len() - 2));
     let miscounted = "synod: flood/miscounted: verified, but it has 3 states; expected 1,004\n";
@@ -162,7 +162,7 @@ fn where_json_is_printed_the_rest_is_remarked() {
 }
 
 #[test]
-fn a_line_of_json_has_the_fields_that_are_promised() {
+fn a_json_line_has_the_documented_fields() {
     let (exit, text, remarks) = checked(&["flood/fails"], |args| args.json = true);
     assert_eq!((exit, remarks.as_str()), (Exit::Fine, ""));
     let row: serde_json::Value = serde_json::from_str(&text).expect("one line of JSON");

@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn what_has_changed_is_marked_and_nothing_else() {
+    fn only_changed_fields_are_marked() {
         let html = shown("State { ballot: 2, voted: None }", "State { ballot: 1, voted: None }");
         let ballot =
             r#"<span class="label">ballot</span> <mark><code>2</code></mark> <small>was <code>1</code></small>"#;
@@ -107,14 +107,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_new_in_a_set_and_what_is_gone_is_marked() {
+    fn added_and_removed_set_elements_are_marked() {
         let html = shown("{2, 3}", "{1, 2}");
         assert!(html.contains("<li><code>2</code></li><li><mark><code>3</code></mark></li>"), "{html}");
         assert!(html.contains("<li><del><code>1</code></del> <small>removed</small></li>"), "{html}");
     }
 
     #[test]
-    fn of_what_has_become_another_thing_the_name_is_marked() {
+    fn a_changed_variant_has_only_its_name_marked() {
         let html = shown("Leader { heard: {} }", "Follower");
         assert!(html.starts_with("<mark>Leader</mark> <small>was <code>Follower</code></small>"), "{html}");
         assert_eq!(html.matches("<mark>").count(), 1, "{html}");

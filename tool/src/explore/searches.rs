@@ -225,13 +225,13 @@ mod tests {
     }
 
     #[test]
-    fn a_search_brings_the_run_of_the_first_violation() {
+    fn a_search_returns_the_run_of_the_first_violation() {
         let known = searched("fails", None);
         assert_eq!((known.report.as_ref().map(|report| report.unique), steps(&known, 0)), (Some(3), Some(2)));
     }
 
     #[test]
-    fn a_run_that_is_wanted_is_found_in_quick_systems_and_in_slow_ones() {
+    fn a_requested_run_is_found_in_quick_and_slow_systems() {
         for name in ["holds", "slow"] {
             let known = searched(name, Some(2));
             assert_eq!(steps(&known, 2), Some(2), "{name}");
@@ -243,7 +243,7 @@ mod tests {
 
     /// A trace names its steps in words, and each word comes from an algorithm.
     #[test]
-    fn runs_that_betray_algorithms_can_be_walked() {
+    fn counterexamples_of_real_algorithms_can_be_replayed() {
         let all = synod_models::algorithms().into_iter().flat_map(|algorithm| algorithm.systems);
         let is_small = |case: &Case| case.unique < 1_000 && matches!(case.expects, Expectation::Violated { .. });
         let mut walked = 0;
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_searched_says_why() {
+    fn an_uncheckable_system_reports_the_reason() {
         let refused = samples::refused();
         let searches = Arc::new(Searches::default());
         searches.start("refused", &refused[0].systems[1], None);

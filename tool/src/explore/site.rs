@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_there_is_not_found() {
+    fn unknown_paths_return_404() {
         let site = Site::new(&samples::algorithms(), None);
         for address in [
             "/flod",
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn slow_systems_are_searched_when_that_is_asked_for() {
+    fn slow_systems_are_searched_only_on_request() {
         let site = Site::new(&samples::algorithms(), Some("flood/slow".to_string()));
         assert_eq!(get(&site, "/").0, 200);
         let known = || site.searches.known("flood/slow");

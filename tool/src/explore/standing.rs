@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_expected_is_told_from_what_was_found() {
+    fn expected_verdicts_are_distinguished_from_found_ones() {
         let [expected, found] = standings("holds");
         let reached = "✓ expected to be reached →";
         assert_eq!(expected, ["✓ expected to be verified", "✓ expected to hold", reached, reached]);
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_single_run_shows_has_none() {
+    fn a_verdict_that_no_single_run_shows_has_no_link() {
         assert_eq!(standings("vacuous")[1][1], "✗ never reached");
         assert_eq!(standings("restless")[1][1], "✗ vacuous, because no state is quiescent");
         assert_eq!(standings("endless")[0][..2], ["○ too large to check exhaustively", "○ unknown"]);

@@ -100,7 +100,7 @@ mod tests {
     use synod::stateright::Model;
 
     #[test]
-    fn a_state_is_taken_apart() {
+    fn a_state_is_parsed_into_its_parts() {
         let text = "\
 p0 up      State { broadcast: 1,
            delivered: {} }
@@ -131,7 +131,7 @@ faults     1 stop, 1 corruption";
     }
 
     #[test]
-    fn broken_lines_are_put_together() {
+    fn wrapped_lines_are_rejoined() {
         assert_eq!(step("deliver: p0 → p1  Message {\n    sender: p0 }"), "deliver: p0 → p1  Message { sender: p0 }");
         let (start, end) = ("x".repeat(WIDTH - IN_A_STEP), "yz");
         assert_eq!(step(&format!("choose:\n    {start}\n    {end}")), format!("choose: {start}{end}"));

@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn there_is_no_walk_along_steps_that_are_not_there() {
+    fn invalid_step_indices_give_no_walk() {
         let algorithms = samples::algorithms();
         let system = &algorithms[0].systems[0].system;
         for places in [&[][..], &[1], &[0, 99]] {

@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_incomplete_is_refused_with_its_line() {
+    fn a_malformed_entry_is_refused_with_its_line() {
         let refused = |text: &str| read(text).map_err(|(line, why)| (line, why.split(':').next().unwrap_or(why)));
         assert_eq!(refused("a\n\nb\n  why\n"), Err((1, "this mutant has no reason")));
         assert_eq!(refused("a\n  why\nb\n"), Err((3, "this mutant has no reason")));

@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_are_put_into_their_order_and_one_that_is_missed_fails() {
+    fn mutants_are_sorted_and_a_missed_one_fails() {
         let (one, two, three) = (line(1, "caught", ""), line(2, "missed", ""), line(3, "unviable", ""));
         let (exit, text, remarks) = joined(&[one.clone(), three.clone(), two.clone()]).expect("all are there");
         assert_eq!((exit, text), (Exit::NotSo, format!("{one}\n{two}\n{three}\n")));
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn each_error_must_be_there_once() {
+    fn each_mutant_must_occur_exactly_once() {
         let line = |number, of: u64| line(number, "caught", &format!(r#","of":{of}"#));
         assert_eq!(
             joined(&[line(2, 2), line(1, 2)]).map(|(exit, _, remarks)| (exit, remarks.len())),

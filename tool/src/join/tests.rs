@@ -44,7 +44,7 @@ fn refusal(text: &str) -> String {
 }
 
 #[test]
-fn runs_of_several_machines_are_those_of_one() {
+fn joined_simulation_shards_equal_an_unsharded_run() {
     for names in [&["flood/holds", "flood/fails"][..], &["flood/broken", "flood/holds"], &["flood/vacuous"]] {
         let (exit, alone) = simulated(names, 7, 3, Sharding::default());
         for of in [1, 3, 9] {
@@ -60,7 +60,7 @@ fn runs_of_several_machines_are_those_of_one() {
 }
 
 #[test]
-fn walks_of_several_machines_are_counted_and_their_states_are_not() {
+fn walks_are_summed_across_shards_but_states_are_not() {
     for name in ["flood/holds", "flood/fails", "flood/broken", "flood/vacuous"] {
         let (exit, alone) = walked(&[name], 8, Sharding::default());
         let alone: Value = serde_json::from_str(&alone).expect("a line of JSON");
@@ -78,7 +78,7 @@ fn walks_of_several_machines_are_counted_and_their_states_are_not() {
 }
 
 #[test]
-fn a_violation_that_nobody_expects_is_not_hidden_behind_another() {
+fn an_unexpected_violation_is_not_hidden_by_an_expected_one() {
     let line = |share: &str, violated: &str, exit: u8, as_expected: bool| {
         let origin = format!(
             r#"{{"share":"{share}","command":"simulate --runs 4 --seed 1","version":"1","exit":{exit},"more":false}}"#
@@ -94,7 +94,7 @@ fn a_violation_that_nobody_expects_is_not_hidden_behind_another() {
 }
 
 #[test]
-fn what_does_not_belong_together_is_refused() {
+fn mismatched_shards_are_refused() {
     let share = |share: &str, runs, seed| simulated(&["flood/holds"], runs, seed, sharding(share)).1;
     let (first, second) = (share("1/2", 4, 1), share("2/2", 4, 1));
     assert!(joined(&format!("{first}{second}")).is_ok());
@@ -116,7 +116,7 @@ fn what_does_not_belong_together_is_refused() {
 }
 
 #[test]
-fn a_share_that_says_too_little_is_refused() {
+fn a_shard_with_missing_results_is_refused() {
     let share = |names: &[&str], share: &str| simulated(names, 4, 1, sharding(share)).1;
     let (one, both) = (&["flood/holds"][..], &["flood/holds", "flood/fails"][..]);
     for (text, number) in [(share(both, "1/2") + &share(one, "2/2"), 2), (share(one, "1/2") + &share(both, "2/2"), 1)] {
@@ -127,7 +127,7 @@ fn a_share_that_says_too_little_is_refused() {
 
 /// Also where all shares were cut off behind the same system.
 #[test]
-fn shares_without_their_end_are_refused() {
+fn truncated_shards_are_refused() {
     let first_line = |share| {
         let text = simulated(&["flood/holds", "flood/fails"], 4, 1, sharding(share)).1;
         text.lines().next().expect("two lines").to_string()
@@ -137,7 +137,7 @@ fn shares_without_their_end_are_refused() {
 }
 
 #[test]
-fn a_file_may_be_as_people_save_it_but_must_be_of_shares() {
+fn input_may_have_a_bom_and_crlf_but_must_come_from_shards() {
     let (first, second) = (1..=2)
         .map(|number| simulated(&["flood/holds"], 4, 1, sharding(&format!("{number}/2"))).1)
         .fold((String::new(), String::new()), |(_, first), second| (first, second));

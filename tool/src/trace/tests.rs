@@ -33,7 +33,7 @@ fn with_mutant(name: &str, mutant: &str) -> args::Trace {
 }
 
 #[test]
-fn without_a_choice_it_is_the_first_violation_or_else_the_first_sometimes() {
+fn the_default_is_the_first_violation_or_else_the_first_sometimes() {
     let first_line = |name: &str| {
         let (exit, text) = traced(&args(name)).expect("a system");
         assert_eq!(exit, Exit::Fine);
@@ -44,7 +44,7 @@ fn without_a_choice_it_is_the_first_violation_or_else_the_first_sometimes() {
 }
 
 #[test]
-fn a_choice_is_respected() {
+fn the_selected_property_or_mutant_is_traced() {
     let (exit, text) = traced(&with_property("flood/holds", "delivered twice")).expect("a property");
     assert_eq!(exit, Exit::Fine);
     assert!(text.starts_with("flood/holds: delivered twice is reached in 2 steps\n\n   1  request "), "{text}");
@@ -56,7 +56,7 @@ fn a_choice_is_respected() {
 }
 
 #[test]
-fn where_there_is_no_run_the_reason_is_remarked() {
+fn without_a_run_the_reason_is_printed() {
     let reason = |args: &args::Trace, exit: Exit, why: &str| {
         assert_eq!(traced(args), Ok((exit, format!("synod: {}: {why}\n", args.name))));
     };
@@ -97,7 +97,7 @@ fn wrong_choices_are_refused_in_one_line() {
 }
 
 #[test]
-fn a_line_of_json_has_the_fields_that_are_promised() {
+fn a_json_line_has_the_documented_fields() {
     let (_, text) = traced(&args::Trace { json: true, ..args("flood/holds") }).expect("a system");
     let row: serde_json::Value = serde_json::from_str(&text).expect("one line of JSON");
     assert_eq!((&row["system"], &row["property"]), (&"flood/holds".into(), &"delivered once".into()));
@@ -123,7 +123,7 @@ fn a_diagram_replaces_what_the_file_held() {
 }
 
 #[test]
-fn without_a_run_the_files_are_as_they_were() {
+fn without_a_run_the_files_are_unchanged() {
     let (old, new) = (file("old"), file("new"));
     std::fs::write(&old, "as it was").expect("a file");
     for path in [&old, &new] {

@@ -31,7 +31,7 @@ fn a_test_fails_if_the_search_is_cut_short() {
 }
 
 #[test]
-fn lists_leave_out_what_is_not_declared() {
+fn lists_omit_undeclared_fields() {
     let hint = "See 'synod-tool list NAME' or 'synod-tool list --all' for the systems.";
     assert_eq!(run(queue(), &["list"]).1, format!("queue\n\n1 algorithm, 1 system. {hint}\n"));
     let text = run(queue(), &["list", "queue"]).1;

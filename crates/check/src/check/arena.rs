@@ -160,7 +160,7 @@ mod tests {
     use crate::check::rows::Row;
 
     #[test]
-    fn chunks_stand_behind_one_another() {
+    fn chunks_are_contiguous() {
         let (mut expected, mut before) = (0, 0);
         for chunk in 0..CHUNKS {
             let (found, start, size) = locate(expected);

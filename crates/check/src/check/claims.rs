@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn everything_is_claimed_once_and_by_its_writer_first() {
+    fn each_block_is_claimed_once_and_own_blocks_come_first() {
         let claims = Claims::new(2);
         claims.offer(7, 0, 5..2 * BLOCK + 1);
         claims.offer(7, 1, 3 * BLOCK..3 * BLOCK + 9);

@@ -89,13 +89,13 @@ mod tests {
     }
 
     #[test]
-    fn so_is_what_becomes_longer() {
+    fn a_growing_length_is_detected() {
         let logs: Vec<_> = (0..40).map(|n| format!("[{}]", "'a', ".repeat(n))).collect();
         assert_eq!(found(&logs), Some(Growth::Length));
     }
 
     #[test]
-    fn many_values_are_no_growth() {
+    fn many_bounded_values_are_not_reported_as_growth() {
         let ballots: Vec<_> = (0..4000).map(|n| format!("Some({}.p{})", (n / 900).min(3), n % 3)).collect();
         assert_eq!(found(&ballots), None);
         assert_eq!(found(&["1".to_string(), "2".to_string()]), None);

@@ -104,7 +104,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pairs_are_kept_apart_through_every_growth() {
+    fn pairs_survive_resizing() {
         let mut pairs = Pairs::new();
         let is_in = |first: u32, second: u32| (first * 7 + second).is_multiple_of(3);
         for second in (0..300).rev() {
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_put_in_is_found_through_every_growth() {
+    fn entries_survive_resizing() {
         let mut memo = Memo::new();
         for key in 0..1_000 {
             assert_eq!(memo.get(key << 40), None);

@@ -65,13 +65,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_kernel_s_figures_are_understood() {
+    fn proc_status_fields_are_parsed() {
         assert_eq!(kibibytes("VmPeak: 9 kB\nVmRSS:\t  12 kB\n", "VmRSS:"), Some(12 * 1024));
         assert_eq!(kibibytes("", "VmRSS:"), None);
     }
 
     #[test]
-    fn the_groups_around_a_process_are_found() {
+    fn enclosing_cgroups_are_found() {
         let found = |listed| groups(listed).iter().map(|path| path.display().to_string()).collect::<Vec<_>>();
         assert_eq!(found("0::/a/b\n"), ["/sys/fs/cgroup/a/b", "/sys/fs/cgroup/a", "/sys/fs/cgroup"]);
         let first_version = "5:devices:/a\n4:cpu,memory:/b:c\n0::/\n";
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_group_still_allows_is_understood() {
+    fn remaining_cgroup_memory_is_computed() {
         let directory = std::env::temp_dir().join(format!("synod-memory-{}", std::process::id()));
         fs::create_dir_all(&directory).expect("a directory");
         let write = |file: &str, text: &str| fs::write(directory.join(file), text).expect("a file");

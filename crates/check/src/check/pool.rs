@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn values_are_found_among_others_or_not() {
+    fn number_among_reuses_known_ids_and_interns_new_values() {
         let pool = Pool::new();
         let numbers = ["a", "b", "c"].map(|value| pool.number(value));
         let among = |values: &[&'static str]| {

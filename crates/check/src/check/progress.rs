@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn what_grows_without_end_is_named() {
+    fn unbounded_growth_is_reported() {
         let counting = remark(&System::new([Ticking { counts: true }]));
         let (line, why) = counting.split_once('\n').expect("several lines");
         assert_eq!(line, "synod: still searching after 10 s: 201 states found, depth 201");
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn it_speaks_seldom_and_not_where_the_progress_is_shown() {
+    fn reports_back_off_and_are_disabled_if_the_caller_shows_progress() {
         let reporter = Reporter::new(&Options::default());
         let spoken: Vec<u64> = (0..1000).filter(|seconds| reporter.is_due(*seconds)).collect();
         assert_eq!(spoken, [10, 30, 90, 270, 810]);

@@ -200,7 +200,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rows_come_out_of_quads_as_they_went_in() {
+    fn rows_round_trip_through_quads() {
         let mut back = Row::from(vec![7]);
         for length in 0..20 {
             let words: Vec<Word> = (0..length).map(|word| Word::MAX - word).collect();

@@ -248,7 +248,7 @@ mod tests {
     use crate::system::Global;
 
     #[test]
-    fn what_was_spent_survives_packing() {
+    fn fault_counts_round_trip_through_packing() {
         let spent = Spent {
             stops: 1,
             crashes: 2,
@@ -268,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn rows_give_back_their_states() {
+    fn states_round_trip_through_rows() {
         let spent = Spent { crashes: 1, losses: 200, cuts: 3, ..Spent::default() };
         let large = 0x12_ffff;
         for (bits, ticks, last) in [(false, false, large), (false, true, large), (true, false, 0x1_ffff)] {

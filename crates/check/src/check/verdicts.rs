@@ -104,7 +104,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_full_cache_forgets_instead_of_growing() {
+    fn a_full_cache_evicts_instead_of_growing() {
         // Wide entries fill the table soon.
         let mut verdicts = Verdicts::new(1, VERDICTS << 14);
         for process in 0..1_000 {
@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn verdicts_are_kept_apart_through_every_growth() {
+    fn verdicts_survive_resizing() {
         let mut verdicts = Verdicts::new(2, 40);
         let expected =
             |number: u32, condition: usize| [None, Some(false), Some(true)][(number as usize + condition) % 3];

@@ -415,7 +415,7 @@ mod tests {
     }
 
     #[test]
-    fn what_several_threads_find_at_the_same_time_is_kept_once() {
+    fn concurrently_inserted_rows_are_stored_once() {
         const THREADS: usize = 4;
         let mut visited = Visited::new(THREADS, 5);
         let all = 60_000;

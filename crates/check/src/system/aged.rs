@@ -50,7 +50,7 @@ mod tests {
     }
 
     #[test]
-    fn each_message_keeps_its_age_while_others_come_and_go() {
+    fn ages_survive_insertion_and_removal() {
         let mut state = in_flight(&[('a', true), ('b', false), ('c', true)]);
         state.insert_message(1, 'n');
         assert!(state == in_flight(&[('a', true), ('n', false), ('b', false), ('c', true)]));
@@ -66,14 +66,14 @@ mod tests {
     }
 
     #[test]
-    fn each_message_keeps_its_age_in_another_order() {
+    fn ages_survive_sorting() {
         let mut state = in_flight(&[('c', true), ('a', false), ('b', false), ('a', true)]);
         state.sort_messages(Ord::cmp);
         assert!(state == in_flight(&[('a', true), ('a', false), ('b', false), ('c', true)]));
     }
 
     #[test]
-    fn as_many_messages_as_there_are_bits_are_in_flight_at_most() {
+    fn aged_messages_are_limited_to_the_width_of_the_bitmask() {
         let mut state = in_flight(&[('a', false); MESSAGES_MAX]);
         state.age_messages();
         assert_eq!(state.aged.among(0..MESSAGES_MAX), MESSAGES_MAX);

@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_caught_within_stays_caught_without() {
+    fn nested_calls_each_catch_their_own_panic() {
         let outside = caught(|| {
             assert_eq!(caught::<()>(|| panic!("inside")), Err("inside".to_string()));
             panic!("outside");

@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn what_takes_too_many_digits_is_not_rounded() {
+    fn an_overflowing_fraction_is_not_rounded() {
         let tiny = (1, 1 << 63);
         assert_eq!(mean(&[(tiny, 1), (tiny, 1)]), Some(tiny.into()));
         assert_eq!(mean(&[(tiny, 1), ((0, 1), 1)]), None);
@@ -127,7 +127,7 @@ mod tests {
 
     #[test]
     #[should_panic = "invalid probability 9/8"]
-    fn nothing_is_more_than_certain() {
+    fn a_probability_above_one_panics() {
         let _ = Probability::from((9, 8));
     }
 }

@@ -129,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn entries_stand_in_order_and_once_each() {
+    fn keys_are_sorted_and_unique() {
         let mut few: SmallMap<char, u8> = [('c', 3), ('a', 1), ('b', 2), ('a', 4)].into_iter().collect();
         assert_eq!(format!("{few:?}"), "{'a': 4, 'b': 2, 'c': 3}");
         assert_eq!((few.get(&'b'), few.get(&'d'), few.contains_key(&'c'), few.len()), (Some(&2), None, true, 3));

@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_value_is_left_as_it_is() {
+    fn unparsable_text_becomes_an_atom() {
         for text in ["", "7", "p0 → p1", "(1) and (2)", "(]", "}{", "don't (", "\"", "'", "a: b, c", "[, {"] {
             assert_eq!(Value::of(text), Value::atom(text), "{text}");
         }

@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_values_with_one_number_the_first_counts() {
+    fn the_first_value_for_a_number_wins() {
         let mut values = InOrder::default();
         values.insert(1, 'b');
         values.insert(1, 'c');
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_passed_over_is_not_waited_for() {
+    fn skipped_numbers_do_not_block_later_values() {
         let mut values = InOrder::default();
         for number in [1, 4, 5, 8] {
             values.insert(number, ());
@@ -111,7 +111,7 @@ mod tests {
         /// However values are shuffled and repeated, and whenever one looks: what was taken is a beginning of them all,
         /// and in the end it is all.
         #[test]
-        fn each_is_taken_once_and_in_order(
+        fn each_value_is_taken_once_and_in_order(
             (count, arrivals) in (1..40_u64).prop_flat_map(|count| {
                 let copies = proptest::collection::vec(0..count, 0..40);
                 let arrivals = copies.prop_map(move |copies| (0..count).chain(copies).collect::<Vec<_>>());

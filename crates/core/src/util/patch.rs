@@ -248,7 +248,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn a_map_says_no_more_than_what_has_changed() {
+    fn a_map_patch_contains_only_the_changed_entries() {
         let before =
             BTreeMap::from([(1, "a"), (2, "b"), (3, "c"), (5, "e")].map(|(key, value)| (key, value.to_string())));
         let mut now = before.clone();

@@ -58,7 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn every_order_comes_up() {
+    fn shuffle_produces_every_permutation() {
         let mut random = Random::new(1);
         let mut orders = std::collections::BTreeSet::new();
         for _ in 0..100 {

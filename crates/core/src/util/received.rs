@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn the_order_of_arrival_leaves_no_trace() {
+    fn the_set_does_not_depend_on_arrival_order() {
         let mut sorted = Received::default();
         let mut shuffled = Received::default();
         for sequence in 0..5 {

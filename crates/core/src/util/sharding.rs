@@ -84,7 +84,7 @@ mod tests {
 
     /// Figures 2.49 and 2.50.
     #[test]
-    fn a_server_that_fails_leaves_its_quarter_to_its_neighbour_where_remainders_move_three() {
+    fn removing_one_of_four_servers_moves_a_quarter_of_keys_but_modulo_hashing_three_quarters() {
         let mut ring = Ring::default();
         (0..4).for_each(|server| ring.add_at(server, [128 * server + 127]));
         ring.remove(&1);

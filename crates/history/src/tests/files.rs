@@ -78,7 +78,7 @@ fn a_history_is_the_same_in_every_format() {
 }
 
 #[test]
-fn whatever_is_ignored_is_counted() {
+fn ignored_input_is_counted() {
     let text = format!("{TABLE}\tat Client.java:7\n3 :invoke :write 1\n3 :fail :write 1\n:clock :info :skew 5\n");
     let ignored = read(text.as_bytes(), &Options::default()).expect("a history").ignored;
     let counts = Vec::from_iter(ignored.iter().map(|(what, ignored)| (*what, ignored.count, ignored.first_line)));

@@ -52,7 +52,7 @@ fn cases(seed: u64, rounds: u64) -> Vec<Case> {
 }
 
 #[test]
-fn what_is_proved_holds_in_tlc() {
+fn proved_claims_hold_in_tlc() {
     let (seed, rounds) = (setting("SYNOD_SEED"), setting("SYNOD_ROUNDS"));
     let cases = cases(seed.unwrap_or(0), rounds.unwrap_or(QUICK_ROUNDS));
     let outcomes = cases.chunks(CASES_PER_TLC_RUN).flat_map(claims::evaluate);

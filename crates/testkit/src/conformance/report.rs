@@ -205,7 +205,7 @@ mod tests {
     use crate::conformance::value::*;
 
     #[test]
-    fn only_what_differs_is_shown() {
+    fn only_differences_are_shown() {
         let vote = |ballot: i64| record([("ballot", number(ballot)), ("value", string("x"))]);
         let state = |ballot, sent: &[i64]| {
             let messages = set(sent.iter().map(|message| number(*message)));

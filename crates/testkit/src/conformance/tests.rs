@@ -71,7 +71,7 @@ fn have_all_delivered(view: Seen<'_>) -> bool {
 }
 
 #[test]
-fn what_the_spec_allows_is_counted() {
+fn allowed_states_and_steps_are_counted() {
     let report = held(system(3), state).explore();
     report.is_not_refused();
     // Before the broadcast, and afterwards: none of the two others has delivered it, either, or both.
@@ -109,7 +109,7 @@ fn a_refused_step_is_explained() {
 }
 
 #[test]
-fn of_all_refused_steps_a_nearest_one_is_shown() {
+fn a_refused_step_is_shown_with_a_shortest_run() {
     let report = state_with("crashed", set([number(1)]), have_all_delivered).explore();
     let refusal = report.refusal.as_ref().expect("it is refused");
     assert!(refusal.step.starts_with("step 3: "), "{report}");
@@ -140,7 +140,7 @@ fn a_constant_that_the_spec_does_not_have_is_an_error() {
 }
 
 #[test]
-fn states_in_between_are_judged() {
+fn intermediate_states_are_checked() {
     let plain = held(system(3), state).explore();
     let halting = held(system(3), state).between(|step| vec![step.before().clone(), step.after().clone()]).explore();
     assert_eq!((plain.mapped, plain.pairs, plain.unchanged), (halting.mapped, halting.pairs, halting.unchanged));
@@ -154,7 +154,7 @@ fn states_in_between_are_judged() {
 
 #[test]
 #[should_panic = "must not span more than 3 states"]
-fn more_than_three_states_in_between_are_an_error() {
+fn more_than_three_intermediate_states_are_an_error() {
     held(system(3), state).between(|step| vec![step.before().clone(); 4]).explore();
 }
 

@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_set_is_what_was_put_into_it() {
+    fn a_set_contains_exactly_the_inserted_states() {
         for count in [1, 63, 64, 65, 200] {
             let mut bits = Bits::none(count);
             let every_third = || (0..count as State).step_by(3);

@@ -67,7 +67,7 @@ mod tests {
     use crate::check::rows::{Row, Word};
 
     #[test]
-    fn numbers_and_places_belong_together() {
+    fn row_numbers_and_offsets_round_trip() {
         let mut visited = Visited::new(1, 0);
         let row = |number: u32| Row::from(vec![number as Word; 1 + number as usize * 7 % 150]);
         let count = 30_000;

@@ -291,7 +291,7 @@ fn renumbered(graph: &Sketch, dice: &mut Dice) -> (Sketch, Vec<State>) {
 }
 
 #[test]
-fn random_graphs_whatever_the_numbers_of_their_states() {
+fn results_on_random_graphs_do_not_depend_on_state_numbering() {
     let mut dice = Dice(Random::new(0x5EED_1234_ABCD_0001));
     let mut verdicts = [0; 6];
     let mut longest = 0;
@@ -321,7 +321,7 @@ fn random_graphs_whatever_the_numbers_of_their_states() {
 }
 
 #[test]
-fn strong_fairness_takes_states_away_until_what_is_left_is_fair() {
+fn strong_fairness_removes_states_until_the_rest_is_fair() {
     // 0 ⇄ 1 ⇄ 2, and a strongly fair step leads from 2 to 3, another from 1 to 3. Going in circles through 2 is unfair,
     // so 2 is avoided; then going through 1 is; what is left is 0, where the run may stay.
     let strong = |action| Some(Promise { action, strong: true, by_data: false });
@@ -408,7 +408,7 @@ fn with_scheduler(graph: &Sketch, goal: &Bits, mut number: usize) -> (Probabilit
 }
 
 #[test]
-fn no_scheduler_does_worse_than_the_odds_and_one_does_as_badly() {
+fn the_probability_is_the_minimum_over_all_schedulers() {
     let mut dice = Dice(Random::new(0x5EED_1234_ABCD_0003));
     let (mut between, mut longest) = (0, 0);
     for _ in 0..1_000 {
@@ -430,7 +430,7 @@ fn no_scheduler_does_worse_than_the_odds_and_one_does_as_badly() {
 }
 
 #[test]
-fn runs_that_go_round_or_are_cut_off_before_the_goal_have_no_odds() {
+fn a_cycle_or_truncation_before_the_goal_leaves_the_probability_undecided() {
     let goal = set(3, 0b100);
     let odds = |first: Vec<Arrow>, second: Vec<Arrow>| {
         Odds::of(&mut Sketch::new(0, vec![first, second, vec![(0, None, Some(0))]]), &goal).map(|odds| odds.probability)

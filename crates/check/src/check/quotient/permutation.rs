@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn swaps_amount_to_the_permutation() {
+    fn swaps_compose_to_the_permutation() {
         for permutation in Members::new(5, &[vec![0, 1, 2, 3, 4]]).all() {
             let mut now: Vec<usize> = (0..5).collect();
             for (one, other) in permutation.swaps() {
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_drawn_moves_somebody_and_reaches_everything() {
+    fn draws_cover_every_permutation_except_the_identity() {
         let members = Members::new(5, &[vec![0, 1, 2], vec![3, 4]]);
         let mut draws = Random::new(0);
         let drawn: HashSet<_> = (0..500).map(|_| members.draw(&mut draws).to).collect();

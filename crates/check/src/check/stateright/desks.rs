@@ -31,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_thread_finds_what_it_left() {
+    fn each_thread_keeps_its_own_value() {
         let desks = Desks::new();
         std::thread::scope(|scope| {
             for number in 0..4 {

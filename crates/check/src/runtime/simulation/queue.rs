@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_first_in_time_comes_first_and_equals_in_their_order() {
+    fn items_pop_in_time_order_and_ties_in_insertion_order() {
         let mut queue = Queue::new();
         for (time, thing) in [(5, 'a'), (3, 'b'), (5, 'c'), (0, 'd'), (3, 'e')] {
             queue.push(time, thing);

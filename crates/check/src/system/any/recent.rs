@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_asked_lately_is_not_asked_again() {
+    fn recent_results_are_not_recomputed() {
         let recent = Recent::new();
         let asked = Mutex::new(Vec::new());
         let square = |number: u64| {
@@ -56,7 +56,7 @@ mod tests {
     }
 
     #[test]
-    fn more_is_asked_than_there_is_room_for() {
+    fn the_cache_stays_within_its_capacity() {
         let recent = Recent::new();
         for number in 0..3 * ROOM {
             assert_eq!(recent.answer(number, |number| number + 1), number + 1);

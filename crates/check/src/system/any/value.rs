@@ -166,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_are_equal_only_where_their_types_are() {
+    fn values_of_different_types_are_unequal() {
         let [one, same, other]: [Value; 3] = [Arc::new(1_u8), Arc::new(1_u8), Arc::new(2_u8)];
         let wider: Value = Arc::new(1_u16);
         assert!(*one == *same && *one != *other && *one != *wider);

@@ -80,7 +80,7 @@ mod tests {
     const SQUARE: Rect = Rect { left: 10.0, top: 10.0, width: 10.0, height: 10.0 };
 
     #[test]
-    fn lines_through_and_past() {
+    fn only_lines_through_the_interior_cross_a_rectangle() {
         let crossed = |a: (f64, f64), b: (f64, f64)| SQUARE.is_crossed(point(a.0, a.1), point(b.0, b.1));
         assert!(crossed((0.0, 15.0), (30.0, 15.0)));
         assert!(crossed((0.0, 0.0), (30.0, 30.0)));

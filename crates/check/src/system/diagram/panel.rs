@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn verdicts_are_told_apart() {
+    fn verdict_lines_are_classified() {
         let lines = [
             ("always agreement: holds here", Verdict::Good),
             ("finally delivered: everywhere: holds here", Verdict::Good),

@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn breaks_are_at_spaces_before_marks_before_anywhere() {
+    fn wrapping_prefers_spaces_then_punctuation() {
         assert_eq!(wrapped("one two three", 8), ["one two", "three"]);
         assert_eq!(wrapped("one two", 7), ["one two"]);
         assert_eq!(wrapped("Some(Value(1))", 9), ["Some(", "Value(1))"]);

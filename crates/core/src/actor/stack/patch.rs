@@ -75,7 +75,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_stack_changes_part_by_part(
+        fn a_patch_reproduces_the_storage_of_a_stack(
             maps in any::<[Option<BTreeMap<bool, u8>>; 2]>(),
             numbers in any::<[Option<u64>; 2]>(),
         ) {
@@ -89,7 +89,7 @@ mod tests {
         }
 
         #[test]
-        fn what_instances_have_saved_changes_likewise(
+        fn a_patch_reproduces_the_storage_of_instances(
             before in proptest::collection::btree_map(0..20u8, 0..3u8, 0..20),
             changes in proptest::collection::vec((0..20u8, proptest::option::of(0..3u8)), 0..20),
         ) {

@@ -138,7 +138,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     #[test]
-    fn what_json_cannot_say_is_packed_and_read_again() {
+    fn values_that_json_cannot_represent_round_trip_when_packed() {
         let map = BTreeMap::from([((1u8, 2u8), "x".to_string())]);
         assert!(serde_json::to_string(&map).is_err());
         let written = serde_json::to_string(&pack(&map)).unwrap();

@@ -123,7 +123,7 @@ mod tests {
     use crate::quorum::majority;
 
     #[test]
-    fn refuses_a_third_of_liars() {
+    fn refuses_a_third_of_byzantine_processes() {
         assert_eq!(Byzantine::new(3, 1), Err(QuorumError::TooManyFaulty { faulty: 1, processes: 3, share: 3 }));
         assert_eq!(Byzantine::new(4, 1).map(|quorums| quorums.faulty()), Ok(1));
         assert_eq!(
@@ -133,13 +133,13 @@ mod tests {
     }
 
     #[test]
-    fn masking_refuses_a_quarter_of_liars() {
+    fn masking_refuses_a_quarter_of_byzantine_processes() {
         assert_eq!(Byzantine::masking(8, 2), Err(QuorumError::TooManyFaulty { faulty: 2, processes: 8, share: 4 }));
         assert!(Byzantine::masking(9, 2).is_ok());
     }
 
     #[test]
-    fn refuses_numbers_beyond_all_bounds() {
+    fn refuses_out_of_range_sizes_and_fault_counts() {
         assert_eq!(Byzantine::new(0, 0), Err(QuorumError::Size { processes: 0 }));
         assert_eq!(Byzantine::masking(65, 1), Err(QuorumError::Size { processes: 65 }));
         assert!(Byzantine::new(64, usize::MAX).is_err());
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn where_nobody_lies_a_majority_is_enough() {
+    fn without_byzantine_processes_a_majority_is_enough() {
         for processes in 1..=ProcessSet::LIMIT {
             assert_eq!(byzantine_quorum(processes, 0), majority(processes));
             assert_eq!(masking_quorum(processes, 0), majority(processes));

@@ -125,13 +125,13 @@ mod tests {
     }
 
     #[test]
-    fn refuses_quorums_that_do_not_meet() {
+    fn refuses_disjoint_quorums() {
         let configuration = Configuration::new(3, [set([0]), set([2])], [set([0, 2]), set([0, 1])]);
         assert_eq!(configuration, Err(QuorumError::Disjoint { read: set([2]), write: set([0, 1]) }));
     }
 
     #[test]
-    fn refuses_the_empty_quorum_which_meets_none() {
+    fn refuses_the_empty_quorum() {
         let configuration = Configuration::new(3, [set([])], [set([0, 1, 2])]);
         assert_eq!(configuration, Err(QuorumError::Disjoint { read: set([]), write: set([0, 1, 2]) }));
     }
@@ -148,7 +148,7 @@ mod tests {
     /// Every configuration of up to two read and two write quorums over three processes: each is either refused or
     /// obeys the laws of [`Quorums`].
     #[test]
-    fn what_is_not_refused_is_a_quorum_system() {
+    fn every_accepted_configuration_is_a_quorum_system() {
         let sets = |[a, b]: [u64; 2]| [a, b].map(ProcessSet::from_bits);
         let choices = || (0..8).flat_map(|a| (a..8).map(move |b| sets([a, b])));
         let mut built = 0;

@@ -94,14 +94,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn refuses_thresholds_that_leave_quorums_apart() {
+    fn refuses_thresholds_that_allow_disjoint_quorums() {
         assert_eq!(ReadWrite::new(4, 2, 2), Err(QuorumError::Apart { read: 2, write: 2, processes: 4 }));
         assert_eq!(ReadWrite::new(3, 0, 3), Err(QuorumError::Apart { read: 0, write: 3, processes: 3 }));
         assert!(ReadWrite::new(4, 2, 3).is_ok());
     }
 
     #[test]
-    fn refuses_thresholds_that_nobody_reaches() {
+    fn refuses_thresholds_above_the_cluster_size() {
         let error = ReadWrite::new(3, 1, usize::MAX).unwrap_err();
         assert_eq!(
             error,

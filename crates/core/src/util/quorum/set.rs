@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn members_are_what_was_inserted_and_not_removed() {
+    fn insert_and_remove_update_membership() {
         let mut answered = ProcessSet::new();
         assert!(answered.is_empty());
         assert!(answered.insert(Id::from(5)));

@@ -147,7 +147,7 @@ fn time_runs_downwards() {
 }
 
 #[test]
-fn it_is_well_formed() {
+fn the_svg_is_well_formed() {
     for trace in traces() {
         let svg = svg(&trace);
         xml::check(&svg).unwrap_or_else(|error| panic!("{error}\n{svg}"));
@@ -177,7 +177,7 @@ fn every_text_is_there_and_escaped() {
 }
 
 #[test]
-fn it_stands_alone() {
+fn the_svg_is_self_contained() {
     let svg = svg(&sample::consensus());
     assert!(svg.starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\""));
     let foreign = ["<script", "href", "url(", "<style", " id=", " class=", "@import", "<foreignObject"];
@@ -186,7 +186,7 @@ fn it_stands_alone() {
 }
 
 #[test]
-fn a_crashed_process_is_drawn_so_until_it_recovers() {
+fn a_crashed_process_is_drawn_as_down_until_it_recovers() {
     let layout = Layout::of(&sample::consensus());
     let of_p2 = layout.lifelines.iter().filter(|stretch| stretch.process == 2);
     let standing: Vec<Standing> = of_p2.clone().map(|stretch| stretch.standing).collect();
@@ -197,7 +197,7 @@ fn a_crashed_process_is_drawn_so_until_it_recovers() {
 }
 
 #[test]
-fn a_line_stays_as_its_last_change_left_it() {
+fn a_lifeline_ends_in_the_last_status_of_its_process() {
     let layout = Layout::of(&sample::broadcast());
     let last = |process| layout.lifelines.iter().rfind(|it| it.process == process).unwrap().standing;
     assert_eq!([last(0), last(1), last(2)], [Standing::Down, Standing::Up, Standing::Up]);
@@ -207,14 +207,14 @@ fn a_line_stays_as_its_last_change_left_it() {
 }
 
 #[test]
-fn nothing_in_the_way_leaves_the_way_straight() {
+fn unobstructed_arrows_are_straight() {
     let layout = Layout::of(&sample::broadcast());
     let delivered = layout.arrows.iter().filter(|arrow| arrow.fate == Fate::Delivered);
     assert!(delivered.clone().count() == 2 && delivered.clone().all(|arrow| arrow.way.len() == 2));
 }
 
 #[test]
-fn what_is_sent_and_what_stays_in_flight_is_told() {
+fn sent_and_in_flight_messages_are_labeled() {
     let layout = Layout::of(&sample::broadcast());
     assert_eq!(
         sentences(&layout, Style::Aside),
@@ -233,7 +233,7 @@ fn what_is_sent_and_what_stays_in_flight_is_told() {
 }
 
 #[test]
-fn a_run_for_ever_has_a_bracket_between_its_rows() {
+fn an_infinite_run_has_a_bracket_around_its_cycle() {
     let layout = Layout::of(&sample::lies());
     let (last, first) = layout.bracket.expect("it repeats itself");
     assert_eq!((row_of(&layout, last.y), row_of(&layout, first.y)), (10, 7));
@@ -242,7 +242,7 @@ fn a_run_for_ever_has_a_bracket_between_its_rows() {
 }
 
 #[test]
-fn a_mark_says_what_its_sentence_does_not() {
+fn a_mark_missing_from_the_sentence_gets_its_own_line() {
     let mut trace = sample::broadcast();
     trace.steps[1].text = "something arrives".to_string();
     let layout = Layout::of(&trace);
@@ -251,7 +251,7 @@ fn a_mark_says_what_its_sentence_does_not() {
 }
 
 #[test]
-fn a_trace_that_makes_no_sense_is_drawn_all_the_same() {
+fn an_inconsistent_trace_is_still_drawn() {
     let message = "?".to_string();
     let arrival = Mark::Arrival { from: 5, sent_in: Some(9), message: message.clone() };
     let marks = vec![arrival, Mark::Request(message.clone()), Mark::Recovery, Mark::Crash];

@@ -103,7 +103,7 @@ fn check_text(text: &str) -> Result<(), String> {
 }
 
 #[test]
-fn the_check_refuses_what_is_wrong() {
+fn malformed_xml_is_rejected() {
     assert_eq!(check("<a b=\"c\"><d/>e &amp; f</a>"), Ok(()));
     let wrong = ["<a>", "<a></b>", "<a/><b>", "<a b=c></a>", "<a>x & y</a>", "<a></a>x", "<a b=\"1\" b=\"2\"></a>"];
     assert!(wrong.iter().all(|xml| check(xml).is_err()));
