@@ -30,10 +30,10 @@ impl fmt::Display for Difference {
     }
 }
 
-/// What stands for something that is not there.
+/// The placeholder for a missing value.
 const NOTHING: &str = "nothing";
 
-/// What differs first between what was recorded and what came, with both.
+/// Returns the first output that differs, with its recorded and replayed values.
 pub(super) fn between<S>(
     recorded: &Out<Box<RawValue>, Box<RawValue>, Box<RawValue>>,
     came: &Out<String, String, String>,
@@ -68,7 +68,7 @@ fn message(to: usize, number: u64, text: &str) -> String {
     format!("{text} to {to} as number {number}")
 }
 
-/// The first place at which two lists differ.
+/// Returns the first index at which two lists differ, with both items.
 fn items(
     name: &str,
     recorded: impl Iterator<Item = String>,

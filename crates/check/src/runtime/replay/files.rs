@@ -8,7 +8,7 @@ use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 
-/// A line, whose values are not understood yet.
+/// A line whose values are not deserialized yet.
 pub(super) type Raw = Line<Box<RawValue>, Box<RawValue>, Box<RawValue>, Box<RawValue>>;
 
 /// The recordings of some or all nodes of a cluster.
@@ -96,14 +96,14 @@ impl Life {
         self.parts.first().is_some_and(|(_, head)| head.line == 0)
     }
 
-    /// Its lines, up to one that was cut off by a crash.
+    /// Returns its lines, without a last one that a crash truncated.
     pub(super) fn lines(&self) -> Lines<'_> {
         let next = self.parts.first().map_or(0, |(_, head)| head.line);
         Lines { parts: self.parts.iter(), reading: None, next }
     }
 }
 
-/// Reads the lines of a life.
+/// Reads the lines of one incarnation.
 pub(super) struct Lines<'l> {
     parts: std::slice::Iter<'l, (PathBuf, Head)>,
     reading: Option<Reading>,
@@ -118,7 +118,7 @@ struct Reading {
 }
 
 impl Lines<'_> {
-    /// The next line and where it is; none after the last.
+    /// Returns the next line and its location, or `None` after the last.
     pub fn next(&mut self) -> Result<Option<(Place, Raw)>, Error> {
         loop {
             let Some(reading) = &mut self.reading else {
@@ -135,7 +135,7 @@ impl Lines<'_> {
             };
             let place = reading.place.clone();
             let Some(whole) = text.strip_suffix('\n') else {
-                // A crash has cut the last line of the last part; after any other there is more.
+                // A crash may truncate only the last line of the last part.
                 if self.parts.len() == 0 {
                     self.reading = None;
                     return Ok(None);
@@ -164,7 +164,7 @@ impl Reading {
         Ok(Reading { text: BufReader::new(opened), place: Place { file: file.to_path_buf(), line: 0 } })
     }
 
-    /// The next line with its end, if it has one.
+    /// Returns the next line, including its terminator if it has one.
     fn line(&mut self) -> Result<Option<String>, Error> {
         let mut bytes = Vec::new();
         let length = self.text.read_until(b'\n', &mut bytes).map_err(|error| unreadable(&self.place.file, &error))?;
@@ -175,7 +175,7 @@ impl Reading {
     }
 }
 
-/// The files that a path stands for.
+/// Returns `path` itself, or the `.ndjson` files in it if it is a directory.
 fn files(path: &Path) -> Result<Vec<PathBuf>, Error> {
     if !path.is_dir() {
         return Ok(vec![path.to_path_buf()]);
@@ -199,7 +199,7 @@ fn head(file: &Path) -> Result<Head, Error> {
         Err(Error::Line { reason, .. }) => return Err(no_record(reason)),
         Err(error) => return Err(error),
     };
-    // Of another version nothing is known but where its number stands.
+    // Only the `record` field, which holds the version, is the same in all format versions.
     let version = serde_json::from_str::<serde_json::Value>(&first).ok().and_then(|head| head.get("record")?.as_u64());
     match version {
         Some(version) if version != u64::from(FORMAT) => Err(Error::OtherFormat { file: file.to_path_buf(), version }),

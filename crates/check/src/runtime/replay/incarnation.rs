@@ -14,14 +14,14 @@ use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 use stateright::actor::Id;
 
-/// How many processes a record is believed to be about. What an actor tells all others would fill the memory otherwise,
-/// and may take time that grows with their square.
+/// The maximum number of processes accepted from a recording. With more, an actor's broadcast could exhaust memory, and
+/// may take quadratic time.
 const MOST_PROCESSES: usize = 1 << 10;
 
-/// What came out, as it is recorded.
+/// The recorded outputs of a step.
 pub(super) type RawOut = Out<Box<RawValue>, Box<RawValue>, Box<RawValue>>;
 
-/// Why a life is not read to its end.
+/// Why the replay of an incarnation stops early.
 pub(super) enum Stop {
     Error(Error),
     Difference(Box<Difference>),
@@ -33,7 +33,7 @@ impl From<Error> for Stop {
     }
 }
 
-/// What is recorded of a step besides its input.
+/// The recorded data of a step, apart from its input.
 #[derive(Clone, Copy)]
 pub(super) struct Recorded<'r> {
     pub place: &'r Place,
@@ -42,11 +42,11 @@ pub(super) struct Recorded<'r> {
     pub packed: bool,
 }
 
-/// A life of a process that is run again.
+/// An incarnation that is being replayed.
 pub(super) struct Living<A: Module> {
-    /// None once it is over.
+    /// `None` once the incarnation has ended.
     core: Option<Core<A>>,
-    /// What must be the same.
+    /// Which outputs must match the recording.
     comparison: Comparison<A::Storage>,
     /// The number of the next message that it sends.
     sent: u64,
@@ -58,12 +58,12 @@ pub(super) struct Living<A: Module> {
     pub released: Option<A::Storage>,
     /// The durable value after all batches that have ended.
     pub committed: Option<A::Storage>,
-    /// What was saved last.
+    /// The last saved value.
     latest: Option<A::Storage>,
 }
 
 impl<A: Runnable> Living<A> {
-    /// Starts the process as it was started. An actor that cannot be made has failed at its start.
+    /// Starts the process as recorded. A panic while constructing the actor counts as a failed start.
     pub fn start(
         actor: impl FnOnce() -> A,
         id: usize,
@@ -86,7 +86,7 @@ impl<A: Runnable> Living<A> {
         Ok((living, act))
     }
 
-    /// Handles what was handled.
+    /// Replays one recorded input.
     pub fn step(
         &mut self,
         input: &In<Box<RawValue>, Box<RawValue>>,
@@ -107,7 +107,7 @@ impl<A: Runnable> Living<A> {
         Ok(effects.map(|effects| self.take(place, Some(heard), effects)))
     }
 
-    /// From now on there are so many processes.
+    /// Raises the number of processes to `processes`.
     pub fn admit(&mut self, processes: usize, place: &Place) -> Result<(), Stop> {
         let Some(core) = &mut self.core else {
             return Err(wrong(place, "invalid recording: event after the node stopped"));
@@ -143,7 +143,7 @@ impl<A: Runnable> Living<A> {
         self.core.is_none()
     }
 
-    /// Compares what came out with what is recorded. Both may be that the process failed: then it is over.
+    /// Compares the replayed outputs with the recorded ones. If both are failures, the incarnation ends.
     fn compare(
         &mut self,
         input: &str,
@@ -172,7 +172,7 @@ impl<A: Runnable> Living<A> {
         }
     }
 
-    /// What has changed, if that is what the record says.
+    /// Returns the change to the saved value, if the step was recorded as a change.
     fn changed(&self, effects: &Effects<A>, recorded: &RawOut, place: &Place) -> Result<Option<String>, Stop> {
         if recorded.changed.is_none() {
             return Ok(None);
@@ -194,16 +194,16 @@ impl<A: Runnable> Living<A> {
     }
 }
 
-/// An input that is understood.
+/// A decoded input.
 struct Heard<A: Module> {
     input: InputOf<A>,
-    /// Of a message: the sender's life, and its number in it.
+    /// For a message: the sender's incarnation, and the sequence number within it.
     origin: Option<(u64, u64)>,
-    /// Of a choice: its key, and the place of the value.
+    /// For a choice: its key, and the index of the value.
     pick: Option<(String, usize)>,
 }
 
-/// Understands an input; of a timer or a choice it must be one that is there.
+/// Decodes an input. A timer must be armed, and a choice must be pending.
 fn heard<A: Runnable>(
     core: &Core<A>,
     input: &In<Box<RawValue>, Box<RawValue>>,
@@ -250,7 +250,7 @@ fn believed(processes: usize, place: &Place) -> Result<(), Stop> {
     }
 }
 
-/// What an input is called.
+/// Describes an input for error messages.
 fn told(input: &In<Box<RawValue>, Box<RawValue>>) -> String {
     match input {
         In::Request(request) => format!("request {}", request.get()),
@@ -271,7 +271,7 @@ pub(super) fn wrong(place: &Place, reason: &str) -> Stop {
     Error::Line { place: place.clone(), reason: reason.to_string() }.into()
 }
 
-/// Why a process did not come back from a step, if it did not.
+/// Converts a step's panic or contract violation to a message.
 fn outcome<T>(step: Result<Result<T, Misuse>, String>) -> Result<T, String> {
     match step {
         Ok(outcome) => outcome.map_err(|misuse| format!("a contract violation: {misuse}")),

@@ -122,10 +122,10 @@ pub fn merge<A: Module>(histories: &[History<A>]) -> Result<Merged<A>, Unmerged>
     }
 }
 
-/// How many nodes whose records are missing are named; of more it is said how many they are.
+/// The maximum number of nodes with missing recordings that are listed by ID. Above it, only their count is shown.
 const NAMED: usize = 8;
 
-/// Whether all nodes are there, from their beginning.
+/// Checks that every node has a recording, from its first start.
 fn complete<A: Module>(histories: &[History<A>]) -> Result<(), Unmerged> {
     let incomplete = |text: String| Err(Unmerged::Incomplete(text));
     let mut lives = histories.iter().flat_map(|history| &history.lives);
@@ -166,10 +166,10 @@ fn complete<A: Module>(histories: &[History<A>]) -> Result<(), Unmerged> {
     Ok(())
 }
 
-/// A message by its sender, the sender's life, and its number in it.
+/// Identifies a message: its sender, the sender's incarnation, and the sequence number within it.
 type Name = (usize, u64, u64);
 
-/// How many batches of each life have happened, by node and life.
+/// The number of batches that took effect, by node and incarnation.
 struct Happened(BTreeMap<(usize, u64), u64>);
 
 impl Happened {
@@ -180,7 +180,7 @@ impl Happened {
                 sent.insert((history.node, past.incarnation, number), (*to, message, act.batch));
             }
         }
-        // The last batch of each life of which somebody got a message, and where.
+        // For each incarnation, the last batch from which a message was received, and the receiving step.
         let mut got = BTreeMap::<(usize, u64), (u64, &Act<A>)>::new();
         for (history, _, act) in acts(histories) {
             let Some((name, message)) = received(act) else { continue };
@@ -216,7 +216,7 @@ impl Happened {
         Ok(Happened(happened))
     }
 
-    /// The steps of a node that have happened. A life whose start has not is passed over: the node stayed down.
+    /// Returns a node's steps that took effect. An incarnation whose start did not is skipped: the node stayed down.
     fn queue<'h, A: Module>(&self, history: &'h History<A>) -> Queue<'h, A> {
         let in_life = |past: &'h Past<A>| {
             let batches = self.0[&(history.node, past.incarnation)];
@@ -227,7 +227,7 @@ impl Happened {
     }
 }
 
-/// How many batches of a life have happened, given the last of which somebody got a message.
+/// Returns how many of an incarnation's batches took effect, given the last one from which a message was received.
 fn batches<A: Module>(past: &Past<A>, got: Option<&(u64, &Act<A>)>) -> Result<u64, Unmerged> {
     let certain = match past.last {
         LastBatch::Durable | LastBatch::Open => past.released + 1,
@@ -268,12 +268,12 @@ struct Merge<'h, A: Module> {
     origins: Vec<Option<Origin>>,
     requests: Vec<Vec<A::Request>>,
     crashes: usize,
-    /// What was sent so far.
+    /// The messages sent so far.
     sent: BTreeMap<Name, Origin>,
     queues: Vec<Queue<'h, A>>,
 }
 
-/// What a node has done, and how far that is merged.
+/// A node's steps, and how many of them are merged.
 struct Queue<'h, A: Module> {
     node: usize,
     acts: Vec<(u64, &'h Act<A>)>,
@@ -282,7 +282,7 @@ struct Queue<'h, A: Module> {
 }
 
 impl<A: Module> Merge<'_, A> {
-    /// Takes a step of each node that does not wait for the others, so that they keep pace; tells whether any went on.
+    /// Takes one step of each node that is not blocked, so that nodes keep pace. Returns whether any advanced.
     fn advance(&mut self) -> bool {
         let mut went_on = false;
         for place in 0..self.queues.len() {
@@ -300,7 +300,7 @@ impl<A: Module> Merge<'_, A> {
         went_on
     }
 
-    /// Whether it receives a message that is not sent yet.
+    /// Returns whether `act` receives a message that has not been sent yet.
     fn waits(&self, act: &Act<A>) -> bool {
         received(act).is_some_and(|(name, _)| !self.sent.contains_key(&name))
     }

@@ -110,21 +110,21 @@ struct Player<'h, A: Module, F> {
     actor: F,
     comparison: Comparison<A::Storage>,
     steps: u64,
-    /// What the life before has left.
+    /// The storage that the previous incarnation left.
     kept: Option<Kept<A::Storage>>,
     history: Option<&'h mut History<A>>,
 }
 
-/// What a life leaves to the next.
+/// The storage that an incarnation leaves to the next.
 struct Kept<S> {
     incarnation: u64,
-    /// What is durable when the batches are that are known to be released.
+    /// The durable value after the batches that are known to be released.
     released: Option<S>,
-    /// What is durable when one batch more is, if that may be so.
+    /// The durable value after one more batch, if that batch may have been committed.
     open: Option<Option<S>>,
 }
 
-/// What is recorded of a start.
+/// The recorded data of a start.
 struct Started<'r> {
     processes: usize,
     storage: Option<&'r RawValue>,
@@ -181,7 +181,7 @@ impl<A: Runnable, F: Fn(usize) -> A> Player<'_, A, F> {
         Ok(living)
     }
 
-    /// What became of the last batch of the life before, by what the node found when it started again.
+    /// Infers the fate of the previous incarnation's last batch from the storage that the node found at its restart.
     fn last_batch(
         &mut self,
         incarnation: u64,
@@ -228,7 +228,7 @@ impl<A: Runnable, F: Fn(usize) -> A> Player<'_, A, F> {
         Ok(())
     }
 
-    /// Its record has come to its end.
+    /// Finishes an incarnation at the end of its recording.
     fn leave(&mut self, life: &Life, living: Living<A>) {
         let open = living.at_commit;
         if let Some(past) = self.past() {

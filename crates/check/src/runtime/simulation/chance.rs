@@ -18,7 +18,7 @@ impl Chance {
         Chance((rate * 4_294_967_296.0) as u64)
     }
 
-    /// Whether 32 random bits are among those that it stands for.
+    /// Returns whether the event occurs, given 32 random bits.
     #[inline]
     pub fn takes(self, bits: u32) -> bool {
         u64::from(bits) < self.0
@@ -43,7 +43,7 @@ impl Span {
         Span { least, width: nanoseconds(range.end).saturating_sub(least) }
     }
 
-    /// The moment of the span that 32 random bits stand for.
+    /// Maps 32 random bits to a time within the span.
     #[inline]
     pub fn at(self, bits: u32) -> u64 {
         self.least + ((u128::from(self.width) * u128::from(bits)) >> 32) as u64

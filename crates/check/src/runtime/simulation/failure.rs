@@ -9,7 +9,7 @@ use crate::system::{
 use stateright::Model;
 use std::fmt;
 
-/// How many steps are tried in all before what is left counts as small.
+/// The total number of steps that shrinking may try.
 const EFFORT: usize = 2_000_000;
 
 /// A simulated run that violates a property.
@@ -48,7 +48,7 @@ pub struct Shrunk {
 
 impl<A: Module, H: Data> Failure<A, H> {
     pub(super) fn new(simulation: &Simulation<A, H>, property: &'static str, run: Run<H>, before: Summary) -> Self {
-        // The property may have fallen in a commit, after the last event.
+        // The violation may have occurred in a commit, after the last event.
         let record = simulation.record(run.seed, run.events + 1);
         let with_place = |message: &String| last_panic().filter(|last| last.ends_with(message));
         let panic = run.panic.as_ref().map(|message| with_place(message).unwrap_or(message.clone()));
@@ -105,8 +105,7 @@ impl<A: Module, H: Data> Failure<A, H> {
         Shrunk { property: self.property, from: self.steps.len(), trace }
     }
 
-    /// The trace of a run that violates the property. A panic of a property stands at its end, as one of a handler
-    /// does.
+    /// Returns the trace of a violating run. A property's panic is appended at the end, like a handler's.
     fn trace(&self, steps: &[Action<A>]) -> Trace {
         let system = self.system_for(steps);
         let mut trace = system.trace(steps);
@@ -121,8 +120,8 @@ impl<A: Module, H: Data> Failure<A, H> {
         trace
     }
 
-    /// The run without as many chunks of this length as can be spared, if any can. The last are tried first: what
-    /// depends on others goes before them.
+    /// Removes as many chunks of this length as possible, or returns `None` if none can be removed. Later chunks are
+    /// tried first, so that steps are removed before those that they depend on.
     fn without_some(&self, steps: &[Action<A>], chunk: usize, effort: &mut usize) -> Option<Vec<Action<A>>> {
         let mut current = steps.to_vec();
         let mut end = current.len();
@@ -141,7 +140,7 @@ impl<A: Module, H: Data> Failure<A, H> {
         spared.then_some(current)
     }
 
-    /// The run without two steps, where both can be spared but neither alone: a crash and its recovery.
+    /// Removes two steps that can only be removed together, such as a crash and its recovery.
     fn without_two(&self, steps: &[Action<A>], effort: &mut usize) -> Option<Vec<Action<A>>> {
         let pairs = (0..steps.len()).flat_map(|second| (0..second).map(move |first| (first, second)));
         for (first, second) in pairs {
@@ -161,8 +160,7 @@ impl<A: Module, H: Data> Failure<A, H> {
         if self.unscripted { scripted(&self.system, steps) } else { self.system.clone() }
     }
 
-    /// Takes those of the steps that are enabled when their turn comes, up to the first state in which the property
-    /// falls.
+    /// Replays `steps`, skipping those that are not enabled, up to the first state that violates the property.
     fn attempt(&self, steps: &[Action<A>], effort: &mut usize) -> Option<Vec<Action<A>>> {
         let system = self.system_for(steps);
         let property = system.properties().iter().find(|property| property.name == self.property);
@@ -195,7 +193,7 @@ impl<A: Module, H: Data> Failure<A, H> {
     }
 }
 
-/// Cheaply, whether a step is worth a closer look.
+/// A cheap filter: returns `false` only if the step is certainly disabled.
 fn may_be_enabled<A: Module, H: Data>(step: &Action<A>, state: &State<A, H>) -> bool {
     match step {
         Step::Deliver { envelope, .. } | Step::Lose(envelope) => state.network.contains(envelope),
@@ -203,7 +201,7 @@ fn may_be_enabled<A: Module, H: Data>(step: &Action<A>, state: &State<A, H>) -> 
     }
 }
 
-/// Whether a property falls in a state; no property is the one that nothing panics.
+/// Returns whether a state violates a property. `None` stands for "no panic".
 fn falls<A: Module, H: Data>(system: &System<A, H>, property: Option<&Property<A, H>>, state: &State<A, H>) -> bool {
     let Some(property) = property else { return system.has_panicked(state) || a_property_panics(system, state) };
     judged(system, property, state) == Ok(false)
@@ -216,8 +214,7 @@ fn a_property_panics<A: Module, H: Data>(system: &System<A, H>, state: &State<A,
         || caught(|| system.actions(state, &mut Vec::new())).is_err()
 }
 
-/// Whether a property holds in a state, or the message of its panic. A `finally` is asked only where nothing more has
-/// to happen.
+/// Returns whether a property holds in a state, or its panic message. A `finally` applies only to quiescent states.
 fn judged<A: Module, H: Data>(
     system: &System<A, H>,
     property: &Property<A, H>,

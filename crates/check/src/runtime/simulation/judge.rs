@@ -38,11 +38,11 @@ pub(super) enum Depth {
     Everything,
 }
 
-/// What is asked of a run, and what was found.
+/// The properties to check in a run, and the results so far.
 pub(super) struct Judge<'a, A: Module, H: Data> {
     system: &'a System<A, H>,
     always: Vec<&'a Property<A, H>>,
-    /// Those that were not reached yet.
+    /// The `sometimes` properties that are not reached yet.
     sometimes: Vec<&'a Property<A, H>>,
     pub reached: Vec<&'static str>,
     finally: Vec<&'a Property<A, H>>,
@@ -76,7 +76,7 @@ impl<'a, A: Module, H: Data> Judge<'a, A, H> {
             Reads::Processes => Depth::Processes,
             Reads::Messages | Reads::Everything => Depth::Everything,
         });
-        // Whether nothing more has to happen depends on everything.
+        // Quiescence depends on the whole state.
         let quiescence = (!self.finally.is_empty()).then_some(Depth::Everything);
         read.chain(quiescence).max().unwrap_or(Depth::History)
     }
@@ -89,7 +89,7 @@ impl<'a, A: Module, H: Data> Judge<'a, A, H> {
         self.history_changed = true;
     }
 
-    /// Judges a state, if it is time to.
+    /// Checks a state, if a check is due.
     pub fn judge(&mut self, state: &State<A, H>, first: bool) {
         self.waited += 1;
         let due = self.every > 0 && (self.waited >= self.every || self.history_changed || first);
@@ -113,7 +113,7 @@ impl<'a, A: Module, H: Data> Judge<'a, A, H> {
         });
     }
 
-    /// Judges the state in which the run has come to rest.
+    /// Checks the final state of a run that has no events left.
     pub fn judge_rest(&mut self, state: &State<A, H>) {
         if self.finally.is_empty() || self.has_found() {
             return;

@@ -36,7 +36,7 @@ pub(super) struct Mirror<'a, A: Module, H: Data> {
     pub judge: Judge<'a, A, H>,
     /// The steps, when they are recorded.
     pub steps: Option<Vec<Action<A>>>,
-    /// Whether applications ask for what is in no script of the system.
+    /// Whether applications make requests that are in no script of the system.
     unscripted: bool,
     seen: Vec<Observation<A::Request, A::Indication>>,
 }
@@ -49,7 +49,7 @@ impl<'a, A: Module, H: Data> Mirror<'a, A, H> {
         Mirror { system, state, depth, judge, steps, unscripted, seen: Vec::new() }
     }
 
-    /// A copy of what a step did, as far as it is kept.
+    /// Returns a copy of the parts of a step's effects that the mirror tracks.
     pub fn footprint(&self, step: Action<A>, state: &A::State, effects: &Effects<A>) -> Footprint<A> {
         let mut kept = Effects::none();
         kept.indications = effects.indications.clone();
@@ -130,7 +130,7 @@ impl<'a, A: Module, H: Data> Mirror<'a, A, H> {
         }
     }
 
-    /// Whether a delivery that changes nothing is no step.
+    /// Returns whether the system has no step for this delivery if it changes nothing.
     fn goes_unnoticed(&self, step: &Action<A>) -> bool {
         let rules = &self.system.rules;
         match step {
@@ -200,7 +200,7 @@ impl<'a, A: Module, H: Data> Mirror<'a, A, H> {
         self.judge();
     }
 
-    /// Crashes a process in a step of which nothing was durable, after its first messages had left.
+    /// Crashes a process before its step is durable, after the step's first `messages` messages were sent.
     pub fn crash_before_save(&mut self, id: usize, footprint: Footprint<A>, messages: usize) {
         if self.judge.has_found() {
             return;
@@ -260,7 +260,7 @@ impl<'a, A: Module, H: Data> Mirror<'a, A, H> {
         }
     }
 
-    /// Messages take a unit of time at most from now on, if they did not before.
+    /// Bounds message delays to one time unit from now on, if they were unbounded.
     pub fn stabilise(&mut self) {
         if self.system.rules.timing.is_partial() && !self.state.spent.stable {
             self.pass(Step::Stabilise);

@@ -283,7 +283,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
     fn follow(&self, plan: Plan, runner: &mut Runner<'_>, seed: u64, events: u64, reached: &[&str]) -> Run<H> {
         match plan {
             Plan::Timed(conditions) => {
-                // A cap on copies asks what is in a batch that is not committed yet.
+                // A cap on copies needs the steps of uncommitted batches, which only a mirrored run keeps.
                 let held_against_system = self.judging != Judging::Never || self.system.rules.network.copies.is_some();
                 let mirror = held_against_system.then(|| self.mirror(false));
                 Self::drive(seed, events, &mut World::new(self, &conditions, seed, mirror, false))
@@ -336,13 +336,12 @@ impl<A: Module, H: Data> Simulation<A, H> {
 
     fn drive(seed: u64, events: u64, world: &mut World<'_, A, H>) -> Run<H> {
         let end = caught(|| world.go(events));
-        // The steps of the batch under way are judged only now. A property that panics there does so before the
-        // handler.
+        // The steps of the pending batch are checked only now. A property's panic in them precedes the handler's.
         let end = end.map_err(|message| caught(|| world.panicked()).err().unwrap_or(message));
         world.result(seed, end)
     }
 
-    /// The system of which these steps are a run: with what the applications asked for as their scripts.
+    /// Returns the system that allows this run, with the applications' requests as its scripts.
     fn system_of(&self, steps: &[Action<A>]) -> System<A, H> {
         if self.requests.is_none() {
             return self.system.clone();
@@ -359,7 +358,7 @@ impl Rules {
     }
 }
 
-/// The system, with what is asked for in these steps as its scripts.
+/// Returns the system with the requests in these steps as its scripts.
 fn scripted<A: Module, H: Data>(system: &System<A, H>, steps: &[Action<A>]) -> System<A, H> {
     let asked_by = |id| {
         steps.iter().filter_map(move |step| match step {

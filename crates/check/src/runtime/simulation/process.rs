@@ -7,14 +7,14 @@ use crate::system::CrashKind;
 use stateright::actor::Actor;
 use std::collections::{BTreeMap, VecDeque};
 
-/// Something that a process is to handle.
+/// An event for a process to handle.
 pub(super) enum Arrival<A: Module> {
     Message {
         from: u32,
         message: A::Wire,
         kept: bool,
     },
-    /// Nothing arrives, and on a FIFO network that has its place among what does.
+    /// A lost message. On a FIFO network the loss is ordered with the deliveries.
     Lost {
         from: u32,
         message: A::Wire,
@@ -23,25 +23,25 @@ pub(super) enum Arrival<A: Module> {
     Request,
 }
 
-/// How a batch ends, unless it ends well.
+/// How a crash ends a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Ending {
-    /// Nothing of it is durable.
+    /// Nothing in the batch is durable.
     Lost(CrashKind),
-    /// It is durable, and nothing has left.
+    /// The batch is durable, but none of its outputs were released.
     Unsent(CrashKind),
-    /// It is durable, and so many departures have left, or any number.
+    /// The batch is durable, and this many outputs were released; a random number if `None`.
     Cut(CrashKind, Option<usize>),
 }
 
 pub(super) struct Process<A: Module> {
     /// The core; `None` while the process is down.
     pub core: Option<Core<A>>,
-    /// Counted from 0: what belongs to an earlier life does nothing.
+    /// The incarnation number, from 0. Events of earlier incarnations are ignored.
     pub life: u32,
-    /// Whether it will never be up again.
+    /// Whether the process has crashed permanently.
     pub stopped: bool,
-    /// Whether its start is committed: before that, the others take it for down.
+    /// Whether its start is committed. Until then, other processes consider it down.
     pub born: bool,
     pub durable: Option<A::Storage>,
     pub batch: Batch<A>,
@@ -49,26 +49,26 @@ pub(super) struct Process<A: Module> {
     pub saving: Option<(usize, u64)>,
     /// The number of indications in the last step of the batch.
     pub last_indications: usize,
-    /// Whether the disk is at work on the batch.
+    /// Whether the batch is being written to disk.
     pub committing: bool,
     pub ending: Option<Ending>,
     pub inbox: VecDeque<Arrival<A>>,
-    /// The steps of the batch, where the run is judged.
+    /// The steps of the batch, if the run is mirrored.
     pub trail: Vec<Footprint<A>>,
-    /// Armed timers, with their places in the queue.
+    /// Armed timers, with their slots in the queue.
     pub timers: BTreeMap<<A as Actor>::Timer, u32>,
     pub fired: BTreeMap<<A as Actor>::Timer, u8>,
     /// The number of requests that were made, and of those that are committed.
     pub asked: u64,
     pub committed: u64,
-    /// The request that the application waits for the answer to: the number of its choice, and that of the messages and
-    /// indications before it in its batch.
+    /// The request whose response the application awaits: its index among the script's alternatives, and the number of
+    /// messages and indications before it in its batch.
     pub waiting: Option<(usize, usize)>,
     /// Whether the next request is in the queue or in the inbox.
     pub asking: bool,
     /// The factor by which the timers of the process take longer, in parts of 2¹⁶.
     pub clock: u64,
-    /// The time until which the disk has no room.
+    /// The time until which the disk is full.
     pub full_until: u64,
 }
 

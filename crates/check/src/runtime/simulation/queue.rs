@@ -6,9 +6,9 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// Things of type `T`, each at a moment of virtual time.
+/// Items of type `T`, each scheduled at a virtual time.
 pub(super) struct Queue<T> {
-    /// Time (64 bits), number (32 bits), place in the slab (32 bits).
+    /// Time (64 bits), sequence number (32 bits), slab index (32 bits).
     heap: BinaryHeap<Reverse<u128>>,
     slab: Vec<Option<T>>,
     free: Vec<u32>,
@@ -20,7 +20,7 @@ impl<T> Queue<T> {
         Queue { heap: BinaryHeap::new(), slab: Vec::new(), free: Vec::new(), number: 0 }
     }
 
-    /// Puts a thing in; tells its place, which is its own until it is taken out.
+    /// Inserts an item and returns its slot, which stays valid until the item is popped.
     #[inline]
     pub fn push(&mut self, time: u64, thing: T) -> u32 {
         let place = match self.free.pop() {
@@ -33,14 +33,14 @@ impl<T> Queue<T> {
                 u32::try_from(self.slab.len() - 1).expect("four thousand million things are not pending at once")
             }
         };
-        // The numbers begin anew eventually. Then two things of the same moment may change places, in every run alike.
+        // The sequence number eventually wraps. Two simultaneous items may then swap order, but deterministically.
         self.number = self.number.wrapping_add(1);
         let key = u128::from(time) << 64 | u128::from(self.number) << 32 | u128::from(place);
         self.heap.push(Reverse(key));
         place
     }
 
-    /// Takes out what comes first.
+    /// Removes and returns the earliest item.
     #[inline]
     pub fn pop(&mut self) -> Option<(u64, u32, T)> {
         let Reverse(key) = self.heap.pop()?;
@@ -50,12 +50,12 @@ impl<T> Queue<T> {
         Some(((key >> 64) as u64, place, thing))
     }
 
-    /// What stands at a place.
+    /// Returns the item in a slot.
     pub fn get_mut(&mut self, place: u32) -> Option<&mut T> {
         self.slab.get_mut(place as usize)?.as_mut()
     }
 
-    /// Everything in it, in no particular order.
+    /// Returns all items, in no particular order.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.slab.iter().flatten()
     }

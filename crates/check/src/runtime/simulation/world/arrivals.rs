@@ -50,7 +50,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.admit(id, Arrival::Timer(timer));
     }
 
-    /// Something arrives at a process that is up: it is handled at once, unless the disk is at work.
+    /// Handles an event at a running process immediately, or queues it while a commit is in progress.
     pub(super) fn admit(&mut self, id: usize, arrival: Arrival<A>) {
         let process = &mut self.processes[id];
         if process.committing {
@@ -97,11 +97,11 @@ impl<A: Module, H: Data> World<'_, A, H> {
         }
     }
 
-    /// Whether the timer is armed still: it may have been disarmed while it waited for the disk.
+    /// Returns whether the timer is still armed: it may have been cancelled while queued behind a commit.
     fn may_fire(&mut self, id: usize, timer: &A::Timer) -> bool {
         let process = &mut self.processes[id];
         let armed = process.core.as_ref().is_some_and(|core| core.is_armed(timer));
-        // One that was armed anew meanwhile fires at its new time.
+        // A timer that was set again in the meantime fires at its new time.
         if !armed || process.timers.contains_key(timer) {
             return false;
         }
@@ -117,7 +117,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         }
     }
 
-    /// Lets a process handle something; tells whether it could.
+    /// Passes an input to a process. Returns `false` if the process violates the actor contract.
     fn react(
         &mut self,
         id: usize,

@@ -3,7 +3,7 @@
 use super::*;
 
 impl<A: Module, H: Data> World<'_, A, H> {
-    /// The batch has no further step: it is to be made durable.
+    /// Closes the batch to further steps, and starts its commit.
     pub(super) fn close(&mut self, id: usize) {
         let process = &self.processes[id];
         if process.batch.steps() == 0 || self.misuse.is_some() {
@@ -34,7 +34,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
                 }
             }
         }
-        // What a message takes has the time of its handling in it, where that is bounded.
+        // With bounded delays, a message's delay includes the time to handle it.
         if latency == 0 || self.ticks.is_some() {
             return self.commit(id);
         }
@@ -73,13 +73,13 @@ impl<A: Module, H: Data> World<'_, A, H> {
         }
     }
 
-    /// As [`World::crash_kind`], before the batch is durable: of a restart that nobody knows of yet, nobody misses
-    /// anything.
+    /// Like [`World::crash_kind`], before the batch is durable. A crash that undoes an uncommitted restart is
+    /// unobservable, so it is always allowed.
     fn kind_before_commit(&mut self, id: usize) -> Option<CrashKind> {
         if self.processes[id].born { self.crash_kind(id) } else { Some(CrashKind::Recovery) }
     }
 
-    /// How the system lets a process crash now, if it does.
+    /// Returns a kind of crash that the fault model allows for the process now, if any.
     fn crash_kind(&mut self, id: usize) -> Option<CrashKind> {
         let stop = self.may_crash(id, CrashKind::Stop);
         let recovery = self.may_crash(id, CrashKind::Recovery);
@@ -106,10 +106,10 @@ impl<A: Module, H: Data> World<'_, A, H> {
         faults.total.allows(used) && faults.at_once.is_none_or(|limit| dead < usize::from(limit))
     }
 
-    /// The disk has done its work, or will never do it.
+    /// Completes the batch's write, or loses the batch in a crash.
     pub(super) fn commit(&mut self, id: usize) {
         self.processes[id].committing = false;
-        // Whether it may crash was asked when the batch was closed; others may have crashed meanwhile.
+        // The fault budget was checked when the batch was closed, but other processes may have crashed since.
         let ending = self.processes[id].ending.take().filter(|ending| self.may_end(id, *ending));
         if let Some(Ending::Lost(kind)) = ending {
             return self.lose_batch(id, kind);
@@ -150,7 +150,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         }
     }
 
-    /// What gathered while the disk was at work is the next batch.
+    /// Handles the events that were queued during the commit, as the next batch.
     fn go_on(&mut self, id: usize) {
         if self.processes[id].inbox.is_empty() {
             return;
@@ -164,7 +164,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.close(id);
     }
 
-    /// Sends and indicates what the batch has to: the first `leaving` of it, and what remains never leaves.
+    /// Releases the batch's first `leaving` messages and indications, and drops the rest.
     pub(super) fn depart(&mut self, id: usize, leaving: usize) {
         let mut batch = std::mem::take(&mut self.processes[id].batch);
         for (number, departure) in batch.release().enumerate() {
@@ -181,7 +181,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.plan_request(id);
     }
 
-    /// Tells the application something: the `number`-th that leaves with its batch.
+    /// Delivers an indication, the `number`-th output of its batch, to the application.
     pub(super) fn tell(&mut self, id: usize, indication: &A::Indication, number: usize) {
         self.counts.indications += 1;
         let process = &mut self.processes[id];

@@ -9,7 +9,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
             return self.lose_all_but_early_messages(id);
         }
         let process = &self.processes[id];
-        // Where messages leave early, somebody may hear of a request that is lost.
+        // If messages are sent early, another process may learn of a lost request.
         let asked = process.asked > process.committed && self.system.early.is_none();
         let request_is_lost = asked && process.born && kind == CrashKind::Recovery && self.random.below(2) == 0;
         let process = &mut self.processes[id];
@@ -49,9 +49,9 @@ impl<A: Module, H: Data> World<'_, A, H> {
         *born && batch.declared() > 0 && batch.saved() != durable.as_ref()
     }
 
-    /// The process crashes before its batch is durable, and after all has left that need not wait for that. It leaves
-    /// at the moment of the crash: that it arrives earlier makes no difference, because the process does nothing in
-    /// between.
+    /// Crashes the process before its batch is durable, but after releasing the outputs that may precede the save. They
+    /// are released at the time of the crash. An earlier arrival would make no difference, because the process does
+    /// nothing in between.
     fn lose_all_but_early_messages(&mut self, id: usize) {
         let kind = CrashKind::Recovery;
         let process = &mut self.processes[id];
@@ -77,7 +77,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.die(id, kind);
     }
 
-    /// The process is down: what was volatile is gone. Of the system's run that was said already.
+    /// Takes the process down and discards its volatile state. The mirror has already recorded the crash.
     pub(super) fn die(&mut self, id: usize, kind: CrashKind) {
         self.count(4, id);
         self.counts.crashes += 1;

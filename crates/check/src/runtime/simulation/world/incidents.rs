@@ -43,8 +43,8 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.put(self.now + lasts, Item::Heal);
     }
 
-    /// The partition comes into force in the system's run too. What had arrived before the cut is delivered there when
-    /// it is committed, so the cut waits for that; at the latest it comes with the heal.
+    /// Applies the partition to the mirrored run. Messages that arrived before it are delivered there only when their
+    /// batch commits, so the partition waits for those commits, but no longer than until it heals.
     pub(super) fn say_cut(&mut self) {
         if let Some(which) = self.unsaid_cut.take()
             && let Some(mirror) = &mut self.mirror
@@ -64,7 +64,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         }
         for (from, to, lost, message) in std::mem::take(&mut self.held) {
             self.lively -= 1;
-            // Later messages are behind it, or time is short.
+            // Deliver now: FIFO order or the delay bound rules out a new delay.
             if self.system.rules.network.is_fifo() || self.ticks.is_some() {
                 self.arrive(from, to, lost, message);
                 continue;
@@ -80,7 +80,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
             Incident::Crash { process, downtime } => {
                 let life = self.processes[*process].life;
                 self.crash(*process, CrashKind::Recovery);
-                // The restart that chance has planned is of a life that is over.
+                // Starting another incarnation cancels the randomly scheduled restart.
                 if self.processes[*process].life != life {
                     self.processes[*process].life += 1;
                     let life = self.processes[*process].life;
@@ -89,7 +89,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
                 }
             }
             Incident::Stop { process } => self.crash(*process, CrashKind::Stop),
-            // A message that waits for the heal would come too late.
+            // A message held until the partition heals would exceed the delay bound.
             Incident::Cut { .. } if self.ticks.is_some() => {}
             Incident::Cut { from, to } => {
                 self.links.sever(from, to);

@@ -31,7 +31,7 @@ use time::Ticks;
 /// The virtual time at which a run under drawn conditions ends, so that no delay can overflow it: 292 years.
 const HORIZON: u64 = u64::MAX / 2;
 
-/// Something that is going to happen.
+/// A scheduled event.
 enum Item<A: Module> {
     Message {
         from: u32,
@@ -56,13 +56,13 @@ enum Item<A: Module> {
         process: u32,
         life: u32,
     },
-    /// The network is cut, at random.
+    /// A random partition starts.
     Cut,
     Heal,
     Incident(usize),
 }
 
-/// The [`Conditions`], as they are drawn.
+/// The [`Conditions`], converted for random draws.
 struct Chances {
     think: Span,
     pause: Span,
@@ -77,7 +77,7 @@ struct Chances {
     lies: Chance,
 }
 
-/// A run under way.
+/// A run in progress.
 pub(super) struct World<'a, A: Module, H: Data> {
     simulation: &'a Simulation<A, H>,
     system: &'a System<A, H>,
@@ -85,13 +85,13 @@ pub(super) struct World<'a, A: Module, H: Data> {
     processes: Vec<Process<A>>,
     queue: Queue<Item<A>>,
     links: Links,
-    /// Messages that wait for the heal.
+    /// Messages held until the partition heals.
     held: Vec<(u32, u32, bool, A::Wire)>,
     pub now: u64,
     ticks: Option<Ticks>,
     random: Random,
     chances: Chances,
-    /// How many things are pending that keep the run alive.
+    /// The number of pending events that keep the run going.
     lively: usize,
     losses: u8,
     duplications: u8,
@@ -99,7 +99,7 @@ pub(super) struct World<'a, A: Module, H: Data> {
     stops: u8,
     cuts: u8,
     declared_cut: bool,
-    /// A declared partition in force of which the system's run does not know yet.
+    /// A declared partition that is active, but not yet applied to the mirrored run.
     unsaid_cut: Option<u8>,
     pub mirror: Option<Mirror<'a, A, H>>,
     pub counts: Counts,
@@ -108,7 +108,7 @@ pub(super) struct World<'a, A: Module, H: Data> {
     batches: u64,
     /// The number of departures of each batch, when the run is recorded.
     pub departures: Option<Vec<usize>>,
-    /// The step under way: what a panic is blamed on.
+    /// The step in progress, to which a panic is attributed.
     current: Option<(usize, Action<A>)>,
     pub misuse: Option<Misuse>,
     /// The durations of the timers that were set, if they are collected.
@@ -127,7 +127,7 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
         let rules = &system.rules;
         let mut random = Random::new(seed);
         let ticks = Ticks::of(rules.timing, &mut random);
-        // Clocks that differ are ranges of timers there.
+        // Tick-based systems model clock drift with timer ranges instead.
         let clock = if ticks.is_some() { &(1.0..1.0) } else { &conditions.clock };
         assert!(clock.start > 0.0 && clock.end.is_finite(), "clock factors ({clock:?}) must be positive and finite");
         let mut drawn_clock = || {
@@ -187,8 +187,7 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
         }
     }
 
-    /// Starts every process, and goes on until nothing is left to happen, so many events have happened, or a property
-    /// fell.
+    /// Starts every process, and runs until no event is left, `events` events have occurred, or a property is violated.
     pub fn go(&mut self, events: u64) -> End {
         if let Some(mirror) = &mut self.mirror {
             mirror.judge.judge(&mirror.state, true);
@@ -262,7 +261,7 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
     fn begin(&mut self) {
         for id in 0..self.processes.len() {
             let Some(effects) = self.start(id) else { return };
-            // The system's runs begin when everyone has started; so do these.
+            // As in the system's runs, all processes have started before the first step.
             self.processes[id].born = true;
             self.absorb(id, effects);
             self.processes[id].durable = self.processes[id].batch.saved().cloned();
@@ -326,7 +325,7 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
         }
     }
 
-    /// Something has happened that counts: a delivery, a timer, a request or a fault, with its handler run.
+    /// Counts an event (a delivery, timer, request or fault), and adds it to the digest.
     #[inline]
     fn count(&mut self, kind: u64, process: usize) {
         self.events += 1;

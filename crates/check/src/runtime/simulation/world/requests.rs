@@ -3,7 +3,7 @@
 use super::*;
 
 impl<A: Module, H: Data> World<'_, A, H> {
-    /// The next request of the application, which is made now.
+    /// Issues the application's next request.
     pub(super) fn ask(&mut self, id: usize) -> Option<A::Request> {
         let (request, chosen) = self.next_request(id)?;
         let waits = self.waits(id);
@@ -29,7 +29,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.simulation.requests.is_none() && self.system.scripts[id].answers.is_some()
     }
 
-    /// The application will make its next request, unless it waits for an answer, or has none.
+    /// Schedules the application's next request, unless it awaits a response or has no more requests.
     pub(super) fn plan_request(&mut self, id: usize) {
         let process = &self.processes[id];
         if process.asking || process.waiting.is_some() || process.core.is_none() {

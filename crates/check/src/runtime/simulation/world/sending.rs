@@ -11,7 +11,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         let network = &self.system.rules.network;
         let fifo = network.is_fifo();
         if fifo {
-            // What arrives at the same moment arrives in the order in which it was sent.
+            // Messages with the same arrival time are delivered in send order.
             time = time.max(wire.last);
             self.links.get_mut(from, to).last = time;
         }
@@ -39,7 +39,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         allowed
     }
 
-    /// How many equal messages are on their way.
+    /// Returns the number of copies of a message in flight.
     fn copies(&self, from: usize, to: usize, message: &A::Wire) -> usize {
         let pending = self.queue.iter().filter(|item| match item {
             Item::Message { from: f, to: t, message: other, .. } => {
@@ -68,7 +68,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         }
     }
 
-    /// A message to process `to` is lost after what that has handled in its batch.
+    /// Loses a message to process `to`, after the steps that are already in its batch.
     pub(super) fn lose_in_turn(&mut self, from: u32, to: usize, message: A::Wire) {
         if self.mirror.is_none() || self.processes[to].trail.is_empty() {
             return self.lose(from as usize, to, &message);
@@ -85,8 +85,8 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.forget(from, to, message);
     }
 
-    /// Says in the system's run that a message will not arrive. Where losses are counted it merely stays in flight, for
-    /// ever.
+    /// Records in the mirrored run that a message will not arrive. If losses are limited, it stays in flight forever
+    /// instead.
     pub(super) fn forget(&mut self, from: usize, to: usize, message: &A::Wire) {
         if self.crash_loses()
             && let Some(mirror) = &mut self.mirror
@@ -95,7 +95,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         }
     }
 
-    /// Whether what a crash keeps from arriving counts as lost by the network.
+    /// Returns whether a message that is lost to a crash counts as a network loss.
     fn crash_loses(&self) -> bool {
         self.system.rules.network.loss == Limit::Unlimited
     }

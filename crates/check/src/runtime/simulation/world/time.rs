@@ -7,13 +7,13 @@
 use super::*;
 use crate::system::Timing;
 
-/// The system becomes synchronous after so many ticks at most, where it is not from the start.
+/// The maximum number of ticks before a partially synchronous system becomes synchronous.
 const TICKS_UNTIL_STABLE: usize = 32;
 
 /// The ticks of a run.
 pub(super) struct Ticks {
     unit: u64,
-    /// The tick from which on messages take a unit at most.
+    /// The first tick after which messages take at most one unit.
     stable_from: u64,
 }
 
@@ -44,7 +44,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.now = until;
     }
 
-    /// The time at which a message arrives that is sent now and would take so long.
+    /// Returns the arrival time of a message that is sent now with the drawn `delay`.
     pub(super) fn arrival(&mut self, delay: u64) -> u64 {
         let Some(ticks) = &self.ticks else { return self.now + delay };
         let latest = self.now.max(ticks.unstable_until()) + ticks.unit;
@@ -55,7 +55,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         latest.min(self.now + delay)
     }
 
-    /// The time at which a message arrives once more after so long. It may have been sent in the unit before this one.
+    /// Returns the arrival time of a duplicate after `delay`. The original may have been sent in the previous unit.
     pub(super) fn return_of_copy(&self, delay: u64) -> u64 {
         let time = self.now + delay;
         self.ticks.as_ref().map_or(time, |Ticks { unit, .. }| time.min((self.now / unit + 1) * unit - 1))
