@@ -12,9 +12,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 const BLOCK_BITS: u32 = 12;
 /// The number of quads in a block: no row is longer.
 pub(super) const BLOCK: u64 = 1 << BLOCK_BITS;
-/// The number of quads in the first chunk, which is as large as the second.
+/// The base-2 logarithm of the number of quads in the first chunk, which is as large as the second.
 const FIRST_BITS: u32 = BLOCK_BITS + 3;
-/// The number of quads in the largest chunks.
+/// The base-2 logarithm of the number of quads in the largest chunks.
 const LARGEST_BITS: u32 = 27;
 /// The number of chunks.
 const CHUNKS: usize = (LARGEST_BITS - FIRST_BITS) as usize + (1 << (OFFSET_BITS - LARGEST_BITS));
@@ -28,7 +28,7 @@ pub(super) struct Arena {
     end: Apart<AtomicU64>,
 }
 
-/// A value that one thread writes often, in cache lines of its own: nobody else's reads slow it down.
+/// A frequently written value, padded to its own cache lines to avoid false sharing.
 #[derive(Default)]
 #[repr(align(128))]
 pub(super) struct Apart<T>(pub T);
@@ -73,7 +73,7 @@ impl Arena {
         let mut place = self.end();
         let left = BLOCK - place % BLOCK;
         if (left as usize) < row.len() {
-            // A row that was taken back may have left a quad there.
+            // A row that was rolled back may have left a quad there.
             self.chunk(place)[0].store(0, Ordering::Relaxed);
             place += left;
         }
@@ -85,7 +85,7 @@ impl Arena {
         place
     }
 
-    /// Takes back the last row, which no other thread has read.
+    /// Rolls back the last row, which no other thread has read.
     pub fn take_back(&self, place: u64) {
         self.end.0.store(place, Ordering::Relaxed);
     }
@@ -114,7 +114,7 @@ impl Arena {
         (next_block < end).then_some(next_block)
     }
 
-    /// Returns the place behind the row at `place`.
+    /// Returns the offset just past the row at `place`.
     #[inline]
     pub fn behind(&self, place: u64) -> u64 {
         place + length(first(self.chunk(place))) as u64

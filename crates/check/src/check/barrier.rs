@@ -3,14 +3,14 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Condvar, Mutex, PoisonError};
 
-/// The number of times that a thread looks for the others before it sleeps. Levels with few states end soon.
+/// How many times a thread polls for the others before it sleeps. Levels with few states end soon.
 const QUICK_LOOKS: usize = 1 << 6;
 
-/// The barrier: each thread waits for all others and learns which bits any of them brought.
+/// Each thread waits for all others, and receives the union of the bits that they passed in.
 pub(super) struct Barrier {
     threads: usize,
     state: Mutex<Meeting>,
-    /// The number of meetings so far.
+    /// The number of times the barrier has been released.
     met: AtomicU64,
     everyone: Condvar,
 }
@@ -64,7 +64,7 @@ impl Barrier {
         if meeting.abandoned { Err(Abandoned) } else { Ok(meeting.outcome) }
     }
 
-    /// Tells the other threads that this one will not come any more.
+    /// Wakes the other threads and signals that this one will never arrive.
     pub fn abandon(&self) {
         self.state.lock().unwrap_or_else(PoisonError::into_inner).abandoned = true;
         self.everyone.notify_all();

@@ -29,7 +29,7 @@ impl Claims {
         Claims { offers: [offers(), offers()] }
     }
 
-    /// Offers the rows of a level that a thread has written. They are claimed only after all threads have met.
+    /// Offers a level's rows that a thread has written. They are claimed only after all threads pass the barrier.
     pub fn offer(&self, level: usize, thread: usize, rows: Range<Place>) {
         let offer = &self.offers[level % 2][thread].0;
         offer.begin.store(rows.start, Ordering::Relaxed);

@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
-/// The number of new states after which the system is asked again how much memory is in use.
+/// The number of new states after which the OS is queried again for memory usage.
 const ANSWER_STATES: usize = 1 << 8;
 
 /// The state that all threads of a search share.
@@ -29,7 +29,7 @@ pub(super) struct Common<'a> {
     bytes: AtomicUsize,
     pub generated: AtomicU64,
     limit: AtomicU8,
-    /// The number of states when the system was last asked how much memory is in use, and its answer.
+    /// The state count at the last query of memory usage, and its result.
     answer: Mutex<(usize, Option<u64>)>,
     started: Instant,
     pub reporter: Reporter,
@@ -71,7 +71,7 @@ impl<'a> Common<'a> {
         let _ = self.limit.compare_exchange(0, limit.code(), Ordering::Relaxed, Ordering::Relaxed);
     }
 
-    /// Returns whether the limits allow the search to go on and to allocate so many bytes.
+    /// Returns whether the limits allow the search to continue and to allocate `bytes` bytes.
     pub fn allows(&self, bytes: usize) -> bool {
         self.compare_with_limits(self.bytes_used() + bytes as u64);
         self.limit().is_none()
@@ -90,8 +90,7 @@ impl<'a> Common<'a> {
         self.compare_with_limits(used);
     }
 
-    /// Returns the number of bytes in use: of this process, where the system tells, or else of the search's own
-    /// allocations.
+    /// Returns the bytes in use: the resident set size if the OS reports it, or else the search's own allocations.
     fn bytes_used(&self) -> u64 {
         memory::resident().unwrap_or_else(|| self.bytes_counted())
     }
@@ -100,8 +99,8 @@ impl<'a> Common<'a> {
         self.bytes.load(Ordering::Relaxed) as u64
     }
 
-    /// Returns the number of bytes of this process, as the system tells. A question takes as long as the expansion of a
-    /// hundred states, so an answer is reused for a while where levels are small.
+    /// Returns the resident set size in bytes. A query takes as long as expanding a hundred states, so the result is
+    /// reused for a while when levels are small.
     fn recently_resident(&self) -> Option<u64> {
         let states = self.states.load(Ordering::Relaxed);
         let (asked, answer) = *self.answer.lock().unwrap_or_else(PoisonError::into_inner);

@@ -3,7 +3,7 @@
 use crate::system::{Kind, Reads};
 use std::ops::Range;
 
-/// The conditions that each state is judged by: the properties, then the cuts, then the premises of properties.
+/// The conditions evaluated on each state: properties, then state constraints (cuts), then premises of properties.
 #[derive(Default)]
 pub(super) struct Conditions {
     /// The names of the properties.
@@ -12,7 +12,7 @@ pub(super) struct Conditions {
     pub properties: Vec<Kind>,
     /// The parts of a state that each condition reads.
     pub reads: Vec<Reads>,
-    /// The indices of the cuts.
+    /// The indices of the state constraints.
     pub cuts: Range<usize>,
     /// The properties that have premises, each with the index of its premise.
     pub premises: Vec<(usize, usize)>,
@@ -28,12 +28,12 @@ impl Conditions {
         self.cuts = self.names.len()..self.names.len();
     }
 
-    /// Adds a cut; all properties are there already.
+    /// Adds a state constraint. All properties must have been added first.
     pub fn add_cut(&mut self) {
         self.cuts.end += 1;
     }
 
-    /// Adds the premise of a property; all cuts are there already.
+    /// Adds the premise of a property. All state constraints must have been added first.
     pub fn add_premise(&mut self, property: usize) {
         self.premises.push((property, self.cuts.end + self.premises.len()));
     }
@@ -43,7 +43,7 @@ impl Conditions {
         self.names.get(index).map_or("a state constraint or a premise".to_string(), |name| format!("\"{name}\""))
     }
 
-    /// Returns the conditions whose panics no property reports: the cuts, and the premises of liveness properties.
+    /// Returns the conditions whose panics no property reports: state constraints and premises of liveness properties.
     pub fn apart(&self) -> Vec<usize> {
         let premises = self.premises.iter().filter(|(property, _)| self.properties[*property].is_liveness());
         self.cuts.clone().chain(premises.map(|(_, premise)| *premise)).collect()

@@ -26,7 +26,7 @@ pub(super) enum Fate {
     Same,
     /// The step leads to another state, whose row was written.
     Written,
-    /// A cut leaves the successor out.
+    /// A state constraint excludes the successor.
     LeftOut,
 }
 
@@ -34,11 +34,11 @@ pub(super) enum Fate {
 pub(super) struct Expander<'a> {
     pub rules: &'a Rules,
     source: &'a dyn Source,
-    /// The indices of the cuts.
+    /// The indices of the state constraints.
     cuts: Range<usize>,
     /// The conditions whose panics no property reports.
     apart: Vec<usize>,
-    /// The record of steps that cuts leave out. Only the search itself keeps one.
+    /// The steps that state constraints exclude. Only the main search records them.
     pub boundary: Option<Boundary>,
     pub cells: Interned<'a>,
     pub codec: Codec,
@@ -93,7 +93,7 @@ impl<'a> Expander<'a> {
         Expander { shuffle: seed.map(Random::new), direct: self.direct.filter(|_| seed.is_none()), ..self }
     }
 
-    /// Makes the initial state the current one and returns its row, or `None` when a cut leaves it out.
+    /// Makes the initial state current and returns its row, or `None` if a state constraint excludes it.
     pub fn begin(&mut self) -> Option<&Row> {
         self.state = self.rules.initial(&mut self.cells);
         self.is_decoded = true;
@@ -170,8 +170,8 @@ impl<'a> Expander<'a> {
         self.judge.holds(index, self.source, &self.state)
     }
 
-    /// Returns whether no cut leaves the next state out. A cut that panics leaves no state out: its panic is found when
-    /// the state is judged.
+    /// Returns whether the next state satisfies all state constraints. A constraint that panics excludes nothing: its
+    /// panic is found when the state is checked.
     pub fn next_is_explored(&mut self) -> bool {
         self.cuts.clone().all(|cut| {
             let holds = self.judge.holds(cut, self.source, &self.next);
@@ -179,7 +179,7 @@ impl<'a> Expander<'a> {
         })
     }
 
-    /// Returns the panic of a cut or of a liveness property's premise on the current state.
+    /// Returns the panic of a state constraint or of a liveness property's premise on the current state.
     pub fn panic_of_a_cut(&mut self) -> Option<String> {
         (0..self.apart.len()).find_map(|place| self.holds(self.apart[place]).err())
     }

@@ -8,13 +8,13 @@ use std::ops::Range;
 
 /// The number of parts into which the values are divided, in the order in which they were found.
 const PARTS: usize = 6;
-/// The number of values that are looked at in each part: the last ones.
+/// The number of values sampled from the end of each part.
 const LOOKED_AT: usize = 32;
 
 /// A size that grows.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Growth {
-    /// The number behind this word; the word is empty where the value is a number itself.
+    /// The number after this word. The word is empty if the value itself is a number.
     Number(String),
     /// The length of the value's text.
     Length,

@@ -1,4 +1,4 @@
-//! Fast hashes of small numbers, the same in every run. Colliding keys are told apart by comparison.
+//! Fast, deterministic hashes of small numbers. Collisions are resolved by comparing keys.
 
 use std::hash::{BuildHasherDefault, Hasher};
 

@@ -17,7 +17,7 @@ use super::source::{NOTHING_SEEN, Numbers, Source};
 use crate::system::{Cause, Cells, Death, Outlook, Sort, Standing, Tick};
 use std::sync::Arc;
 
-/// One thread's memory of what a [`Source`] has answered.
+/// A per-thread cache of a [`Source`]'s results.
 pub(super) struct Interned<'s> {
     source: &'s dyn Source,
     standings: Vec<Standing>,

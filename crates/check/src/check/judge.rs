@@ -9,7 +9,7 @@ use super::verdicts::Verdicts;
 use super::visited::Visited;
 use crate::system::Reads;
 
-/// Judges states by one condition, and remembers each verdict by the parts of the state that the condition reads.
+/// Evaluates one condition, and caches each verdict by the parts of the state that the condition reads.
 pub(super) struct Judge {
     memories: Vec<Memory>,
     /// The verdicts of the conditions that read the processes.

@@ -39,8 +39,8 @@ fn groups(listed: &str) -> Vec<PathBuf> {
     directories
 }
 
-/// Returns the rest of the limit of a control group. Cached files count as used, except those that were not read
-/// lately: they make room.
+/// Returns the memory left under a cgroup's limit. The page cache counts as used, except for inactive files, which can
+/// be reclaimed.
 fn group_allows(group: &Path) -> Option<u64> {
     let text = |file: &str| fs::read_to_string(group.join(file)).ok();
     let number = |file: &str| -> Option<u64> { text(file)?.trim().parse().ok() };

@@ -441,7 +441,7 @@ struct Findings<'a> {
     explored: &'a Explored,
     /// The limit that ended the search.
     limit: Option<Limit>,
-    /// The results for the liveness properties, by the indices of the properties; empty where they were not judged.
+    /// The results for the liveness properties, by property index; empty for those that were not checked.
     live: Vec<Option<Finding>>,
 }
 

@@ -53,7 +53,7 @@ pub(super) enum Owner {
     Network,
 }
 
-/// The faults so far and the standings of the processes, with what follows from them.
+/// The faults so far and the status of each process, with facts derived from them.
 #[derive(Clone, Copy)]
 pub(super) struct Context {
     number: u32,
@@ -176,7 +176,7 @@ impl<'a> Moves<'a> {
         }
         let begin = self.all.len();
         for enabled in steps.iter().filter(|enabled| Owner::of(&enabled.step) == owner) {
-            // A lie may be listed twice. The caller then asks for its group twice.
+            // A Byzantine message may be listed twice. The caller then asks for its group twice.
             let is_repeated = || self.all[begin..].iter().any(|known| known.step == enabled.step);
             if !(matches!(owner, Owner::Lie(_)) && is_repeated()) {
                 let learned = self.learn(cells, owner, enabled);

@@ -11,11 +11,11 @@ use std::io::{self, IsTerminal, Write as _};
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
-/// The seconds after which a search that could be faster says so.
+/// The seconds after which a search prints the hint on build settings.
 const WAITING: u64 = 2;
-/// The seconds after which a search says for the first time how far it has got.
+/// The seconds after which a search first reports its progress.
 const LONG: u64 = 10;
-/// The search says it again when it has taken this many times as long.
+/// The factor by which the elapsed time must grow before the next report.
 const RARELY: u64 = 3;
 /// The number of equal messages in flight that is worth a remark.
 const MANY_COPIES: usize = 6;
@@ -57,7 +57,7 @@ impl Reporter {
         self.ignores_growth.store(true, Ordering::Relaxed);
     }
 
-    /// Takes note of the messages in flight in a state, in which equal ones stand beside one another.
+    /// Records the largest number of copies of a message in flight. Equal messages must be adjacent.
     pub fn notice(&self, network: &[u32]) {
         let copies = network.chunk_by(|one, other| one == other).map(<[u32]>::len).max();
         self.copies.fetch_max(copies.unwrap_or(0), Ordering::Relaxed);
@@ -79,7 +79,7 @@ impl Reporter {
         }
     }
 
-    /// Returns whether a remark on the progress is due, and puts off the next one.
+    /// Returns whether a progress report is due, and schedules the next one.
     fn is_due(&self, seconds: u64) -> bool {
         let due = self.due.load(Ordering::Relaxed);
         let next = seconds.saturating_mul(RARELY);
@@ -135,7 +135,7 @@ fn build_hint(is_unoptimized: bool, is_dev_build: bool, seconds: u64) -> Option<
     }
 }
 
-/// Writes past `cargo test`, which holds back what `eprintln!` prints until the test has ended.
+/// Bypasses the output capture of `cargo test`, which holds back `eprintln!` until the test has ended.
 fn say(text: &str) {
     let _ = io::stderr().write_all(text.as_bytes());
 }

@@ -34,10 +34,10 @@ const VIOLATED: u32 = 2;
 const STOP: u32 = 4;
 const FULL: u32 = 8;
 
-/// The number of states after which a thread looks at the limits.
+/// The number of states between two checks of the limits by a thread.
 const ROUND_STATES: usize = 1 << 12;
 
-/// One in so many states is searched for something that is worth a remark.
+/// The progress reporter samples one in this many states.
 const NOTICED: usize = 1 << 6;
 
 /// The reason why threads have stopped.
@@ -223,7 +223,7 @@ impl<'a> Worker<'a> {
         has_room
     }
 
-    /// Judges a state and expands it.
+    /// Checks a state and expands it.
     fn visit(&mut self, visited: &Visited, place: Place) {
         self.expander.load(visited, place);
         if self.until_look.is_multiple_of(NOTICED) {
@@ -265,7 +265,7 @@ impl<'a> Worker<'a> {
         !self.common.is_full.load(Ordering::Relaxed)
     }
 
-    /// Looks at the limits now and then, and returns whether one is reached.
+    /// Checks the limits every [`ROUND_STATES`] calls, and returns whether one is reached.
     fn look_around(&mut self, visited: &Visited) -> bool {
         self.until_look -= 1;
         if self.until_look > 0 {
@@ -276,7 +276,7 @@ impl<'a> Worker<'a> {
         self.common.limit().is_some()
     }
 
-    /// Adds the progress of this thread to the common counts, and looks at the limits for all threads.
+    /// Adds this thread's progress to the shared counts, and checks the limits for all threads.
     fn look_at_limits(&mut self, visited: &Visited) {
         let counted = std::mem::replace(&mut self.counted, self.share.generated);
         self.common.generated.fetch_add(self.counted - counted, Ordering::Relaxed);

@@ -58,7 +58,7 @@ impl Share {
         }
     }
 
-    /// Judges the state at `place`, which stands in `level` and has just been expanded.
+    /// Checks the state at `place` in `level`, which has just been expanded.
     pub fn judge(
         &mut self,
         expander: &mut Expander<'_>,
@@ -74,7 +74,7 @@ impl Share {
             if settled || (*kind == Kind::Finally && !quiescent) {
                 continue;
             }
-            // Of a liveness property only a panic counts here: it is judged when all states are found.
+            // For a liveness property only a panic counts here: it is checked after all states are found.
             match expander.holds(index) {
                 Ok(holds) if !kind.is_liveness() && holds == (*kind == Kind::Sometimes) => {
                     self.decide(index, level, place)

@@ -16,13 +16,13 @@ use std::any::Any;
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-/// A step in numbers.
+/// A step whose values are interned IDs.
 pub(super) type NumberedStep = Step<u32, u32>;
 
 /// The number that stands for no observations.
 pub(super) const NOTHING_SEEN: u32 = 0;
 
-/// A state in numbers.
+/// A state whose values are interned IDs.
 pub(super) type Numbers = Global<u32, u32, u32>;
 
 /// One thread's pointers to the processes, messages and histories, by number. Even a read lock on the shared pools
@@ -39,14 +39,14 @@ pub(super) struct Copies {
 pub(super) struct Promise {
     /// The number of the action.
     pub action: u32,
-    /// Whether the action has to happen when it is possible again and again (strong fairness), or only when it stays
-    /// possible (weak fairness). The same for all steps that take the action.
+    /// Whether the action must happen if it is enabled infinitely often (strong fairness), or only if it stays enabled
+    /// (weak fairness). The same for all steps that take the action.
     pub strong: bool,
     /// Whether the action is identified by data too (which message, which timer), and not only by its process.
     pub by_data: bool,
 }
 
-/// Knows the values behind the numbers. Each answer depends on the arguments alone.
+/// Resolves interned IDs to values. Each result depends on the arguments alone.
 pub(super) trait Source: Sync {
     /// Returns the rules of the system: its network, faults and timing.
     fn rules(&self) -> &Rules;
@@ -65,7 +65,7 @@ pub(super) trait Source: Sync {
     fn dead_messages(&self) -> Option<&dyn Drops> {
         None
     }
-    /// Adds the standing of each process that `known` does not cover yet.
+    /// Appends the status of each process that `known` does not cover yet.
     fn standings(&self, known: &mut Vec<Standing>);
     /// Adds the sender and the receiver of each message that `known` does not cover yet.
     fn ends(&self, known: &mut Vec<(u8, u8)>);
@@ -75,7 +75,7 @@ pub(super) trait Source: Sync {
     /// Returns the history after these observations; `None` when the observer panics.
     fn observe(&self, history: u32, seen: u32) -> Option<u32>;
     fn lies(&self, id: usize, history: u32) -> Vec<u32>;
-    /// Returns the conditions to be judged.
+    /// Returns the conditions to evaluate.
     fn conditions(&self) -> Conditions;
     /// Returns whether a state satisfies the condition with this index.
     ///
@@ -136,7 +136,7 @@ pub(super) enum Part {
     History,
 }
 
-/// Puts the values behind the numbers into words.
+/// Formats the values behind interned IDs as text.
 pub(super) trait Values: Source {
     fn process(&self, process: u32) -> system::ProcessInWords;
     fn envelope(&self, envelope: u32) -> EnvelopeInWords;

@@ -30,13 +30,13 @@ const PLACE_BITS: u32 = 42;
 const PLACE_MASK: u64 = (1 << PLACE_BITS) - 1;
 /// The number of rows that are inserted together.
 const BATCH: usize = 64;
-/// The number of rows that a thread may insert before it asks again whether there is room.
+/// The number of rows that a thread may insert between two capacity checks.
 pub(super) const PIECE: usize = 1 << 8;
 
 /// The number of slots (8 MiB) below which a table is small.
 const SMALL: usize = 1 << 20;
 
-/// The number of bytes from which on allocators give freed memory back to the system.
+/// The allocation size from which allocators return freed memory to the OS.
 const GIVEN_BACK: usize = 32 << 20;
 
 /// The number of slots in a page of memory, or fewer.
@@ -107,7 +107,7 @@ impl Visited {
         Some(place(thread, self.arenas[thread].next(from, parts(to).1)?))
     }
 
-    /// Returns the place behind a row.
+    /// Returns the offset just past a row.
     #[inline]
     pub fn behind(&self, at: Place) -> Place {
         let (thread, offset) = parts(at);
@@ -157,7 +157,7 @@ impl Visited {
         }
     }
 
-    /// Returns whether every thread may insert a piece before anyone asks again. If not, the table has to grow.
+    /// Returns whether every thread can insert [`PIECE`] rows before the next check. If not, the table must grow.
     pub fn has_room(&self) -> bool {
         (self.count() + self.threads() * PIECE) * 4 < self.table.0.len() * 3
     }

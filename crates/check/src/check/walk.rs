@@ -19,7 +19,7 @@ use super::visited::{Place, Visited};
 use crate::random::Random;
 use std::ops::Range;
 
-/// The number of steps after which the walks look at the limits.
+/// The number of steps between two checks of the limits.
 const STEPS_BETWEEN_LOOKS: u32 = 1 << 10;
 
 /// Makes the walks. Returns the visited states, in levels, and the report on the walks.

@@ -3,7 +3,7 @@
 /// The largest number of messages in flight when time passes in ticks.
 pub(crate) const MESSAGES_MAX: usize = u64::BITS as usize;
 
-/// What is said where there are more.
+/// The panic message for exceeding that limit.
 pub(super) const TOO_MANY: &str =
     "more than 64 messages are in flight, the limit for tick-based timing: send fewer messages";
 

@@ -10,7 +10,7 @@ use crate::event::{Data, Module};
 pub struct PropertyBuilder<A: Module, H: Data> {
     system: System<A, H>,
     name: &'static str,
-    /// `None` for a cut.
+    /// `None` for a state constraint.
     kind: Option<Kind>,
     premise: Option<Predicate<A, H>>,
 }

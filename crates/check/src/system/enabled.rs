@@ -64,8 +64,7 @@ impl<M: Cells> Survey<'_, M> {
         self.steps.push(Enabled { step, duty, reaction: None });
     }
 
-    /// Adds a step for each outcome of a reaction of process `id`. A process that dies in a step has no duty to take
-    /// it.
+    /// Adds a step for each outcome of a reaction of process `id`. A step in which the process crashes is never due.
     fn push_outcomes(
         &mut self,
         id: usize,
@@ -84,7 +83,7 @@ impl<M: Cells> Survey<'_, M> {
         }
     }
 
-    /// Returns whether a process lives. One that does not exist counts as stopped.
+    /// Returns the status of a process. One that does not exist counts as stopped.
     fn standing(&mut self, id: usize) -> Standing {
         self.state.processes.get(id).map_or(Standing::Stopped, |process| self.cells.standing(process))
     }
@@ -113,7 +112,7 @@ impl<M: Cells> Survey<'_, M> {
         let network = &self.state.network;
         let spent = &self.state.spent;
         let (may_be_lost, may_be_omitted) = (self.rules.may_be_lost(spent), self.rules.may_be_omitted(spent));
-        // Fairness speaks of deliveries that change nothing, too.
+        // Fairness also applies to deliveries that change nothing.
         let ignoring_is_nothing = !self.rules.live && !self.rules.ignoring_is_a_step(self.state.spent.stable);
         let mut last_channel = None;
         for (place, envelope) in network.iter().enumerate() {
@@ -224,7 +223,7 @@ impl<M: Cells> Survey<'_, M> {
         let spent = &self.state.spent;
         let (used, dead) = match kind {
             CrashKind::Stop => (spent.stops, self.dead[0]),
-            // A process that dies while it recovers was down before.
+            // A process that crashes during recovery was already down.
             CrashKind::Recovery => (spent.crashes, self.dead[1] - usize::from(self.standing(id) == Standing::Down)),
         };
         let faults = self.rules.crashes(kind);
@@ -261,8 +260,8 @@ impl<M: Cells> Survey<'_, M> {
         }
     }
 
-    /// Adds the step in which a unit of time passes, unless a message or a timer comes first. Where no timer is armed,
-    /// time changes nothing: a message that may still take long can do all that one can which has to arrive soon.
+    /// Adds a tick, unless a message or a timer must come first. With no armed timer a tick is unnecessary: a message
+    /// with a later deadline allows every behavior that one with an earlier deadline does.
     fn tick(&mut self) {
         if self.rules.timing.is_in_ticks() && self.waiting && !self.pressing {
             self.push(Step::Tick, Duty::Due);

@@ -72,7 +72,7 @@ impl From<u8> for Faults {
 /// Maps the ID of a Byzantine process to the messages that it may send.
 pub type Lies<W> = Arc<dyn Fn(Id) -> Vec<Envelope<W>> + Send + Sync>;
 
-/// The message by which the others hear of a stop, for the id of the process that has stopped.
+/// Builds the crash notification that other processes receive, given the ID of the stopped process.
 pub(crate) type Obituaries<W> = Arc<dyn Fn(Id) -> W + Send + Sync>;
 
 /// The kind of a crash.

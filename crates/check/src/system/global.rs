@@ -91,7 +91,7 @@ impl<E, L> Step<E, L> {
         }
     }
 
-    /// Returns the way in which a process dies in the step, if one does.
+    /// Returns how a process crashes in the step, if one does.
     pub(crate) fn death(&self) -> Option<Death> {
         match self {
             Step::Deliver { death, .. } | Step::Act { death, .. } | Step::Lie { death, .. } => *death,
@@ -119,7 +119,7 @@ impl<E, L> Step<E, L> {
     }
 }
 
-/// Whether a process lives, without its state.
+/// The status of a process, without its state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Standing {
     Up,
@@ -137,7 +137,7 @@ pub(crate) trait Cells {
     type Local: Clone + PartialEq;
     /// The events by which a process can act by itself.
     type Offers: Clone;
-    /// The reaction of a process: the outcome of the whole step first, then each way to die in it.
+    /// The reaction of a process: the outcome of the whole step first, then one for each crash point in it.
     type Reaction: Clone;
 
     /// Returns a process that does not exist yet.
@@ -185,7 +185,7 @@ pub(crate) trait Cells {
 pub(crate) struct Outlook<P> {
     /// The process after the step.
     pub process: P,
-    /// The way in which the process died in the step, if it did.
+    /// How the process crashed in the step, if it did.
     pub death: Option<Death>,
     /// Whether nothing changed and there was no output.
     pub ignored: bool,
@@ -210,7 +210,7 @@ pub(crate) type StepIn<M> = Step<<M as Cells>::Envelope, <M as Cells>::Local>;
 pub(crate) enum Duty {
     /// The step must happen.
     Due,
-    /// The step may be left out for ever: a fault, or a delivery on which no property may count.
+    /// The step may never happen: a fault, or a delivery that no property may rely on.
     Free,
 }
 

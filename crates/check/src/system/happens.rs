@@ -5,7 +5,7 @@ use super::property::View;
 use super::{Limit, System};
 use crate::event::{Data, Module};
 
-/// Tells by a state whether a fault has struck.
+/// Returns whether a fault has occurred, given a state.
 type Struck<A, H> = fn(View<'_, A, H>) -> bool;
 
 impl<A: Module, H: Data> System<A, H> {
@@ -43,7 +43,7 @@ impl<A: Module, H: Data> System<A, H> {
     }
 }
 
-/// Returns whether some process is in such a state of life.
+/// Returns whether some process has a matching lifecycle state.
 fn some<A: Module, H>(view: View<'_, A, H>, such: fn(&Life<A::State>) -> bool) -> bool {
     view.processes.iter().any(|(_, process)| such(&process.life))
 }

@@ -41,7 +41,7 @@ pub(crate) enum Sort {
 /// The cause of a reaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Cause<E, L> {
-    /// The process comes into being.
+    /// The process starts for the first time.
     Start,
     /// A message arrives.
     Message(E),
@@ -62,7 +62,7 @@ pub(crate) struct Outcome<P, E, S> {
     pub sent: Vec<E>,
     /// The observations, in order.
     pub seen: S,
-    /// The way in which the process died in the step, if it did.
+    /// How the process crashed in the step, if it did.
     pub death: Option<Death>,
     /// Whether nothing changed and there was no output.
     pub ignored: bool,
@@ -71,7 +71,7 @@ pub(crate) struct Outcome<P, E, S> {
 /// An outcome of a reaction of actor `A`.
 type OutcomeOf<A> = Outcome<Process<A>, EnvelopeOf<A>, Vec<ObservationOf<A>>>;
 
-/// The outcomes of a reaction: that of the whole step first, then each way to die in it.
+/// The outcomes of a reaction: that of the whole step first, then one for each crash point in it.
 pub(crate) type Outcomes<A> = Vec<OutcomeOf<A>>;
 
 /// Returns the process after time has passed for its `timers`.
@@ -116,7 +116,7 @@ impl<A: Module, H: Data> System<A, H> {
         self.scripts[id].places.get(usize::from(asked)).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the reaction of process `id`: the outcome of the whole step first, then each way to die in it.
+    /// Returns the reaction of process `id`: the outcome of the whole step first, then one for each crash point in it.
     pub(crate) fn react(
         &self,
         id: usize,
@@ -253,17 +253,16 @@ impl<A: Module, H: Data> System<A, H> {
         self.scripts[usize::from(me)].answers.as_ref().is_some_and(|answers| answers(request, indication))
     }
 
-    /// Adds each way to die in a step that differs from a crash before or after the step.
+    /// Adds an outcome for each crash during a step that differs from a crash before or after the step.
     ///
-    /// A death before anything is durable differs from a crash before the step only where the input is gone for good: a
-    /// message may be lost anyway where processes recover, a timer dies with its process, but a request is made once. A
-    /// death after the step was durable differs from a crash after the step in the indications that the application has
-    /// not seen. Sent messages stay in flight in both cases, and need not arrive.
+    /// A crash before anything is durable differs from one before the step only if the input is lost permanently. A
+    /// message may be lost anyway if processes recover, and a timer is lost with its process, but a request is made
+    /// only once. A crash after the step is durable differs from one after the step in the indications that the
+    /// application has not seen. Sent messages stay in flight in both cases, and need not arrive.
     ///
-    /// Where messages [leave early](System::sending_early), a death before anything is durable differs from one after
-    /// the step if the step changes what is stored, and the process recovers: of one that stopped for good nobody reads
-    /// it. All of these messages are in flight then. That some had not left yet is the same, since they need not
-    /// arrive.
+    /// If messages are [sent early](System::sending_early), a crash before anything is durable differs from one after
+    /// the step if the step changes the storage and the process recovers: the storage of a crash-stopped process is
+    /// never read. All early messages are then in flight. This covers sending only some, since they need not arrive.
     fn deaths(
         &self,
         me: Id,
@@ -296,7 +295,7 @@ impl<A: Module, H: Data> System<A, H> {
         let early = self.sent_early(before, whole);
         let mut seen = Vec::new();
         if !early.is_empty() {
-            // Somebody may hear of the request.
+            // Another process may learn of the request.
             self.take_input(me, &mut lost, cause, &mut seen);
         } else if matches!(cause, Cause::Local(Local::Request(_))) {
             lost.asked += 1;
@@ -340,7 +339,7 @@ impl<A: Module, H: Data> System<A, H> {
         outcomes.append(&mut variants);
     }
 
-    /// Returns the messages by which the others hear that a process has crashed for good.
+    /// Returns the notifications that other processes receive when a process crashes permanently.
     pub(crate) fn obituaries_of(&self, me: Id, kind: CrashKind) -> Vec<EnvelopeOf<A>> {
         let Some(obituary) = self.obituaries.as_ref().filter(|_| kind == CrashKind::Stop) else { return Vec::new() };
         others(self.actors.len(), me).map(|other| Envelope { from: other, to: other, message: obituary(me) }).collect()

@@ -155,7 +155,7 @@ pub struct System<A: Module, H: Data = ()> {
     pub(crate) rules: Rules,
     pub(crate) actors: Arc<[Arc<A>]>,
     lies: Option<Lies<A::Wire>>,
-    /// Whether a lie can be told after a history; `None` where all always can.
+    /// Whether a Byzantine message may be sent after a history; `None` if all are always allowed.
     quotable: Option<Arc<dyn Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync>>,
     pub(crate) obituaries: Option<Obituaries<A::Wire>>,
     /// The declaration of messages that may leave before their step is durable.

@@ -66,7 +66,7 @@ impl Rules {
             Step::Lose(_) | Step::Omit(_) | Step::Cut(_) | Step::Heal | Step::Stabilise | Step::Tick => return None,
         };
         let reaction = cells.react(id, &state.processes[id], cause);
-        // The last way to die in a crash between two steps is the only one.
+        // A crash between two steps has only one outcome.
         let is_it = |which: &usize| cells.outcome(&reaction, *which).is_none_or(|outcome| outcome.death == death);
         let which = (0..).find(is_it).expect("the numbers do not end");
         Some((reaction, which))
@@ -148,7 +148,7 @@ impl Rules {
         self.settle_step(cells, state, id, reaction.as_ref().map(|(reaction, which)| (reaction, *which)), death);
     }
 
-    /// Puts the outcome of a step of process `id` into the state, and its death if it dies.
+    /// Applies the outcome of a step of process `id` to the state, including its crash if it crashes.
     fn settle_step<M: Cells>(
         &self,
         cells: &mut M,
@@ -239,7 +239,7 @@ impl Rules {
         }
     }
 
-    /// Removes earlier messages of a liar from a FIFO network, where they cannot arrive after its lie.
+    /// Removes a Byzantine sender's earlier messages from a FIFO channel, where they cannot arrive after `lie`.
     fn forget_what_it_overtakes<M: Cells>(&self, cells: &mut M, state: &mut StateIn<M>, lie: &M::Envelope) {
         if self.network.fifo {
             let channel = cells.ends(lie);
@@ -247,8 +247,8 @@ impl Rules {
         }
     }
 
-    /// Removes the messages of dead processes in a synchronous system: one that has not arrived when time passes never
-    /// will.
+    /// In a synchronous system, removes the messages from and to crashed processes: one that has not arrived when time
+    /// passes never will.
     fn forget_messages_of_the_dead<M: Cells>(&self, cells: &mut M, state: &mut StateIn<M>) {
         let processes = &state.processes;
         state.network.retain(|envelope| {
@@ -257,8 +257,8 @@ impl Rules {
         });
     }
 
-    /// Lets a unit of time pass. A message that was sent before the last tick and need not arrive, never will, but for
-    /// one that a partition holds up.
+    /// Advances time by one unit. Messages sent before the last tick that need not arrive are dropped, unless a
+    /// partition delays them.
     fn tick<M: Cells>(&self, cells: &mut M, state: &mut StateIn<M>) {
         if self.timing.bounds_messages(state.spent.stable) {
             let cut = state.spent.cut;
@@ -297,7 +297,7 @@ impl Rules {
     }
 }
 
-/// Returns the place in a sorted list behind all smaller elements. Comparing each of a few numbers is faster than a
+/// Returns the index after all smaller elements of a sorted list. For a few numbers a linear scan is faster than a
 /// binary search, whose branches cannot be predicted.
 fn place_behind<E>(network: &[E], is_smaller: impl Fn(&E) -> bool) -> usize {
     const FEW: usize = 64;

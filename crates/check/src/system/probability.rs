@@ -34,8 +34,7 @@ impl Probability {
         self.denominator
     }
 
-    /// Returns the mean of probabilities, of which each counts so often; `None` when its fraction takes too many
-    /// digits, or when there are none.
+    /// Returns the weighted mean of probabilities, or `None` if there are none or the fraction overflows.
     pub(crate) fn mean(all: impl IntoIterator<Item = (Self, u64)>) -> Option<Self> {
         let (mut sum, mut parts, mut count) = (0_u128, 1_u128, 0_u128);
         for (Probability { numerator, denominator }, times) in all {

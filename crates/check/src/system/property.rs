@@ -139,7 +139,7 @@ impl<A: Module, H> Predicate<A, H> {
 }
 
 impl<A: Module, H: Data> Predicate<A, H> {
-    /// That the conclusion holds wherever this does. Where both read the same, so does this.
+    /// Returns the implication from this predicate to `conclusion`. If both read the same part, it reads only that.
     fn implies(&self, conclusion: &Self) -> Self {
         match (self.test.clone(), conclusion.test.clone()) {
             (Test::History(premise), Test::History(conclusion)) => history(move |h| !premise(h) || conclusion(h)),
@@ -196,8 +196,7 @@ impl<A: Module, H> Property<A, H> {
 }
 
 impl<A: Module, H: Data> Property<A, H> {
-    /// The same claim, with a predicate that says by itself what holds in every state: who judges one need not know the
-    /// premise.
+    /// Folds an invariant's premise into its predicate, so that callers can evaluate it without knowing the premise.
     pub(super) fn of_every_state(self) -> Self {
         match &self.premise {
             Some(premise) if self.kind == Kind::Always => {

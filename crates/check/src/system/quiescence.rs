@@ -12,10 +12,10 @@ impl Rules {
         due.all(|enabled| !self.changes(cells, state, enabled)) && self.nothing_keeps_coming(cells, state, &steps)
     }
 
-    /// Returns whether messages that are sent again and again change nothing, in a state that no due step changes.
+    /// Returns whether retransmitted messages change nothing, in a state that no due step changes.
     ///
-    /// The steps that are due happen again and again there. On fair-loss links so do the deliveries of the messages
-    /// that they send, and of those that the receivers send in turn.
+    /// The due steps repeat forever in such a state. On fair-loss links, so do the deliveries of the messages that they
+    /// send, and of those that the receivers send in turn.
     pub(crate) fn nothing_keeps_coming<M: Cells>(
         &self,
         cells: &mut M,

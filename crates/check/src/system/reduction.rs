@@ -13,7 +13,7 @@ use std::sync::Arc;
 /// spare.
 const INTERCHANGEABLE_MAX: usize = 30;
 
-/// The rule by which states are taken for one another.
+/// The rule by which states are treated as equivalent.
 #[derive(Clone)]
 pub(crate) enum Reduction {
     /// Each state stands for itself.

@@ -103,7 +103,7 @@ pub(crate) fn trace<M: Cells>(rules: &Rules, cells: &mut M, words: &dyn Words<M>
     trace
 }
 
-/// Follows a run and remembers who sent what when.
+/// Follows a run, and records the step in which each message was sent.
 struct Follower<'a, M: Cells> {
     rules: &'a Rules,
     cells: &'a mut M,
@@ -144,8 +144,8 @@ impl<M: Cells> Follower<'_, M> {
         TraceStep { number, process, kind: format::kind(&in_words), text, sent, marks }
     }
 
-    /// When the message was sent that arrives in a step, or is lost. Of several equal ones the oldest is taken, unless
-    /// it stays.
+    /// Returns the step that sent the message which `step` delivers or loses. Of equal messages the oldest is used, and
+    /// removed unless it stays in flight.
     fn leaves(&mut self, step: &StepIn<M>) -> Option<usize> {
         let (envelope, stays) = match step {
             Step::Deliver { envelope, kept, .. } => (envelope, *kept || self.rules.network.is_set()),
@@ -159,7 +159,7 @@ impl<M: Cells> Follower<'_, M> {
         }
     }
 
-    /// What the process of a step sends: receivers and messages. Adds what an observer sees of it.
+    /// Returns the messages that a step sends, with their receivers. Adds the step's observations to `marks`.
     fn outcome(&mut self, number: usize, step: &StepIn<M>, marks: &mut Vec<Mark>) -> Vec<(usize, String)> {
         let mut sent = Vec::new();
         if let Some((reaction, which)) = self.rules.reaction(self.cells, &self.state, step) {
@@ -191,7 +191,7 @@ impl<M: Cells> Follower<'_, M> {
     }
 }
 
-/// The process of a step, and what sets it off. `sent_in` says when the message was sent that arrives, or is lost.
+/// Returns a step's process and trigger. `sent_in` is the step that sent the delivered or lost message.
 fn cause(step: &StepInWords, sentence: &str, sent_in: Option<usize>) -> (Option<usize>, Vec<Mark>) {
     match step {
         Step::Deliver { envelope, .. } | Step::Lie { envelope, .. } => {

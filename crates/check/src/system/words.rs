@@ -33,7 +33,7 @@ pub(crate) trait Words<M: Cells> {
 
 /// A process in words.
 pub(crate) struct ProcessInWords {
-    /// The standing of the process: "up", "down", ….
+    /// The status of the process: "up", "down", ….
     pub standing: &'static str,
     /// The state, or the message of a panic.
     pub state: String,

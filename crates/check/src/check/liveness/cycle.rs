@@ -8,7 +8,7 @@ use crate::check::hash::Map;
 use crate::check::source::Promise;
 use std::rc::Rc;
 
-/// The number of steps up to which a cycle is searched for detours.
+/// The maximum length of a cycle that is searched for detours.
 const LOOKED_THROUGH: usize = 500;
 
 /// Returns a fair cycle from `entry` within its component of the states that are `fair`, and through a `required` state
@@ -43,9 +43,9 @@ pub(super) fn fair_cycle<G: Graph>(
     terrain.without_detours(graph, entry, circle)
 }
 
-/// The conditions that a cycle does not satisfy yet.
+/// The fairness conditions that a cycle does not satisfy yet.
 struct Missing {
-    /// The fair actions that it must take. For weakly fair ones a state is enough in which they are not possible.
+    /// The fair actions that it must take. A weakly fair one is also satisfied by a state in which it is disabled.
     actions: Vec<Promise>,
     /// Whether it must visit a required state.
     required: bool,
@@ -61,12 +61,12 @@ impl Missing {
 struct Terrain<'a> {
     members: Bits,
     required: Option<&'a Bits>,
-    /// The fair actions that are possible in a state, as far as they were computed.
+    /// A cache of the fair actions enabled in each state.
     possible: Map<State, Rc<[Promise]>>,
 }
 
 impl Terrain<'_> {
-    /// Returns what the run misses to be fair that begins at `entry` and repeats this way for ever.
+    /// Returns the conditions left unsatisfied by the run that starts at `entry` and repeats `way` forever.
     fn missing<G: Graph>(&mut self, graph: &mut G, entry: State, way: &[Leg<G::Step>]) -> Missing {
         let mut states: Vec<State> = way.iter().map(|leg| leg.to).chain([entry]).collect();
         states.sort_unstable();
@@ -98,7 +98,7 @@ impl Terrain<'_> {
         possible.clone()
     }
 
-    /// Returns the least of the shortest ways from a state to the nearest place that satisfies a missing condition.
+    /// Returns the least shortest path from `from` to the nearest state or step that satisfies a missing condition.
     fn make_good<G: Graph>(&mut self, graph: &mut G, from: State, missing: &Missing) -> Vec<Leg<G::Step>> {
         let mut way = self.way(graph, from, |terrain, graph, state| {
             terrain.is_made_good_at(graph, state, missing)
@@ -132,7 +132,7 @@ impl Terrain<'_> {
         steps.into_iter().min_by(|one, other| graph.compare(&one.step, &other.step))
     }
 
-    /// Returns the least of the shortest ways from a state to a target.
+    /// Returns the least shortest path from `from` to a target.
     fn way<G: Graph>(
         &mut self,
         graph: &mut G,
@@ -148,7 +148,7 @@ impl Terrain<'_> {
         least_way(graph, &land, vec![start], targets).expect("all of a component is in reach, and it is fair")
     }
 
-    /// Removes every part that returns to its beginning and that fairness does not need.
+    /// Removes every inner loop that fairness does not need.
     fn without_detours<G: Graph>(
         &mut self,
         graph: &mut G,

@@ -14,11 +14,10 @@ use super::graph::{Graph, State};
 use crate::check::hash::Map;
 use crate::check::source::Promise;
 
-/// Returns the states that a fair run within `region` can visit again and again, together with one of `required` if
-/// those are given.
+/// Returns the states that a fair run within `region` can visit infinitely often, together with one of `required` if
+/// given.
 ///
-/// The components of these states are strongly connected, and a run that takes all steps of one again and again is
-/// fair.
+/// These states form strongly connected components. A run that takes every step of one infinitely often is fair.
 pub(super) fn fair_states<G: Graph>(graph: &mut G, mut region: Bits, required: Option<&Bits>) -> Bits {
     let mut fair = Bits::none(graph.count());
     let mut components = Components::new(graph.count());
@@ -36,7 +35,7 @@ pub(super) fn fair_states<G: Graph>(graph: &mut G, mut region: Bits, required: O
 }
 
 struct Trial<'a> {
-    /// The component that is being judged; empty otherwise.
+    /// The component being checked; empty otherwise.
     members: Bits,
     required: Option<&'a Bits>,
 }
@@ -44,14 +43,14 @@ struct Trial<'a> {
 enum Outcome {
     Fair,
     Unfair,
-    /// A fair run inside avoids the states in which one of these actions is possible.
+    /// A fair run in the component avoids the states in which one of these actions is enabled.
     Avoids(Vec<u32>),
 }
 
 /// An action in a component.
 struct Seen {
     strong: bool,
-    /// The number of states in which the action is possible.
+    /// The number of states in which the action is enabled.
     possible: usize,
     /// The last of these states.
     last: State,
@@ -93,7 +92,7 @@ impl Trial<'_> {
         actions
     }
 
-    /// Adds to `left` the members in which none of these actions is possible.
+    /// Adds to `left` the members in which none of these actions is enabled.
     fn without<G: Graph>(&self, graph: &mut G, members: &[State], actions: &[u32], left: &mut Bits) {
         for state in members {
             let mut stays = true;

@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 /// A state, by its number. Numbers begin with zero and have no gaps.
 pub(super) type State = u32;
 
-/// A step on a way.
+/// A step on a path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Leg<S> {
     pub step: S,
@@ -16,19 +16,19 @@ pub(super) struct Leg<S> {
     pub to: State,
 }
 
-/// What a step has to do with a random choice.
+/// The random choice that a step resolves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Chosen {
     /// The number of the choice.
     pub choice: u32,
-    /// The number of the value on which it falls.
+    /// The index of the drawn value.
     pub value: u32,
-    /// Whether the process dies in the step, which the scheduler decides when it has seen the value.
+    /// Whether the process crashes in the step, which the scheduler decides after seeing the value.
     pub dies: bool,
 }
 
-/// A graph of states and steps. All states are reachable from the initial one. In every state a run may do nothing for
-/// ever, unless fairness forbids it.
+/// A graph of states and steps. All states are reachable from the initial one. A run may stutter forever in any state,
+/// unless fairness forbids it.
 pub(super) trait Graph {
     type Step: Clone;
 
@@ -36,14 +36,12 @@ pub(super) trait Graph {
     fn count(&self) -> usize;
     /// Returns the initial state.
     fn initial(&self) -> State;
-    /// Returns the successors of a state, without those that a cut leaves out. Steps that change nothing may be
-    /// missing.
+    /// Returns a state's successors that satisfy the state constraints. Steps that change nothing may be missing.
     fn successors(&self, state: State) -> &[State];
-    /// Passes each step of a state to `found`, with the fair action that it takes, and its successor unless a cut
-    /// leaves that out.
+    /// Passes each step of a state to `found`, with its fair action, and its successor unless a state constraint
+    /// excludes it.
     fn steps(&mut self, state: State, found: &mut dyn FnMut(&Self::Step, Option<Promise>, Option<State>));
-    /// Returns whether a run may stay in a state for ever: each fair action that is possible there can be taken without
-    /// a change.
+    /// Returns whether a run may stutter forever in a state: each enabled fair action can be taken without a change.
     fn may_stay(&self, state: State) -> bool;
     /// Returns the random choice that is made in a step, if one is.
     fn chosen(&self, step: &Self::Step) -> Option<Chosen>;

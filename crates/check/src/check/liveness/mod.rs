@@ -61,7 +61,7 @@ use stored::{Facts, Stored};
 #[derive(Clone)]
 pub(super) struct Finding {
     pub verdict: Verdict,
-    /// The reason why the property was left open, if it was.
+    /// Why the property is undecided, if it is.
     pub undecided: Option<Undecided>,
     /// The probability that was found, where one is claimed.
     pub probability: Option<Probability>,
@@ -74,7 +74,7 @@ pub(super) struct Finding {
 #[derive(Clone)]
 struct Run {
     steps: Vec<NumberedStep>,
-    /// The number, from 1 on, of the step to which the run goes back for ever, or at which it rests. `None` for a run
+    /// The 1-based number of the step to which the run loops back, or at which it stutters forever. `None` for a run
     /// whose last state violates the property.
     goes_back_to: Option<usize>,
 }
@@ -111,8 +111,8 @@ impl Finding {
     }
 }
 
-/// Judges the liveness properties on the results of a complete search. Returns a finding for each of them, by the
-/// indices of the properties. If the system `may_livelock`, so do the `finally` properties.
+/// Checks the liveness properties on the results of a complete search. Returns a finding for each, by property index.
+/// If the system `may_livelock`, the `finally` properties get findings too.
 pub(super) fn judge(common: &Common<'_>, explored: &Explored, may_livelock: bool) -> Vec<Option<Finding>> {
     let conditions = &common.conditions;
     let live: Vec<usize> =
@@ -161,7 +161,7 @@ pub(super) fn judge(common: &Common<'_>, explored: &Explored, may_livelock: bool
     findings
 }
 
-/// Judges the claim that these states are reached with this probability at least.
+/// Checks that these states are reached with at least probability `least`.
 fn with_probability(graph: &mut Stored<'_>, least: Probability, holds: &Bits) -> Finding {
     let odds = match Odds::of(graph, holds) {
         Ok(odds) => odds,
@@ -176,11 +176,11 @@ fn with_probability(graph: &mut Stored<'_>, least: Probability, holds: &Bits) ->
     Finding { probability: Some(odds.probability), ..finding }
 }
 
-/// The answer of the graph to the question of a property.
+/// The result of checking a property on the graph.
 enum Answer {
     Violated(Run),
     Holds,
-    /// Normal forms do not tell.
+    /// Undecidable from the normal forms.
     Open,
 }
 
@@ -219,8 +219,8 @@ fn answer_of_normal_forms(graph: &mut Stored<'_>, question: &Question) -> Answer
     answer
 }
 
-/// Returns a run to a state from which no state is reachable that satisfies the property. A state that a cut leaves out
-/// might lead to one.
+/// Returns a run to a state from which no state that satisfies the property is reachable. A state that a constraint
+/// excludes is assumed to reach one.
 fn out_of_reach(graph: &mut Stored<'_>, facts: &Facts, holds: &Bits) -> Option<Run> {
     let mut good = holds.clone();
     good.extend(facts.left_out.iter());

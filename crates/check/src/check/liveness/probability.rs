@@ -15,16 +15,16 @@ use std::collections::BTreeMap;
 /// The least probability with which a run reaches a goal.
 pub(super) struct Odds {
     pub probability: Probability,
-    /// The prospect of each state.
+    /// The outcome of each state under the worst-case scheduler.
     prospects: Vec<Prospect>,
 }
 
-/// What the scheduler can achieve from a state on. The less, the better for it.
+/// The outcome that an adversarial scheduler can force from a state. The scheduler minimizes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Prospect {
     /// The least probability with which a run reaches the goal.
     probability: Probability,
-    /// The length of a shortest run that does not, while the scheduler does its best.
+    /// The length of a shortest run that misses the goal under the worst-case scheduler.
     steps: u32,
 }
 
@@ -43,12 +43,12 @@ impl Prospect {
 }
 
 impl Odds {
-    /// Finds the least probability with which a run reaches the goal.
+    /// Computes the minimum probability that a run reaches the goal.
     ///
     /// # Errors
     ///
-    /// The reason why there is no answer: a run may go round in a circle before it reaches the goal, a cut leaves it
-    /// unfinished, or the fraction takes too many digits.
+    /// Fails if a run may cycle before it reaches the goal, a state constraint truncates a run, or the fraction
+    /// overflows.
     pub fn of<G: Graph>(graph: &mut G, goal: &Bits) -> Result<Self, Undecided> {
         let initial = graph.initial();
         let mut start = Bits::none(graph.count());
@@ -68,8 +68,8 @@ impl Odds {
         outcome.map(|()| Odds { probability: prospects[initial as usize].probability, prospects })
     }
 
-    /// Returns a shortest run that ends before the goal while the scheduler does its best, and the choices fall as it
-    /// likes; of several the one whose steps are least. There is one unless the goal is certain.
+    /// Returns a shortest run that misses the goal under the worst-case scheduler, with the least favorable random
+    /// values. Ties are broken by step order. Such a run exists unless the goal has probability 1.
     pub fn failing_run<G: Graph>(&self, graph: &mut G) -> Vec<Leg<G::Step>> {
         let prospect = |state: State| self.prospects[state as usize];
         let mut run: Vec<Leg<G::Step>> = Vec::new();
@@ -94,8 +94,8 @@ fn prospect<G: Graph>(graph: &mut G, prospects: &[Prospect], state: State) -> Re
     Ok(moves.into_iter().map(|(_, prospect)| prospect).chain(end).min().unwrap_or(Prospect::GOAL))
 }
 
-/// Returns the steps of a state that lead on, each with the prospect of the scheduler that decides for it: for the
-/// values of a choice that of the whole choice.
+/// Returns the steps that leave a state, each with the prospect of scheduling it. The values of a random choice all
+/// have the prospect of the whole choice.
 fn moves<G: Graph>(
     graph: &mut G,
     prospects: &[Prospect],
@@ -109,8 +109,7 @@ fn moves<G: Graph>(
     if is_cut {
         return Err(Undecided::Cut);
     }
-    // For each choice, and each value on which it may fall, how often the value is given, and the best prospect with
-    // it.
+    // For each choice and each of its values: how often the value is listed, and the scheduler's best prospect with it.
     let mut choices: BTreeMap<u32, BTreeMap<u32, (u64, Prospect)>> = BTreeMap::new();
     for leg in &legs {
         let Some(chosen) = graph.chosen(&leg.step) else { continue };
@@ -129,7 +128,7 @@ fn moves<G: Graph>(
         let steps = values.values().map(|(_, best)| best.steps).min().unwrap_or(u32::MAX);
         of_choices.insert(choice, Prospect { probability, steps });
     }
-    // A step that changes nothing only puts off what comes.
+    // A step that changes nothing only delays the outcome.
     legs.retain(|leg| leg.to != state);
     let with_prospect = |leg: Leg<G::Step>| {
         let chosen = graph.chosen(&leg.step);

@@ -7,17 +7,17 @@ use super::fair::fair_states;
 use super::graph::{Graph, Leg};
 use super::route::{Land, Point, least_way};
 
-/// Asks for a fair run that reaches a trigger and then stays in a region for ever.
+/// A query for a fair run that reaches a trigger and then stays in a region forever.
 pub(super) struct Question {
     pub triggers: Bits,
     pub region: Bits,
     /// Whether the run may leave the region before it reaches the trigger. Otherwise it begins at a trigger.
     pub anywhere_before: bool,
-    /// The states of which the run must visit some again and again.
+    /// The run must visit at least one of these states infinitely often.
     pub required: Option<Bits>,
 }
 
-/// A run that consists of a prefix and a cycle that is repeated for ever. Without a cycle, the run comes to rest.
+/// A run that consists of a prefix and a cycle repeated forever. With an empty cycle, it stutters after the prefix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Lasso<S> {
     pub prefix: Vec<Leg<S>>,
@@ -39,8 +39,7 @@ pub(super) fn leads_to<G: Graph>(graph: &G, premise: &Bits, conclusion: &Bits) -
     Question { triggers: premise.clone().and(&region), region, anywhere_before: true, required: None }
 }
 
-/// Returns the question of `eventually always`: is there a run that visits states where the property does not hold
-/// again and again?
+/// Returns the query for `eventually always`: is there a run in which the property is false infinitely often?
 pub(super) fn eventually_always<G: Graph>(graph: &G, holds: &Bits) -> Question {
     let mut triggers = Bits::none(graph.count());
     triggers.insert(graph.initial());
@@ -54,10 +53,10 @@ impl<S> Lasso<S> {
     }
 }
 
-/// Returns a run that answers the question, chosen to be short.
+/// Returns a short run that satisfies the query.
 ///
-/// It is the shortest of three: the run that begins its cycle at the nearest fair state, the one that begins it at the
-/// nearest required fair state, and the one that comes to rest at the nearest state where it may.
+/// It is the shortest of three runs: with its cycle at the nearest fair state, with its cycle at the nearest required
+/// fair state, or stuttering at the nearest state that allows it.
 pub(super) fn fair_run<G: Graph>(graph: &mut G, question: &Question) -> Option<Lasso<G::Step>> {
     let reachable = reachable(graph, &question.triggers, &question.region);
     let fair = fair_states(graph, reachable, question.required.as_ref());
@@ -121,7 +120,7 @@ pub(super) fn hopeless<G: Graph>(graph: &mut G, good: &Bits) -> Bits {
     hopeful.complement(graph.count())
 }
 
-/// Returns the least of the shortest ways to one of these states, if there is any.
+/// Returns the least shortest path to one of these states, if any.
 pub(super) fn way_to<G: Graph>(graph: &mut G, states: &Bits) -> Option<Vec<Leg<G::Step>>> {
     let all = Bits::all(graph.count());
     let land = Land { triggers: &all, region: &all };

@@ -5,16 +5,16 @@ use super::graph::{Graph, Leg, State};
 use crate::check::determinism::refuse_unrepeatable;
 use crate::check::hash::Set;
 
-/// The region of a graph that ways stay in.
+/// The region that constrains a path.
 ///
-/// A way is calm at first, and may go anywhere. At any of the `triggers` it may be roused; from then on it stays in the
+/// A path is unconstrained at first. At any of the `triggers` it may become triggered (`roused`), and must then stay in
 /// `region`.
 pub(super) struct Land<'a> {
     pub triggers: &'a Bits,
     pub region: &'a Bits,
 }
 
-/// A state on a way, and whether the way is roused there.
+/// A state on a path, and whether the path has been triggered there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Point {
     pub state: State,
@@ -32,8 +32,8 @@ impl Land<'_> {
     }
 }
 
-/// Returns the shortest way from one of `starts`, which are points of one state, to a target; `None` if no target is
-/// reachable. `targets` chooses among the points at the same distance, nearest first.
+/// Returns the shortest path from one of `starts`, which are points of one state, to a target, or `None` if no target
+/// is reachable. `targets` chooses among the points at the same distance, nearest first.
 pub(super) fn least_way<G: Graph>(
     graph: &mut G,
     land: &Land<'_>,
@@ -52,7 +52,7 @@ pub(super) fn least_way<G: Graph>(
     Some(way)
 }
 
-/// Returns the points on shortest ways, by their distance.
+/// Returns the points on shortest paths, by distance.
 fn layers<G: Graph>(
     graph: &mut G,
     land: &Land<'_>,

@@ -12,13 +12,13 @@ pub(super) enum Next<'r> {
     Same,
     /// The state with this row, or one whose normal form has this row.
     Row(&'r Row),
-    /// A state that a cut leaves out.
+    /// A state that a state constraint excludes.
     LeftOut,
 }
 
 impl Expander<'_> {
-    /// Performs each step of the current state, also those that change nothing or lead to a state that is left out.
-    /// Passes the fair action of the step, the step and its successor to `found`.
+    /// Performs each step of the current state, including those that change nothing or lead to an excluded state.
+    /// Passes the step's fair action, the step and its successor to `found`.
     pub(super) fn every_step(
         &mut self,
         promises: &mut Promises<'_>,
@@ -55,7 +55,7 @@ impl Expander<'_> {
     }
 }
 
-/// The fair actions of steps, as far as they were computed.
+/// A cache of the fair actions of steps.
 pub(super) struct Promises<'a> {
     source: &'a dyn Source,
     known: [Map<NumberedStep, Option<Promise>>; 2],

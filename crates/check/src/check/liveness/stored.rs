@@ -18,7 +18,7 @@ use crate::check::visited::{Place, Visited, parts};
 use std::cell::Cell;
 use std::cmp::Ordering;
 
-/// The number of expanded states or of questions after which the limits are looked at.
+/// The number of expanded states or graph queries between two checks of the limits.
 const ASKED: u32 = 1 << 12;
 
 /// The graph of a complete search.
@@ -32,9 +32,9 @@ pub(super) struct Stored<'a> {
     may_stay: Bits,
     /// As `may_stay`, with fairness only for actions that are identified by their processes.
     may_turn: Bits,
-    /// Whether actions that are identified by data count as unfair, except in a run that rests.
+    /// Whether actions that are identified by data count as unfair, except in a stuttering run.
     overlooks_data: bool,
-    /// The number of times that the limits were asked for.
+    /// The number of queries of whether a limit was reached.
     asked: Cell<u32>,
 }
 
@@ -42,7 +42,7 @@ pub(super) struct Stored<'a> {
 pub(super) struct Facts {
     /// For each requested condition, the states that satisfy it.
     pub holds: Vec<Bits>,
-    /// The states with a successor that a cut leaves out.
+    /// The states with a successor that a state constraint excludes.
     pub left_out: Bits,
     pub quiescent: Bits,
 }
@@ -68,11 +68,11 @@ struct Part {
 }
 
 impl<'a> Stored<'a> {
-    /// Expands all states that a complete search has found, and judges the conditions with these indices. Returns
-    /// `None` when a limit is reached.
+    /// Expands all states of a complete search, and evaluates the conditions with these indices. Returns `None` if a
+    /// limit is reached.
     pub fn build(common: &'a Common<'a>, explored: &'a Explored, conditions: &[usize]) -> Option<(Self, Facts)> {
         let visited = &explored.visited;
-        // Most steps change nothing and are not stored. The memory for the others is found out on the way.
+        // Most steps change nothing and are not stored. The memory for the others is accounted for as they are found.
         if !common.allows(Numbering::bytes(visited) + visited.count() * 12) {
             return None;
         }

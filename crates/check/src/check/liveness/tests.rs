@@ -1,6 +1,6 @@
 //! Tests the algorithms on small graphs, against the definitions.
 //!
-//! Whether a run is fair depends on the states that it visits again and again, and on the steps that it takes between
+//! Whether a run is fair depends on the states that it visits infinitely often, and on the steps that it takes between
 //! them. In a small graph all sets of states can be tried.
 
 use super::bits::Bits;
@@ -13,7 +13,7 @@ use crate::random::Random;
 use crate::system::Probability;
 use std::cmp::Ordering;
 
-/// A step: its name, the fair action it takes, and its successor unless that is left out.
+/// A step: its name, its fair action, and its successor unless a state constraint excludes it.
 type Arrow = (u32, Option<Promise>, Option<State>);
 
 #[derive(Clone, Debug)]
@@ -74,8 +74,7 @@ impl Graph for Sketch {
         self.promises(state).all(stays)
     }
 
-    /// A random choice is made in the steps from 100 on: the digits are its number, its value, and whether the process
-    /// dies.
+    /// Steps from 100 on make a random choice. Their digits are its number, its value, and whether the process crashes.
     fn chosen(&self, step: &u32) -> Option<Chosen> {
         (*step >= 100).then(|| Chosen { choice: step / 100, value: step / 10 % 10, dies: !step.is_multiple_of(10) })
     }
@@ -89,7 +88,7 @@ impl Graph for Sketch {
     }
 }
 
-/// Returns whether a run is fair that visits these states and takes these actions again and again, by the definition.
+/// Returns whether a run that visits these states and takes these actions infinitely often is fair by definition.
 fn is_fair(graph: &Sketch, states: &[State], taken: &[Promise]) -> bool {
     let possible = |promise: &Promise, state: &State| graph.promises(*state).any(|other| other == *promise);
     states.iter().flat_map(|state| graph.promises(*state)).all(|promise| {
@@ -98,7 +97,7 @@ fn is_fair(graph: &Sketch, states: &[State], taken: &[Promise]) -> bool {
     })
 }
 
-/// Returns, by trying, each set of states that some fair run visits again and again.
+/// Returns, by brute force, each set of states that some fair run visits infinitely often.
 fn fair_sets(graph: &Sketch, region: &Bits, required: Option<&Bits>) -> Vec<Vec<State>> {
     let count = graph.count() as u32;
     let sets = (1_u32..1 << count).map(|set| (0..count).filter(|state| set >> state & 1 == 1).collect::<Vec<_>>());
@@ -121,7 +120,7 @@ fn fair_sets(graph: &Sketch, region: &Bits, required: Option<&Bits>) -> Vec<Vec<
 /// there is no such run.
 fn shortest_prefix(graph: &Sketch, question: &Question) -> Option<usize> {
     let fair: Vec<State> = fair_sets(graph, &question.region, question.required.as_ref()).concat();
-    // Ways of each length: the state where they are, and whether they have been roused.
+    // Paths of each length: their last state, and whether they have been triggered.
     let initial = graph.initial;
     let mut ends = vec![(initial, question.triggers.has(initial))];
     if question.anywhere_before {
@@ -148,7 +147,7 @@ fn shortest_prefix(graph: &Sketch, question: &Question) -> Option<usize> {
     None
 }
 
-/// Walks along a way, and returns the states on it.
+/// Follows a path, and returns its states.
 fn walk(graph: &Sketch, from: State, way: &[Leg<u32>]) -> Vec<State> {
     let mut states = vec![from];
     for Leg { step, promise, to } in way {
@@ -246,8 +245,8 @@ impl Dice {
         self.0.next_number() % most
     }
 
-    /// Returns a graph of up to seven states, all reachable, with up to four fair actions. Some steps are left out, and
-    /// some pairs of states have several steps.
+    /// Returns a graph of up to seven states, all reachable, with up to four fair actions. Some steps lead to excluded
+    /// states, and some pairs of states have several steps.
     fn graph(&mut self) -> Sketch {
         let count = 1 + self.below(7) as usize;
         let strong: Vec<bool> = (0..4).map(|_| self.below(2) == 0).collect();
@@ -322,8 +321,8 @@ fn results_on_random_graphs_do_not_depend_on_state_numbering() {
 
 #[test]
 fn strong_fairness_removes_states_until_the_rest_is_fair() {
-    // 0 ⇄ 1 ⇄ 2, and a strongly fair step leads from 2 to 3, another from 1 to 3. Going in circles through 2 is unfair,
-    // so 2 is avoided; then going through 1 is; what is left is 0, where the run may stay.
+    // 0 ⇄ 1 ⇄ 2, with strongly fair steps from 2 to 3 and from 1 to 3. Cycling through 2 is unfair, so 2 is removed.
+    // Cycling through 1 is then unfair too. Only 0 remains, where the run may stutter.
     let strong = |action| Some(Promise { action, strong: true, by_data: false });
     let steps = vec![
         vec![(0, None, Some(1))],
@@ -342,14 +341,14 @@ fn strong_fairness_removes_states_until_the_rest_is_fair() {
 
 #[test]
 fn a_deep_graph_needs_no_deep_stack() {
-    // A ring of 300,000 states: one component, and one circle through all of it that takes the only fair step.
+    // A ring of 300,000 states: one component, and one cycle through all of it that takes the only fair step.
     let count = 300_000;
     let step = |state: u32| vec![(state, if state + 1 == count { WEAK } else { None }, Some((state + 1) % count))];
     let mut graph = Sketch::new(0, (0..count).map(step).collect());
     let nowhere = Bits::none(count as usize);
     let question = question::eventually(&graph, &nowhere);
     let lasso = question::fair_run(&mut graph, &question);
-    // The run may stay where nothing fair is possible: in the first state.
+    // The run may stutter where no fair action is enabled: in the first state.
     assert_eq!(lasso, Some(Lasso { prefix: vec![], circle: vec![] }));
     let mut rare = Bits::none(count as usize);
     rare.insert(count - 1);
@@ -358,8 +357,8 @@ fn a_deep_graph_needs_no_deep_stack() {
     assert_eq!((lasso.prefix.len(), lasso.circle.len()), (0, count as usize));
 }
 
-/// Returns a graph of up to five states without circles, of which the last two are ends. The others have one random
-/// choice or two, in which the process may die, and perhaps a plain step.
+/// Returns an acyclic graph of up to five states, of which the last two are terminal. The others have one or two random
+/// choices, in which the process may crash, and perhaps a plain step.
 fn game(dice: &mut Dice) -> Sketch {
     let count = 3 + dice.below(3) as State;
     let mut steps = vec![Vec::new(); count as usize];

@@ -18,7 +18,7 @@ use crate::check::source::{NumberedStep, Promise};
 /// The number of rounds for which a cycle is followed.
 const ROUNDS: usize = 64;
 
-/// The number of rounds after which an action that was not possible counts as gone.
+/// The number of rounds after which an action that was not enabled counts as permanently disabled.
 const GONE: usize = 8;
 
 /// A run through original states, along states of the graph.
@@ -28,8 +28,8 @@ struct Follower<'g, 'a> {
     here: State,
 }
 
-/// Returns the steps of a run along this lasso, with its cycle once; `None` if the run that repeats the cycle for ever
-/// is not fair.
+/// Returns the steps of a run along this lasso, with its cycle once, or `None` if repeating the cycle forever is
+/// unfair.
 pub(super) fn unrolled(graph: &mut Stored<'_>, lasso: &Lasso<NumberedStep>) -> Option<Vec<NumberedStep>> {
     let mut follower = Follower::new(graph);
     let prefix = follower.follow_all(&lasso.prefix);
@@ -42,7 +42,7 @@ pub(super) fn unrolled(graph: &mut Stored<'_>, lasso: &Lasso<NumberedStep>) -> O
     Some(run)
 }
 
-/// Returns the steps of a run along a way from the initial state.
+/// Returns the steps of a run along a path from the initial state.
 pub(super) fn along(graph: &mut Stored<'_>, way: &[Leg<NumberedStep>]) -> Vec<NumberedStep> {
     Follower::new(graph).follow_all(way)
 }
@@ -90,7 +90,7 @@ impl<'g, 'a> Follower<'g, 'a> {
         });
     }
 
-    /// Returns the fair actions that are possible in the current state.
+    /// Returns the fair actions that are enabled in the current state.
     fn possible(&mut self) -> Vec<Promise> {
         let mut possible = Vec::new();
         self.steps(|_, promise, _| possible.extend(promise));
@@ -110,12 +110,12 @@ impl<'g, 'a> Follower<'g, 'a> {
         possible.iter().all(|promise| in_place.contains(promise))
     }
 
-    /// Returns whether a run is fair that repeats a cycle for ever from the current state, as far as the rounds tell.
+    /// Returns whether repeating a cycle forever from the current state is fair, based on up to [`ROUNDS`] iterations.
     fn is_fair_round_after_round(&mut self, circle: &[Leg<NumberedStep>]) -> bool {
         if circle.is_empty() {
             return self.rests();
         }
-        // Each action, with the last round in which it was possible.
+        // Each action, with the last round in which it was enabled.
         let mut owed: Vec<(Promise, usize)> = Vec::new();
         for round in 0..ROUNDS {
             for leg in circle {

@@ -159,7 +159,7 @@ impl<'a> Classes<'a> {
         colours
     }
 
-    /// Refines colours by the colours of the members that are named together, as long as that tells more members apart.
+    /// Refines colours by the colours of the members that occur together, until no further members are distinguished.
     fn refine(&self, examined: &Examined, colours: &mut [u64]) {
         let mut count = different(colours);
         while count < colours.len() {
@@ -226,7 +226,7 @@ impl<'a> Classes<'a> {
         order
     }
 
-    /// Returns one member of each set that the state does not tell apart, and the size of the set.
+    /// Returns one member of each set of members that are indistinguishable in the state, and the size of the set.
     fn one_of_each_kind(
         &mut self,
         cells: &mut Interned<'_>,

@@ -152,7 +152,7 @@ impl<'a> Equivariance<'a> {
             sort_messages(&mut sent, self.rules.network.is_fifo(), cells);
             let history = match situation.history {
                 Some(history) => cells.observe(&history, &reaction, which),
-                // Only an image can be observed here. It is told apart by any history.
+                // Only an image can be observed here. Any history distinguishes it.
                 None => (cells.seen(reaction, which) != NOTHING_SEEN).then(|| cells.first_history()),
             };
             let process = Some(outcome.process).filter(|process| cells.standing(process) != Standing::Panicked);

@@ -32,7 +32,7 @@ const MARKED: [u64; 2] = [u64::MAX, u64::MAX - 1];
 /// The colour of the unmarked members of the first group. Each further group has the colour one below.
 const UNMARKED: u64 = u64::MAX - 2;
 
-/// A memory of the traits of parts, for one thread.
+/// A per-thread cache of the traits of parts.
 pub(super) struct Parts<'a> {
     renames: &'a dyn Renames,
     members: Arc<Members>,

@@ -9,7 +9,7 @@ use std::convert::Infallible;
 use std::hash::Hash;
 use std::sync::Arc;
 
-/// The life of an actor. stateright keeps the state of one that has crashed.
+/// The lifecycle state of an actor. stateright keeps the state of one that has crashed.
 #[derive(Clone, Debug, PartialEq, Hash)]
 pub(super) enum Life<S> {
     /// The actor has not started yet.
@@ -43,7 +43,7 @@ pub(super) struct Cell<S, T: Hash + Eq, X, D> {
 
 pub(super) type CellOf<A> = Cell<<A as Actor>::State, <A as Actor>::Timer, <A as Actor>::Random, <A as Actor>::Storage>;
 
-/// A step that an actor takes by itself. Nobody makes requests of it.
+/// A local step of an actor. stateright's actors take no requests.
 pub(super) type LocalOf<A> = Local<Infallible, <A as Actor>::Timer, <A as Actor>::Random>;
 
 /// The result of a step of one actor.

@@ -3,13 +3,13 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The number of desks, which is more than a search has threads.
+/// The number of slots, which exceeds the number of search threads.
 const DESKS: usize = 64;
 
-/// The desks. Two threads may have the same one; then one waits for the other.
+/// One slot per thread. If two threads share a slot, one waits for the other.
 pub(super) struct Desks<T>(Vec<Desk<T>>);
 
-/// A desk in cache lines of its own, so that threads do not slow one another down.
+/// A slot, padded to its own cache lines to avoid false sharing.
 #[repr(align(128))]
 struct Desk<T>(Mutex<Option<T>>);
 

@@ -151,7 +151,7 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
         kept
     }
 
-    /// Returns whether a state of stateright satisfies a condition: a property or, behind the properties, the boundary.
+    /// Returns whether a stateright state satisfies a condition: a property or, after the properties, the boundary.
     fn judge(&self, condition: usize, rebuilt: &Rebuilt<A, H>) -> bool {
         match self.model.properties.get(condition) {
             Some(property) => (property.condition)(self.model, &rebuilt.state),

@@ -18,8 +18,8 @@ pub(super) struct Rebuilt<A: Shareable, H> {
     processes: Vec<u32>,
     messages: Vec<u32>,
     history: u32,
-    /// The values behind the numbers, as far as they were needed. They are copies, because threads that count the
-    /// references to shared values slow one another down.
+    /// A cache of the values behind the IDs. They are copies, because threads would contend on the reference counts of
+    /// shared values.
     cells: Vec<CellOf<A>>,
     envelopes: Vec<Arc<Envelope<A::Msg>>>,
     shelf: Shelf<H>,

@@ -45,9 +45,9 @@ pub(crate) trait Behaviour: Send + Sync {
     fn lies(&self, liar: usize, history: &Value) -> Vec<Value>;
 
     fn claims(&self) -> Vec<Claimed>;
-    /// Returns the parts of a state that the cuts read.
+    /// Returns the parts of a state that the state constraints read.
     fn cuts(&self) -> Vec<Reads>;
-    /// Returns whether a condition holds. Conditions are numbered: first the properties', then the cuts, then the
+    /// Returns whether a condition holds. Conditions are numbered: properties first, then state constraints, then
     /// premises.
     fn holds(&self, condition: usize, state: Seen<'_>) -> bool;
 
@@ -101,7 +101,7 @@ impl<T> Item<T> {
     }
 }
 
-/// The reduction of a system: the states that it takes for one another.
+/// The reduction of a system: which states it treats as equivalent.
 pub(crate) enum Reduced<'a> {
     /// Each state stands for itself.
     None,

@@ -19,11 +19,11 @@ pub(super) struct AnyCells<'a> {
     pub lately: &'a Lately,
 }
 
-/// The recent answers of a system. In neighbouring states most processes are the same, and can do the same.
+/// A cache of a system's recent results. In neighbouring states most processes are the same, with the same steps.
 ///
-/// The engine has a memory of its own, which is not used here: stateright's checkers serve to test the engine.
+/// The engine has its own cache, which is not used here: stateright's checkers serve to test the engine.
 pub(super) struct Lately {
-    /// Equal values as one, so that two equal ones are recognised without a look into them.
+    /// Interns equal values, so that they can be compared by address.
     values: Recent<Digested, Digested>,
     offers: Recent<(usize, Digested), Offers>,
     reactions: Recent<(usize, Digested, Cause<Digested, Digested>), Reaction>,

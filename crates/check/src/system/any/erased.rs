@@ -58,7 +58,7 @@ impl Condition {
 pub(super) struct Erased {
     system: System<AnyActor, Value>,
     twins: Twins,
-    /// The conditions of the properties and the cuts, in the order of [`Behaviour::holds`].
+    /// The conditions of the properties and the state constraints, in the order of [`Behaviour::holds`].
     conditions: Vec<Condition>,
     premises: Vec<Condition>,
 }
@@ -84,7 +84,7 @@ impl Erased {
         Erased { system, twins, conditions: Vec::new(), premises: Vec::new() }
     }
 
-    /// Adds a property. All properties must be added before the first cut.
+    /// Adds a property. All properties must be added before the first state constraint.
     #[inline(never)]
     pub fn add_property(&mut self, name: &'static str, kind: Kind, condition: Condition, premise: Option<Condition>) {
         let predicate = |condition: &Condition| condition.predicate(self.twins);

@@ -43,7 +43,7 @@ pub struct AnySystem {
     pub(crate) system: Arc<dyn Behaviour>,
     lately: Arc<Lately>,
     claims: Arc<[Claimed]>,
-    /// The parts of a state that the cuts read.
+    /// The parts of a state that the state constraints read.
     cuts: Arc<[Reads]>,
     pub(super) exhaustive: bool,
     counts_only: bool,

@@ -4,11 +4,10 @@ use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, DefaultHasher, Hash};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The largest number of answers that are remembered.
+/// The maximum number of cached results.
 const ROOM: usize = 1 << 15;
 
-/// Remembers answers that depend on the question alone. When there is no more room it forgets all of them, so its size
-/// is bounded.
+/// Caches the results of a pure function. The cache is cleared when it is full, so its size is bounded.
 pub(super) struct Recent<Q, A>(Mutex<Answers<Q, A>>);
 
 type Answers<Q, A> = HashMap<Q, A, BuildHasherDefault<DefaultHasher>>;

@@ -15,7 +15,7 @@ const BLUE: &str = "#1565c0";
 
 /// The length and the width of an arrowhead.
 const HEAD: (f64, f64) = (9.0, 7.0);
-/// The distance from a corner at which a way begins to turn.
+/// The distance from a corner at which a path begins to curve.
 const TURN: f64 = 7.0;
 
 /// A layout as an SVG document.
@@ -32,7 +32,7 @@ pub(super) fn svg(layout: &Layout) -> String {
         line(&mut svg, *from, *to, "stroke=\"#7b1fa2\" stroke-width=\"1.5\" stroke-dasharray=\"6 4\"");
     }
     layout.lifelines.iter().for_each(|stretch| lifeline(&mut svg, layout, stretch));
-    // What is in flight may be much, and is the least of it: it goes beneath.
+    // Messages in flight may be many and matter least, so they are drawn beneath the others.
     let in_flight = |arrow: &&Arrow| arrow.fate == Fate::InFlight;
     layout.arrows.iter().filter(in_flight).for_each(|it| arrow(&mut svg, it));
     layout.arrows.iter().filter(|it| !in_flight(it)).for_each(|it| arrow(&mut svg, it));
@@ -43,7 +43,7 @@ pub(super) fn svg(layout: &Layout) -> String {
     svg
 }
 
-/// A length, to a tenth.
+/// Rounds a length to one decimal place.
 fn n(length: f64) -> f64 {
     (length * 10.0).round() / 10.0
 }
@@ -53,7 +53,7 @@ macro_rules! put {
     ($svg:expr, $($piece:tt)*) => {{ let _ = writeln!($svg, $($piece)*); }};
 }
 
-/// Every second row has a tint, which leads the eye from the words to the marks.
+/// Tints every second row, to guide the eye from the text to the marks.
 fn rows(svg: &mut String, rows: &[Rect]) {
     for row in rows.iter().step_by(2) {
         rect(svg, row, "fill=\"#f3f6f9\"");
@@ -107,7 +107,7 @@ fn arrow(svg: &mut String, arrow: &Arrow) {
     put!(svg, "</g>");
 }
 
-/// A way with soft corners, `short` of its end.
+/// Returns a path with rounded corners that stops `short` of its end.
 fn rounded(way: &[Point], short: f64) -> String {
     let last = way.len() - 1;
     let mut path = format!("M{}", pair(way[0]));
@@ -121,7 +121,7 @@ fn rounded(way: &[Point], short: f64) -> String {
     path
 }
 
-/// The arrowhead at the end of a way.
+/// The arrowhead at the end of a path.
 fn head(way: &[Point]) -> String {
     let (tip, before) = (way[way.len() - 1], way[way.len() - 2]);
     let base = towards(tip, before, HEAD.0);
@@ -168,7 +168,7 @@ fn cross(svg: &mut String, at: Point, arm: f64, look: &str) {
     path(svg, &way, &format!("stroke=\"{RED}\" stroke-linecap=\"round\" {look}"));
 }
 
-/// From the last row up to the row with which it goes on.
+/// Draws the bracket from the last row up to the row at which the cycle starts.
 fn bracket(svg: &mut String, layout: &Layout) {
     let Some((last, first)) = layout.bracket else { return };
     let (x, inner) = (n(last.x), n(last.x + 11.0));
@@ -200,9 +200,9 @@ fn label(svg: &mut String, label: &Label) {
     let x = n(label.area.left + label.style.indent());
     let first = label.area.top + (label.area.height - text::height(&label.lines)) / 2.0;
     for (row, line) in label.lines.iter().enumerate().filter(|(_, line)| !line.is_empty()) {
-        // The base of the letters, not their middle.
+        // The text's baseline, not its middle.
         let y = n(first + row as f64 * LINE + LINE * 0.74);
-        // SVG draws several spaces as one, unless they are of another kind.
+        // SVG collapses consecutive spaces, unless they are non-breaking.
         let shown = escaped(line).replace("  ", " \u{a0}");
         let length = n(text::cells(line) as f64 * CELL);
         put!(
@@ -227,7 +227,7 @@ fn frame(svg: &mut String, label: &Label) {
     icon(svg, label.style, point(label.area.left + 10.5, label.area.centre().y), stroke);
 }
 
-/// What tells the boxes apart without their colours.
+/// Draws the icon that distinguishes a box without relying on its colour.
 fn icon(svg: &mut String, style: Style, at: Point, colour: &str) {
     let look = format!(
         "fill=\"none\" stroke=\"{colour}\" stroke-width=\"1.5\" stroke-linecap=\"round\" \
@@ -235,7 +235,7 @@ fn icon(svg: &mut String, style: Style, at: Point, colour: &str) {
     );
     let (x, y) = (n(at.x), n(at.y));
     match style {
-        // Into the process, and out of it: requests come from above.
+        // Requests point down into the process, and indications point up out of it.
         Style::Request => path(svg, &format!("M{x} {}v9m-3 -3.5l3 3.5l3 -3.5", n(y - 4.5)), &look),
         Style::Indication => path(svg, &format!("M{x} {}v-9m-3 3.5l3 -3.5l3 3.5", n(y + 4.5)), &look),
         Style::Timer => {

@@ -9,13 +9,13 @@ use crate::system::{Mark, Trace, TraceStep};
 pub(super) const MARGIN: f64 = 12.0;
 /// The space that arrows keep from what they pass.
 pub(super) const CLEARANCE: f64 = 4.0;
-/// The space between the rooms of two processes, where arrows run freely.
+/// The space between the columns of two processes, where arrows run freely.
 const CHANNEL: f64 = 44.0;
-/// Half the room of a process that has only small signs.
+/// Half the column width of a process that has only small glyphs.
 const NARROW: f64 = 22.0;
 /// The room for the bracket of a run that repeats itself.
 const BRACKET: f64 = 18.0;
-/// The largest width of the words, in letters.
+/// The maximum width of the text column, in characters.
 const WORDS: usize = 46;
 /// The space between two columns of text.
 const GAP: f64 = 12.0;
@@ -25,7 +25,7 @@ pub(super) struct Frame {
     pub(super) bracket_left: f64,
     pub(super) number_right: f64,
     pub(super) words_left: f64,
-    /// The width of the words, in letters.
+    /// The width of the text column, in characters.
     pub(super) words_room: usize,
     pub(super) diagram_left: f64,
     pub(super) columns: Vec<Column>,
@@ -54,7 +54,7 @@ impl Frame {
     }
 }
 
-/// Returns the number of processes, those included that a trace made by hand may have forgotten to count.
+/// Returns the number of processes, including any that a hand-built trace uses but does not count.
 fn processes(trace: &Trace) -> usize {
     let marked = trace.steps.iter().flat_map(|step| {
         let ends = step.marks.iter().flat_map(|mark| match mark {

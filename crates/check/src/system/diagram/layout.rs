@@ -21,7 +21,7 @@ pub(super) struct Layout {
     pub(super) bracket: Option<(Point, Point)>,
 }
 
-/// The room of one process: its marks stay within `half` of its line, and between the rooms there are only arrows.
+/// The column of one process. Its marks stay within `half` of its line, and only arrows run between columns.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Column {
     pub(super) x: f64,
@@ -47,12 +47,12 @@ pub(super) enum Standing {
     Byzantine,
 }
 
-/// A message on its way.
+/// A message, drawn as an arrow.
 #[derive(Clone, Debug)]
 pub(super) struct Arrow {
     pub(super) from: usize,
     pub(super) to: usize,
-    /// The way of the arrow: two points where nothing is between them.
+    /// The arrow's path: two points if nothing obstructs it.
     pub(super) way: Vec<Point>,
     pub(super) fate: Fate,
     /// The content of the message, shown when the reader points at the arrow.
@@ -65,7 +65,7 @@ pub(super) enum Fate {
     Delivered,
     Lost,
     InFlight,
-    /// The message is a lie, made up where it is received.
+    /// A Byzantine message, which is fabricated in the step that receives it.
     Lie,
 }
 

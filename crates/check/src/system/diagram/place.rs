@@ -33,7 +33,7 @@ pub(super) struct Placer<'a> {
     /// The origins of messages whose end is drawn; the others would only be dots.
     needed: BTreeSet<Origin>,
     departures: BTreeMap<Origin, Point>,
-    /// The standing of each process, and the height at which it began.
+    /// The status of each process, and the height at which that status began.
     standing: Vec<(Standing, f64)>,
     /// The height at which the lines begin.
     start: f64,
@@ -106,7 +106,7 @@ impl<'a> Placer<'a> {
         self.y += height;
     }
 
-    /// The lines begin, and what is sent at the start leaves.
+    /// Starts the process lines, and places the messages sent at startup.
     fn begin(&mut self) {
         self.start = self.y;
         self.standing = vec![(Standing::Up, self.y); self.frame.columns.len()];
@@ -120,7 +120,7 @@ impl<'a> Placer<'a> {
         self.number(step.number, top);
         let words_bottom = self.words(&words::beside(step), top);
         self.cursor = top;
-        // A dead process sends nothing: its messages leave above the cross.
+        // A crashed process sends nothing: its messages leave above the cross.
         let crash = step.marks.iter().position(|mark| *mark == Mark::Crash);
         let (alive, dead) = step.marks.split_at(crash.unwrap_or(step.marks.len()));
         alive.iter().for_each(|mark| self.mark(step, mark));
@@ -136,7 +136,7 @@ impl<'a> Placer<'a> {
         self.layout.labels.push(Label { area, lines, style: Style::Number });
     }
 
-    /// Writes the words of a row; their bottom.
+    /// Places the text of a row, and returns its bottom edge.
     fn words(&mut self, words: &[(Style, String)], mut top: f64) -> f64 {
         for (style, text) in words {
             let lines = text::wrapped(text, self.frame.words_room);
@@ -180,7 +180,7 @@ impl<'a> Placer<'a> {
         }
     }
 
-    /// Takes a band of the row for a small sign; the middle of it.
+    /// Reserves a band of the row for a small glyph, and returns its vertical center.
     fn band(&mut self) -> f64 {
         self.cursor += BAND;
         self.cursor - BAND / 2.0
@@ -213,7 +213,7 @@ impl<'a> Placer<'a> {
     /// An arrow from where a message was sent.
     fn arrow(&mut self, (from, sent_in): Origin, to: usize, end: Point, fate: Fate, message: &str) {
         let start = self.departures.get(&(sent_in, from)).copied();
-        // A step that a trace made by hand forgot counts as the start.
+        // A step that is missing from a hand-built trace counts as the start.
         let start = start.unwrap_or_else(|| point(self.frame.columns[from].x, self.start));
         let title = format!("p{from} → p{to}  {message}");
         self.push_arrow(from, start, to, end, fate, title);
@@ -291,7 +291,7 @@ impl<'a> Placer<'a> {
         self.close_row(words_bottom);
     }
 
-    /// The bracket and the words of a run that goes on for ever.
+    /// The bracket and the caption of an infinite run.
     fn repetition(&mut self) {
         let Some(continuation) = self.trace.continuation() else { return };
         let first = self.trace.steps.iter().position(|step| Some(step.number) == self.trace.loop_start);

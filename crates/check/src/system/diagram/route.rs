@@ -12,13 +12,13 @@ use super::layout::{Arrow, Column};
 /// The height above the end of an arrow in which something else may end.
 const BESIDE_END: f64 = 10.0;
 
-/// The space that a way leaves above and below where it passes a column, if there is so much.
+/// The margin above and below a path where it crosses a column, if space allows.
 const SPACE: f64 = 8.0;
 
-/// The space between two ways that pass a column one above the other, if there is so much.
+/// The vertical gap between two paths that cross a column, if space allows.
 const APART: f64 = 5.0;
 
-/// The height at which a way passes a column.
+/// The height at which a path crosses a column.
 struct Pass {
     process: usize,
     at: Point,
@@ -28,7 +28,7 @@ struct Pass {
 pub(super) struct Obstacles {
     columns: Vec<Column>,
     standing: Vec<Vec<Rect>>,
-    /// The heights at which ways with a bend already pass.
+    /// The heights at which bent paths already cross each column.
     passed: Vec<Vec<f64>>,
 }
 
@@ -43,16 +43,16 @@ impl Obstacles {
         self.standing[process].push(area.grown(CLEARANCE));
     }
 
-    /// A line runs across all columns, and ways should be told from it.
+    /// Adds a line across all columns, from which paths keep their distance.
     pub(super) fn add_line(&mut self, y: f64) {
         self.passed.iter_mut().for_each(|heights| heights.push(y));
     }
 
-    /// The way of an arrow from where it begins to where it ends.
+    /// Returns the path of an arrow.
     pub(super) fn way(&mut self, arrow: &Arrow) -> Vec<Point> {
         let (start, end) = (arrow.way[0], arrow.way[arrow.way.len() - 1]);
         let is_clear = |leg: &[Point]| self.is_clear(leg[0], leg[1], start, end);
-        // The straight way to oneself would hide in one's own line.
+        // A straight path from a process to itself would be hidden by its own line.
         if arrow.from != arrow.to && is_clear(&[start, end]) {
             return vec![start, end];
         }
@@ -80,9 +80,9 @@ impl Obstacles {
         strictly_between(from, to).map(pass).collect()
     }
 
-    /// A way through free heights only.
+    /// Returns a path through free heights only.
     fn detour(&self, from: usize, start: Point, passes: &[Pass], to: usize, end: Point) -> Vec<Point> {
-        // To oneself, the way goes out on the right and comes back.
+        // An arrow from a process to itself goes out to the right and comes back.
         let side = if to < from { -1.0 } else { 1.0 };
         let coming = if to == from { 1.0 } else { -side };
         let mut way = vec![start, self.edge(from, side, start.y)];
@@ -100,7 +100,7 @@ impl Obstacles {
         point(column.x + side * column.half, y)
     }
 
-    /// The free height in a column that is nearest to the straight way from `last` to `end`.
+    /// The free height in a column that is nearest to the straight line from `last` to `end`.
     fn free_height(&self, process: usize, last: Point, end: Point) -> f64 {
         let x = self.columns[process].x;
         // Not beside the end: equal messages in flight end side by side.
@@ -116,7 +116,7 @@ impl Obstacles {
         heights.min_by(|a, b| (a - ideal).abs().total_cmp(&(b - ideal).abs())).unwrap_or(ideal)
     }
 
-    /// The height nearest to the one wished for at which no other way passes, or that one if all are taken.
+    /// Returns the height nearest to `wished` at which no other path crosses, or `wished` if all are taken.
     fn apart(&self, process: usize, wished: f64, top: f64, bottom: f64) -> f64 {
         let is_apart = |y: &f64| self.passed[process].iter().all(|other| (y - other).abs() >= APART);
         let shifts = (0..10).map(|times| f64::from(times) * APART);
@@ -124,7 +124,7 @@ impl Obstacles {
         heights.filter(|y| (top..=bottom).contains(y)).find(is_apart).unwrap_or(wished)
     }
 
-    /// The gaps between what stands in a column, from one height to another.
+    /// The gaps between a column's obstacles, from one height to another.
     fn gaps(&self, process: usize, from: f64, to: f64) -> Vec<(f64, f64)> {
         let mut gaps = Vec::new();
         let mut top = from;
@@ -140,7 +140,7 @@ impl Obstacles {
         gaps
     }
 
-    /// The same way without the corners that nothing calls for.
+    /// Returns the path without unnecessary corners.
     fn shortened(&self, way: &[Point]) -> Vec<Point> {
         let last = way.len() - 1;
         let is_clear = |from: usize, to: usize| self.is_clear(way[from], way[to], way[0], way[last]);

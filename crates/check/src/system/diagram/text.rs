@@ -30,7 +30,7 @@ pub(super) fn width(lines: &[String]) -> f64 {
     lines.iter().map(|line| cells(line)).max().unwrap_or(0) as f64 * CELL
 }
 
-/// The height of so many lines.
+/// The total height of `lines`.
 pub(super) fn height(lines: &[String]) -> f64 {
     lines.len() as f64 * LINE
 }
@@ -91,7 +91,7 @@ pub(super) fn escaped(text: &str) -> String {
             '"' => escaped.push_str("&quot;"),
             '\'' => escaped.push_str("&#39;"),
             '\t' => escaped.push(' '),
-            // XML has no way to say these.
+            // XML cannot represent these characters.
             '\u{fffe}' | '\u{ffff}' => escaped.push('\u{fffd}'),
             c if c.is_control() => escaped.push('\u{fffd}'),
             c => escaped.push(c),

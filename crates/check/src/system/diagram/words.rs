@@ -8,7 +8,7 @@ pub(super) fn beside(step: &TraceStep) -> Vec<(Style, String)> {
     let global = step.marks.iter().any(|mark| matches!(mark, Mark::Global(_)));
     let style = if global { Style::Front } else { Style::Sentence };
     let mut words = vec![(style, step.text.clone())];
-    // The sentence says it all as a rule; whatever it leaves out gets a line of its own.
+    // The sentence usually covers all marks. Any that it omits gets its own line.
     let missing = step.marks.iter().filter_map(unboxed).filter(|text| !step.text.contains(*text));
     words.extend(missing.map(|text| (style, text.to_string())));
     words.extend(sends(step).map(|text| (Style::Aside, text)));
@@ -77,7 +77,7 @@ impl Pending<'_> {
     }
 }
 
-/// What is in flight at the end, a row for each message.
+/// The messages in flight at the end, one row for each.
 pub(super) fn pending(trace: &Trace) -> Vec<Pending<'_>> {
     let keyed = trace.in_flight.iter().map(|it| ((it.sent_in, it.from, &it.message), it));
     grouped(keyed)
@@ -86,7 +86,7 @@ pub(super) fn pending(trace: &Trace) -> Vec<Pending<'_>> {
         .collect()
 }
 
-/// Values with equal keys together, in the order of their first.
+/// Groups values by key, in order of first occurrence.
 fn grouped<K: PartialEq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<(K, Vec<V>)> {
     let mut groups: Vec<(K, Vec<V>)> = Vec::new();
     for (key, value) in pairs {

@@ -1,4 +1,4 @@
-//! What a diagram promises: all is there, nothing overlaps, and arrows lead from whom to whom.
+//! Tests that a diagram is complete, that nothing overlaps, and that arrows lead from sender to receiver.
 
 mod sample;
 mod xml;
@@ -9,13 +9,13 @@ use super::{svg, text};
 use crate::system::{InFlight, Mark, Trace, TraceStep};
 use sample::Dice;
 
-/// The runs made by hand, and many made by dice.
+/// The hand-built runs, and many random ones.
 fn traces() -> impl Iterator<Item = Trace> {
     let by_hand = [sample::broadcast(), sample::consensus(), sample::long_texts(), sample::lies(), sample::crowd()];
     by_hand.into_iter().chain((0..400).map(|seed| Dice(crate::random::Random::new(seed)).trace()))
 }
 
-/// All that takes up room, with a name for it.
+/// Every element that takes up space, with a name for it.
 fn things(layout: &Layout) -> Vec<(Rect, String)> {
     let labels = layout.labels.iter().map(|it| (it.area, format!("{:?}", it.lines)));
     let glyphs = layout.glyphs.iter().map(|it| (it.area, format!("{:?}", it.sign)));

@@ -1,8 +1,8 @@
-//! Runs made by hand, and by dice.
+//! Hand-built and random runs.
 
 use super::{InFlight, Mark, Trace, TraceStep};
 
-/// A run under way.
+/// A run under construction.
 pub struct Run {
     trace: Trace,
 }
@@ -176,7 +176,7 @@ pub fn consensus() -> Trace {
     run.end()
 }
 
-/// Texts that are longer than any column, and full of what XML must not see.
+/// Texts that are longer than any column, and full of characters that XML must escape.
 pub fn long_texts() -> Trace {
     let mut run = Run::new(4);
     let entries = "Append { term: 17, previous: Position { index: 41, term: 16 }, entries: [Entry { term: 17, \
@@ -202,7 +202,7 @@ pub fn long_texts() -> Trace {
     run.end()
 }
 
-/// A liar, choices, and a run that repeats itself.
+/// A run with a Byzantine process, random choices and a cycle.
 pub fn lies() -> Trace {
     let mut run = Run::new(4);
     run.corrupt(2);

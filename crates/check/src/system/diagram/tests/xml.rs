@@ -1,4 +1,4 @@
-//! As much of XML as a diagram uses.
+//! A parser for the subset of XML that diagrams use.
 
 /// A tag, or the text between two tags.
 #[derive(Debug, PartialEq)]
