@@ -87,7 +87,7 @@ fn way(field: &Field) -> Result<Ident> {
     })
 }
 
-/// A type or a variant is renamed by its fields.
+/// Rejects `#[rename]` on a type or a variant, which is renamed field by field.
 fn refuse_ways(attributes: &[Attribute]) -> Result<()> {
     match attributes.iter().find(|attribute| attribute.path().is_ident("rename")) {
         Some(attribute) => Err(Error::new_spanned(attribute, "#[rename(…)] is only allowed on a field")),

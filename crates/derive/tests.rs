@@ -1,4 +1,4 @@
-//! What is refused, and in which words.
+//! Tests the derive's error messages.
 
 use super::implementation;
 use syn::{DeriveInput, parse_quote};

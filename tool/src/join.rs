@@ -28,13 +28,13 @@ impl Line {
     }
 }
 
-/// A line with the share that it belongs to.
+/// A line with the shard that it belongs to.
 struct Part<'a> {
     line: &'a Line,
     origin: Origin,
 }
 
-/// The results of one share, in order.
+/// The results of one shard, in order.
 type Results<T> = Vec<(Exit, T)>;
 
 /// Joins the results in the files, or on standard input.
@@ -99,7 +99,7 @@ fn part(line: &Line) -> Result<Part<'_>, Refusal> {
     Ok(Part { line, origin })
 }
 
-/// Refuses a line that does not belong to the same whole as the first one, or whose fields are incomplete.
+/// Refuses a line that does not belong to the same sharded run as the first, or whose fields are incomplete.
 fn refuse_stranger(part: &Part<'_>, first: &Part<'_>) -> Result<(), Refusal> {
     let (one, other, place) = (&part.origin, &first.origin, &part.line.place);
     let differs = |one: String, other: String| {
@@ -155,8 +155,7 @@ fn end<T: Shared>(results: &Results<T>) -> usize {
     unexpected.or_else(|| results.iter().position(is_violated)).unwrap_or(results.len() - 1)
 }
 
-/// Groups the results of all shares by system or mutant, in the order of the shares. Refuses them unless each share is
-/// there once.
+/// Groups the results of all shards by system or mutant, in shard order. Each shard must occur exactly once.
 fn by_result<T: Shared>(parts: &[Part<'_>]) -> Result<Vec<Results<T>>, Refusal> {
     let mut shares: BTreeMap<u64, Vec<(&Part<'_>, T)>> = BTreeMap::new();
     for part in parts {

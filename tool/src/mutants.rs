@@ -118,7 +118,7 @@ fn violated_in(mutant: &Mutant, report: &Report) -> Option<usize> {
     property.steps.filter(|_| property.verdict == Verdict::Violated)
 }
 
-/// Prints two lines: the verdict on the mutant, and its error.
+/// Prints two lines: the verdict on the mutant, and the mistake that it makes.
 fn describe(checked: &Checked<'_>, out: &mut Output<'_>) {
     let mutant = checked.chosen.mutant;
     out.line(format_args!("{}: {}", checked.name(), outcome(checked)));

@@ -110,7 +110,7 @@ fn restless() -> System<Clock> {
     System::new([Clock]).finally("at rest").processes(|_| true)
 }
 
-/// Returns a system with a cut behind the states in which a message was delivered twice.
+/// Returns a system whose state constraint excludes the states in which a message was delivered twice.
 fn unfinished() -> System<BestEffort<u8>, u8> {
     let system = flood().explore_while("delivered at most once").history(|d| *d <= 1);
     system

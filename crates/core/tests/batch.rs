@@ -17,7 +17,7 @@ enum Left {
 }
 use Left::{Sent, Told};
 
-/// The effects of a step that sends, tells and perhaps saves something.
+/// The effects of a step that sends messages, emits indications and may save.
 fn step(saves: bool, left: &[Left]) -> Effects<Process> {
     let mut effects = Effects::none();
     effects.saved = saves.then(Acceptor::default);

@@ -26,7 +26,7 @@ pub fn each(
     model: Model,
     max_states: u64,
 ) -> Result<Verdict<'_>, String> {
-    // A glance at each comes first, so that a hard one does not hold up the verdict that an easy one gives.
+    // A short search of each group comes first, so that a hard one does not delay the verdict from an easy one.
     if groups.len() > 1 {
         for group in std::mem::take(&mut groups) {
             match one(history, &group, model, max_states.min(GLANCE * group.len() as u64), max_states)? {

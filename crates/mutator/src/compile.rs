@@ -96,7 +96,7 @@ fn read(output: &str) -> (Option<Executable>, Vec<Complaint>) {
     for line in output.lines().filter_map(|line| serde_json::from_str::<Line>(line).ok()) {
         let package = line.manifest_path.parent().map(PathBuf::from).unwrap_or_default();
         program = line.executable.map(|path| Executable { path, package }).or(program);
-        // The last message only counts the others, and speaks of no place.
+        // The last message only counts the others, and has no span.
         let complaint = line.message.filter(|message| message.level == "error").map(complaint);
         complaints.extend(complaint.filter(|complaint| !complaint.places.is_empty()));
     }

@@ -52,7 +52,7 @@ pub enum Shape {
     Shorthand,
 }
 
-/// What these methods are given says yes or no.
+/// Methods whose argument is a predicate.
 const ASKING: [&str; 12] = [
     "all",
     "any",
@@ -122,7 +122,7 @@ impl<'a> Finder<'a> {
         self.add_if_new(node, Shape::Expression, with.to_string(), change, is_question);
     }
 
-    /// What decides always decides the same.
+    /// Replaces a condition with a constant.
     fn condition(&mut self, condition: &Expr) {
         match condition {
             Expr::Paren(inner) => self.condition(&inner.expr),
@@ -141,7 +141,7 @@ impl<'a> Finder<'a> {
         }
     }
 
-    /// An operand decides nothing any more.
+    /// Replaces an operand of `&&` or `||` with the operator's neutral value.
     fn operand(&mut self, operand: &Expr, neutral: &str) {
         let is_part = |op: &BinOp| matches!((op, neutral), (BinOp::And(_), "true") | (BinOp::Or(_), "false"));
         if !binds(operand) && !matches!(operand, Expr::Binary(inner) if is_part(&inner.op)) {
@@ -149,7 +149,7 @@ impl<'a> Finder<'a> {
         }
     }
 
-    /// What is left out, if it does something and has no value that anybody uses.
+    /// Removes an expression that has side effects and whose value is unused.
     fn effect(&mut self, expression: &Expr) {
         let does = match expression {
             Expr::Call(_) | Expr::MethodCall(_) | Expr::Assign(_) => true,
@@ -162,7 +162,7 @@ impl<'a> Finder<'a> {
         }
     }
 
-    /// The last of what a block does, where nobody uses its value.
+    /// Mutates the tail expression of a block whose value is unused.
     fn last_effect(&mut self, block: &Block) {
         if let Some(Stmt::Expr(expression, None)) = block.stmts.last() {
             self.effects(expression);
@@ -183,7 +183,7 @@ impl<'a> Finder<'a> {
         }
     }
 
-    /// Arguments of the same type are exchanged.
+    /// Swaps arguments of the same type.
     fn exchange(&mut self, call: &impl Spanned, function: &str, arguments: &Punctuated<Expr, Token![,]>) {
         let place = |argument: &Expr| argument.span().byte_range();
         for (one, other) in self.signatures.exchangeable(function, arguments.len()) {
@@ -263,7 +263,7 @@ fn shifted(op: &BinOp) -> Option<&'static str> {
     })
 }
 
-/// Whether an expression is true or false, as far as one sees without knowing types.
+/// Returns whether an expression is Boolean, as far as its syntax shows.
 fn decides(expression: &Expr) -> bool {
     match expression {
         Expr::Binary(binary) => shifted(&binary.op).is_some() || matches!(binary.op, BinOp::And(_) | BinOp::Or(_)),
@@ -272,8 +272,7 @@ fn decides(expression: &Expr) -> bool {
     }
 }
 
-/// Whether an expression changes nothing when it is evaluated once more, as far as one sees without knowing what it
-/// calls.
+/// Returns whether an expression can be evaluated again without side effects, as far as its syntax shows.
 fn only_reads(expression: &Expr) -> bool {
     const CHANGING: [&str; 5] = ["drain", "next", "pop", "remove", "take"];
     match expression {
@@ -440,7 +439,7 @@ impl<'ast> Visit<'ast> for Finder<'_> {
         self.visit_expr(&array.expr);
     }
 
-    // Constants stay what they are: no program decides while it runs what they are.
+    // Constants are not mutated, because they cannot be switched at run time.
     fn visit_type(&mut self, _: &'ast Type) {}
     fn visit_angle_bracketed_generic_arguments(&mut self, _: &'ast AngleBracketedGenericArguments) {}
     fn visit_item_const(&mut self, _: &'ast ItemConst) {}
@@ -454,7 +453,7 @@ mod tests {
     use super::*;
     use std::path::PathBuf;
 
-    /// What can go wrong in a file, each with its function.
+    /// Returns the mutations of a file, each with its function.
     fn found(text: &str) -> Vec<(String, String)> {
         let source = Source::parse(PathBuf::new(), text).expect("it is Rust");
         let signatures = Signatures::of(std::slice::from_ref(&source));
@@ -464,7 +463,7 @@ mod tests {
             .collect()
     }
 
-    /// What can go wrong in a function with this body.
+    /// Returns the mutations of a function with this body.
     fn in_body(body: &str) -> Vec<String> {
         found(&format!("fn f() {{ {body} }}")).into_iter().map(|(_, change)| change).collect()
     }

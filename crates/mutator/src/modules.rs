@@ -162,7 +162,7 @@ pub fn has_tests_alone(attributes: &[Attribute]) -> bool {
 pub fn one_line(text: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
     let mut line = words.join(" ").replace("( ", "(").replace(", )", ")").replace(" )", ")").replace(" ?", "?");
-    // A method that stands in a line of its own, and not what `..` leaves out.
+    // Joins a method chain that was split over lines, but keeps the space before `..`.
     for place in line.match_indices(" .").map(|(place, _)| place).collect::<Vec<_>>().into_iter().rev() {
         if !line[place..].starts_with(" ..") {
             line.remove(place);

@@ -9,7 +9,7 @@ use syn::{FnArg, ImplItemFn, ItemFn, ItemMod, Signature};
 /// The argument types of each function that an algorithm declares, excluding `self`.
 #[derive(Default)]
 pub struct Signatures {
-    /// None where two functions of one name differ: who is called is not known from the name.
+    /// `None` if two functions of the same name differ, because the name does not identify the callee.
     types: BTreeMap<String, Option<Vec<String>>>,
 }
 

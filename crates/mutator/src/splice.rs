@@ -27,11 +27,11 @@ pub struct Spliced {
     regions: Vec<Region>,
 }
 
-/// What was written for the sake of some errors, in bytes of the new text.
+/// The byte range of the spliced text that was written for some mutants.
 struct Region {
     range: Range<usize>,
     numbers: Vec<u32>,
-    /// Whether it is what the error does, and not all that it takes the place of.
+    /// Whether it is the replacement code alone, rather than the whole mutation site.
     is_error: bool,
 }
 
@@ -52,7 +52,7 @@ struct Writer<'a> {
 }
 
 impl<'a> Writer<'a> {
-    /// Writes a piece of the source, with the alternatives of the places that are in it.
+    /// Writes a range of the source, with the alternatives of the mutation sites in it.
     fn write(&mut self, range: Range<usize>, places: &mut Peekable<impl Iterator<Item = &'a [Alternative]>>) {
         let mut at = range.start;
         while let Some(place) = places.next_if(|place| place[0].range.end <= range.end) {
@@ -114,7 +114,7 @@ impl<'a> Writer<'a> {
         self.spliced.text.push_str(text);
     }
 
-    /// Writes what an error is for, around its number.
+    /// Writes a mutant's code: `before`, its number, and `then`.
     fn alternative(&mut self, Alternative { number, .. }: &Alternative, before: &str, then: &str) {
         let start = self.spliced.text.len();
         self.put(&format!("{before}{number}{then}"));

@@ -168,7 +168,7 @@ impl Case {
         Ok(report)
     }
 
-    /// The options, and that the run is wanted that violates what is expected to be violated.
+    /// Returns `options`, requesting by default the trace of the property that is expected to be violated.
     fn tracing(&self, options: &Options) -> Options {
         let expected = match self.expects {
             Expectation::Verified => None,

@@ -26,7 +26,7 @@ impl Shared for Row {
         for share in shares {
             add(&mut all, share)?;
         }
-        // Of what comes after a violation, one machine would have wanted the walks, and made none.
+        // A single machine would have counted the walks after a violation as requested, but made none of them.
         let wanted = later.iter().filter_map(|row| row.walked.as_ref()).map(|walked| walked.count).sum::<u64>();
         if let Some(walked) = &mut all.walked {
             walked.count += wanted;
@@ -77,7 +77,7 @@ fn add_property(all: &mut PropertyRow, share: PropertyRow) {
     all.steps = all.steps.into_iter().chain(share.steps).min();
 }
 
-/// A violation is one whoever has found it, and what was reached was reached.
+/// A violation in any shard counts, and so does a state that any shard has reached.
 fn worst(one: &str, other: &str) -> String {
     let order = [Verdict::Violated, Verdict::Verified, Verdict::Incomplete].map(Verdict::name);
     order.into_iter().find(|verdict| [one, other].contains(verdict)).unwrap_or(one).to_string()

@@ -52,7 +52,7 @@ struct Batch {
     /// The index of the first system, and the progress of each.
     first: usize,
     progress: Vec<Arc<Progress>>,
-    /// The outcomes, by index. A thread ends when nobody receives them any more.
+    /// The outcomes, by index. A thread ends when the receiver is dropped.
     outcomes: Receiver<(usize, Outcome)>,
     early: HashMap<usize, Outcome>,
 }

@@ -101,7 +101,7 @@ fn slow_systems_are_skipped_and_named() {
     }
 }
 
-/// Nobody expects it to end, so nobody is kept waiting for it, and the number of its states is not compared.
+/// It is not expected to finish, so it is not run by default, and its state count is not compared.
 #[test]
 fn an_endless_system_is_checked_only_when_it_is_named() {
     let (_, text, _) = checked(&["flood"], |args| args.slow = true);
@@ -131,7 +131,7 @@ fn an_interrupt_ends_the_search_and_nothing_more_is_checked() {
     assert_eq!((exit, remarks.as_str()), (Exit::Interrupted, ""));
     assert!(text.contains("  incomplete: the search was interrupted\n"), "{text}");
     assert!(text.contains("0 as expected, 1 incomplete (flood/ends), 1 not checked (flood/never_begins)"), "{text}");
-    // The interrupt has come before it began.
+    // The interrupt arrived before the command started.
     args.json = true;
     let (exit, text, remarks) = Output::of(|out| run(&args, &algorithms, &interrupt, out).expect("all systems"));
     assert_eq!((exit, text.as_str()), (Exit::Interrupted, ""));

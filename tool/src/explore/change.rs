@@ -54,7 +54,7 @@ fn parts(now: &Value<'_>, before: Before<'_>) -> Markup {
         Before::Was(was) => Some(was),
         _ => None,
     };
-    // Of a value that is new, or had another name, the name is marked; without a name, each part.
+    // If a value is new or its name has changed, the name is marked. If it has no name, each part is.
     let is_other = matches!(before, Before::Absent) || was.is_some_and(|was| was.head != now.head);
     let matched = was.filter(|_| !is_other).map(|was| (&was.parts, now.matching(was)));
     let before = |place: usize| match &matched {

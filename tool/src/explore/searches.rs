@@ -172,8 +172,8 @@ impl Look<'_> {
         }
     }
 
-    /// The first limit of depth of a search for a run; none where the search has to be complete. In a slow system the
-    /// limit is raised until the run is found, which is sooner than a complete search.
+    /// The initial depth limit of a search for a run; `None` if the search must be complete. In a slow system the limit
+    /// is raised until the run is found, which is faster than a complete search.
     fn first_steps(&self, wanted: usize) -> Option<usize> {
         let (_, kind) = properties(&self.case.system)[wanted];
         let known = self.report.and_then(|report| report.properties[wanted].steps);
@@ -181,7 +181,7 @@ impl Look<'_> {
     }
 }
 
-/// The runs in a report, by the places of the properties that they decide.
+/// The runs in a report, by the indices of the properties that they decide.
 fn runs(system: &AnySystem, report: &Report) -> BTreeMap<usize, Result<Run, String>> {
     let run = |(place, property): (usize, &PropertyReport)| {
         let trace = property.trace.as_ref()?;
@@ -241,7 +241,7 @@ mod tests {
         }
     }
 
-    /// A trace names its steps in words, and each word comes from an algorithm.
+    /// A trace identifies its steps by text, and each algorithm contributes its own text.
     #[test]
     fn counterexamples_of_real_algorithms_can_be_replayed() {
         let all = synod_models::algorithms().into_iter().flat_map(|algorithm| algorithm.systems);

@@ -216,7 +216,7 @@ async fn respond(State(site): State<Arc<Site>>, request: Request) -> Response {
     answer
 }
 
-/// Whether a request comes from a page of another site and is no link. Such pages must not start searches.
+/// Returns whether a request is cross-site and not a link navigation. Other sites must not start searches.
 fn is_from_elsewhere(method: &Method, headers: &HeaderMap) -> bool {
     let says = |name: &str, value: &str| headers.get(name).is_some_and(|said| said == value);
     let is_link = *method == Method::GET && says("sec-fetch-mode", "navigate");

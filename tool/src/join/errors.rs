@@ -7,14 +7,14 @@ use crate::output::Output;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
-/// What has to be known of an error.
+/// The fields of a mutant's result that joining needs.
 #[derive(Deserialize)]
 struct Made {
     /// The algorithm.
     name: String,
     number: u64,
     outcome: String,
-    /// How many errors the algorithm has.
+    /// The number of mutants of the algorithm.
     of: Option<u64>,
 }
 

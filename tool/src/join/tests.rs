@@ -11,7 +11,7 @@ fn sharding(share: &str) -> Sharding {
     Sharding { shard: Some(share.parse().expect("a share")) }
 }
 
-/// What a command prints of the systems of which these are the names.
+/// Returns the exit status and the JSON output of `simulate` for these systems.
 fn simulated(names: &[&str], runs: u64, seed: u64, sharding: Sharding) -> (Exit, String) {
     let names = names.iter().map(ToString::to_string).collect();
     let args = Simulate { names, seed, events: None, runs: Some(runs), svg: None, itf: None, json: true, sharding };
@@ -71,7 +71,7 @@ fn walks_are_summed_across_shards_but_states_are_not() {
         for field in ["name", "verdict", "expected", "generated", "assumptions", "limit", "walked", "properties"] {
             assert_eq!(together[field], alone[field], "{name}: {field}");
         }
-        // Each of them has seen all that there is.
+        // Each shard has visited every state.
         assert_eq!((&together["unique"], &together["shares"]), (&alone["unique"], &3.into()));
         assert!(alone.get("shares").is_none() && together.get("shard").is_none());
     }
@@ -125,7 +125,7 @@ fn a_shard_with_missing_results_is_refused() {
     }
 }
 
-/// Also where all shares were cut off behind the same system.
+/// Even if all shards were truncated after the same system.
 #[test]
 fn truncated_shards_are_refused() {
     let first_line = |share| {

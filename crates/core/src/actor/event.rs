@@ -23,9 +23,9 @@ pub enum Event<Request, Indication, Wire> {
 }
 
 /// Plain data that a checker can compare, order, hash and print. Implemented for every type that qualifies.
-// Of an associated type that is not `Data`, the compiler reports each supertrait that it lacks, and each of its users:
-// dozens of errors for one forgotten bound. `do_not_recommend` is meant for impls; on a trait it has the trait itself
-// reported. The lint would say so.
+// For an associated type that is not `Data`, the compiler reports each missing supertrait at each use: dozens of errors
+// for one forgotten bound. `do_not_recommend` is meant for impls, hence the `allow`; on a trait it makes the compiler
+// report the trait itself.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not plain data",
     label = "this is not `synod::event::Data`",

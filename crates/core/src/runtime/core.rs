@@ -49,7 +49,7 @@ pub struct Core<A: Module> {
     n: usize,
     /// The state, which is always owned.
     state: Cow<'static, A::State>,
-    /// Whether a step has begun and not succeeded: while a handler runs, and for ever if it failed.
+    /// Whether a step has begun and not succeeded: while a handler runs, and permanently if it failed.
     is_broken: bool,
     armed: BTreeSet<A::Timer>,
     choices: BTreeMap<String, Vec<A::Random>>,

@@ -24,9 +24,9 @@ use std::collections::BTreeMap;
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct InOrder<T> {
-    /// The number below which every value was taken, or passed over.
+    /// Every value below this number was taken or skipped.
     next: u64,
-    /// The values that have come and were not taken, by number.
+    /// The values that have arrived and were not taken yet, by number.
     early: BTreeMap<u64, T>,
 }
 
@@ -108,8 +108,7 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(0), ..ProptestConfig::default() })]
 
-        /// However values are shuffled and repeated, and whenever one looks: what was taken is a beginning of them all,
-        /// and in the end it is all.
+        /// For any reordering and duplication, the values taken so far are a prefix of all values, and finally all.
         #[test]
         fn each_value_is_taken_once_and_in_order(
             (count, arrivals) in (1..40_u64).prop_flat_map(|count| {

@@ -4,7 +4,7 @@ use super::{Error, Run};
 use std::collections::BTreeMap;
 use tla_eval::{Evaluator, Spec, State, Value};
 
-/// The constants of a run. A model value, which is unlike anything else, is here a string, its name.
+/// Returns the constants of a run. A TLC model value is represented by its name, as a string.
 pub(super) fn constants(run: &Run) -> Result<BTreeMap<String, Value>, Error> {
     let definition = |(name, text): (&String, &String)| {
         if is_name(text) { format!("{name} == \"{text}\"\n") } else { format!("{name} == {text}\n") }

@@ -63,7 +63,7 @@ impl Conformance {
     }
 }
 
-/// Holds one system against its spec.
+/// Checks one system's conformance to its specification.
 pub(super) struct Comparison<'c> {
     conformance: &'c Conformance,
     judge: Judge<'c>,
@@ -91,7 +91,7 @@ impl<'c> Comparison<'c> {
         })
     }
 
-    /// One action that allows a step is enough.
+    /// Stops at the first action that allows a step.
     pub(super) fn in_haste(mut self) -> Self {
         self.judge.in_haste();
         self
@@ -164,7 +164,7 @@ impl<'c> Comparison<'c> {
         Ok(())
     }
 
-    /// A step that leads elsewhere: without this a walk would wait for long, where messages arrive again and again.
+    /// Draws a step that changes the state. Otherwise redelivered messages would stall a walk.
     fn draw(&self, state: &AnyState, steps: &mut Vec<AnyStep>, random: &mut Random) -> Option<(AnyStep, AnyState)> {
         while !steps.is_empty() {
             let step = steps.swap_remove(random.below(steps.len()));
@@ -177,7 +177,7 @@ impl<'c> Comparison<'c> {
         None
     }
 
-    /// A state in which runs begin.
+    /// Checks an initial state against `Init`.
     pub(super) fn begin(&mut self, state: &AnyState) -> Result<Kept, Error> {
         let kept = self.arrive(state)?;
         if !self.judge.allows_first(kept)? {
@@ -203,7 +203,7 @@ impl<'c> Comparison<'c> {
         self.judge.keep((self.conformance.map)(state))
     }
 
-    /// Judges a step of the system; if it is refused, gives the step of the spec that is not allowed.
+    /// Checks a step of the system. If it is refused, returns the step of the spec that is not allowed.
     pub(super) fn judge_step(
         &mut self,
         state: &AnyState,

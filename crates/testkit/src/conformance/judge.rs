@@ -11,11 +11,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tla_eval::{Blocked, Evaluator, State, Value};
 
-/// A mapped state, as the judge keeps it.
+/// The index of a cached mapped state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Kept(usize);
 
-/// On how many steps that change the same variables all actions are tried, unless one is enough.
+/// For each set of changed variables, the number of steps on which all actions are tried, unless one is enough.
 const TRIED_ON_ALL: u64 = 64;
 
 /// Which variables a step changes, in their order.
@@ -51,7 +51,7 @@ fn digest(hash: u64, value: &Value) -> u64 {
     mix(hash, u64::MAX)
 }
 
-/// Judges states and steps.
+/// Checks states and steps against the specification.
 pub(super) struct Judge<'t> {
     specification: &'t Specification,
     evaluator: Evaluator<'t>,
@@ -87,7 +87,7 @@ impl<'t> Judge<'t> {
         })
     }
 
-    /// One action that allows a step is enough: nobody asks which others do.
+    /// Stops at the first action that allows a step, for callers that do not need action coverage.
     pub(super) fn in_haste(&mut self) {
         self.tried_on_all = 0;
     }
@@ -113,9 +113,9 @@ impl<'t> Judge<'t> {
         self.evaluator.holds_at("Init", self.state(state)).map_err(|error| self.unevaluable("Init", error))
     }
 
-    /// Whether `Next` allows a step; it is evaluated once for each pair of states. Of steps in which the same variables
-    /// change, all actions are tried on the first ones. After that it ends with the first action that allows the step,
-    /// and begins with those that have allowed most.
+    /// Returns whether `Next` allows a step, evaluated once per pair of states. For each set of changed variables, all
+    /// actions are tried on the first steps. After that, actions are tried in order of how many steps they have
+    /// allowed, until one allows the step.
     pub(super) fn allows(&mut self, from: Kept, to: Kept) -> Result<bool, Error> {
         if self.allowed.contains(&(from, to)) {
             return Ok(true);
@@ -162,7 +162,7 @@ impl<'t> Judge<'t> {
 
     /// The actions that came closest to allowing a step that none allows, the closest first.
     pub(super) fn why_not(&self, from: Kept, to: Kept) -> Result<Vec<Blocked>, Error> {
-        // Of `Next` as a whole the evaluator looks at the last sixteen actions only, but it needs a name.
+        // Given `Next` as a whole, the evaluator examines only the last sixteen actions, but it needs a name.
         let Specification { actions, next, .. } = self.specification;
         let names = match actions.iter().all(|action| action.formula.is_none()) {
             true => actions.iter().map(|action| action.name.as_str()).collect(),

@@ -174,8 +174,8 @@ pub(super) fn listed(state: &State) -> Vec<String> {
     state.iter().map(|(name, value)| format!("{name} = {value}")).collect()
 }
 
-/// Follows functions and records with the same domain down to the place where they differ; of sets, the members that
-/// come and go.
+/// Descends into functions and records with the same domain to where they differ. For sets, lists the added and removed
+/// members.
 fn difference(place: &str, before: &Value, after: &Value, lines: &mut Vec<String>) {
     if let (Value::Set(old), Value::Set(new)) = (before, after) {
         lines.extend(new.difference(old).map(|member| format!("{place} gains {member}")));

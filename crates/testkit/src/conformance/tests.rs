@@ -8,11 +8,11 @@ use synod::broadcast::Broadcast;
 use synod::broadcast::best_effort::BestEffort;
 use synod::system::{Limit, Network, Observation, Script};
 
-/// For each process, from whom it has delivered the message.
+/// For each process, the senders whose message it has delivered.
 type Delivered = Vec<BTreeSet<Id>>;
 type Seen<'a> = View<'a, BestEffort<()>, Delivered>;
 
-/// Three processes, each of which believes in `processes` of them. The first broadcasts "a"; nobody crashes.
+/// Three processes, each configured for a cluster of `processes`. The first broadcasts "a"; none crashes.
 fn system(processes: usize) -> System<BestEffort<()>, Delivered> {
     System::new(vec![BestEffort::new(processes); 3])
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))

@@ -8,7 +8,7 @@ use synod::system::{AnyState, AnyStep};
 pub(super) struct Visited {
     pub(super) states: Vec<(AnyState, Kept)>,
     pub(super) places: HashMap<AnyState, usize>,
-    /// From which state, and by which step; nothing for a state in which runs begin.
+    /// The predecessor and the step from it; `None` for an initial state.
     origins: Vec<Option<(usize, AnyStep)>>,
 }
 

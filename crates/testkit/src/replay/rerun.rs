@@ -112,7 +112,7 @@ impl<B: Module> Rerun<B> {
         Ok(cluster)
     }
 
-    /// The step that these processes take in the place of one of others.
+    /// Translates a step of the recorded actors into the corresponding step of these.
     fn in_its_place<A: Module<Timer = B::Timer, Random = B::Random>>(
         &self,
         step: &Action<A>,
@@ -188,7 +188,7 @@ impl<B: Module> Rerun<B> {
         Ok(self.save(id, effects))
     }
 
-    /// Keeps what is saved, and gives what is sent.
+    /// Stores the saved value, and returns the sent messages.
     fn save(&mut self, id: Id, effects: Effects<B>) -> Vec<(Id, B::Wire)> {
         let saved = &mut self.saved[usize::from(id)];
         *saved = effects.saved.or(saved.take());

@@ -113,7 +113,7 @@ enum Between<R, I> {
     Indication(I),
 }
 
-/// One step of a stack, in the making.
+/// A step of a stack, in progress.
 struct Step<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::IndicationBelow>> {
     stack: &'a Stack<L, A>,
     me: Id,
@@ -192,7 +192,7 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
         }
     }
 
-    /// Handles the events between the parts until none is left, and puts out what leaves the process.
+    /// Handles the events between the parts until none is left, and emits the outputs that leave the process.
     fn finish(mut self, state: &mut Cow<StateOf<L, A>>, out: &mut Out<Stack<L, A>>) {
         let (stack, me) = (self.stack, self.me);
         let (mut handled, mut allowed) = (0, EVENTS_MAX);

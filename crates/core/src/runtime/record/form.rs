@@ -177,7 +177,7 @@ fn none<T>() -> Option<T> {
     None
 }
 
-/// What is there is something, even if it is `null`.
+/// Deserializes a present field as `Some`, even if it is `null`.
 fn present<'d, D: Deserializer<'d>, T: Deserialize<'d>>(deserializer: D) -> Result<Option<T>, D::Error> {
     T::deserialize(deserializer).map(Some)
 }

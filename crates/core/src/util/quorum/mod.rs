@@ -90,7 +90,7 @@ const fn at_least(size: usize, processes: usize, answered: ProcessSet) -> bool {
     answered.intersection(ProcessSet::all(processes)).len() >= size
 }
 
-/// Returns a number of processes unchanged if a system can have so many.
+/// Returns `processes` if it is a valid cluster size.
 const fn checked_size(processes: usize) -> Result<usize, QuorumError> {
     if processes == 0 || processes > ProcessSet::LIMIT { Err(QuorumError::Size { processes }) } else { Ok(processes) }
 }

@@ -65,7 +65,7 @@ mod listed {
     crate::rename! { struct Unit }
 }
 
-/// What becomes of a value of either module, as text, and its shape.
+/// Returns a renamed value of either module as text, and its shape.
 macro_rules! renamed {
     ($module:ident, $renaming:expr) => {{
         use super::Rename;
