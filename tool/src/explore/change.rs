@@ -54,7 +54,7 @@ fn parts(now: &Value<'_>, before: Before<'_>) -> Markup {
         Before::Was(was) => Some(was),
         _ => None,
     };
-    // Of a value that is new, or had another name, the name is marked; without a name, each part.
+    // If a value is new or its name has changed, the name is marked. If it has no name, each part is.
     let is_other = matches!(before, Before::Absent) || was.is_some_and(|was| was.head != now.head);
     let matched = was.filter(|_| !is_other).map(|was| (&was.parts, now.matching(was)));
     let before = |place: usize| match &matched {
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn what_has_changed_is_marked_and_nothing_else() {
+    fn only_changed_fields_are_marked() {
         let html = shown("State { ballot: 2, voted: None }", "State { ballot: 1, voted: None }");
         let ballot =
             r#"<span class="label">ballot</span> <mark><code>2</code></mark> <small>was <code>1</code></small>"#;
@@ -107,14 +107,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_new_in_a_set_and_what_is_gone_is_marked() {
+    fn added_and_removed_set_elements_are_marked() {
         let html = shown("{2, 3}", "{1, 2}");
         assert!(html.contains("<li><code>2</code></li><li><mark><code>3</code></mark></li>"), "{html}");
         assert!(html.contains("<li><del><code>1</code></del> <small>removed</small></li>"), "{html}");
     }
 
     #[test]
-    fn of_what_has_become_another_thing_the_name_is_marked() {
+    fn a_changed_variant_has_only_its_name_marked() {
         let html = shown("Leader { heard: {} }", "Follower");
         assert!(html.starts_with("<mark>Leader</mark> <small>was <code>Follower</code></small>"), "{html}");
         assert_eq!(html.matches("<mark>").count(), 1, "{html}");

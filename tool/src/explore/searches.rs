@@ -172,8 +172,8 @@ impl Look<'_> {
         }
     }
 
-    /// The first limit of depth of a search for a run; none where the search has to be complete. In a slow system the
-    /// limit is raised until the run is found, which is sooner than a complete search.
+    /// The initial depth limit of a search for a run; `None` if the search must be complete. In a slow system the limit
+    /// is raised until the run is found, which is faster than a complete search.
     fn first_steps(&self, wanted: usize) -> Option<usize> {
         let (_, kind) = properties(&self.case.system)[wanted];
         let known = self.report.and_then(|report| report.properties[wanted].steps);
@@ -181,7 +181,7 @@ impl Look<'_> {
     }
 }
 
-/// The runs in a report, by the places of the properties that they decide.
+/// The runs in a report, by the indices of the properties that they decide.
 fn runs(system: &AnySystem, report: &Report) -> BTreeMap<usize, Result<Run, String>> {
     let run = |(place, property): (usize, &PropertyReport)| {
         let trace = property.trace.as_ref()?;
@@ -225,13 +225,13 @@ mod tests {
     }
 
     #[test]
-    fn a_search_brings_the_run_of_the_first_violation() {
+    fn a_search_returns_the_run_of_the_first_violation() {
         let known = searched("fails", None);
         assert_eq!((known.report.as_ref().map(|report| report.unique), steps(&known, 0)), (Some(3), Some(2)));
     }
 
     #[test]
-    fn a_run_that_is_wanted_is_found_in_quick_systems_and_in_slow_ones() {
+    fn a_requested_run_is_found_in_quick_and_slow_systems() {
         for name in ["holds", "slow"] {
             let known = searched(name, Some(2));
             assert_eq!(steps(&known, 2), Some(2), "{name}");
@@ -241,9 +241,9 @@ mod tests {
         }
     }
 
-    /// A trace names its steps in words, and each word comes from an algorithm.
+    /// A trace identifies its steps by text, and each algorithm contributes its own text.
     #[test]
-    fn runs_that_betray_algorithms_can_be_walked() {
+    fn counterexamples_of_real_algorithms_can_be_replayed() {
         let all = synod_models::algorithms().into_iter().flat_map(|algorithm| algorithm.systems);
         let is_small = |case: &Case| case.unique < 1_000 && matches!(case.expects, Expectation::Violated { .. });
         let mut walked = 0;
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_searched_says_why() {
+    fn an_uncheckable_system_reports_the_reason() {
         let refused = samples::refused();
         let searches = Arc::new(Searches::default());
         searches.start("refused", &refused[0].systems[1], None);

@@ -216,7 +216,7 @@ async fn respond(State(site): State<Arc<Site>>, request: Request) -> Response {
     answer
 }
 
-/// Whether a request comes from a page of another site and is no link. Such pages must not start searches.
+/// Returns whether a request is cross-site and not a link navigation. Other sites must not start searches.
 fn is_from_elsewhere(method: &Method, headers: &HeaderMap) -> bool {
     let says = |name: &str, value: &str| headers.get(name).is_some_and(|said| said == value);
     let is_link = *method == Method::GET && says("sec-fetch-mode", "navigate");
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_there_is_not_found() {
+    fn unknown_paths_return_404() {
         let site = Site::new(&samples::algorithms(), None);
         for address in [
             "/flod",
@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn slow_systems_are_searched_when_that_is_asked_for() {
+    fn slow_systems_are_searched_only_on_request() {
         let site = Site::new(&samples::algorithms(), Some("flood/slow".to_string()));
         assert_eq!(get(&site, "/").0, 200);
         let known = || site.searches.known("flood/slow");

@@ -8,13 +8,13 @@ use std::ops::Range;
 
 /// The number of parts into which the values are divided, in the order in which they were found.
 const PARTS: usize = 6;
-/// The number of values that are looked at in each part: the last ones.
+/// The number of values sampled from the end of each part.
 const LOOKED_AT: usize = 32;
 
 /// A size that grows.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Growth {
-    /// The number behind this word; the word is empty where the value is a number itself.
+    /// The number after this word. The word is empty if the value itself is a number.
     Number(String),
     /// The length of the value's text.
     Length,
@@ -89,13 +89,13 @@ mod tests {
     }
 
     #[test]
-    fn so_is_what_becomes_longer() {
+    fn a_growing_length_is_detected() {
         let logs: Vec<_> = (0..40).map(|n| format!("[{}]", "'a', ".repeat(n))).collect();
         assert_eq!(found(&logs), Some(Growth::Length));
     }
 
     #[test]
-    fn many_values_are_no_growth() {
+    fn many_bounded_values_are_not_reported_as_growth() {
         let ballots: Vec<_> = (0..4000).map(|n| format!("Some({}.p{})", (n / 900).min(3), n % 3)).collect();
         assert_eq!(found(&ballots), None);
         assert_eq!(found(&["1".to_string(), "2".to_string()]), None);

@@ -11,11 +11,11 @@ use std::io::{self, IsTerminal, Write as _};
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
-/// The seconds after which a search that could be faster says so.
+/// The seconds after which a search prints the hint on build settings.
 const WAITING: u64 = 2;
-/// The seconds after which a search says for the first time how far it has got.
+/// The seconds after which a search first reports its progress.
 const LONG: u64 = 10;
-/// The search says it again when it has taken this many times as long.
+/// The factor by which the elapsed time must grow before the next report.
 const RARELY: u64 = 3;
 /// The number of equal messages in flight that is worth a remark.
 const MANY_COPIES: usize = 6;
@@ -57,7 +57,7 @@ impl Reporter {
         self.ignores_growth.store(true, Ordering::Relaxed);
     }
 
-    /// Takes note of the messages in flight in a state, in which equal ones stand beside one another.
+    /// Records the largest number of copies of a message in flight. Equal messages must be adjacent.
     pub fn notice(&self, network: &[u32]) {
         let copies = network.chunk_by(|one, other| one == other).map(<[u32]>::len).max();
         self.copies.fetch_max(copies.unwrap_or(0), Ordering::Relaxed);
@@ -79,7 +79,7 @@ impl Reporter {
         }
     }
 
-    /// Returns whether a remark on the progress is due, and puts off the next one.
+    /// Returns whether a progress report is due, and schedules the next one.
     fn is_due(&self, seconds: u64) -> bool {
         let due = self.due.load(Ordering::Relaxed);
         let next = seconds.saturating_mul(RARELY);
@@ -135,7 +135,7 @@ fn build_hint(is_unoptimized: bool, is_dev_build: bool, seconds: u64) -> Option<
     }
 }
 
-/// Writes past `cargo test`, which holds back what `eprintln!` prints until the test has ended.
+/// Bypasses the output capture of `cargo test`, which holds back `eprintln!` until the test has ended.
 fn say(text: &str) {
     let _ = io::stderr().write_all(text.as_bytes());
 }
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn what_grows_without_end_is_named() {
+    fn unbounded_growth_is_reported() {
         let counting = remark(&System::new([Ticking { counts: true }]));
         let (line, why) = counting.split_once('\n').expect("several lines");
         assert_eq!(line, "synod: still searching after 10 s: 201 states found, depth 201");
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn it_speaks_seldom_and_not_where_the_progress_is_shown() {
+    fn reports_back_off_and_are_disabled_if_the_caller_shows_progress() {
         let reporter = Reporter::new(&Options::default());
         let spoken: Vec<u64> = (0..1000).filter(|seconds| reporter.is_due(*seconds)).collect();
         assert_eq!(spoken, [10, 30, 90, 270, 810]);

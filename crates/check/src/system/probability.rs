@@ -34,8 +34,7 @@ impl Probability {
         self.denominator
     }
 
-    /// Returns the mean of probabilities, of which each counts so often; `None` when its fraction takes too many
-    /// digits, or when there are none.
+    /// Returns the weighted mean of probabilities, or `None` if there are none or the fraction overflows.
     pub(crate) fn mean(all: impl IntoIterator<Item = (Self, u64)>) -> Option<Self> {
         let (mut sum, mut parts, mut count) = (0_u128, 1_u128, 0_u128);
         for (Probability { numerator, denominator }, times) in all {
@@ -117,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn what_takes_too_many_digits_is_not_rounded() {
+    fn an_overflowing_fraction_is_not_rounded() {
         let tiny = (1, 1 << 63);
         assert_eq!(mean(&[(tiny, 1), (tiny, 1)]), Some(tiny.into()));
         assert_eq!(mean(&[(tiny, 1), ((0, 1), 1)]), None);
@@ -127,7 +126,7 @@ mod tests {
 
     #[test]
     #[should_panic = "invalid probability 9/8"]
-    fn nothing_is_more_than_certain() {
+    fn a_probability_above_one_panics() {
         let _ = Probability::from((9, 8));
     }
 }

@@ -24,9 +24,9 @@ use std::collections::BTreeMap;
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct InOrder<T> {
-    /// The number below which every value was taken, or passed over.
+    /// Every value below this number was taken or skipped.
     next: u64,
-    /// The values that have come and were not taken, by number.
+    /// The values that have arrived and were not taken yet, by number.
     early: BTreeMap<u64, T>,
 }
 
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_values_with_one_number_the_first_counts() {
+    fn the_first_value_for_a_number_wins() {
         let mut values = InOrder::default();
         values.insert(1, 'b');
         values.insert(1, 'c');
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_passed_over_is_not_waited_for() {
+    fn skipped_numbers_do_not_block_later_values() {
         let mut values = InOrder::default();
         for number in [1, 4, 5, 8] {
             values.insert(number, ());
@@ -108,10 +108,9 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(0), ..ProptestConfig::default() })]
 
-        /// However values are shuffled and repeated, and whenever one looks: what was taken is a beginning of them all,
-        /// and in the end it is all.
+        /// For any reordering and duplication, the values taken so far are a prefix of all values, and finally all.
         #[test]
-        fn each_is_taken_once_and_in_order(
+        fn each_value_is_taken_once_and_in_order(
             (count, arrivals) in (1..40_u64).prop_flat_map(|count| {
                 let copies = proptest::collection::vec(0..count, 0..40);
                 let arrivals = copies.prop_map(move |copies| (0..count).chain(copies).collect::<Vec<_>>());

@@ -4,11 +4,10 @@ use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, DefaultHasher, Hash};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The largest number of answers that are remembered.
+/// The maximum number of cached results.
 const ROOM: usize = 1 << 15;
 
-/// Remembers answers that depend on the question alone. When there is no more room it forgets all of them, so its size
-/// is bounded.
+/// Caches the results of a pure function. The cache is cleared when it is full, so its size is bounded.
 pub(super) struct Recent<Q, A>(Mutex<Answers<Q, A>>);
 
 type Answers<Q, A> = HashMap<Q, A, BuildHasherDefault<DefaultHasher>>;
@@ -42,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_asked_lately_is_not_asked_again() {
+    fn recent_results_are_not_recomputed() {
         let recent = Recent::new();
         let asked = Mutex::new(Vec::new());
         let square = |number: u64| {
@@ -56,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn more_is_asked_than_there_is_room_for() {
+    fn the_cache_stays_within_its_capacity() {
         let recent = Recent::new();
         for number in 0..3 * ROOM {
             assert_eq!(recent.answer(number, |number| number + 1), number + 1);
