@@ -28,7 +28,7 @@ systems! {
     three_processes: verified(113, runs::visits(entry(checked(3, 0)), [1, 1, 1]));
     /// two processes enter the critical section twice: a request may overtake the preceding release
     repeated_requests: verified(141, runs::visits(entry(checked(3, 0)), [0, 2, 2]));
-    /// liveness of `repeated_requests`: every waiting process eventually enters the critical section
+    /// liveness of `three_processes`: every waiting process eventually enters the critical section
     liveness: verified(113, runs::visits(entry_eventually(checked(3, 0)), [1, 1, 1]));
     /// over perfect links, with one lost message and one duplicate
     over_perfect_links: verified(7_833, over_lossy_links());

@@ -54,7 +54,7 @@ systems! {
     late_votes: resizable(139_887, [ACCEPTORS], |[n]| late_votes(group(n)));
     /// two proposers start two ballots each, without crashes
     four_ballots: resizable(6_590_639, [ACCEPTORS], |[n]| four_ballots(group(n))).slow();
-    /// three proposers start one ballot each, without crashes
+    /// three proposers start one ballot each, with two restarts and every network fault
     three_proposers: resizable(7_992_724, [ACCEPTORS], |[n]| three_proposers(group(n))).slow();
     /// read quorums are rows and write quorums are columns of a 2×2 grid; a process may crash permanently
     grid_quorums: verified(393_573, grid(vec![Paxos::new(two_by_two()); 4]));
