@@ -22,7 +22,7 @@ use synod::time::vector::VectorClock;
 struct Cost {
     /// Messages sent.
     messages: usize,
-    /// Message delays until everyone has delivered.
+    /// Message delays until every process has delivered.
     delays: usize,
 }
 
@@ -34,7 +34,7 @@ fn step<A: Broadcasting>(group: &mut Cluster<A>, id: usize, input: InputOf<A>) {
     });
 }
 
-/// Lets process 0 broadcast, and all messages arrive. Every message takes one delay.
+/// Broadcasts from process 0 and delivers all messages. Every message takes one delay.
 fn broadcast<A: Broadcasting>(group: &mut Cluster<A>) -> Cost {
     group.told.iter_mut().for_each(Vec::clear);
     let mut cost = Cost::default();
@@ -91,7 +91,7 @@ fn delivered(broadcasts: u64) -> BTreeMap<Id, Received> {
     BTreeMap::from([(Id::from(0), received)])
 }
 
-/// What has arrived without a gap is one number, so a sender that lives costs its receivers no memory.
+/// A gapless prefix is stored as one number, so receivers need constant memory for a live sender.
 #[test]
 fn eager_remembers_a_sender_by_one_number() {
     let mut group = Cluster::new(vec![Eager::new(3); 3]);
@@ -101,7 +101,7 @@ fn eager_remembers_a_sender_by_one_number() {
     assert!(group.processes.iter().all(|process| process.state.delivered == delivered(4)));
 }
 
-/// Of a message that has been delivered nothing is kept, and what everyone says of it afterwards leaves no trace.
+/// A delivered message is discarded, and later relays of it add no state.
 #[test]
 fn uniform_keeps_what_waits_and_remembers_a_sender_by_one_number() {
     let mut group = Cluster::new(vec![Uniform::new(Majority::new(5)); 5]);
@@ -124,7 +124,7 @@ fn causal_order_costs_no_messages() {
     }
 }
 
-/// What has been delivered is one number, and a message carries one for each process that has broadcast.
+/// Deliveries are tracked by one counter per sender, and a message carries one for each process that has broadcast.
 #[test]
 fn causal_order_remembers_a_sender_by_one_number() {
     let mut group = Cluster::new(vec![Stack::new(Causal::new(), BestEffort::new(3)); 3]);

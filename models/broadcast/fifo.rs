@@ -26,8 +26,8 @@ pub fn algorithm() -> Algorithm {
     .known_as("FIFO broadcast", &["fifo-broadcast"])
 }
 
-/// The states of `reordering`: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice, and
-/// p1 has received any of the two.
+/// The state count of `reordering`: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice,
+/// and p1 has received any subset.
 const IN_ORDER: u64 = 1 + 2 + 4;
 
 systems! {
@@ -90,17 +90,17 @@ fn over<B: Module<Request = Broadcast<Numbered<Payload>>, Indication = Deliver<N
     vec![Stack::new(Fifo::new(), below); n]
 }
 
-/// What the layer guarantees over any broadcast.
+/// Builds a system with the guarantees that the layer provides over any broadcast.
 fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::fifo_order(delivering(actors))
 }
 
-/// What the broadcast below guarantees by itself.
+/// Builds a system with only the guarantees of the underlying broadcast.
 fn delivering<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::validity(super::system(actors))
 }
 
-/// A message waits for an earlier one of its sender.
+/// Requires a run in which a message waits for an earlier one from the same sender.
 fn waits<B>(system: System<Over<Payload, B>, Deliveries>) -> System<Over<Payload, B>, Deliveries>
 where
     B: Module<Request = Broadcast<Numbered<Payload>>, Indication = Deliver<Numbered<Payload>>>,

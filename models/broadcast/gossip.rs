@@ -23,15 +23,14 @@ pub fn algorithm() -> Algorithm {
     .known_as("gossip (epidemic) broadcast", &["epidemic", "probabilistic-broadcast"])
 }
 
-/// The states of `three_processes`. Before the broadcast, and while its sender chooses whom to tell: 2. Then for either
-/// of the others: it is told; it chooses; its word to the sender is on the way, or was ignored; its word to the third
-/// is on the way; that one chooses, and its word to either is on the way: 8. And in the end everyone has delivered it:
-/// 1.
+/// The state count of `three_processes`. Before the broadcast, and while the sender picks a target: 2. Then, for either
+/// target: the message is in flight to it; it picks; its relay to the sender is in flight, or was ignored; its relay to
+/// the third process is in flight; the third picks, and its relay to either is in flight: 8. All have delivered: 1.
 const THREE: u64 = 2 + 2 * 8 + 1;
 
-/// The states of `low_fanout_breaks_agreement` in the first five steps, one more than it takes to fail: nothing
-/// happened; the sender chooses; the message is on its way to either of the others, 2; that one chooses, 2; its word is
-/// on the way to the sender or to the third, 4; the third chooses, 2.
+/// The state count of `low_fanout_breaks_agreement` within five steps, one more than its counterexample: the initial
+/// state; the sender picks a target; the message is in flight to either, 2; the target picks, 2; its relay is in flight
+/// to the sender or to the third process, 4; the third picks, 2.
 const UP_TO_THE_THIRD: u64 = 1 + 1 + 2 + 2 + 4 + 2;
 
 systems! {
@@ -98,12 +97,12 @@ fn invariant<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Delive
         .messages(|all| BTreeSet::from_iter(all.iter()).len() == all.count())
 }
 
-/// What it guarantees where each process tells all others.
+/// Builds a system with the guarantees that hold if each process relays to all others.
 fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::agreement(super::validity(invariant(super::system(actors))))
 }
 
-/// Process 0 broadcasts, and it may be that everyone delivers that.
+/// Process 0 broadcasts, and some run must deliver the message everywhere.
 fn one_message<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     happens::everything_arrives(broadcasting(invariant(super::system(actors)), 0, [1]), 1)
 }
@@ -114,14 +113,14 @@ fn two_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deli
     happens::everything_arrives(happens::broadcast_is_cut_off(system), 2)
 }
 
-/// Claims that no process keeps a message when it has told enough others.
+/// Asserts that a process discards a message once it has relayed it to enough others.
 fn forgets(system: System<Gossip<Payload>, Deliveries>) -> System<Gossip<Payload>, Deliveries> {
     let is_done =
         |processes: Processes<'_, Gossip<Payload>>| processes.states().all(|(_, state)| state.telling.is_empty());
     system.finally("gossip terminates").processes(is_done)
 }
 
-/// Claims that with this probability everyone who does not stop delivers what process 0 broadcasts.
+/// Asserts that every correct process delivers the message of process 0 with probability at least `least`.
 fn everyone_delivers<A: Broadcasting>(system: System<A, Deliveries>, least: (u64, u64)) -> System<A, Deliveries> {
     system.with_probability("every correct process delivers the message", least).history(|deliveries: &Deliveries| {
         !deliveries.broadcast.is_empty() && deliveries.delivered_by_the_correct(&deliveries.broadcast)

@@ -83,7 +83,7 @@ fn group(n: usize) -> Vec<Stamped<Payload>> {
     vec![process(n); n]
 }
 
-/// What it guarantees while everyone is up.
+/// Builds a system with the guarantees that hold while no process crashes.
 fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::in_total_order(actors).network(Network::fifo())
 }

@@ -86,14 +86,14 @@ pub fn over_links<P: Data>(processes: usize) -> Linked<Agreed<P>> {
     runs::over_perfect_links(process(processes))
 }
 
-/// What a message takes at most.
+/// The maximum message delay.
 const DELAY: Duration = Duration::from_millis(1);
 
 fn group(n: usize) -> Vec<Agreed<Payload>> {
     patient(vec![process(n); n])
 }
 
-/// Each forgets a message as soon as it has delivered it.
+/// Each process compacts a message out of its log as soon as it has delivered it.
 fn forgetting(n: usize) -> Vec<Agreed<Payload, Indication<Payload>>> {
     patient(vec![Agreed::forgetting(n, 1, 0); n])
 }
@@ -110,7 +110,7 @@ fn in_step<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
     system.timing(Timing::Synchronous { unit: DELAY })
 }
 
-/// What it guarantees of whole runs, while a majority is up.
+/// Adds the liveness guarantees, which hold while a majority is up.
 fn guarantees<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     super::uniform_agreement_eventually(super::validity_eventually(system))
 }
@@ -124,7 +124,7 @@ fn two_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deli
     happens::everything_arrives(broadcasting(broadcasting(system, 0, [1]), 1, [2]), 2)
 }
 
-/// Process 1 broadcasts, and process 0 may stop, which leads.
+/// Process 1 broadcasts, and the leader, process 0, may crash.
 fn leader_stops<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = in_step(guarantees(invariants(system))).crash_stop(Faults::at_most(1).among([0]));
     happens::everything_arrives(broadcasting(system, 1, [1]), 1)
@@ -137,7 +137,7 @@ fn leader_stops<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> Sy
         })
 }
 
-/// A process that is Raft in all but what its application sees.
+/// A process that runs Raft behind a different application interface.
 trait Agreeing:
     Module + Actor<State = StateOf<Order<Payload>>, Storage = DurableOf<Order<Payload>>, Timer = Timer>
 {
@@ -160,7 +160,7 @@ fn invariants<A: Agreeing, H: Data>(system: System<A, H>) -> System<A, H> {
         .processes(|p| p.states().all(|(_, state)| state.machine.news.is_empty()))
 }
 
-/// On a network that does what it likes, process 0 leads in the first term, if anybody does; then it is over.
+/// Allows unlimited loss, duplication and reordering, and a single term, in which only process 0 may lead.
 fn led_once<A: Agreeing, H: Data>(system: System<A, H>) -> System<A, H> {
     one_term(system.network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)))
 }
@@ -178,14 +178,13 @@ fn on_any_network<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> 
     happens::everything_arrives(broadcasting(led_once(invariants(system)), 1, [1, 2]), 2)
 }
 
-/// The line in which messages were delivered, whoever was first, and how far each process has come since it last
-/// started.
+/// The total order of deliveries at any process, and each process's position in it since its last start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Line {
     messages: BTreeMap<u64, (Id, Payload)>,
     places: Vec<u64>,
     is_broken: bool,
-    /// What each was told last that it has missed, since it last started.
+    /// The number of missed messages last reported to each process since its last start.
     missed: Vec<Option<u64>>,
     /// The messages that must be delivered: those whose sender has not crashed since it broadcast them.
     owed: BTreeSet<(Id, Payload)>,
@@ -224,7 +223,7 @@ impl Line {
     }
 }
 
-/// Claims that all deliver the same messages at the same places, also those who start again.
+/// Asserts that all processes, including restarted ones, deliver the same messages at the same positions.
 fn in_line<A: Agreeing + Module<Request = Broadcast<Payload>, Indication: Into<Indication<Payload>>>>(
     actors: Vec<A>,
 ) -> System<A, Line> {
@@ -277,7 +276,7 @@ fn again<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> System<A,
     broadcasting(led_once(system.crash_recovery(Faults::at_most(1).among([1]))), 0, [1])
 }
 
-/// Process 0 broadcasts, and process 2 may miss whatever it is sent, and send in vain.
+/// Process 0 broadcasts, and any message to or from process 2 may be lost.
 fn away<A: Agreeing + Module<Request = Broadcast<Payload>>>(system: System<A, Line>) -> System<A, Line> {
     in_step(system.omission(Faults::unlimited().among([2])).script(0, Script::at_any_time([Broadcast(1)])))
 }

@@ -85,12 +85,12 @@ fn ordered_by(sequencer: usize) -> Vec<Sequencer<Payload>> {
     vec![process(3).sequencer(Id::from(sequencer)); 3]
 }
 
-/// Three processes, of which the last takes process 1 for the sequencer.
+/// Returns three processes, the last of which believes that process 1 is the sequencer.
 fn of_two_minds() -> Vec<Sequencer<Payload>> {
     vec![process(3), process(3), process(3).sequencer(Id::from(1))]
 }
 
-/// What it guarantees on links that keep the order, while the sequencer is up.
+/// Builds a system with the guarantees that hold on FIFO links while the sequencer is up.
 fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::fifo_order(super::in_total_order(actors)).network(Network::fifo())
 }

@@ -13,11 +13,10 @@ use tla_eval::Value;
 /// The history of requests and deliveries that the specifications refer to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Applications {
-    /// How many requests each has made.
+    /// The number of requests of each process.
     asked: Vec<u16>,
-    /// What each has seen delivered: the sender, and the payload. That something is delivered again is not known: the
-    /// specs assume links that deliver a message once, and a network that keeps all messages in flight delivers them at
-    /// will.
+    /// The sender and payload of each process's deliveries. Repeated deliveries are not recorded: the specifications
+    /// assume links that deliver a message once, but a network that keeps all messages in flight may redeliver them.
     delivered: Vec<BTreeSet<(Id, Payload)>>,
 }
 

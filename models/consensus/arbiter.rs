@@ -22,9 +22,9 @@ pub fn algorithm() -> Algorithm {
     .known_as("centralized consensus", &["centralized-consensus"])
 }
 
-/// The states of `two_processes`. Nothing is decided, and process 1 has proposed or not: 2. Its proposal has won; the
-/// arbiter has been asked or not, and process 1 knows or not: 4. The arbiter's has won; process 1 knows or not, and its
-/// proposal is not made, under way, or gone: 6.
+/// The state count of `two_processes`. Undecided, and process 1 has proposed or not: 2. Its proposal has won; the
+/// arbiter has proposed or not, and process 1 knows the decision or not: 4. The arbiter's has won; process 1 knows or
+/// not, and its proposal is not made, in flight, or consumed: 6.
 const PAIR: u64 = 2 + 4 + 6;
 
 systems! {

@@ -73,11 +73,11 @@ impl Effect for Put<bool, char> {
 pub struct Copies {
     first: Vec<char>,
     editors: Vec<Editor>,
-    /// The letters that have been neighbours in a copy, the left one first; where one order is claimed.
+    /// The pairs of letters that have been adjacent in a replica, left one first, if a single order is required.
     neighbours: Option<BTreeSet<(char, char)>>,
     /// Whether a key has one value, so that the editors record their writes.
     has_one_value: bool,
-    /// Whether an edit or a change has done something else than it says.
+    /// Whether an edit or a change had a different effect than it specifies.
     is_garbled: bool,
 }
 
@@ -90,7 +90,7 @@ struct Editor {
     writes: Vec<(bool, VectorClock)>,
     version: VectorClock,
     letters: Vec<char>,
-    /// What the edit that is not answered yet is to make of the letters.
+    /// The letters that the pending edit should produce.
     intended: Option<Vec<char>>,
     /// The number of its edits up to the last one that was answered.
     answered: u64,
@@ -162,7 +162,7 @@ impl Copies {
         added.filter(|letter| edits().all(|(_, removed)| !removed.contains(letter))).copied().collect()
     }
 
-    /// Whether a copy has the result of a write to `key` that no other write of its version has overwritten.
+    /// Whether a replica has the result of a write to `key` that no other write of its version has overwritten.
     fn keeps_a_latest_write(&self, copy: &Editor, key: bool) -> bool {
         let seen = self.editors.iter().zip(copy.version.iter()).flat_map(|(editor, (author, count))| {
             (1..=count).map(move |number| Dot { author, number }).zip(editor.edits.iter().zip(&editor.writes))
@@ -187,7 +187,7 @@ impl Copies {
         pairs.is_empty()
     }
 
-    /// Whether two copies have had the same edits, and there are some.
+    /// Returns `true` if two replicas have seen the same non-empty set of edits.
     fn has_met(&self) -> bool {
         self.up()
             .any(|one| one.version.events() > 0 && self.up().filter(|other| other.version == one.version).count() > 1)

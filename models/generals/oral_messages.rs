@@ -43,8 +43,8 @@ pub fn suite() -> Suite {
     Suite::of(held(betrayed(4, ROUND, 3)).taking(53), held(betrayed(4, ROUND, 0)))
 }
 
-/// So many generals, which are ready for as many traitors as they can be. One may turn traitor, and then tells anybody
-/// a 0 or a 1, as its own order or as the commander's.
+/// Returns `n` generals configured for the most traitors that they can tolerate. One may turn traitor, and then sends 0
+/// or 1 to any general, as its own order or as the commander's.
 fn betrayed(n: usize, round: Duration, traitor: usize) -> System<OralMessages<u8>, Campaign> {
     let general = OralMessages::new(n, (n - 1) / 3, round).expect("less than a third");
     system(vec![general; n]).byzantine(Faults::at_most(1).among([traitor]), move |traitor| {

@@ -48,9 +48,9 @@ pub fn suite() -> Suite {
     )
 }
 
-/// So many generals, which are ready for so many traitors. A traitor sends any of the orders to anybody: unsigned, with
-/// the commander's signature or its own in that place, and with its own behind that or not. It has the commander's once
-/// that has signed, or is a traitor too.
+/// Returns `n` generals configured for `ready` traitors. A traitor sends any of `orders` to any general: unsigned, or
+/// with the commander's signature or its own in that position, optionally followed by its own. It has the commander's
+/// signature once the commander has signed that order or is a traitor too.
 fn betrayed(
     n: usize,
     ready: usize,

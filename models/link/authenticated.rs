@@ -46,8 +46,8 @@ systems! {
 pub fn suite() -> Suite {
     let conformance = |system| delivery::conformance("MCDeliveryLinks", system);
     Suite {
-        // Two messages are sent one after the other, 1 + 2. The first is delivered, 1, or either of them, 4. And a
-        // receiver that has delivered its message stops, which is as many steps back.
+        // Two messages are sent in turn: 1 + 2 steps. The first is delivered, 1, or either of them, 4. A receiver that
+        // has delivered a message crashes, which adds as many steps again.
         instances: vec![
             conformance(two_messages(system(sealed()).crash_stop(1)))
                 .taking(3 + 5 + 5)
@@ -81,7 +81,7 @@ const EVE: usize = 2;
 /// Links on which the attacker, Eve, intercepts every message and injects one for each, with any sender.
 #[derive(Clone, Debug)]
 pub struct Insecure<L> {
-    /// What she makes of a message.
+    /// Returns the messages that Eve can derive from an intercepted one.
     alter: fn(&L) -> Vec<L>,
 }
 
@@ -137,17 +137,17 @@ impl<L: Data> Actor for Insecure<L> {
     }
 }
 
-/// Eve copies what she has heard.
+/// Eve replays an intercepted message.
 fn copies<L: Clone>(message: &L) -> Vec<L> {
     vec![message.clone()]
 }
 
-/// She gives it another number, too.
+/// Eve may also change the sequence number.
 fn renumbered(message: &Numbered<Coded<Payload>>) -> Vec<Numbered<Coded<Payload>>> {
     vec![message.clone(), Numbered { sequence: message.sequence + 1, message: message.message.clone() }]
 }
 
-/// She gives it another number, or says something else, and has no other code for that.
+/// Eve may change the sequence number or the payload, but must reuse the original MAC.
 fn changed(letter: &Coded<Numbered<Payload>>) -> Vec<Coded<Numbered<Payload>>> {
     let AuthenticatedMessage { message: Numbered { sequence, message }, code } = letter;
     let said = [(*sequence, *message), (sequence + 1, *message), (*sequence, message + 1)];
@@ -189,7 +189,7 @@ fn two_senders() -> System<Process, Traffic> {
     super::reliable_delivery_eventually(inserted(happens::everything_arrives(system, 2)))
 }
 
-/// It happens that Eve inserts a message in the name of another.
+/// Requires a run in which Eve injects a message with a forged sender.
 fn inserted(system: System<Process, Traffic>) -> System<Process, Traffic> {
     system.sometimes("a forged message is injected").messages(|messages| {
         messages.iter().any(|envelope| matches!(envelope.message, Wire::Message(from, _) if from != envelope.from))

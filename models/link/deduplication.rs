@@ -22,17 +22,17 @@ pub fn algorithm() -> Algorithm {
     .known_as("message deduplication", &["dedup", "once"])
 }
 
-/// The states of one direction: of two messages none was sent, one, which was delivered or not, or both. What is sent
-/// stays in flight.
+/// The state count of one direction: no message was sent, one (delivered or not), or both. Sent messages stay in
+/// flight.
 const TWO_MESSAGES: u64 = 1 + 2 + 4;
 
-/// The states of `three_processes`. Of the messages of process 0, each to another, the first two were delivered or not,
-/// and the third goes to itself; the one of process 1 was not sent, sent, or delivered.
+/// The state count of `three_processes`. Process 0 sends to each process: the first two messages are delivered or not,
+/// and the third goes to itself. The message of process 1 is unsent, sent or delivered.
 ///
-/// - Nobody has stopped: 1 + 2 + 4 + 4 of process 0.
-/// - Process 0 has: these, and 4 where it stopped before it delivered its own.
-/// - Process 1 has: the first message was delivered, or not, or sent afterwards. 1 + 3 + 3 * 2 + 3 * 2.
-/// - Process 2 has: the same is true of the second, 1 + 2 + 2 * 3 + 2 * 3, and of that of process 1.
+/// - No crash: 1 + 2 + 4 + 4 for process 0.
+/// - Process 0 crashed: these, and 4 in which it crashed before delivering its own message.
+/// - Process 1 crashed: the first message was delivered, or not, or sent afterwards: 1 + 3 + 3 * 2 + 3 * 2.
+/// - Process 2 crashed: likewise for the second, 1 + 2 + 2 * 3 + 2 * 3, and for the message of process 1.
 const THREE_PROCESSES: u64 = 11 * 3 + (11 + 4) * 3 + 16 * 3 + 15 * 4;
 
 systems! {
@@ -63,13 +63,13 @@ pub fn suite() -> Suite {
 
 type Process = Stack<Once<Payload>, StubbornLinks<Numbered<Payload>>>;
 
-/// So many processes, on links that lose, duplicate and reorder as they like, but deliver what is sent again and again.
+/// Builds a system on fair-loss links: they lose, duplicate and reorder, but deliver a message retransmitted forever.
 fn links(n: usize) -> System<Process, Traffic> {
     let network = Network::unordered().fair_loss().duplication(Limit::Unlimited);
     system(vec![Stack::new(Once::new(), StubbornLinks::new()); n]).network(network)
 }
 
-/// What the layer and stubborn links guarantee together.
+/// Builds a system with the guarantees of the layer over stubborn links.
 fn guarantees(n: usize) -> System<Process, Traffic> {
     reliable_delivery(links(n))
 }

@@ -36,10 +36,10 @@ fn only(receiver: Id) -> Value {
     set([process(receiver)])
 }
 
-/// What a message says, and to whom.
+/// The payload and the receiver of a message.
 type Said = (Payload, Id);
 
-/// Who has stopped is for the spec one that never does anything again.
+/// The specification sees a crashed process as one that takes no further steps.
 fn state(traffic: &Traffic) -> State {
     let count = traffic.recoveries.len();
     let sent = messages(&traffic.sent, |_| true);
@@ -53,7 +53,7 @@ fn state(traffic: &Traffic) -> State {
     ])
 }
 
-/// Those to some receivers.
+/// Returns the messages whose receivers satisfy `to_whom`.
 fn messages(all: &Messages, to_whom: impl Fn(Id) -> bool) -> BTreeMap<(Id, Said), u8> {
     let chosen = all.iter().filter(|((_, to, _), _)| to_whom(*to));
     chosen.map(|((from, to, payload), copies)| ((*from, (*payload, *to)), *copies)).collect()
@@ -80,7 +80,7 @@ mod tests {
         let report = conformance("MCDeliveryLinks", both_send()).explore();
         println!("{report}");
         Report::conform(std::slice::from_ref(&report));
-        // Of what was sent each way, everything was delivered or not.
+        // In each direction, every sent message is delivered or not.
         assert_eq!((report.mapped, report.pairs), ((1 + 2 + 4) * (1 + 2), 57));
     }
 

@@ -20,12 +20,12 @@ pub fn algorithm() -> Algorithm {
     .known_as("fair-loss links", &["plain"])
 }
 
-/// The states of `reliable_network`: of the two messages to the other process none was sent, one, which has arrived or
-/// not, or both. What a process sends to itself arrives in the same step: that is one more, and both others have
-/// arrived or not.
+/// The state count of `reliable_network`. Of the two messages to the other process, none was sent, one (arrived or
+/// not), or both. The message to the sender itself arrives in the same step, which adds the states in which each of the
+/// other two has arrived or not.
 const RELIABLE: u64 = 1 + 2 + 4 + 4;
 
-/// The states of `fifo_channels`, likewise; but a message arrives only after those before it.
+/// The state count of `fifo_channels`, derived likewise, except that messages arrive in order.
 const IN_ORDER: u64 = 1 + 2 + 3 + 3;
 
 systems! {
@@ -61,7 +61,7 @@ fn pair() -> [PlainLinks<Payload>; 2] {
     [PlainLinks::new(), PlainLinks::new()]
 }
 
-/// What plain links guarantee on a network that is reliable.
+/// Builds a system with the guarantees of plain links on a reliable network.
 fn guarantees() -> System<PlainLinks<Payload>, Traffic> {
     super::reliable_delivery(super::system(pair()))
 }

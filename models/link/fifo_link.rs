@@ -71,7 +71,7 @@ fn windowed(messages: u64) -> OrderedLinks<Payload> {
     OrderedLinks::new(links().max_inflight_messages(messages))
 }
 
-/// What links that keep the order guarantee.
+/// Builds a system with the guarantees of FIFO perfect links.
 fn guarantees(actors: impl IntoIterator<Item = OrderedLinks<Payload>>) -> System<OrderedLinks<Payload>, Traffic> {
     super::in_order(super::reliable_delivery(super::system(actors)))
         .durable(|state, saved| saved == Some(&state.incarnation))
@@ -116,7 +116,7 @@ fn narrow_receiver() -> System<OrderedLinks<Payload>, Traffic> {
         })
 }
 
-/// A message that comes early waits for those that were sent before it, and no longer.
+/// An early message is buffered until all earlier ones have arrived, and no longer.
 fn waits(system: System<OrderedLinks<Payload>, Traffic>) -> System<OrderedLinks<Payload>, Traffic> {
     let some_wait = |processes: Processes<'_, OrderedLinks<Payload>>| {
         let mut received = processes.states().flat_map(|(_, state)| state.incoming.values());

@@ -57,21 +57,21 @@ pub fn suite() -> Suite {
     }
 }
 
-/// One end of a connection, as seen from the process that asked: that process, the other, and the numbers.
+/// One end of a connection: the initiator, the responder, and the connection numbers.
 type End = (Id, Id, Connection);
 
 /// The history of connection requests and opened connections, as applications observe them.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Seen {
-    /// How many connections were asked for.
+    /// The number of connection requests.
     asked: u8,
-    /// The connections that were opened by the process that asked, in this order.
+    /// The connections that initiators have opened, in order.
     opened: Vec<End>,
-    /// The connections that were accepted by the process that was asked.
+    /// The connections that responders have accepted.
     accepted: BTreeSet<End>,
-    /// What one process has last asked another for, with the connection that came of it, if neither has crashed since.
+    /// The last request of each initiator to each responder, with its connection, unless either has crashed since.
     owed: BTreeMap<(Id, Id), Option<Connection>>,
-    /// Whether an end of a connection was opened that had been open.
+    /// Whether an end of a connection was opened twice.
     twice: bool,
     /// How many processes have crashed.
     crashes: usize,
@@ -100,13 +100,13 @@ impl Seen {
         }
     }
 
-    /// Whether processes accept only what was opened by who asked. That may have crashed as it opened a connection, and
-    /// its application was not told.
+    /// Returns `true` if responders accept only connections that an initiator opened. An initiator may have crashed
+    /// while opening one, before its application was notified.
     fn is_wanted(&self) -> bool {
         self.accepted.iter().filter(|end| !self.opened.contains(end)).count() <= self.crashes
     }
 
-    /// Whether what is owed is open at both ends.
+    /// Returns `true` if every connection in `owed` is open at both ends.
     fn is_connected(&self) -> bool {
         self.owed
             .iter()
@@ -114,7 +114,7 @@ impl Seen {
     }
 }
 
-/// A network that reorders. Of equal messages one is in flight, so that their number has an end.
+/// A network that reorders. It keeps one copy of each message in flight, which makes the state space finite.
 fn network() -> Network {
     Network::unordered().copies(1)
 }
@@ -129,7 +129,7 @@ fn among(processes: usize, network: Network) -> System<Handshake, Seen> {
         .observing(Seen::default(), |all: &mut Seen, seen| all.observe(seen))
 }
 
-/// What a handshake guarantees.
+/// Builds a system with the guarantees of the handshake.
 fn guarantees(network: Network) -> System<Handshake, Seen> {
     properties(system(network))
 }
@@ -165,7 +165,7 @@ fn properties(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
         .processes(|processes| processes.iter().all(|(_, process)| process.timers.is_empty()))
 }
 
-/// The same, where this process crashes once, and recovers.
+/// Like [`guarantees`], and this process crashes once and recovers.
 fn recovering(process: usize) -> System<Handshake, Seen> {
     guarantees(network().fair_loss()).crash_recovery(Faults::at_most(1).among([process])).fair_recovery()
 }
@@ -183,26 +183,26 @@ fn three_processes() -> System<Handshake, Seen> {
         .script(2, Script::at_any_time([open(1)]))
 }
 
-/// A process asks the other so often for a connection.
+/// A process makes the given number of connection requests to the other.
 fn asking(system: System<Handshake, Seen>, process: usize, requests: usize) -> System<Handshake, Seen> {
     system.script(process, Script::at_any_time(vec![Open { to: Id::from(1 - process) }; requests]))
 }
 
-/// So many connections are opened at both ends.
+/// Requires a run in which `connections` connections are open at both ends.
 fn opened(system: System<Handshake, Seen>, connections: usize) -> System<Handshake, Seen> {
     system.sometimes("all connections are open").history(move |seen| seen.accepted.len() == connections)
 }
 
-/// Claims: what was opened by the process that asked is accepted in the end, whoever crashes.
+/// Asserts that a connection that the initiator opened is eventually accepted, whichever process crashes.
 fn not_alone(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
     system.finally("no half-open connection").history(|seen| seen.opened.iter().all(|end| seen.accepted.contains(end)))
 }
 
-/// Holds a system against the specification, which numbers connections as they are opened.
+/// Checks conformance to the specification, which numbers connections in the order in which they open.
 fn conformance(system: System<Handshake, Seen>) -> Conformance {
     Conformance::new("Handshake", "MCHandshake", system, |view| {
         let Seen { asked, opened, accepted, .. } = view.history;
-        // What was never opened has the number 0, which is that of no connection.
+        // A connection that was never opened gets the unused number 0.
         let number_of = |end: &End| number(opened.iter().position(|other| other == end).map_or(0, |place| place + 1));
         variables([
             ("asked", number(*asked)),

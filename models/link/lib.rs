@@ -138,7 +138,7 @@ impl Traffic {
 
     fn is_without_duplicates(&self) -> bool {
         let sent = |message| self.sent.get(message).copied().unwrap_or(0);
-        // What nobody sent is another property's concern; once is no duplicate.
+        // A single delivery of an unsent message violates no creation, not this property.
         self.delivered.iter().all(|(message, copies)| *copies <= sent(message).max(1))
     }
 

@@ -22,12 +22,12 @@ pub fn algorithm() -> Algorithm {
     .known_as("remote procedure call (RPC)", &["remote-procedure-call", "call"])
 }
 
-/// The states of two calls, each of which is not made, made, applied, or answered. Where the called process crashes
-/// once, there are three times as many: before, while it is down, and afterwards.
+/// The state count of two calls, each of which is not made, made, applied or answered. If the server crashes once,
+/// there are three times as many: before the crash, while it is down, and afterwards.
 const EXACTLY_ONCE: u64 = 4 * 4;
 
-/// The same, where each call may also be applied again, before it is answered and afterwards. Or it may be given up,
-/// and applied before or afterwards, or not at all.
+/// The state count if each call may also be applied again, before or after its response; or if it may be abandoned, and
+/// applied before that, afterwards or never.
 const AGAIN_OR_LATE: u64 = 6 * 6;
 
 systems! {
@@ -88,7 +88,7 @@ pub fn suite() -> Suite {
 
 type Number = u64;
 
-/// How often each command was applied: the machine of the processes. Twice is enough to know.
+/// The state machine: how often each command was applied. Counting up to two is enough.
 type Applied = BTreeMap<Number, u8>;
 
 type Process = Calls<Applied, Number, Number>;
@@ -158,7 +158,7 @@ fn applied(view: &View<'_, Process, Seen>) -> Applied {
     view.history.made.iter().filter_map(at_callee).collect()
 }
 
-/// Closes processes off, on links that lose and duplicate as they like, and states what calls promise always.
+/// Builds a system with unlimited loss and duplication, and the safety properties of RPC.
 fn system(actors: Vec<Process>) -> System<Process, Seen> {
     with_window(actors, usize::MAX)
 }
@@ -197,7 +197,7 @@ fn is_saved(now: &Saved<Applied, Number>, saved: &Saved<Applied, Number>) -> boo
         })
 }
 
-/// Claims: no command is applied twice.
+/// Asserts that no command is applied twice.
 fn once(system: System<Process, Seen>) -> System<Process, Seen> {
     let some = everything(|view: View<'_, Process, Seen>| !applied(&view).is_empty());
     system
@@ -206,12 +206,12 @@ fn once(system: System<Process, Seen>) -> System<Process, Seen> {
         .everything(|view| applied(&view).values().all(|times| *times == 1))
 }
 
-/// Claims: every call returns in the end.
+/// Asserts that every call has returned in each final state.
 fn answered(system: System<Process, Seen>) -> System<Process, Seen> {
     system.fair_recovery().finally("every call gets a response").history(Seen::is_answered)
 }
 
-/// Claims the same of whole runs.
+/// Asserts, as a liveness property, that every call returns.
 fn answered_eventually(system: System<Process, Seen>) -> System<Process, Seen> {
     system.eventually_always("every call gets a response (liveness)").history(Seen::is_answered)
 }
@@ -240,7 +240,7 @@ fn three_calls(system: System<Process, Seen>, callees: [usize; 3]) -> System<Pro
         .history(|seen| seen.returned.len() == 3)
 }
 
-/// It happens that a command is applied whose caller has given up.
+/// Requires a run in which an abandoned call is applied.
 fn given_up(system: System<Process, Seen>) -> System<Process, Seen> {
     system.sometimes("an abandoned call is executed").everything(|view| {
         let applied = applied(&view);
@@ -253,7 +253,7 @@ fn calling(system: System<Process, Seen>, process: usize, numbers: &[Number]) ->
     system.script(process, Script::at_any_time(numbers.iter().map(call)))
 }
 
-/// Two processes call a third, which crashes so often.
+/// Two processes call a third, which may restart `crashes` times.
 fn two_callers(system: System<Process, Seen>, crashes: u8) -> System<Process, Seen> {
     let system = calling(calling(system, 1, &[0]), 2, &[1]);
     let system = if crashes > 0 { system.crash_recovery(Faults::at_most(crashes).among([0])) } else { system };
@@ -269,14 +269,14 @@ fn returns(system: System<Process, Seen>) -> System<Process, Seen> {
     system.sometimes("both calls return").history(|seen| seen.returned.len() == 2)
 }
 
-/// Holds a system against the specification, with the promises of this run.
+/// Checks conformance to the specification, with the guarantees of the TLC configuration `run`.
 fn conformance(run: &'static str, system: System<Process, Seen>) -> Conformance {
     Conformance::new("Call", run, system, |view| {
         let (applied, Seen { made, returned, given_up, .. }) = (applied(&view), view.history);
         let times = [0, 1].map(|call| number(applied.get(&call).copied().unwrap_or(0)));
         variables([
             ("made", set(made.keys().copied().map(number))),
-            // A function on the calls, which are 0 and 1 as if they were processes.
+            // A function from calls 0 and 1, encoded as if they were process IDs.
             ("applied", by_process(times)),
             ("over", set(returned.union(given_up).copied().map(number))),
         ])

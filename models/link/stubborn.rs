@@ -26,8 +26,8 @@ pub fn algorithm() -> Algorithm {
 /// never, an odd number of times, or an even one.
 const TWO_MESSAGES: u64 = 1 + 6 + 6 * 6;
 
-/// The states in which the receiver has stopped. Each message was sent before, and delivered never, an odd number of
-/// times, or an even one; or it was sent afterwards, and after the first of these come no others.
+/// The states in which the receiver has crashed. Each message was sent before the crash, and delivered never, an odd or
+/// an even number of times; or it was sent after the crash, and then so is any later message.
 const RECEIVER_STOPPED: u64 = 1 + (3 + 1) + (3 * 3 + 3 + 1);
 
 systems! {
@@ -76,20 +76,20 @@ fn counting(most: u8) -> System<StubbornLinks<Payload>, Traffic> {
     no_creation(system)
 }
 
-/// What is counted 1, 2, 1, 2 and so on is delivered infinitely often.
+/// A message whose count alternates between 1 and 2 forever is delivered infinitely often.
 fn pair() -> System<StubbornLinks<Payload>, Traffic> {
     counting(2)
 }
 
-/// One process sends two messages to the other, which both arrive again and again.
+/// One process sends two messages to the other, and both are delivered infinitely often.
 fn two_messages(system: System<StubbornLinks<Payload>, Traffic>) -> System<StubbornLinks<Payload>, Traffic> {
     let system = again_and_again(system, 1, "message 1 is delivered", "message 1 is redelivered");
     let system = again_and_again(system, 2, "message 2 is delivered", "message 2 is redelivered");
     happens::everything_arrives(sending(system, 0, [(1, 1), (1, 2)]), 2)
 }
 
-/// Claims: while both processes are up, whatever was delivered an even number of times is delivered once more, and so
-/// is what was delivered an odd number of times.
+/// Asserts that while both processes are up, a message is always delivered once more, whether its delivery count is
+/// even or odd.
 fn again_and_again(
     system: System<StubbornLinks<Payload>, Traffic>,
     payload: Payload,

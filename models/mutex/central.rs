@@ -73,7 +73,7 @@ fn served<A: Excluding>(system: System<A, Visits>, server: usize, of: fn(&A::Sta
     })
 }
 
-/// One process enters, and perhaps another; this one may stop.
+/// Process 1 enters once and process 2 `others` times; `process` may crash.
 fn stopping(process: usize, others: usize) -> System<Central, Visits> {
     runs::visits(entry(checked(3, 0)), [0, 1, others]).crash_stop(Faults::at_most(1).among([process]))
 }

@@ -27,10 +27,9 @@ pub fn algorithm() -> Algorithm {
     .known_as("fault-tolerant mutual exclusion over total order broadcast", &["fault-tolerant-mutex"])
 }
 
-/// The states of `live_holder_evicted`. Until the sequencer has the request: not asked or asked, and 0 has not
-/// suspected 1 yet, does, or has taken it back. If the request gets its place before the suspicion or after it: 1 is
-/// not inside yet, or is. And if its entry is over: each of the two messages has come to 1 or not, and 0 suspects it or
-/// does not any more.
+/// The state count of `live_holder_evicted`. Until the sequencer has the request: it is made or not, and 0 does not yet
+/// suspect 1, does, or no longer does. If the request is ordered before or after the suspicion: 1 is inside or not yet.
+/// After the eviction: each of the two messages has reached 1 or not, and 0 still suspects it or not.
 const EVICTED: u64 = 2 * 3 + 2 * 2 + 4 * 2;
 
 systems! {
@@ -129,12 +128,12 @@ fn stays(system: System<Process, Visits>) -> System<Process, Visits> {
         .history(|visits| visits.number.is_some() && visits.places[1] == Place::Outside)
 }
 
-/// A file that whoever is inside writes to, at first and at last, with the number of its entry.
+/// A file that the lock holder writes on entry and on exit, with its fencing token.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 struct File {
-    /// Whether it refuses smaller numbers than it has seen.
+    /// Whether it rejects tokens lower than one it has seen.
     compares: bool,
-    /// The number with which each process writes, by its id.
+    /// The token with which each process writes, indexed by ID.
     #[rename(indexed)]
     writers: Vec<u64>,
     largest: u64,

@@ -22,10 +22,10 @@ pub fn algorithm() -> Algorithm {
     .known_as("token ring mutual exclusion", &["token-ring"])
 }
 
-/// The states of `three_processes`. Each process has not asked yet, waits, or has left, if it is not inside.
+/// The state count of `three_processes`. A process that is not inside has not requested the lock, waits, or has left.
 ///
-/// - The token is under way to one of three: 3 · 3³.
-/// - It rests at one of three, which does not wait: 3 · 2 · 3².
+/// - The token is in flight to one of three processes: 3 · 3³.
+/// - It is idle at one of three, which is not waiting: 3 · 2 · 3².
 /// - One of three is inside: 3 · 3².
 const THREE_ENTER: u64 = 3 * 27 + 3 * 2 * 9 + 3 * 9;
 
@@ -90,7 +90,7 @@ fn checked(ring: &[usize]) -> System<Token, Visits> {
         })
 }
 
-/// Three processes, of which the second takes itself for the first of the ring.
+/// Returns three processes, the second of which believes that it is the first of the ring.
 fn of_two_minds() -> Vec<Token> {
     vec![Token::new(3), Token::in_ring([1, 2, 0].map(Id::from)), Token::new(3)]
 }

@@ -64,7 +64,7 @@ impl StateMachine for Ledger {
     }
 }
 
-/// An actor of which snapshots are taken: it sends what it is asked to, among so many processes, and counts.
+/// The actor whose snapshots are taken. It sends messages on request and counts them. The field is the group size.
 #[derive(Clone, Debug)]
 pub struct Counting(pub usize);
 

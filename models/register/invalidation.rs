@@ -50,7 +50,7 @@ pub fn suite() -> Suite {
     Suite::of(held(TWICE).taking(278), held(ALL))
 }
 
-/// Processes that name these primaries.
+/// Returns processes that are configured with these primaries.
 fn group<const N: usize>(primaries: [usize; N]) -> Vec<Invalidation<Value>> {
     primaries.map(|primary| Invalidation::new(primary.into())).to_vec()
 }

@@ -74,12 +74,12 @@ pub fn suite() -> Suite {
     Suite::of(five(ALONE).taking(4), five(TWICE))
 }
 
-/// So many processes, which are ready for as many liars as they can be.
+/// Returns `n` processes configured for the most Byzantine processes that they can tolerate.
 fn group(n: usize) -> Vec<Masking<Value>> {
     vec![Masking::new(n, (n - 1) / 4, Id::from(0)).expect("less than a quarter"); n]
 }
 
-/// The last process lies, with the first version of the writer or with a later one of its own.
+/// The last process is Byzantine. It reports the writer's first version, or a forged later one.
 fn lying<H: Data>(system: System<Masking<Value>, H>) -> System<Masking<Value>, H> {
     let n = system.process_count();
     system.byzantine(Faults::at_most(1).among([n - 1]), move |liar| {

@@ -57,7 +57,7 @@ pub fn suite() -> Suite {
     )
 }
 
-/// So many processes, of which so many are a read quorum.
+/// Returns `n` processes with read quorums of size `read`.
 fn group(n: usize, read: usize) -> Vec<Locked<Value, ReadWrite>> {
     vec![Locked::new(quorums(n, read)); n]
 }

@@ -28,8 +28,8 @@ pub fn algorithm() -> Algorithm {
     .known_as("read-one write-all (ROWA) register", &["rowa", "read-one-write-all"])
 }
 
-/// The states of `two_processes`. The write is not asked for, under way, stored, or answered, and the read is made or
-/// not. One more, where the read has shown the value of the open write.
+/// The state count of `two_processes`. The write is not requested, in flight, stored or completed, and the read is made
+/// or not. In one more state, the read has returned the value of the pending write.
 const PAIR_STATES: u64 = 4 * 2 + 1;
 
 systems! {

@@ -67,7 +67,7 @@ pub fn suite() -> Suite {
 
 type Process = Signed<Value, Ideal>;
 
-/// So many processes, which are ready for as many liars as they can be.
+/// Returns `n` processes configured for the most Byzantine processes that they can tolerate.
 fn group(n: usize) -> Vec<Process> {
     processes(n).map(|id| Signed::new(n, (n - 1) / 3, Id::from(0), Ideal(id)).expect("less than a third")).collect()
 }
@@ -79,8 +79,8 @@ fn with_a_liar<J: JudgeOfRegisters>(
     lying(doing(system, scripts), |seen, value| seen.writes.contains(&value))
 }
 
-/// The last process lies. It has the writer's signature of each value that `is_written`, and forges in three ways: it
-/// signs a version itself, gives an old value a late timestamp, and gives a timestamp another value.
+/// The last process is Byzantine. It has the writer's signature of each value that `is_written`, and forges in three
+/// ways: it signs a version itself, gives an old value a later timestamp, and gives a timestamp another value.
 fn lying<H: Data>(system: System<Process, H>, is_written: fn(&H, Value) -> bool) -> System<Process, H> {
     let (n, writer) = (system.process_count(), Id::from(0));
     let version = |time, value, signer, signed| Version {

@@ -12,7 +12,7 @@ use synod::stack::linked;
 use synod_nodes::problem::Problem;
 use synod_nodes::{Deployment, Links, deployments};
 
-/// Returns a judge for each algorithm in the table. It prefers its counterpart among `protocols`, if there is one.
+/// Returns a checker for each algorithm in the table. It prefers its counterpart among `protocols`, if there is one.
 pub(crate) fn judges(mut protocols: Vec<Box<dyn Judge>>) -> Vec<Box<dyn Judge>> {
     let deployments = deployments();
     let algorithms = deployments.chunk_by(|one, other| one.algorithm == other.algorithm);
@@ -47,7 +47,7 @@ impl Judge for Deployed {
 }
 
 impl Deployed {
-    /// Judges by the first form of the actor that does what was recorded, or else by the one that comes closest.
+    /// Checks with the first form of the actor that reproduces the recording, or else with the closest one.
     fn by_table(&self, records: &Records, steps: usize) -> Result<Judgement, Error> {
         let forms = self.rows.iter().flat_map(|row| {
             let links: &[Links] = match row.links {

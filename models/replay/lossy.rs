@@ -31,7 +31,7 @@ pub fn is_own_initiative<L: Module>(step: &Action<L>) -> bool {
     }
 }
 
-/// What a process's links know at first.
+/// Returns the initial state of a process's links.
 fn nothing<M>() -> State<M> {
     State { incarnation: 0, outgoing: BTreeMap::new(), incoming: BTreeMap::new() }
 }
@@ -75,7 +75,7 @@ where
     };
     let steps = run.steps.iter().zip(&run.places);
     let (steps, places): (Vec<_>, _) = steps.filter_map(|(step, place)| Some((alone(step)?, place.clone()))).unzip();
-    // Of messages that were said again, it is of no account when that was.
+    // With retransmissions, it does not matter in which step a message was sent.
     let origins = vec![None; steps.len()];
     Merged { steps, places, origins, requests: run.requests.clone(), crashes: run.crashes }
 }

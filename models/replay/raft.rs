@@ -65,7 +65,7 @@ fn number(ordinal: Ordinal, request: &Request<Json>) -> Result<Request<u8>, Unhe
     }
 }
 
-/// Holds what servers did against the spec, unless they did something that it does not know.
+/// Checks a run against the specification, unless it uses something that the specification does not model.
 fn hold(run: &Merged<Server>) -> Result<Held, Unheld> {
     let count = run.requests.len();
     let servers = || (0..count).map(|_| servers::<Journal>(count)).collect();
@@ -101,7 +101,7 @@ mod tests {
     use synod::runtime::replay::Place;
     use synod::system::{Envelope, Local, LocalOf, Step};
 
-    /// Two servers, and what they have done so far.
+    /// Two servers, and their steps so far.
     struct Two(Rerun<Server>, Vec<Action<Server>>);
 
     impl Two {
@@ -110,12 +110,12 @@ mod tests {
             self.1.push(step);
         }
 
-        /// What it sends is lost.
+        /// Takes a local step, without delivering its messages.
         fn act(&mut self, process: usize, local: LocalOf<Server>) {
             self.take(Step::Act { process: Id::from(process), local: Arc::new(local), death: None });
         }
 
-        /// What was sent in the last step arrives, and what is sent then, until nothing is.
+        /// Delivers the messages of the last step, and all that they trigger.
         fn talk(&mut self, from: usize) {
             for (to, message) in self.0.sent.last().cloned().unwrap_or_default() {
                 let envelope = Arc::new(Envelope { from: Id::from(from), to, message });
@@ -125,7 +125,7 @@ mod tests {
         }
     }
 
-    /// The spec's leaders would refuse that, though nothing is wrong.
+    /// The specification would reject this step, although it is correct.
     #[test]
     fn several_commands_at_once_are_unknown_to_the_spec() {
         let mut two = Two(Rerun::start(vec![servers(2), servers(2)]).unwrap(), Vec::new());

@@ -40,7 +40,7 @@ pub fn hold<A: Committing>(committing: Words<A>, make: impl Fn(usize) -> A, run:
     follow(&conformance, run)
 }
 
-/// The transactions, with their participants, if the spec knows all that was asked for.
+/// Returns the transactions with their participants, if the specification models all requests.
 fn transactions(requests: &[Vec<Request>]) -> Result<BTreeMap<Transaction, ProcessSet>, String> {
     let mut begun = BTreeMap::new();
     let all = || processes(requests.len()).zip(requests).flat_map(|(id, asked)| asked.iter().map(move |one| (id, one)));
@@ -60,7 +60,7 @@ fn transactions(requests: &[Vec<Request>]) -> Result<BTreeMap<Transaction, Proce
             return Err(format!("node {node} votes on {name}, but no commit request lists it as a participant"));
         }
     }
-    // Some may have voted before anybody asked to commit.
+    // Participants may have voted on a transaction whose commit was never requested.
     voted.into_iter().for_each(|(transaction, voters)| {
         begun.entry(transaction).or_insert(voters);
     });
@@ -75,12 +75,12 @@ fn may_vote(begun: &BTreeMap<Transaction, ProcessSet>, transaction: Transaction,
     }
 }
 
-/// Whether its coordinator has begun one with a larger number.
+/// Returns `true` if the transaction's coordinator has begun one with a larger number.
 fn is_late(begun: &BTreeMap<Transaction, ProcessSet>, transaction: Transaction) -> bool {
     begun.keys().any(|other| other.coordinator == transaction.coordinator && *other > transaction)
 }
 
-/// Adds a transaction. To ask for the same one again has no effect.
+/// Adds a transaction. A repeated request has no effect.
 fn begin(
     begun: &mut BTreeMap<Transaction, ProcessSet>,
     transaction: Transaction,

@@ -63,7 +63,7 @@ pub fn suite() -> Suite {
     })
 }
 
-/// The machines have this state, and commands to which they answer with the command.
+/// The state of the state machines. Each command's output is the command itself.
 type List = Vec<Payload>;
 type Machine = fn(&mut List, &Payload) -> Payload;
 
@@ -83,8 +83,7 @@ fn sum(list: &mut List, command: &Payload) -> Payload {
 const QUESTION: Payload = 2;
 const REPLY: Payload = 3;
 
-/// Keeps what it takes in the order of the numbers, so that no other order matters; but takes no reply without its
-/// question.
+/// Keeps the commands sorted, so that their order does not matter, but drops a reply that precedes its question.
 fn reply(list: &mut List, command: &Payload) -> Payload {
     if *command != REPLY || list.contains(&QUESTION) {
         list.push(*command);
@@ -95,7 +94,7 @@ fn reply(list: &mut List, command: &Payload) -> Payload {
 
 type Replica<B> = Stack<Active<List, Payload, Payload>, B>;
 
-/// Three copies over such a broadcast. Claims: from some moment on, those of all who are up are equal.
+/// Builds three replicas over `below`, and asserts that from some point on all live replicas are equal.
 fn copies<B: Broadcasting + Clone>(apply: Machine, below: B) -> System<Replica<B>> {
     let of = |processes: Processes<'_, Replica<B>>| -> Vec<List> {
         processes.states().map(|(_, state)| state.layer.clone()).collect()
@@ -107,15 +106,15 @@ fn copies<B: Broadcasting + Clone>(apply: Machine, below: B) -> System<Replica<B
         .processes(move |processes| of(processes).windows(2).any(|two| two[0] != two[1]))
 }
 
-/// Two processes give a command each, and any one of them stops.
+/// Two processes submit one command each, and any one process may crash.
 fn two_commands<B: Broadcasting>(system: System<Replica<B>>) -> System<Replica<B>> {
     let system = system.crash_stop(Faults::at_most(1).among([1, 2]));
     let command = |command| Script::at_any_time([Broadcast(command)]);
     system.script(1, command(QUESTION)).script(2, command(4))
 }
 
-/// One process asks a question. Another does something else, and replies once it has heard the question. Nobody stops,
-/// so every broadcast has agreement.
+/// One process asks a question. Another submits an unrelated command, and replies once it has received the question. No
+/// process crashes, so every broadcast has agreement.
 fn conversation<B: Broadcasting>(system: System<Replica<B>>) -> System<Replica<B>> {
     let hears = |_: &Broadcast<Payload>, heard: &Deliver<Payload>| heard.payload == QUESTION;
     system
@@ -224,8 +223,8 @@ mod tests {
         converges
     }
 
-    /// Whether lists, replies, sums and merged sets converge on a broadcast, where a sender may stop. Each case has
-    /// three broadcasts.
+    /// Returns whether lists, replies, sums and merged sets converge over a broadcast whose sender may crash. Each case
+    /// has three broadcasts.
     fn column<B: Broadcasting + Clone>(below: B) -> [bool; 4] {
         let machines: [Machine; 3] = [append, reply, sum];
         let [lists, replies, sums] = machines.map(|machine| converges(conversation(copies(machine, below.clone()))));

@@ -84,7 +84,7 @@ impl Layer for User {
     type Indication = Indication<Value>;
     type RequestBelow = Either<detector::Request, view::Request<Option<Value>>>;
     type IndicationBelow = Either<detector::Indication, view::Indication<Option<Value>>>;
-    /// The request that is under way, and the last view that was given.
+    /// The pending request, and the last view that was issued.
     type State = (Option<Request<Value>>, View);
     type Storage = ();
     type Timer = ();

@@ -27,10 +27,10 @@ pub fn algorithm() -> Algorithm {
     .known_as("single-copy (central server) object", &["central-server"])
 }
 
-/// The states of `one_writer_one_reader`. The write is not asked for, under way, applied, or answered. The read is not
-/// asked for: 4. It is under way: 4, and 1 more, as it began before the write was answered or after. Its answer is
-/// under way with nothing: 4, or with the value: 2 + 1. It has ended: 4, and 1 more where it has shown the value of the
-/// open write.
+/// The state count of `one_writer_one_reader`. The write is not requested, in flight, applied or completed. The read is
+/// not requested: 4. It is in flight: 4, plus 1 because it began before or after the write completed. Its response is
+/// in flight, empty: 4, or with the value: 2 + 1. It has completed: 4, plus 1 in which it has returned the value of the
+/// pending write.
 const PAIR_STATES: u64 = 4 + 5 + (4 + 3) + 5;
 
 systems! {

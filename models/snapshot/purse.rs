@@ -26,9 +26,9 @@ impl Actor for Purse {
     /// How many coins there are in the purse.
     type State = u8;
     type Storage = ();
-    /// To pay.
+    /// Triggers a payment.
     type Timer = ();
-    /// Whom to pay.
+    /// The recipient of a payment.
     type Random = Id;
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> u8 {

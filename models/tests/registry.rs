@@ -17,7 +17,7 @@ fn every_verified_system_shows_that_something_happens() {
     }
 }
 
-/// Nobody is left out: neither an algorithm, nor a number in the manifest.
+/// Covers every algorithm, and every state count in the manifest.
 #[test]
 fn every_algorithm_is_held_against_its_spec() {
     let mut explored = BTreeSet::new();

@@ -25,7 +25,7 @@ fn project() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the package stands in the project")
 }
 
-/// The text of a file of the project, whichever line ends the checkout has.
+/// Reads a file of the project, and normalizes its line endings.
 fn read(path: &Path) -> String {
     let text = fs::read_to_string(project().join(path)).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     text.replace("\r\n", "\n")
@@ -68,7 +68,7 @@ struct Remark {
 
 const MARK: &str = "// Without this: ";
 
-/// The remarks of a source, and the lines that begin like one and cannot be read.
+/// Returns the remarks of a source, and the lines that start like one but are malformed.
 fn remarks(lines: &[&str]) -> (Vec<Remark>, Vec<usize>) {
     let (mut remarks, mut unreadable) = (Vec::new(), Vec::new());
     for (at, line) in lines.iter().enumerate() {
@@ -85,7 +85,7 @@ fn remarks(lines: &[&str]) -> (Vec<Remark>, Vec<usize>) {
     (remarks, unreadable)
 }
 
-/// The statement, or arm of a `match`, that begins in a line, as rustfmt sets it.
+/// Returns the lines of the statement or `match` arm that starts at `first`, as rustfmt formats it.
 fn statement(lines: &[&str], first: usize) -> Range<usize> {
     let depth = |line: &str| line.len() - line.trim_start().len();
     let outer = depth(lines[first]);
@@ -95,7 +95,7 @@ fn statement(lines: &[&str], first: usize) -> Range<usize> {
     first..first + 1 + lines[first + 1..].iter().take_while(goes_on).count()
 }
 
-/// Whether a line of code has a condition, on which it depends whether a step is taken.
+/// Returns `true` if a line of code has a condition that guards a step.
 fn has_condition(line: &str) -> bool {
     let line = line.trim();
     let is_let_else = line.starts_with("let ") && line.ends_with(" else {");
@@ -195,7 +195,7 @@ fn guards_name_the_mutants_that_alter_them() {
     assert!(wrong.is_empty(), "{} remarks are wrong or missing:\n{}", wrong.len(), wrong.join("\n"));
 }
 
-/// Its systems, its specification, a harness where there is one, and the page that shows what it does not guarantee.
+/// A header must name the systems, the specification, any proof harness, and the page of counterexamples.
 #[test]
 fn headers_say_what_checks_the_algorithm() {
     for algorithm in algorithms() {

@@ -1,8 +1,8 @@
-//! The engine, and the closed system, held against stateright.
+//! Cross-checks the engine and [`System`] against stateright.
 //!
-//! Over [`System`], stateright's own checkers have to find what the engine finds: that checks how states are kept. And
-//! stateright's own `ActorModel` has to find what `System` finds, where it can say the same: that checks what states
-//! mean.
+//! On a [`System`], stateright's checkers must find the same states as the engine, which tests state storage. And
+//! stateright's `ActorModel` must find the same states as `System` wherever it can express the same model, which tests
+//! the semantics.
 
 use stateright::actor::{Actor, ActorModel, ActorModelState, Envelope, Id, Network as Carrier, Out};
 use stateright::{Checker, Expectation as Claim, Model};
@@ -21,7 +21,7 @@ use synod_models::{Case, Expectation, Explorable, StaterightChecker, algorithms,
 
 /// Systems with more states take stateright too long.
 const STATES_MAX: u64 = 300_000;
-/// Systems with more states take turns, except for the smallest of each algorithm.
+/// Larger systems are checked in rotation, except for the smallest of each algorithm.
 const STATES_OF_ALL: u64 = 2_000;
 
 /// The systems of all algorithms that stateright can explore too, with their full names.
@@ -43,8 +43,8 @@ fn systems() -> Vec<(String, Case)> {
     systems
 }
 
-/// Whether a search finds all states: those of systems that are verified, and of those in which a property of whole
-/// runs is violated, which is known when all states are found. But stateright takes no states for one another.
+/// Returns `true` if the search visits all states: the system is verified, or violates a liveness property, which is
+/// known only after a full search. Excludes systems with state reduction, which stateright does not apply.
 fn is_explored_wholly(case: &Case) -> bool {
     let reduces = |line: &String| line.contains("normal form") || line.contains("dead messages");
     let in_normal_form = case.system.assumptions().iter().any(reduces);
@@ -86,26 +86,25 @@ fn the_engine_counts_as_stateright_does_depth_first() {
     }
 }
 
-/// An actor as `ActorModel` can run it and have the states that `System` gives it.
+/// Adapts an actor so that it has the same states in `ActorModel` as in `System`.
 ///
-/// - `ActorModel` sends what a process sends to itself over the network, so here it is handled within the step.
-/// - It has no applications. A request is a message to oneself that is in flight from the beginning: it can come at any
-///   time, as in a script, provided that the process makes no other (which might come first). And an indication is kept
-///   in the state, in no order: as many states as with a history that is a multiset of all of them, since each belongs
-///   to one process.
-/// - It takes a delivery for ignored when the handler left the state borrowed and put nothing out; `System` compares
-///   values, and an indication is something that was put out. So the state is written back only where it, with the
-///   indications in it, has changed.
+/// - `ActorModel` sends a process's messages to itself over the network, so the adapter handles them within the step.
+/// - It has no applications. A request is a message to oneself that is in flight from the start. It can arrive at any
+///   time, as in a script, provided that the process has no other request (which might overtake it). Indications are
+///   kept in the state, unordered. Each belongs to one process, so this gives as many states as a multiset history.
+/// - It treats a delivery as ignored if the handler left the state borrowed and had no output; `System` compares
+///   values, and counts an indication as output. So the state is written back only if it changed, including its
+///   indications.
 ///
-/// Then the steps of the two correspond: a request or a delivery that changes something, of any copy of a message.
-/// Neither counts which of several equal messages it was.
+/// The steps of the two then correspond: a request, or a delivery of any copy of a message, that changes something.
+/// Neither distinguishes equal messages.
 #[derive(Clone)]
 struct Adapted<A> {
     actor: A,
     processes: usize,
 }
 
-/// The state of an actor, and what its application was told, sorted.
+/// The state of an actor, and its indications, sorted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Told<S, I> {
     state: S,
@@ -140,7 +139,7 @@ impl<A: Module> Actor for Adapted<A> {
     }
 }
 
-/// Puts out all that concerns others; gives the indications.
+/// Forwards the effects to `out`, and returns the indications.
 fn put_out<A: Module>(effects: Effects<A>, out: &mut Out<Adapted<A>>) -> Vec<A::Indication> {
     if let Some(saved) = effects.saved {
         out.save(saved);
@@ -158,7 +157,7 @@ fn put_out<A: Module>(effects: Effects<A>, out: &mut Out<Adapted<A>>) -> Vec<A::
     effects.indications
 }
 
-/// Counts of `ActorModel`: unique and generated.
+/// Returns the numbers of unique and generated states of `ActorModel`.
 fn with_actor_model<A: Module + Clone>(actors: &[A], requests: &[(usize, A::Request)], fifo: bool) -> (u64, u64) {
     let requests = requests.iter().map(|(process, request)| {
         let id = Id::from(*process);
@@ -175,7 +174,7 @@ fn with_actor_model<A: Module + Clone>(actors: &[A], requests: &[(usize, A::Requ
     (checker.unique_state_count() as u64, checker.state_count() as u64)
 }
 
-/// Counts of `System`, with a history that is a multiset of indications.
+/// Returns the same counts for `System`, with a multiset of indications as its history.
 fn with_system<A: Module + Clone>(actors: &[A], requests: &[(usize, A::Request)], fifo: bool) -> (u64, u64) {
     let network = if fifo { Network::fifo() } else { Network::unordered() };
     let mut system = System::new(actors.to_vec()).network(network).observing(
@@ -194,7 +193,7 @@ fn with_system<A: Module + Clone>(actors: &[A], requests: &[(usize, A::Request)]
     (report.unique, report.generated)
 }
 
-/// Both have to give these counts, unordered and FIFO.
+/// Asserts that both give these counts, on an unordered and on a FIFO network.
 fn both_count<A: Module + Clone>(
     actors: &[A],
     requests: &[(usize, A::Request)],
@@ -239,9 +238,9 @@ fn actor_model_counts_uniform_broadcasts_alike() {
     // where they share a channel: 2 more states. There either broadcast goes on in one of the two orders, so there are
     // as many steps.
     both_count(&vec![Uniform::new(Majority::new(2)); 2], &requests, (16, 25), (18, 25));
-    // Three processes, unordered: each of the two broadcasts has 15 states, as in the system `faultless`. FIFO, nothing
-    // that arrives stays, so that a state tells what has arrived and no more: as many states as of eager broadcasts,
-    // which relay at the same time.
+    // Three processes, unordered: each of the two broadcasts has 15 states, as in the system `uniform/no_faults`. FIFO,
+    // every arriving message is consumed, so a state shows only what has arrived: as many states as for eager
+    // broadcast, which relays at the same time.
     both_count(&vec![Uniform::new(Majority::new(3)); 3], &requests, (225, 571), (1_124, 3_765));
 }
 
@@ -249,11 +248,11 @@ fn actor_model_counts_uniform_broadcasts_alike() {
 fn actor_model_counts_stacks_alike() {
     let requests = [(0, Broadcast(1_u8)), (1, Broadcast(2))];
     // Two processes, causal order over eager broadcast. As with eager broadcast alone, a broadcast is not made; in
-    // flight; received, its relay in flight and ignored. But a message tells what happened before it. One made and the
-    // other not: 2+2 states, 3+3 steps. None: 1 state, 2 steps. Both, neither before the other: 2x2 states, 4 steps;
-    // the one before the other, so that it has been received: 2 states, 1 step, twice. FIFO, there are 2 states more
-    // than of eager broadcast alone, from which 2 steps lead on: the first message has arrived everywhere, the second
-    // at the other process, and the relay of the second tells whether the first came before it.
+    // flight; or received, its relay in flight and ignored. But a message also carries its causal past. One made and
+    // the other not: 2+2 states, 3+3 steps. None: 1 state, 2 steps. Both, concurrent: 2x2 states, 4 steps; one before
+    // the other, so that it has been received: 2 states, 1 step, twice. FIFO, there are 2 more states than for eager
+    // broadcast alone, with 2 outgoing steps: the first message has arrived everywhere, the second at the other
+    // process, and the relay of the second shows whether the first preceded it.
     let stack = Stack::new(Causal::new(), Eager::new(2));
     both_count(&vec![stack; 2], &requests, (13, 15), (18 + 2, 25 + 2));
 }
@@ -271,7 +270,7 @@ struct Alarm;
 
 /// Set by process 2 when it starts.
 const FOR: [u8; 2] = [0, 1];
-/// Set by whoever is given an alarm.
+/// Set by the process that receives an alarm.
 const RINGS: u8 = 2;
 
 impl Actor for Alarm {
@@ -312,7 +311,7 @@ fn alarms() -> ActorModel<Alarm> {
         .property(Claim::Sometimes, "never", |_, _| false)
 }
 
-/// The state of `ActorModel` after some steps, each the one with this place among those that are enabled.
+/// Returns the state of `ActorModel` after some steps, each given by its index among the enabled ones.
 fn after(model: &ActorModel<Alarm>, places: &[usize]) -> AlarmState {
     let mut state = model.init_states().remove(0);
     for place in places {

@@ -85,7 +85,7 @@ impl Outcomes {
         {
             let call = Call { process: *process, number: *number };
             match outcome {
-                // That an expectation has failed is an answer too, and has to be true at some moment.
+                // A failed expectation is a result too, and must be true at some point in time.
                 Ok(_) | Err(Abort::Unexpected) => self.judge.answer(call, outcome.clone()),
                 Err(_) => self.judge.refuse(call),
             }

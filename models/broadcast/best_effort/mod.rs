@@ -25,16 +25,15 @@ pub fn algorithm() -> Algorithm {
     .known_as("best-effort broadcast", &["beb", "best-effort-broadcast"])
 }
 
-/// The states of [`runs::pair`].
+/// The state count of [`runs::pair`].
 ///
-/// While p0 has not broadcast, each of the two may have stopped: 2·2. Afterwards p0 is up, or has stopped, having
-/// delivered its message before or not: 3. To each of these p1 is up with the message still in flight, up and has
-/// delivered it, or stopped, having delivered it or not (what was in flight to it is gone, and a stop while it handles
-/// the message is the same as one before): 4.
+/// Before p0 broadcasts, each process may have crashed: 2·2. Afterwards p0 is up, or crashed before or after delivering
+/// its message: 3. In each case p1 is up with the message in flight or delivered, or crashed before or after delivering
+/// it (messages to a crashed process are dropped, and a crash while handling the message equals one before it): 4.
 const PAIR: u64 = 2 * 2 + 3 * 4;
 
-/// The states of [`runs::faultless`]: of each of the two broadcasts, independently, that it has not begun, or that each
-/// of the two other processes has delivered its message or not.
+/// The state count of [`runs::faultless`]. The two broadcasts are independent: each has not started, or each of its two
+/// receivers has delivered it or not.
 const FAULTLESS: u64 = (1 + 2 * 2) * (1 + 2 * 2);
 
 /// The states of [`runs::over_fair_links`], whether the links are fair or not. Not broadcast: 1. Not delivered, the
@@ -103,8 +102,8 @@ pub fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::validity(super::system(actors))
 }
 
-/// One sender on each side of the cut. Whatever [`runs::faultless`] can do can be done before the cut, up to it, or up
-/// to some time after the heal: there are three times as many states.
+/// One sender is on each side of the partition. Every state of [`runs::faultless`] can occur before the partition,
+/// during it or after it heals, so there are three times as many states.
 fn partition<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let network = Network::unordered().partition([0], [1, 2]);
     happens::cuts(broadcasting(broadcasting(system.network(network), 0, [1]), 1, [2]), 2)
@@ -115,22 +114,22 @@ pub fn guarantees_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> 
     super::validity_eventually(system)
 }
 
-/// What best effort does not guarantee: its sender sends to all and stops, and only some receive it.
+/// Best-effort broadcast does not guarantee agreement: if the sender crashes, only some processes may get the message.
 fn no_agreement<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     super::agreement(runs::two_messages(system, 2))
 }
 
-/// Outside the model: a link that loses a message again and again.
+/// Violates the fault model: a link may lose every retransmission.
 fn lost_for_ever<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::validity_eventually(runs::over_unfair_links(super::system(actors)))
 }
 
-/// Outside the model: a link that loses a message.
+/// Violates the fault model: a link loses a message.
 fn lossy<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     broadcasting(system.network(Network::unordered().loss(1)), 0, [1])
 }
 
-/// Outside the model: a link that duplicates a message.
+/// Violates the fault model: a link duplicates a message.
 fn duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     broadcasting(system.network(Network::unordered().duplication(1)), 0, [1])
 }

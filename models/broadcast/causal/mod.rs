@@ -32,7 +32,7 @@ pub fn algorithm() -> Algorithm {
     .known_as("causal broadcast", &["causal-broadcast", "causal-order"])
 }
 
-/// What a broadcast below the layer carries.
+/// The payload of the underlying broadcast.
 type Carried = Clocked<Payload>;
 /// A broadcast that the causal layer can be stacked on.
 pub trait Below: Module<Request = Broadcast<Carried>, Indication = Deliver<Carried>> {}
@@ -40,15 +40,15 @@ impl<B: Module<Request = Broadcast<Carried>, Indication = Deliver<Carried>>> Bel
 /// The layer over a broadcast `B`.
 type Over<B> = Stack<Causal<Payload>, B>;
 
-/// The states of [`runs::pair`]: those of eager broadcast alone, for where there is one message none waits.
+/// The state count of [`runs::pair`]. It equals that of eager broadcast, because a single message is never held back.
 ///
-/// While p0 has not broadcast, each of the two may have stopped: 2·2. Then p0 has stopped, having delivered its message
-/// or not, and p1 is up without the message or with it, or stopped without or with it: 2·4. Or p0 is up, and p1 as
-/// before, where having stopped without it has two forms, for it may have relayed it: 5.
+/// Before p0 broadcasts, each process may have crashed: 2·2. Afterwards, if p0 has crashed, p0 has delivered its
+/// message or not, and p1 is up or crashed, with or without the message: 2·4. If p0 is up, p1 has one more state,
+/// because it may have relayed the message before crashing without delivering it: 5.
 const PAIR: u64 = 2 * 2 + 2 * 4 + 5;
 
-/// The states of [`in_order`]: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice, and
-/// p1 has received any of the two.
+/// The state count of [`in_order`]: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice,
+/// and p1 has received any subset.
 const IN_ORDER: u64 = 1 + 2 + 4;
 
 systems! {
@@ -112,7 +112,7 @@ fn uniform(n: usize) -> System<Over<Uniform<Carried>>, Deliveries> {
     super::uniform_agreement(guarantees(over(Uniform::new(Majority::new(n)), n)))
 }
 
-/// `n` processes with the layer over a broadcast.
+/// Returns `n` processes that run the causal layer over a broadcast.
 fn over<B: Below + Clone>(below: B, n: usize) -> Vec<Over<B>> {
     vec![Stack::new(Causal::new(), below); n]
 }
@@ -123,12 +123,12 @@ pub fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::agreement(super::validity(super::ordered_system(actors)))
 }
 
-/// The same but for the order, where there is one message.
+/// Like [`guarantees`], without causal order, for systems with a single message.
 fn in_no_order<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::agreement(super::validity(super::system(actors)))
 }
 
-/// `n` processes with a broadcast alone, held to what the layer guarantees.
+/// Checks `n` processes of a broadcast without the causal layer for causal order.
 fn without<A: Broadcasting + Clone>(actor: A, n: usize) -> System<A, Deliveries> {
     super::ordered_system(vec![actor; n])
 }
@@ -156,7 +156,7 @@ fn three_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, De
     happens::everything_arrives(happens::replies(system), 3)
 }
 
-/// And any two processes stop.
+/// Lets any two processes crash.
 fn stopping<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::senders_stop(happens::broadcast_is_cut_off(happens::stops(system.crash_stop(2))), 2)
 }
@@ -166,7 +166,7 @@ pub fn duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, 
     three_senders(system.network(Network::unordered().duplication(Limit::Unlimited)))
 }
 
-/// On a network that loses a message and duplicates one, and either process may stop.
+/// The network loses one message and duplicates one, and either process may crash.
 fn over_lossy_links<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let network = Network::unordered().loss(1).duplication(1).copies(1);
     let system = broadcasting(super::fifo_order(system.network(network).crash_stop(1)), 0, [1, 2]);
@@ -178,7 +178,7 @@ fn on_fifo<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveri
     broadcasting(broadcasting(system.network(Network::fifo()), 0, [1]), 1, [2])
 }
 
-/// Outside the model: without agreement, a message may follow one that reaches nobody else.
+/// Violates the assumptions: without agreement, a message may depend on one that no other process receives.
 fn abandoned<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     broadcasting(broadcasting(system.crash_stop(1), 0, [1]), 1, [2])
 }

@@ -59,7 +59,7 @@ impl Content {
         Content { sender: message.sender, dependencies: dependencies.clone(), payload: *payload }
     }
 
-    /// Whether the layer of a process has delivered it, or keeps it until it can.
+    /// Returns `true` if the process has delivered or buffered this message.
     fn is_received(&self, state: &Local<Payload>) -> bool {
         let (sender, number) = self.identity();
         let is_it = |it: &Clocked<Payload>| it.dependencies == self.dependencies && it.payload == self.payload;
@@ -67,7 +67,7 @@ impl Content {
             || state.buffer.iter().any(|waiting| waiting.sender == sender && is_it(&waiting.payload))
     }
 
-    /// What tells it from all others: its sender, and its number.
+    /// Returns the message's unique ID: its sender and sequence number.
     fn identity(&self) -> (Id, u64) {
         (self.sender, self.dependencies.get(self.sender))
     }
@@ -80,7 +80,7 @@ impl Content {
 
 fn state(view: View<'_, OverEager, Applications>) -> State {
     let n = view.processes.count();
-    // Whatever a process has received was sent by somebody.
+    // Every received message was sent, so it is in the network.
     let contents: BTreeSet<Content> = view.messages.iter().map(|envelope| Content::of(&envelope.message)).collect();
     let received = |state: &<OverEager as Actor>::State| {
         let received = contents.iter().filter(|content| content.is_received(&state.layer));
@@ -101,7 +101,7 @@ fn state(view: View<'_, OverEager, Applications>) -> State {
     ])
 }
 
-/// What the clocks say of what happened before what: the spec knows it otherwise.
+/// Derives happens-before from the vector clocks. The specification tracks it independently.
 fn before(contents: &BTreeSet<Content>) -> Value {
     let name = |content: &Content| tuple([process(content.sender), letters(content.payload)]);
     set(contents.iter().flat_map(|later| {

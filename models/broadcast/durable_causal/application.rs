@@ -11,7 +11,7 @@ use synod::stack::{Layer, Outputs, Stack};
 /// The application on its broadcast.
 pub type Process = Stack<Collector, Logged<Payload, Part>>;
 
-/// An application that keeps all updates. Of a snapshot it delivers those that are new.
+/// An application that keeps all updates. It delivers those updates of a snapshot that are new to it.
 #[derive(Clone, Default)]
 pub struct Collector {
     /// The time that it takes to provide a snapshot, unless it does so at once.

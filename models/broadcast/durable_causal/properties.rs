@@ -57,7 +57,7 @@ fn are_sound(snapshots: &[Snapshot<Part>]) -> bool {
     })
 }
 
-/// The deliveries of processes that begin anew after a crash.
+/// The delivery history of processes that restart after a crash.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Incarnations {
     /// What the sender of each update had delivered.

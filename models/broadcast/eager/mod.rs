@@ -26,18 +26,17 @@ pub fn algorithm() -> Algorithm {
     .known_as("eager reliable broadcast", &["rb", "reliable-broadcast"])
 }
 
-/// The states of [`runs::pair`].
+/// The state count of [`runs::pair`].
 ///
-/// While p0 has not broadcast, each of the two may have stopped: 2·2. Afterwards p0 is up, or has stopped, having
-/// delivered its message before or not. If it has stopped, p1 is up with the message still in flight, up and has
-/// delivered it, or stopped, having delivered it or not: 2·4 (what p1 sends to p0 is gone at once). If p0 is up, p1 has
-/// one state more: stopped and not delivered is one thing when nothing was relayed, and another when p1 stopped between
-/// relaying the message and delivering it (p0 ignores the relay, which stays in flight): 5.
+/// Before p0 broadcasts, each process may have crashed: 2·2. Afterwards p0 is up, or crashed before or after delivering
+/// its message. If it has crashed, p1 is up with the message in flight or delivered, or crashed before or after
+/// delivering it: 2·4 (messages to p0 are dropped at once). If p0 is up, p1 has one more state, in which it crashed
+/// between relaying the message and delivering it (p0 ignores the relay, which stays in flight): 5.
 const PAIR: u64 = 2 * 2 + 2 * 4 + 5;
 
-/// The states of [`runs::faultless`]: of each of the two broadcasts, independently, that it has not begun; that neither
-/// of the others has received its message; that one has; or that both have, each from the sender, or either from the
-/// other (what they ignored is still in flight, and tells which).
+/// The state count of [`runs::faultless`]. The two broadcasts are independent. Each has not started, or was received by
+/// neither of the other processes, by one, or by both. In the last case both got it from the sender, or either got it
+/// from the other (the ignored copies stay in flight and distinguish these cases).
 const FAULTLESS: u64 = (1 + 1 + 2 + 3) * (1 + 1 + 2 + 3);
 
 const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
@@ -114,12 +113,12 @@ pub fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::agreement(super::validity(super::system(actors)))
 }
 
-/// What eager broadcast guarantees of whole runs.
+/// Adds the liveness guarantees of eager broadcast.
 fn guarantees_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     super::agreement_eventually(super::validity_eventually(system))
 }
 
-/// Outside the model: a link that loses a message again and again.
+/// Violates the fault model: a link may lose every retransmission.
 fn lost_for_ever<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::agreement_eventually(runs::over_unfair_links(super::system(actors)))
 }
@@ -134,7 +133,7 @@ fn duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deli
     runs::two_senders(system, 2).network(Network::unordered().duplication(Limit::Unlimited))
 }
 
-/// What eager broadcast does not guarantee: a process delivers a message and stops, and nobody else hears of it.
+/// Eager broadcast is not uniform: a process may deliver a message and crash before any other receives it.
 fn not_uniform<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     super::uniform_agreement(relays(system, 3))
 }

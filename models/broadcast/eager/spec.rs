@@ -34,7 +34,7 @@ pub fn broadcasting(actors: Vec<Eager<Payload>>, stops: u8, scripts: &[&[Payload
 }
 
 fn state(view: View<'_, Eager<Payload>, Applications>) -> State {
-    // Whatever a process has seen was sent by somebody.
+    // Every message that a process has seen was sent, so it is in the network.
     let messages: BTreeSet<_> = view.messages.iter().map(|m| (m.message.sender, m.message.sequence)).collect();
     let seen = |state: &Local| {
         let has_seen =

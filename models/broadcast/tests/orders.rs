@@ -1,5 +1,5 @@
-//! The orders of broadcasts imply one another, as the properties here judge them: in all histories of three processes
-//! and three messages.
+//! Checks the implications between delivery orders, as the properties here define them, over all histories of three
+//! processes and three messages.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.2, slides 76 to 80 and exercise 15.
 
@@ -20,7 +20,7 @@ use Does::{Broadcasts, Delivers};
 
 const ALL: [Payload; 3] = [1, 2, 3];
 
-/// All ways of a process: it delivers every message, and has broadcast its own before, in the order of their numbers.
+/// Returns all local histories of a process: it delivers every message, and broadcasts its own in order beforehand.
 fn ways(own: &[Payload]) -> Vec<Vec<Does>> {
     let mut ways = vec![Vec::new()];
     for _ in 0..ALL.len() + own.len() {
@@ -36,7 +36,7 @@ fn ways(own: &[Payload]) -> Vec<Vec<Does>> {
     ways
 }
 
-/// Which orders are kept.
+/// The orders that a history satisfies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Kept {
     fifo: bool,
@@ -44,7 +44,7 @@ struct Kept {
     total: bool,
 }
 
-/// Judges a history in which each process goes its way; nothing, if it waits for a message that waits for it.
+/// Checks the history made of these local histories. Returns `None` if they wait for each other in a cycle.
 fn judge(senders: [usize; 3], ways: [&[Does]; 3]) -> Option<Kept> {
     let mut seen = Deliveries::among(3);
     (seen.order, seen.sequence) = (Some(Order::default()), Some(Sequence::among(3)));
@@ -79,7 +79,7 @@ fn judge(senders: [usize; 3], ways: [&[Does]; 3]) -> Option<Kept> {
 #[test]
 fn causal_order_implies_fifo_order_and_fifo_total_order_implies_causal_order() {
     let mut kept = BTreeSet::new();
-    // One process sends all messages, or two of them do, or each sends one: whoever it is.
+    // Up to symmetry: one process sends all messages, two processes share them, or each sends one.
     for senders in [[0, 0, 0], [0, 0, 1], [0, 1, 0], [1, 0, 0], [0, 1, 2]] {
         let [a, b, c] = [0, 1, 2].map(|process| {
             let own = ALL.into_iter().filter(|message| senders[usize::from(*message) - 1] == process);

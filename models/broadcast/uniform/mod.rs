@@ -27,19 +27,19 @@ pub fn algorithm() -> Algorithm {
     .known_as("uniform reliable broadcast (URB)", &["urb", "uniform-reliable-broadcast"])
 }
 
-/// The states of [`pair`], one after the other: before the broadcast; p0 waits; p1 has delivered; so has p0.
+/// The state count of [`pair`], in sequence: before the broadcast; p0 waits; p1 has delivered; so has p0.
 const PAIR: u64 = 4;
 
-/// The states of [`faultless`]: of each of the two broadcasts, independently, that it has not begun; that neither of
-/// the others has received its message; that one has, and its relay has reached the sender or not; or that both have,
-/// each from the sender, or either from the other, and the sender has delivered upon the relay of neither, the one or
-/// the other (what they ignored is still in flight, and tells which).
+/// The state count of [`faultless`]. The two broadcasts are independent. Each has not started; or neither other process
+/// has received it; or one has, and its relay has reached the sender or not; or both have. In the last case both got it
+/// from the sender or either from the other, and the sender has delivered on neither relay, the one or the other (the
+/// ignored copies stay in flight and distinguish these cases).
 const FAULTLESS: u64 = (1 + 1 + 2 * 2 + 3 * 3) * (1 + 1 + 2 * 2 + 3 * 3);
 
-/// The states of the system `quorum_of_all`: of each of the two broadcasts, independently, that it has not begun; that
-/// neither of the others has received its message; that one has, and its relay has reached the sender or not; or that
-/// both have, the relay of each has reached the sender or not, and each has the copy of the sender, of the other, or
-/// both; but they cannot both have it from one another alone.
+/// The state count of `quorum_of_all`. The two broadcasts are independent. Each has not started; or neither other
+/// process has received it; or one has, and its relay has reached the sender or not; or both have. In the last case
+/// each relay has reached the sender or not, and each receiver has the sender's copy, the other's or both, except that
+/// they cannot both have only each other's.
 const UNANIMOUS: u64 = (1 + 1 + 2 * 2 + 2 * 2 * (3 * 3 - 1)) * (1 + 1 + 2 * 2 + 2 * 2 * (3 * 3 - 1));
 
 const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
@@ -125,7 +125,7 @@ fn is_delivered(state: &State<Payload>, sent: &Envelope<Message<Payload>>) -> bo
     state.delivered.get(&sent.message.sender).is_some_and(|delivered| delivered.contains(sent.message.sequence))
 }
 
-/// Two of four processes have to acknowledge, and three are correct: one of the two is.
+/// Two of four processes must acknowledge. Three are correct, so at least one of the two is.
 fn two_of_four() -> ReadWrite {
     ReadWrite::new(4, 3, 2).expect("two and three of four meet")
 }
@@ -135,7 +135,7 @@ pub fn all_of_three() -> ReadWrite {
     ReadWrite::new(3, 1, 3).expect("one and all of three meet")
 }
 
-/// A group in which a message is delivered that a write quorum has acknowledged.
+/// Returns a group that delivers a message once a write quorum has acknowledged it.
 fn acknowledged_by<Q: Quorums>(quorums: Q) -> Vec<Uniform<Payload, Q>> {
     vec![Uniform::new(quorums.clone()); quorums.processes()]
 }
@@ -146,24 +146,24 @@ pub fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::uniform_agreement(super::agreement(super::validity(super::system(actors))))
 }
 
-/// What uniform broadcast guarantees of whole runs.
+/// Adds the liveness guarantees of uniform broadcast.
 fn guarantees_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     super::uniform_agreement_eventually(super::validity_eventually(system))
 }
 
-/// Outside the model: a link that loses a message again and again.
+/// Violates the fault model: a link may lose every retransmission.
 fn lost_for_ever<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::uniform_agreement_eventually(runs::over_unfair_links(super::system(actors)))
 }
 
-/// Claims: no process keeps a message for ever that waits to be acknowledged.
+/// Asserts that no message waits for acknowledgments forever.
 fn nothing_waits(system: System<Uniform<Payload>, Deliveries>) -> System<Uniform<Payload>, Deliveries> {
     system.finally("no message stays pending").processes(|processes: Processes<'_, Uniform<Payload>>| {
         processes.states().all(|(_, state)| state.pending.is_empty())
     })
 }
 
-/// Two messages wait at one process, one of them somebody else's.
+/// Requires a run with two messages pending at one process, one of them from another sender.
 fn several_wait<Q: Quorums>(
     system: System<Uniform<Payload, Q>, Deliveries>,
 ) -> System<Uniform<Payload, Q>, Deliveries> {
@@ -198,12 +198,12 @@ pub fn faultless<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, De
     happens::everything_arrives(happens::sender_waits(system), 2)
 }
 
-/// Two of four processes broadcast, and any one stops.
+/// Two of four processes broadcast, and any one may crash.
 fn four<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::who_delivered_stops(happens::stops(faultless(system.crash_stop(1))))
 }
 
-/// One of the processes broadcasts, and of these so many stop.
+/// One process broadcasts, and `stops` limits the crashes.
 fn one_sender<A: Broadcasting>(system: System<A, Deliveries>, stops: Faults) -> System<A, Deliveries> {
     let system = broadcasting(system.crash_stop(stops), 0, [1]);
     happens::everything_arrives(happens::stops(happens::who_delivered_stops(system)), 1)
@@ -221,7 +221,7 @@ pub fn five_duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> Syste
     happens::duplications(one_sender(system, Faults::at_most(2).among([0, 1])), 1)
 }
 
-/// One of four processes broadcasts, and any one stops.
+/// One of four processes broadcasts, and any one may crash.
 fn read_write<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     one_sender(system, Faults::at_most(1))
 }
@@ -230,8 +230,8 @@ fn duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deli
     two_senders(system).network(Network::unordered().duplication(Limit::Unlimited))
 }
 
-/// Outside the model: two stop, who may have delivered on one another's word. Those that are left need not have heard
-/// of the message, or may wait for them.
+/// Violates the fault model: two processes crash, perhaps after delivering on each other's acknowledgment. The
+/// survivors may never receive the message, or may wait for the crashed processes forever.
 fn two_stops<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     broadcasting(super::uniform_agreement(super::system(actors)).crash_stop(2), 0, [1])
 }

@@ -30,8 +30,8 @@ pub fn algorithm() -> Algorithm {
     .known_as("three-phase commit (3PC)", &["3pc", "three-phase-commit"])
 }
 
-/// The states of `one_participant`. The coordinator is not asked, or its request is under way, and the participant has
-/// voted or not: 4. It is asked for its vote: 1. Each of the four further messages is under way, or all is over: 5.
+/// The state count of `one_participant`. The request is not yet made or in flight, and the participant has voted or
+/// not: 4. It is asked to vote: 1. One of four further messages is in flight, or all is done: 5.
 const PAIR: u64 = 4 + 1 + 5;
 
 systems! {
@@ -73,7 +73,7 @@ fn group(n: usize) -> Vec<Process> {
     vec![process(Oracle::new()); n]
 }
 
-/// Two of the first so many processes stop.
+/// Two of the first `mortal` processes may crash.
 fn stopping(system: System<Process, Outcomes>, mortal: usize) -> System<Process, Outcomes> {
     crashing(terminating(system), mortal)
 }

@@ -39,8 +39,8 @@ fn held(processes: usize) -> Conformance {
     .one_after_another(&["leader", "precommitted", "decided"])
 }
 
-/// A process that stops when a timer runs out. The system would erase its state, of which the specification still
-/// speaks.
+/// A process that halts when a timer fires. A modeled crash would erase its state, which the specification still refers
+/// to.
 #[derive(Clone)]
 struct Mortal {
     process: Process,

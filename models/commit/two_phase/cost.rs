@@ -14,9 +14,9 @@ use synod::step::{Input, InputOf};
 struct Cost {
     /// Messages sent.
     messages: usize,
-    /// Message delays until the coordinator has decided, until everyone has, and until nothing is in flight any more.
+    /// Message delays until the coordinator has decided, until all processes have, and until no message is in flight.
     delays: [usize; 3],
-    /// What the coordinator wrote, and what each participant did.
+    /// Storage writes of the coordinator, and of each participant.
     writes: [usize; 2],
 }
 
@@ -24,8 +24,8 @@ fn cluster(n: usize) -> Cluster<TwoPhase> {
     Cluster::new(vec![TwoPhase::new(TIMEOUT, INTERVAL); n])
 }
 
-/// Lets process 0 commit a transaction of these participants, and everyone apply the decision. Every message takes one
-/// delay, and every application votes yes when it is asked.
+/// Commits a transaction of these participants at process 0, and applies the decision everywhere. Every message takes
+/// one delay, and every application votes yes when asked.
 fn commit(group: &mut Cluster<TwoPhase>, number: u64, participants: impl IntoIterator<Item = usize> + Clone) -> Cost {
     group.told.iter_mut().for_each(Vec::clear);
     let (mut cost, mut writes) = (Cost::default(), vec![0; group.processes.len()]);
@@ -68,7 +68,7 @@ fn a_transaction_costs_four_messages_for_each_participant() {
     }
 }
 
-/// Numbers that a participant has no part in leave no gaps for ever: with each decision it learns what is over for it.
+/// Other processes' transactions leave no permanent gaps: each decision tells a participant which numbers are finished.
 #[test]
 fn what_is_over_is_remembered_by_one_number() {
     let mut group = cluster(3);
@@ -85,7 +85,7 @@ fn what_is_over_is_remembered_by_one_number() {
     }
 }
 
-/// To process `to` of three, from process `from`.
+/// Delivers a message from process `from` to process `to`, in a group of three.
 fn wire(group: &mut Cluster<TwoPhase>, from: usize, to: usize, message: Message) -> Vec<(usize, usize, Message)> {
     group.in_flight.clear();
     group.act(to, |process| process.receive(from, message));

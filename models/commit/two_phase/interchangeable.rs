@@ -15,19 +15,19 @@ systems! {
 
 const PARTICIPANTS: [usize; 7] = [1, 2, 3, 4, 5, 6, 7];
 
-/// The states of `seven_participants`, told apart: as those of [`unanimous`] with two. Before the request, each is
-/// ready or not. While the coordinator waits, each is at one of five places, but not all at the last; afterwards at one
-/// of three.
+/// The state count of `seven_participants` without symmetry reduction, derived as for [`unanimous`]. Before the
+/// request, each participant is ready or not. While the coordinator waits, each is in one of five stages, but not all
+/// in the last; afterwards in one of three.
 const SEVEN_TOLD_APART: u64 = 2_u64.pow(7) + (5_u64.pow(7) - 1) + 3_u64.pow(7);
 
-/// Where participants are interchangeable, what matters is how many are at each place.
+/// With symmetry reduction, only the number of participants in each stage matters.
 const SEVEN: u64 = ways(7, 2) + (ways(7, 5) - 1) + ways(7, 3);
 
-/// In how many ways so many participants, not told apart, can stand at so many places.
+/// Returns the number of ways to distribute indistinguishable `participants` over `places` stages.
 const fn ways(participants: u64, places: u64) -> u64 {
     match (participants, places) {
         (0, _) | (_, 1) => 1,
-        // Nobody stands at the last place, or somebody does.
+        // The last stage is either empty or not.
         _ => ways(participants, places - 1) + ways(participants - 1, places),
     }
 }

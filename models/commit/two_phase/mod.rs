@@ -96,35 +96,34 @@ systems! {
     coordinator_crash_blocks: violated(1_409, "termination", 5, blocked(three()));
 }
 
-/// The states of [`nobody`]: before the request and after it; down, having crashed before the request, in it before or
-/// after the save, or after it; up again, before the request, after it, or with the request lost. (Whoever was told and
-/// whoever was not are told again, and nothing tells them apart.)
+/// The state count of [`nobody`]. Before and after the request: 2. Down, after a crash before the request, during it
+/// (before or after the save) or after it: 4. Restarted, before the request, after it, or with the request lost: 3. (A
+/// restart reports the decision again, so it makes no difference whether it was reported before.)
 const NOBODY: u64 = 2 + 4 + 3;
 
-/// The states of [`one_participant`].
+/// The state count of [`one_participant`].
 ///
-/// - Before the request to commit, the participant has not voted, is ready, or has aborted, its no ignored in flight:
-///   3.
-/// - While the coordinator waits, the question may be in flight in each of these three cases: 3. It has arrived, and
-///   the participant has not voted, has voted yes, or no (4 with the no that it had said before and says again): 4.
-/// - After a yes, the decision is in flight, its acknowledgement is, or nothing: 3. After a no the same, with the
-///   question still in flight, with a no that is not needed any more, or with neither: 3·3.
+/// - Before the commit request, the participant has not voted, is ready, or has aborted (its no stays in flight): 3.
+/// - While the coordinator waits, the vote request is in flight in any of these cases: 3. Or it has arrived, and the
+///   participant has not voted, or has voted yes, no, or no for the second time: 4.
+/// - After a yes, the decision, its acknowledgment or nothing is in flight: 3. After a no the same, with the vote
+///   request still in flight, with a redundant no, or with neither: 3·3.
 const ONE_PARTICIPANT: u64 = 3 + 3 + 4 + 3 + 3 * 3;
 
-/// The states of [`in_order`], where what is ignored is gone.
+/// The state count of [`in_order`], where ignored messages are dropped.
 ///
-/// - Before the request to commit, the participant has not voted, is ready, or has aborted, its no in flight or gone:
-///   4.
-/// - While the coordinator waits, the question may be in flight in each of these four cases: 4. It has arrived, and the
-///   participant has not voted, has voted yes, or no, once or, with one that is not needed, twice: 4.
-/// - After a yes, the decision is in flight, its acknowledgement is, or nothing: 3. After a no the same: 3; with the no
-///   that is not needed before the decision has come, and when it has: 2; and with the question before the decision: 1.
+/// - Before the commit request, the participant has not voted, is ready, or has aborted (its no in flight or
+///   dropped): 4.
+/// - While the coordinator waits, the vote request is in flight in any of these cases: 4. Or it has arrived, and the
+///   participant has not voted, or has voted yes, no, or no twice (once redundantly): 4.
+/// - After a yes, the decision, its acknowledgment or nothing is in flight: 3. After a no the same: 3; with the
+///   redundant no, before and after the decision arrives: 2; and with the vote request ahead of the decision: 1.
 const IN_ORDER: u64 = 4 + 4 + 4 + 3 + 3 + 2 + 1;
 
-/// The states of [`unanimous`] with two participants. Before the request, each of them is ready or not: 2·2. While the
-/// coordinator waits, the question to each is in flight, in both cases; or it has come; or the yes is in flight; or it
-/// has come; but not both yeses: 5·5 - 1. Afterwards, of each the decision is in flight, or the acknowledgement, or
-/// neither: 3·3.
+/// The state count of [`unanimous`] with two participants. Before the request, each is ready or not: 2·2. While the
+/// coordinator waits, each participant's vote request is in flight (ready or not) or has arrived, or its yes is in
+/// flight or has arrived, but not both yeses have: 5·5 - 1. Afterwards, each one's decision, acknowledgment or neither
+/// is in flight: 3·3.
 const UNANIMOUS: u64 = 2 * 2 + (5 * 5 - 1) + 3 * 3;
 
 fn group(n: usize) -> Vec<TwoPhase> {
@@ -164,17 +163,17 @@ fn vote(transaction: Transaction, vote: Vote) -> Request {
     Request::Vote { transaction, vote }
 }
 
-/// Either vote: each application is free.
+/// Returns both votes, for the application to choose from.
 fn votes_on(transaction: Transaction) -> [Request; 2] {
     [vote(transaction, Vote::Yes), vote(transaction, Vote::No)]
 }
 
-/// Nothing is lost but what is repeated while it is still in flight.
+/// A network without loss, except that it drops a retransmission while the original is in flight.
 fn perfect_links() -> Network {
     Network::unordered().copies(1)
 }
 
-/// Closes actors off and states what holds always, in whatever system.
+/// Builds a system with the invariants that every system has.
 fn closed(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     checked(super::system(actors))
 }
@@ -189,12 +188,12 @@ fn checked_scalable(system: System<Scalable, Outcomes>) -> System<Scalable, Outc
     system.durable(|state, saved| *state.log() == saved.cloned().unwrap_or_default())
 }
 
-/// Process 0 is asked to commit a transaction of these participants, each of which votes as it likes, when it likes.
+/// Process 0 commits a transaction of these participants, each of which casts either vote at any time.
 fn one_transaction<A: Committing>(system: System<A, Outcomes>, participants: &[usize]) -> System<A, Outcomes> {
     with_votes(system, participants, &votes_on(first()))
 }
 
-/// As [`one_transaction`], but everyone votes yes.
+/// Like [`one_transaction`], but all participants vote yes.
 fn willing(system: System<TwoPhase, Outcomes>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
     with_votes(system, participants, &[vote(first(), Vote::Yes)])
 }
@@ -211,14 +210,14 @@ fn with_votes<A: Committing>(
     })
 }
 
-/// A process that asks nobody.
+/// A transaction without participants.
 fn nobody(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let closed = closed(actors).without_property("atomicity").network(any_network());
     let system = one_transaction(closed.crash_recovery(1), &[]);
     properties::crashes(properties::commits(system))
 }
 
-/// Without faults and time-outs: everyone decides.
+/// Without faults or timeouts, every process decides.
 fn one_participant(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     properties::both_ends(properties::everyone_decides(one_transaction(closed(actors).firings(0), &[1])))
 }
@@ -229,7 +228,7 @@ pub fn in_order(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     properties::both_ends(properties::everyone_decides(system))
 }
 
-/// Crashes befall whom they like, time-outs come when they like, and the network does what it likes.
+/// Allows two restarts of any processes, timeouts at any time, and every network fault.
 fn contested(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(any_network()).crash_recovery(2);
     let system = one_transaction(system, participants);
@@ -332,7 +331,7 @@ pub fn asked_again(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     properties::crashes(properties::both_ends(system))
 }
 
-/// The participant's application waits until it is asked, and nobody gives up waiting for it.
+/// The participant's application votes only when asked, and no process times out waiting for it.
 fn asked(actors: Vec<TwoPhase>) -> System<TwoPhase, bool> {
     System::new(actors)
         .firings(0)
@@ -387,7 +386,7 @@ pub fn questions(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     properties::losses(properties::both_ends(properties::everyone_decides(willing(system, &[1]))))
 }
 
-/// No time-outs: what is aborted is aborted because the coordinator has crashed.
+/// No timeouts, so only a crash of the coordinator causes an abort.
 fn coordinator_recovers(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
     let network = Network::unordered().loss(Limit::Unlimited).copies(1);
     let crashes = Faults::at_most(1).among([0]);
@@ -395,7 +394,6 @@ fn coordinator_recovers(actors: Vec<TwoPhase>, participants: &[usize]) -> System
     properties::crashes(properties::both_ends(willing(system, participants)))
 }
 
-/// Without faults.
 fn faultless(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let participants = others(actors.len());
     let system = one_transaction(closed(actors).network(perfect_links()), &participants);
@@ -423,7 +421,7 @@ pub fn on_fair_links(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     one_transaction(closed(actors).network(network).crash_recovery(1).fair_recovery(), &participants)
 }
 
-/// Termination of whole runs, from whatever time-outs, crash and losses there are.
+/// Checks termination as a liveness property, under timeouts, a crash and message loss.
 fn recovers_eventually(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = recovers(actors)
         .without_property("termination")
@@ -431,19 +429,19 @@ fn recovers_eventually(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     properties::everyone_decides_eventually(system)
 }
 
-/// Links are perfect, and one participant stops.
+/// Links are perfect, and one participant crashes.
 fn participant_stops(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(perfect_links()).crash_stop(Faults::at_most(1).among([1, 2]));
     properties::stops(properties::both_ends(properties::everyone_decides(one_transaction(system, &[1, 2]))))
 }
 
-/// What two-phase commit does not guarantee. Links are perfect, and the coordinator stops.
+/// Two-phase commit may block: links are perfect, and the coordinator crashes.
 fn blocked(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(perfect_links()).crash_stop(Faults::at_most(1).among([0]));
     properties::everyone_decides(one_transaction(system, &[1, 2]))
 }
 
-/// The participant in doubt does not give up: its timer fires for ever, and it asks the others, who know no more.
+/// The in-doubt participant keeps querying the others forever, but they do not know the decision either.
 fn blocked_for_ever(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(perfect_links()).crash_stop(Faults::at_most(1).among([0]));
     properties::everyone_decides_eventually(willing(system, &[1, 2]))

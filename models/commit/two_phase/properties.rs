@@ -8,7 +8,7 @@ use synod::commit::{Decision, Transaction, Vote};
 use synod::quorum::ProcessSet;
 use synod::system::{Messages, Process, Processes, System, View};
 
-/// Whether the process has it in its log that it voted yes, and no decision.
+/// Returns `true` if the process has logged a yes vote and no decision.
 fn in_doubt(process: &Process<TwoPhase>) -> bool {
     process.storage.as_ref().is_some_and(|log| log.joined.values().any(|joined| *joined == Joined::InDoubt))
 }
@@ -17,7 +17,7 @@ fn some_in_doubt(processes: Processes<'_, TwoPhase>) -> bool {
     processes.iter().any(|(_, process)| in_doubt(process))
 }
 
-/// A coordinator is down, or has stopped, having begun transactions for whose decision this holds.
+/// Returns `true` if a crashed coordinator has logged a transaction whose decision satisfies `is`.
 fn down_with(processes: Processes<'_, TwoPhase>, is: impl Fn(Option<Decision>) -> bool) -> bool {
     processes.iter().any(|(_, process)| {
         !process.is_up()
@@ -25,7 +25,7 @@ fn down_with(processes: Processes<'_, TwoPhase>, is: impl Fn(Option<Decision>) -
     })
 }
 
-/// The decisions that processes have written down, each in their roles.
+/// Returns the decisions that processes have logged, as coordinators and as participants.
 fn written(processes: Processes<'_, TwoPhase>) -> Vec<(Transaction, Decision)> {
     let begun =
         processes.stored().flat_map(|(_, log)| &log.begun).filter_map(|(of, begun)| Some((*of, begun.decision?)));
@@ -118,7 +118,7 @@ pub fn aborts<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes>
     system.sometimes("all participants abort").history(|o: &Outcomes| o.is_everywhere(Decision::Abort))
 }
 
-/// The one process that has decided, and its transaction, when that is to abort it.
+/// Returns the transaction and the process of the only decision so far, if it is an abort.
 fn first_to_abort(outcomes: &Outcomes) -> Option<(Transaction, Id)> {
     let mut decided = outcomes.decided.iter();
     match (decided.next(), decided.next()) {

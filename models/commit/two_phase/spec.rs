@@ -32,11 +32,11 @@ fn four_processes() -> Conformance {
         .constant("MaxCrashes", number(2))
 }
 
-/// What an instance is about.
+/// The parameters of a conformance instance.
 struct Instance {
     /// The transactions, each with its name in the spec.
     transactions: BTreeMap<Transaction, String>,
-    /// Whether each application has one thing to say, which may be lost with a crash.
+    /// Whether each application makes a single request, which a crash may lose.
     has_one_request: bool,
 }
 
@@ -66,13 +66,13 @@ pub fn committing(
         .constant("MaxCrashes", number(crashes))
 }
 
-/// A process that dies in a step, once that is durable, takes the step and crashes then.
+/// A crash during a step, after its state is persisted, maps to the step followed by a crash.
 fn in_the_words_of(config: &'static str, system: System<TwoPhase, Outcomes>, instance: Instance) -> Conformance {
     Conformance::new("TwoPhase", config, system, move |view| state(&instance, view))
         .between(|transition| transition.survived().into_iter().collect())
 }
 
-/// What is durable is mapped from the storage, so that what is believed and not saved counts as nothing.
+/// Durable variables are read from storage, so unsaved state does not count.
 fn state(instance: &Instance, view: View<'_, TwoPhase, Outcomes>) -> State {
     let processes = || view.processes.iter();
     let of_each = |value: &dyn Fn(Transaction) -> Value| {
@@ -159,7 +159,7 @@ fn part(of: Transaction, process: &Process<TwoPhase>, told: Option<Decision>) ->
     }
 }
 
-/// Questions of those in doubt are not in the spec.
+/// The specification omits the queries of in-doubt participants.
 fn message(instance: &Instance, envelope: &Envelope<Message>) -> Option<Value> {
     let (from, to) = (("from", process(envelope.from)), ("to", process(envelope.to)));
     let (kind, transaction, fields) = match envelope.message {

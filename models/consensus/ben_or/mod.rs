@@ -54,8 +54,8 @@ systems! {
     coins_differ_forever: violated(83, "some process decides (liveness)", 12, unlucky());
 }
 
-/// A process whose bits are the values 1 and 2, and whose votes and coins never come from some phase on. Its runs are
-/// beginnings of real ones.
+/// A process that decides between the values 1 and 2, and gets no votes or coin flips from some phase on. Its runs are
+/// prefixes of real runs.
 #[derive(Clone)]
 struct Until {
     process: BenOr,

@@ -33,7 +33,7 @@ pub fn duel() -> System<Duellist, Decisions> {
         .history(|decisions: &Decisions| !decisions.decided.is_empty())
 }
 
-/// How many rounds the ballots of a state lie apart.
+/// Returns the distance in rounds between the lowest and the highest ballot of a state.
 fn spread(view: View<'_, Duellist, Decisions>) -> u64 {
     let mut parts = Parts {
         processes: view.processes.iter().map(|(_, process)| process.clone()).collect(),
@@ -45,14 +45,14 @@ fn spread(view: View<'_, Duellist, Decisions>) -> u64 {
     most.saturating_sub(least)
 }
 
-/// Makes the least round the first, and keeps the distances.
+/// Shifts all rounds so that the lowest becomes the first.
 fn renumber(parts: &mut Parts<Duellist, Decisions>) {
     let mut least = u64::MAX;
     each_ballot(parts, &mut |ballot| least = least.min(ballot.round));
     each_ballot(parts, &mut |ballot| ballot.round -= least - 1);
 }
 
-/// Shows each ballot that a state knows of.
+/// Calls `show` on every ballot in a state.
 pub(super) fn each_ballot(parts: &mut Parts<Duellist, Decisions>, show: &mut impl FnMut(&mut Ballot)) {
     for process in &mut parts.processes {
         let durable = process.storage.as_mut().and_then(|stored| stored.below.as_mut());

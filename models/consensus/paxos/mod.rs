@@ -36,8 +36,8 @@ pub fn algorithm() -> Algorithm {
     .known_as("single-decree Paxos", &["single-decree-paxos", "basic-paxos", "synod"])
 }
 
-/// The states of [`spent`] with one ballot: not asked for; with each of its five messages, one after the other, in
-/// flight, or lost; and decided by both.
+/// The state count of [`spent`] with one ballot: not proposed; each of its five messages in turn, in flight or lost;
+/// and decided by both.
 const SPENT_BY_ONE: u64 = 1 + 2 * 5 + 1;
 
 /// Every process is an acceptor; the first ones also propose.
@@ -138,7 +138,7 @@ fn proposing<A: Synod>(
     system.script(process, Script::at_any_time(values.into_iter().map(Propose)))
 }
 
-/// Proposers compete while two crashes befall whom they like and the network does what it likes.
+/// Proposers compete, with two restarts of any processes and every network fault.
 fn contested<A: Synod>(actors: Vec<A>, proposals: &[(usize, &[Value])]) -> System<A, Decisions> {
     let closed = majorities(actors).network(any_network()).crash_recovery(2);
     let system =
@@ -190,15 +190,15 @@ pub fn thresholds<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     properties::recoveries(properties::takeover(system))
 }
 
-/// By hand: 18 states. It votes and decides in the step of the request.
+/// The 18 states, derived by hand. The process votes and decides in the step of the request.
 ///
-/// - Nothing crashes: before, between and after the two requests: 3.
-/// - It is down: crashed at one of these three points; in the first request before the save or after it, untold; in the
-///   second before the save (after it there is nothing left to tell): 6.
-/// - It is up again: where it crashed before the first request, 3 as above; where it crashed between, with that request
-///   lost, or with its answer untold, 2 each; where nothing is left to ask for, 1 each for the crash after the second
-///   request and in it: 11. But three of them are one: when both requests are answered, and the second ballot has
-///   taken over the vote of the first, nothing tells any more when the crash was: 9.
+/// - No crash: before, between and after the two requests: 3.
+/// - Down: crashed at one of these three points; in the first request, before the save or after it but before the
+///   indication; or in the second before the save (after it there is nothing left to indicate): 6.
+/// - Restarted: after a crash before the first request, 3 as above; after a crash with that request lost, or with its
+///   indication lost, 2 each; with no request left, 1 each for a crash after and during the second request: 11. Three
+///   of these coincide: once both requests are answered and the second ballot has adopted the vote of the first, the
+///   state no longer shows when the crash occurred. That leaves 9.
 fn one_process() -> System<Paxos<Value, Majority>, Decisions> {
     let system = majorities(group(1));
     let system = proposing(system.network(any_network()).crash_recovery(1), 0, [1, 2]);
@@ -238,7 +238,7 @@ pub fn led<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     proposing(majorities(actors).crash_stop(stops), 0, [1])
 }
 
-/// Termination again: of finitely many ballots one is the largest, and nobody supersedes it.
+/// Checks termination: among finitely many ballots, the highest is never preempted.
 ///
 /// The benchmarks compare this system with other checkers, so it leaves the invariants of the internal state to
 /// [`late_votes`], which has the same ballots.
@@ -247,34 +247,34 @@ fn rivals<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     properties::contention(properties::finally_everyone_decides(system))
 }
 
-/// Termination of whole runs: fairness delivers what the leader and whoever is correct have said.
+/// Checks termination as liveness: under fairness, the messages of the leader and of correct processes arrive.
 fn leader_eventually<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     properties::everyone_decides_eventually(leader(actors).without_property("termination"))
 }
 
-/// The same of two proposers, whose ballots run out: the one with the largest is the leader from then on.
+/// Checks liveness with two proposers and finitely many ballots: the owner of the highest ends up as the leader.
 fn rivals_eventually<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let system = proposing(proposing(majorities(actors), 0, [1]), 1, [2]);
     properties::everyone_decides_eventually(properties::contention(properties::finally_everyone_decides(system)))
 }
 
-/// No termination without a leader, however many ballots there are: fairness makes the proposers spend them all, but of
-/// each a message is lost, or comes after the other's next ballot. (What is sent once may be lost on fair links. On
-/// perfect ones a duel of finitely many ballots ends: nobody supersedes the largest.)
+/// Without a leader, no number of ballots guarantees termination. Fairness makes the proposers use them all, but in
+/// each a message is lost or arrives after the rival's next ballot. (Fair-loss links may lose a message that is sent
+/// once. On perfect links, a duel of finitely many ballots ends, because the highest is never preempted.)
 fn spent<A: Synod>(actors: Vec<A>, ones: &[Value], others: &[Value]) -> System<A, Decisions> {
     let system = majorities(actors).network(Network::unordered().fair_loss());
     let system = proposing(proposing(system, 0, ones.iter().copied()), 1, others.iter().copied());
     properties::a_decision_eventually(properties::decides(system))
 }
 
-/// Outside the model of perfect links, which here carry a ballot: each copy of what is sent again and again is lost.
+/// Violates the fault model of the perfect links that carry the ballot: every retransmission may be lost.
 fn lost_for_ever() -> System<Linked<Paxos<Value, Majority>>, Decisions> {
     let actors = two().into_iter().map(|process| stack::linked(process, PerfectLinks::new()));
     let system = live::over_unfair_links(super::system(actors)).script(0, Script::at_any_time([Propose(1)]));
     system.eventually("some process decides (liveness)").history(|d: &Decisions| !d.decided.is_empty())
 }
 
-/// No termination without a leader: nobody takes over when the only proposer stops, not even to pass on a decision.
+/// If the only proposer crashes, no process takes over, not even to forward a decision, so Paxos does not terminate.
 fn leader_stops() -> System<Paxos<Value, Majority>, Decisions> {
     let system = majorities(three()).crash_stop(Faults::at_most(1).among([0]));
     properties::decision_reaches_everyone(proposing(system, 0, [1]))

@@ -30,11 +30,11 @@ pub fn key_invariant<A: Synod, Q: Quorums>(system: System<A, Decisions>, quorums
         .everything(move |view| holds_key_invariant(view, &quorums))
 }
 
-/// What a state tells about ballots.
+/// The ballots that occur in a state.
 struct Ballots {
     /// Ballots that exist, and the values that they have.
     values: Vec<(Ballot, Option<Value>)>,
-    /// Who voted for what.
+    /// Each vote, as the acceptor and the ballot.
     votes: Vec<(usize, Ballot)>,
     /// What each process has promised.
     promised: Vec<Option<Ballot>>,
@@ -47,7 +47,7 @@ fn holds_key_invariant<A: Synod>(view: View<'_, A, Decisions>, quorums: &impl Qu
         ballots.values.iter().all(|(smaller, other)| match other {
             Some(other) if *other == value => true,
             Some(_) if *smaller == ballot => false,
-            // Another entry tells its value.
+            // Another entry has its value.
             None if ballots.values.iter().any(|(b, v)| b == smaller && v.is_some()) => true,
             // It has a value, which was in messages that are gone.
             None if ballots.votes.iter().any(|(_, b)| b == smaller) => true,
@@ -66,7 +66,7 @@ fn is_dead(ballot: Ballot, ballots: &Ballots, quorums: &impl Quorums) -> bool {
 fn ballots<A: Synod>(view: View<'_, A, Decisions>) -> Ballots {
     let mut ballots = Ballots { values: Vec::new(), votes: Vec::new(), promised: Vec::new() };
     for (id, process) in view.processes.iter() {
-        // What a process believes counts as long as it is up; a crash leaves what was saved.
+        // Use the in-memory state of a live process, and the saved state of a crashed one.
         let acceptor = process.state().map(|state| &state.acceptor).or(process.storage.as_ref());
         ballots.promised.push(acceptor.and_then(|acceptor| acceptor.promised));
         if let Some(vote) = acceptor.and_then(|acceptor| acceptor.vote.as_ref()) {

@@ -48,7 +48,7 @@ pub fn in_the_words_of<V: Word>(config: &'static str, system: System<Paxos<V, Ma
     Conformance::new("Paxos", config, system, state).between(|transition| transition.survived().into_iter().collect())
 }
 
-/// What is durable is mapped from the storage, so that what is believed and not saved counts as nothing.
+/// Durable variables are read from storage, so unsaved state does not count.
 fn state<V: Word>(view: View<'_, Paxos<V, Majority>, ()>) -> State {
     let processes = || view.processes.iter().map(|(_, process)| process);
     let acceptors = || processes().map(|process| process.storage.as_ref());
@@ -65,7 +65,7 @@ fn state<V: Word>(view: View<'_, Paxos<V, Majority>, ()>) -> State {
     ])
 }
 
-/// Ballots of the spec are numbers in the same order.
+/// Maps a ballot to a number of the specification, preserving the order.
 fn ballot(ballot: Option<Ballot>, n: usize) -> Spec {
     number(ballot.map_or(0, |Ballot { round, owner }| (round as usize - 1) * n + usize::from(owner) + 1))
 }
@@ -115,7 +115,7 @@ mod tests {
     use super::*;
     use synod_testkit::conformance::Manifest;
 
-    /// One process, which has two ballots to make and may crash once: being a quorum by itself, it decides in one step.
+    /// One process starts two ballots and may crash once. It is a quorum by itself, so it decides in one step.
     fn one_process() -> System<Paxos<Value, Majority>> {
         let system = System::new([Paxos::new(Majority::new(1))]);
         system.network(any_network()).crash_recovery(1).script(0, proposing([1, 2]))

@@ -27,7 +27,7 @@ systems! {
     reads_across_restart: verified(43_156, reads_after_a_crash(beside_a_learner()));
 }
 
-/// The learner is asked for two commands, and may crash before, between and after them.
+/// The learner receives two commands, and may crash before, between or after them.
 fn commands_after_a_crash(servers: Vec<Server>) -> System<Server, Answers> {
     let system = contested(proposing(answered(servers), 1, [1, 2]), FIRST);
     properties::answers(again(system)).sometimes("a restart, one command applied, the second pending").processes(|p| {
@@ -35,15 +35,15 @@ fn commands_after_a_crash(servers: Vec<Server>) -> System<Server, Answers> {
     })
 }
 
-/// The same, where the leader forgets what a snapshot stands for: so that is all that the learner may hear of the first
-/// command.
+/// Like [`commands_after_a_crash`], but the leader compacts its log, so the learner may learn of the first command only
+/// from a snapshot.
 fn commands_after_a_snapshot(servers: Vec<Server>) -> System<Server, Answers> {
     commands_after_a_crash(servers)
         .sometimes("a snapshot covers a pending command")
         .history(|answers: &Answers| !answers.covered.is_empty())
 }
 
-/// In step with time, the learner is answered whatever it has asked for since.
+/// In a synchronous system, every request that the learner has received since its crash gets a response.
 fn answered_after_a_crash(servers: Vec<Server>) -> System<Server, Answers> {
     let system = proposing(answered(servers), 1, [1, 2]).crash_recovery(Faults::at_most(1).among([1]));
     answered_eventually(in_step(over_fair_links(system).fair_recovery()))
@@ -51,7 +51,7 @@ fn answered_after_a_crash(servers: Vec<Server>) -> System<Server, Answers> {
         .processes(|p| learner(p.get(Id::from(1)).state(), |state| state.machine.0.len() == 2))
 }
 
-/// The learner is asked for two reads, one after the other or after a crash, while a command is proposed to the leader.
+/// The learner receives two reads, in sequence or across a crash, while a command is proposed to the leader.
 fn reads_after_a_crash(servers: Vec<Server>) -> System<Server, Judged> {
     let system = contested(judged(servers), FIRST)
         .script(0, Script::at_any_time([propose()]))
@@ -72,7 +72,7 @@ fn again<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.crash_recovery(Faults::at_most(1).among([1])).firings(1)
 }
 
-/// Whether the learner has recovered, and this is so.
+/// Returns `true` if the learner has restarted and its state satisfies `is_so`.
 fn learner(state: Option<&Known>, is_so: impl Fn(&Known) -> bool) -> bool {
     state.is_some_and(|state| state.durable.incarnation == 2 && is_so(state))
 }

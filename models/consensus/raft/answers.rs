@@ -20,7 +20,7 @@ pub struct Answers {
     pub contradiction: bool,
     /// Whether a requested leadership transfer was reported as complete.
     pub transferred: bool,
-    /// What applications wait for.
+    /// The pending requests.
     asked: Asked,
 }
 

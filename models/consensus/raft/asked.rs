@@ -13,9 +13,9 @@ use synod::system::{Observation, ObservationOf, System, View, history};
 /// states to a system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Asked {
-    /// The requests that are not answered, each by its process and its number.
+    /// The pending requests, as process and request number.
     waiting: BTreeSet<(Id, u64)>,
-    /// Whether something was answered that did not wait.
+    /// Whether a request that was not pending got a response.
     twice: bool,
 }
 
@@ -51,7 +51,7 @@ impl Asked {
     }
 }
 
-/// The number of the first thing that is asked for, and how many there are.
+/// Returns the first request number that `request` uses, and how many it uses.
 fn numbers(request: &Request<u8>) -> (u64, usize) {
     match request {
         Request::ProposeAll { number, commands } => (*number, commands.len()),
@@ -64,7 +64,7 @@ fn numbers(request: &Request<u8>) -> (u64, usize) {
     }
 }
 
-/// How much waits of what the application above a server has asked for, as far as the server knows.
+/// Returns the number of application requests that the server tracks as pending.
 fn known_to_wait(state: &Known) -> usize {
     let (change, transfer) = (state.reconfiguration.is_some(), state.handover.is_some());
     state.proposals.len() + state.reads.len() + usize::from(change) + usize::from(transfer)

@@ -20,14 +20,14 @@ systems! {
     snapshot_superseded_in_transfer: verified(619, a_snapshot_is_overtaken(compacting_each_entry()));
 }
 
-/// A voter, which forgets what a snapshot stands for, and a learner.
+/// Returns a voter that compacts its log after a snapshot, and a learner.
 pub(super) fn with_a_learner() -> Vec<Server> {
     let mut servers = beside_a_learner();
     servers[0] = servers[0].clone().snapshots(2, 0);
     servers
 }
 
-/// The same, where the voter takes a snapshot of each entry.
+/// Like [`with_a_learner`], but the voter takes a snapshot after each entry.
 fn compacting_each_entry() -> Vec<Server> {
     let mut servers = first_leads(beside_a_learner());
     servers[0] = servers[0].clone().snapshots(1, 0);
@@ -53,15 +53,14 @@ fn catching_up(servers: Vec<Server>) -> System<Server, Answers> {
         })
 }
 
-/// The learner is asked for a command or for a read, and may crash.
+/// The learner receives a command or a read, and may crash.
 fn asked_again(servers: Vec<Server>) -> System<Server, Answers> {
     let requests = [Request::Propose { number: 1, command: 1 }, Request::Read { number: 2, query: 2 }];
     let system = answered(servers).script(1, Script::choosing([requests]));
     answered_eventually(lagging(system.crash_recovery(Faults::at_most(1).among([1]))))
 }
 
-/// Time passes in step. Two commands are in the leader's snapshot, each of which is a part, and a third comes
-/// meanwhile.
+/// Synchronous. The leader's snapshot has two commands, one per part, and a third command arrives during the transfer.
 fn a_snapshot_is_overtaken(servers: Vec<Server>) -> System<Server, Answers> {
     let both = Request::ProposeAll { number: 1, commands: vec![1, 2] };
     let system = answered(servers).script(0, Script::at_any_time([both, Request::Propose { number: 3, command: 3 }]));

@@ -14,12 +14,12 @@ systems! {
     majority_crashes: verified(29_329, a_majority_stops(careful(live::servers())));
 }
 
-/// One server stands, leads, and may find itself alone.
+/// One server campaigns, becomes leader, and may lose contact with the others.
 fn check_quorum() -> System<Server> {
     stepping_down(contested(System::new(careful(servers(3))), FIRST))
 }
 
-/// Two servers stand, and the one that steps down may be followed by the other.
+/// Two servers campaign, and one may succeed the other after it steps down.
 fn check_quorum_in_two_terms() -> System<Server> {
     let system = contested(System::new(careful(servers(3))), THE_SAME_TWO);
     let system = stepping_down(without_earlier_terms(properties::succession(system)));
@@ -34,7 +34,7 @@ pub(super) fn careful(servers: Vec<Server>) -> Vec<Server> {
     servers.into_iter().map(Raft::check_quorum).collect()
 }
 
-/// Time passes in step, and two of three servers may stop.
+/// Synchronous. Two of three servers may crash.
 fn a_majority_stops(servers: Vec<Server>) -> System<Server> {
     let is_alone = |p: Processes<'_, Server>| p.states().count() == 1;
     let leads = |p: Processes<'_, Server>| p.states().any(|(_, state)| state.is_leader());
@@ -59,7 +59,7 @@ fn stepping_down(system: System<Server>) -> System<Server> {
         })
 }
 
-/// It has begun a term of which it is not the leader any more.
+/// Returns `true` if the server no longer leads a term that it began.
 fn has_stepped_down(id: Id, state: &Known) -> bool {
     let began = state.durable.ballot.vote == Some(id) && state.durable.log.last().term == state.term();
     began && !state.is_leader()

@@ -33,9 +33,9 @@ systems! {
     send_before_save_voter_demoted: verified(228_298, a_voter_learns_early(servers(2)));
 }
 
-/// What is declared leaves early, and it does happen that nothing else is left of the step.
+/// Lets messages be sent before the save, and requires a run in which a crash loses entries that were already sent.
 fn early<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    // Whoever has voted for itself, and is not the last to have entries of that term, has led it.
+    // A server that voted for itself, while another has later entries of that term, was the term's leader.
     let forgets = |id: Id, durable: &DurableOf<Journal>, other: &DurableOf<Journal>| {
         let (mine, others) = (durable.log.last().index, other.log.last());
         durable.ballot.vote == Some(id) && others.term == durable.ballot.term && others.index > mine
@@ -50,26 +50,26 @@ fn early<H: Data>(system: System<Server, H>) -> System<Server, H> {
         })
 }
 
-/// Either of two servers stands, in each of two terms. A command is proposed to the first, and one crashes.
+/// Either of two servers campaigns in each of two terms. A command is proposed to the first, and one crashes.
 fn sent_early(servers: Vec<Server>) -> System<Server, Answers> {
     let system = contested(proposing(answered(servers), 0, [1]).firings(1), THE_SAME_TWO);
     without_earlier_terms(early(properties::answers(system).crash_recovery(1)))
 }
 
-/// Two of three servers lead in turn. The first crashes, and does not hear of the second.
+/// Two of three servers lead in turn. The first crashes, and never hears from the second.
 fn sent_early_by_two(servers: Vec<Server>) -> System<Server> {
     let system = following(contested(System::new(servers).firings(1), IN_TURN), &[&[], &[0], &[0, 1]]);
     let system = properties::succession(properties::leader_of(system, 2));
     without_earlier_terms(early(system.crash_recovery(Faults::at_most(1).among([0]))))
 }
 
-/// A server that needs nobody to commit something crashes, and leads again.
+/// A sole voter crashes, and becomes leader again.
 fn sent_early_to_a_learner(servers: Vec<Server>) -> System<Server, Answers> {
     let system = contested(proposing(answered(servers), 0, [1]).firings(2), &[&[0], &[0]]);
     early(properties::answers(system).crash_recovery(Faults::at_most(1).among([0])))
 }
 
-/// Elections alone: any of three servers stands, and one crashes.
+/// Elections only: any of three servers campaigns, and one crashes.
 fn votes_wait(servers: Vec<Server>) -> System<Server> {
     votes_with_a_crash(servers).sending_early(Server::may_precede_save)
 }
@@ -84,21 +84,21 @@ fn one_of_three() -> Vec<Server> {
     vec![Raft::new(of(&[0], &[1]), Journal::default()).max_message_entries(2).max_inflight_messages(2); 3]
 }
 
-/// The first server is asked for another configuration.
+/// The first server receives a membership change.
 fn changing(servers: Vec<Server>, configuration: Configuration) -> System<Server, Outcomes> {
     let is_done = |told: &Indication<usize>| matches!(told, Indication::Reconfigured { .. });
     keeping(servers, is_done).script(0, Script::at_any_time([Request::Reconfigure { number: 1, configuration }]))
 }
 
-/// A server that needs nobody to commit something lets another learn too. It commits the first half of the change in
-/// the step in which it appends both, and crashes.
+/// A sole voter adds a second learner. It commits the joint configuration in the step that appends both configurations,
+/// and crashes.
 fn a_change_is_sent_early(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = contested(changing(servers, of(&[0], &[1, 2])).firings(1), &[&[0], &[0]]);
     early(system.crash_recovery(Faults::at_most(1).among([0])))
 }
 
-/// Of two voters the second is only to learn, and may stand before it knows that this is committed. The first can then
-/// lead alone, and crashes twice.
+/// The second of two voters is demoted to learner, and may campaign before it knows that this is committed. The first
+/// can then lead alone, and crashes twice.
 fn a_voter_learns_early(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = contested(changing(servers, of(&[0], &[1])).firings(2), &[&[0], &[0, 1]]);
     let system = following(system, &[&[], &[0]]);

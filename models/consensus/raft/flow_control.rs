@@ -28,7 +28,7 @@ systems! {
     pipelining: verified(340, pipelining());
 }
 
-/// A leader that needs nobody to commit, and a learner.
+/// Returns a sole voter and a learner.
 fn limited(flight_bytes: u64) -> Vec<Server> {
     let limit = |server: Server| {
         server.max_inflight_messages(8).max_message_bytes(BATCH_BYTES).max_inflight_bytes(flight_bytes)
@@ -40,7 +40,7 @@ fn at_once(commands: &[u8]) -> Script<Request<u8>, Indication<usize>> {
     Script::at_any_time([Request::ProposeAll { number: 1, commands: commands.to_vec() }])
 }
 
-/// The leader is asked for two commands. Three messages may be lost, and the others overtake one another.
+/// The leader receives two commands. Three messages may be lost, and the others are reordered.
 fn entries_are_probed() -> System<Server, Answers> {
     let system = answered(in_turn(limited(1))).script(0, at_once(&[1, 2])).omission(Faults::at_most(3).among([1]));
     everyone_applies(in_step(system))
@@ -79,7 +79,7 @@ fn parts_are_probed() -> System<Server, Answers> {
         .messages(|messages| messages.iter().any(|envelope| matches!(envelope.message.body, Body::Confirmed { .. })))
 }
 
-/// The learner is asked for two commands, and may forward one at a time. One message may be lost.
+/// The learner receives two commands, and may forward one at a time. One message may be lost.
 fn proposals_are_held_back() -> System<Server, Answers> {
     let system = answered(in_turn(limited(1))).script(1, at_once(&[1, 2])).omission(Faults::at_most(1).among([1]));
     answered_eventually(in_step(system))

@@ -7,17 +7,17 @@ use super::{FIRST, HEAVY, Journal, Known, Server, contested, servers};
 use synod::consensus::raft::{Body, Flow, Indication, Payload, Piece, PieceOf, Refusal, Request, Role, StateMachine};
 use synod::system::{Messages, Script, System};
 
-/// How many entries a message has at most.
+/// The maximum number of entries in a message.
 const BATCH: u64 = 2;
-/// How much they weigh at most.
+/// The maximum total weight of those entries.
 const WEIGHT: u64 = 4;
-/// How many messages with entries are on the way to a follower at most.
+/// The maximum number of in-flight messages with entries, per follower.
 const FLIGHT: usize = 1;
-/// How many proposals wait at most.
+/// The maximum number of pending proposals.
 const WINDOW: usize = 3;
-/// How much is applied before the next snapshot.
+/// The applied weight that triggers a snapshot.
 const AFTER: u64 = 4;
-/// How much of what a snapshot stands for is kept.
+/// The weight of the entries that the log retains behind a snapshot.
 const KEEP: u64 = 3;
 
 systems! {
@@ -29,7 +29,7 @@ systems! {
     session_eviction: verified(65, sessions_make_room(two_sessions()));
 }
 
-/// A leader that needs nobody to commit something, and a learner.
+/// Returns a sole voter and a learner.
 fn limited() -> Vec<Server> {
     let limited = |server: Server| {
         server
@@ -41,8 +41,7 @@ fn limited() -> Vec<Server> {
     beside_a_learner().into_iter().map(|server| limited(server).snapshots(AFTER, KEEP)).collect()
 }
 
-/// The learner is asked for three commands at once, of which the last is too heavy for a message with both others, and
-/// for another.
+/// The learner receives a batch of three commands, which is too heavy for one message, and then a fourth command.
 fn limits(servers: Vec<Server>) -> System<Server, Outcomes> {
     let requests =
         [Request::ProposeAll { number: 1, commands: vec![1, 2, HEAVY] }, Request::Propose { number: 4, command: 4 }];
@@ -72,12 +71,12 @@ fn limits(servers: Vec<Server>) -> System<Server, Outcomes> {
         .processes(|p| p.states().any(|(_, state)| state.durable.log.base().index > 0))
 }
 
-/// A leader and a learner, where one request waits at a time.
+/// Returns a leader and a learner that allow one pending request.
 fn one_waits() -> Vec<Server> {
     beside_a_learner().into_iter().map(|server| server.max_pending_requests(1)).collect()
 }
 
-/// The learner is asked for two reads.
+/// The learner receives two reads.
 fn limits_of_reads(servers: Vec<Server>) -> System<Server, Outcomes> {
     let is_read = |indication: &_| matches!(indication, Indication::Refused { reason: Refusal::Full, .. });
     contested(keeping(servers, is_read), FIRST)
@@ -89,7 +88,7 @@ fn limits_of_reads(servers: Vec<Server>) -> System<Server, Outcomes> {
         .history(|outcomes: &Outcomes| outcomes.told.keys().eq(&[2]))
 }
 
-/// What is said weighs so much, message by message and command by command.
+/// Returns the weights of the entries or commands in each message.
 fn loads<'a>(messages: Messages<'a, Server>) -> impl Iterator<Item = Vec<u64>> + use<'a> {
     messages.iter().filter_map(|envelope| match &envelope.message.body {
         Body::AppendEntries { entries, .. } => Some(entries.iter().map(|entry| weight(&entry.payload)).collect()),
@@ -107,7 +106,7 @@ fn weight(payload: &Payload<u8>) -> u64 {
     }
 }
 
-/// How many entries each message of a leader has.
+/// Returns the number of entries in each message of a leader.
 fn entries<'a>(messages: Messages<'a, Server>) -> impl Iterator<Item = usize> + use<'a> {
     messages.iter().filter_map(|envelope| match &envelope.message.body {
         Body::AppendEntries { entries, .. } => Some(entries.len()),
@@ -115,7 +114,7 @@ fn entries<'a>(messages: Messages<'a, Server>) -> impl Iterator<Item = usize> + 
     })
 }
 
-/// How many messages with entries are on the way to a follower, of which a leader has most.
+/// Returns the largest number of messages with entries that a leader has in flight to one follower.
 fn on_the_way(state: &Known) -> usize {
     let Role::Leader { followers, .. } = &state.role else { return 0 };
     let in_flight = followers.values().map(|progress| match &progress.flow {
@@ -125,8 +124,8 @@ fn on_the_way(state: &Known) -> usize {
     in_flight.max().unwrap_or(0)
 }
 
-/// The snapshot of a server, which has taken no other before, stands for as much as there has to be: its commands, and
-/// the entry that begins the term.
+/// Returns `true` unless the server's first snapshot covers less than [`AFTER`], counting its commands and the term's
+/// no-op entry.
 fn is_due(state: &Known) -> bool {
     let weight = |piece: &PieceOf<Journal>| match piece {
         Piece::Machine(command) => Journal::weight(command),
@@ -135,7 +134,7 @@ fn is_due(state: &Known) -> bool {
     state.durable.snapshot.as_ref().is_none_or(|snapshot| 1 + snapshot.parts().map(weight).sum::<u64>() >= AFTER)
 }
 
-/// Of what the snapshot of a leader stands for, its log has as much as is to be kept, and not an entry more.
+/// Returns `true` if a leader's log retains just enough entries behind its snapshot to reach [`KEEP`].
 fn keeps_enough(state: &Known) -> bool {
     let (base, snapshot) = (state.durable.log.base().index, &state.durable.snapshot);
     let Some(snapshot) = snapshot.as_ref().filter(|_| state.is_leader() && base > 0) else { return true };
@@ -144,12 +143,12 @@ fn keeps_enough(state: &Known) -> bool {
     kept.iter().sum::<u64>() >= KEEP && kept.iter().skip(1).sum::<u64>() < KEEP
 }
 
-/// A server alone, which keeps two sessions.
+/// Returns a single server that keeps at most two sessions.
 fn two_sessions() -> Vec<Server> {
     servers(1).into_iter().map(|server| server.sessions(2)).collect()
 }
 
-/// Three clients open a session each, the last when the first has used its own. So the second has to make room.
+/// Three clients open a session each, the last after the first has used its own, so the second session is evicted.
 fn sessions_make_room(servers: Vec<Server>) -> System<Server, Outcomes> {
     let once = |number, session, serial| Request::ProposeOnce { number, session, serial, command: number as u8 };
     let open = |number| Request::Open { number };

@@ -44,7 +44,7 @@ pub struct Judged {
     judge: Linearizable<Count>,
     /// The result of each read, by request number.
     pub read: std::collections::BTreeMap<u64, usize>,
-    /// What applications wait for.
+    /// The pending requests.
     asked: Asked,
 }
 

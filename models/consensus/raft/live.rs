@@ -8,7 +8,7 @@ use std::time::Duration;
 use synod::system::{Fair, Fairness, Processes, Timing, history, processes};
 use synod_testkit::live::over_unfair_links;
 
-/// What a message takes at most.
+/// The maximum message delay.
 pub(super) const DELAY: Duration = Duration::from_millis(1);
 
 systems! {
@@ -28,7 +28,7 @@ systems! {
     );
 }
 
-/// Three servers, whose time-outs are long against what messages take.
+/// Returns three servers whose timeouts are long compared with the message delay.
 pub(super) fn servers() -> Vec<Server> {
     super::servers(3).into_iter().map(|server| patient(server, 8..16)).collect()
 }
@@ -39,19 +39,18 @@ pub(super) fn first_leads(servers: Vec<Server>) -> Vec<Server> {
     (0..).zip(servers).map(|(id, server)| patient(server, timeout(id))).collect()
 }
 
-/// The servers time out one after the other, at times that are known. All timers run out in step with one
-/// another: so few states differ by the time alone.
+/// Gives the servers fixed, staggered election timeouts. All timers are aligned, so few states differ only in time.
 pub(super) fn in_turn(servers: Vec<Server>) -> Vec<Server> {
     let in_turn = |(turn, server): (u32, Server)| patient(server, 8 * turn..8 * turn).heartbeat_interval(4 * DELAY);
     (1..).zip(servers).map(in_turn).collect()
 }
 
-/// It waits so many delays for a leader.
+/// Sets the election timeout, in message delays.
 fn patient(server: Server, delays: Range<u32>) -> Server {
     server.election_timeout(delays.start * DELAY..delays.end * DELAY).heartbeat_interval(3 * DELAY)
 }
 
-/// A cluster of one elects itself, and applies what it is asked for then.
+/// A single server elects itself, and then applies the commands that it receives.
 fn one_server(servers: Vec<Server>) -> System<Server, Answers> {
     let system = proposing(answered(servers), 0, [1]).explore_while("one term").processes(first_terms(1));
     // A single leader responds in the step of the request. So the premise is that a request was made, not that one is
@@ -63,12 +62,12 @@ fn one_server(servers: Vec<Server>) -> System<Server, Answers> {
     )
 }
 
-/// Two servers, of which none stops.
+/// Two servers, without crashes.
 fn two_eventually(servers: Vec<Server>) -> System<Server, Answers> {
     all_is_well(two_asked(servers))
 }
 
-/// Of three servers one may stop.
+/// One of three servers may crash.
 fn eventually(servers: Vec<Server>) -> System<Server, Answers> {
     all_is_well(two_asked(servers).crash_stop(1))
 }
@@ -79,7 +78,7 @@ fn all_is_well(system: System<Server, Answers>) -> System<Server, Answers> {
         .processes(|p| p.states().all(|(_, state)| state.machine.0.len() == 2))
 }
 
-/// Time passes in step. Two of three servers are asked for a command each.
+/// Synchronous. Two of three servers receive one command each.
 fn two_asked(servers: Vec<Server>) -> System<Server, Answers> {
     in_step(proposing(proposing(answered(servers), 0, [1]), 1, [2]))
 }
@@ -89,13 +88,13 @@ pub(super) fn in_step<H: Data>(system: System<Server, H>) -> System<Server, H> {
     properties::safe(system.timing(Timing::Synchronous { unit: DELAY }))
 }
 
-/// As long as pre-votes are lost, nobody stands.
+/// No server campaigns while pre-votes are lost.
 fn pre_votes_lost() -> System<Server, Answers> {
     let system = over_unfair_links(answered(super::servers(2))).explore_while("two terms").processes(first_terms(1));
     eventually_a_leader(properties::safe(system))
 }
 
-/// Nobody is told of what is committed unless the leader gives signs of life.
+/// Followers learn the commit index only if the leader sends heartbeats.
 fn heartbeats_stop() -> System<Server, Answers> {
     everyone_applies(two_asked(servers())).fairness(Fair::Timers, Fairness::None)
 }
@@ -115,7 +114,7 @@ fn one_leads(system: System<Server, Answers>) -> System<Server, Answers> {
     })
 }
 
-/// When a leader has something in its log, everyone who is up has eventually applied all of its own, and the same.
+/// Asserts that once a leader has an entry, every live server eventually applies its whole log, with equal results.
 pub(super) fn everyone_applies<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.leads_to(
         "a leader's entries are applied on all servers",

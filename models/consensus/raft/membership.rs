@@ -59,12 +59,12 @@ pub(super) fn voters(voters: &[usize]) -> Configuration {
     Configuration::new(voters).expect("there are voters")
 }
 
-/// So many servers, of which these are the first voters.
+/// Returns the servers of a cluster with these initial voters.
 pub(super) fn members(servers: usize, first: &[usize]) -> Vec<Server> {
     vec![Raft::new(voters(first), Journal::default()).max_message_entries(2).max_inflight_messages(1); servers]
 }
 
-/// One of the servers is asked for other voters.
+/// A server receives a request to change the voters.
 fn asking(system: System<Server, Outcomes>, server: usize, to: &[usize]) -> System<Server, Outcomes> {
     system.script(
         server,
@@ -72,8 +72,7 @@ fn asking(system: System<Server, Outcomes>, server: usize, to: &[usize]) -> Syst
     )
 }
 
-/// What the application hears of the change that it has asked for: that it is done, or that nothing came of it, because
-/// another leader came in between.
+/// Selects the responses to a membership change: it is complete, or it was withdrawn because the leader changed.
 fn is_read(indication: &Indication<usize>) -> bool {
     matches!(indication, Indication::Reconfigured { .. } | Indication::Refused { reason: Refusal::Withdrawn, .. })
 }
@@ -82,7 +81,7 @@ fn is_done(outcomes: &Outcomes) -> bool {
     outcomes.any(|outcome| matches!(outcome, Indication::Reconfigured { .. }))
 }
 
-/// The first server is asked for other voters.
+/// The first server receives a request to change the voters.
 fn changing(servers: Vec<Server>, to: &[usize], standing: Standing) -> System<Server, Outcomes> {
     let system = asking(keeping(servers, is_read), 0, to).firings(1);
     let to = voters(to);
@@ -98,7 +97,7 @@ fn changing(servers: Vec<Server>, to: &[usize], standing: Standing) -> System<Se
         })
 }
 
-/// It knows that this configuration is committed.
+/// Returns `true` if the server knows that this configuration is committed.
 fn commits(state: &Known, configuration: Configuration) -> bool {
     state.configurations.current() == configuration && state.configurations.index() <= state.commit
 }
@@ -112,13 +111,13 @@ fn one_becomes_three() -> System<Server, Outcomes> {
     changing(members(3, &[0]), &[0, 1, 2], FIRST)
 }
 
-/// A server alone and one that is to be the second, which take a snapshot of each entry.
+/// Returns a sole voter and a joining server, which take a snapshot after each entry.
 fn compacting_each_entry() -> Vec<Server> {
     members(2, &[0]).into_iter().map(|server| server.snapshots(1, 0)).collect()
 }
 
-/// Who joins may be sent a snapshot in place of each entry that names the members, and either recovers with what a
-/// snapshot says of them.
+/// The joining server may receive a snapshot in place of each configuration entry, and either server may recover its
+/// membership from a snapshot.
 fn one_becomes_two_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
     let joint = |state: &Known| {
         let snapshot = state.durable.snapshot.as_ref();
@@ -129,7 +128,7 @@ fn one_becomes_two_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcome
         .processes(move |p| p.get(Id::from(1)).state().is_some_and(joint))
 }
 
-/// No majority of the old voters is one of the new voters, so each half of a joint quorum is needed.
+/// No majority of the old voters is a majority of the new ones, so both halves of a joint quorum are needed.
 fn disjoint_voters() -> System<Server, Outcomes> {
     let system = changing(careful(members(3, &[0])), &[1, 2], &[&[0], &[0, 1]]).firings(3);
     let is_elected =
@@ -144,39 +143,39 @@ fn three_become_two(servers: Vec<Server>) -> System<Server, Outcomes> {
     steps_down(changing(servers, &[1, 2], FIRST))
 }
 
-/// The same, where one crashes and recovers.
+/// The leader is removed, and one server crashes and recovers.
 fn three_become_two_with_a_crash() -> System<Server, Outcomes> {
     recovering(three_become_two(members(3, &[0, 1, 2])))
 }
 
-/// The leader is removed, and another stands meanwhile.
+/// The leader is removed, and another server campaigns during the change.
 fn three_become_two_in_two_terms() -> System<Server, Outcomes> {
     let system = steps_down(changing(members(3, &[0, 1, 2]), &[1, 2], IN_TURN));
     between(without_earlier_terms(system))
 }
 
-/// The same, where one crashes and recovers.
+/// Like [`three_become_two_in_two_terms`], and one server crashes and recovers.
 fn three_become_two_in_two_terms_with_a_crash() -> System<Server, Outcomes> {
     recovering(between(steps_down(changing(members(3, &[0, 1, 2]), &[1, 2], IN_TURN))))
 }
 
-/// A server that has nothing takes the place of another.
+/// A server with an empty log replaces a voter.
 fn one_of_three_is_replaced(servers: Vec<Server>) -> System<Server, Outcomes> {
     changing(servers, &[0, 1, 3], FIRST)
 }
 
-/// The same, where one crashes and recovers.
+/// Like [`one_of_three_is_replaced`], and one server crashes and recovers.
 fn one_of_three_is_replaced_with_a_crash() -> System<Server, Outcomes> {
     recovering(one_of_three_is_replaced(members(4, &[0, 1, 2])))
 }
 
-/// A server takes the place of another, and one of the others stands meanwhile.
+/// A server replaces a voter, and another voter campaigns during the change.
 fn one_of_three_is_replaced_in_two_terms() -> System<Server, Outcomes> {
     between(changing(members(4, &[0, 1, 2]), &[0, 1, 3], IN_TURN))
 }
 
-/// A server takes the place of another, and both stand in the next term, each as far in the change as it has heard of
-/// it. One that has heard of nothing decides between them.
+/// A server replaces a voter, and both campaign in the next term, each with the latest configuration that it has
+/// received. A server that has received none of the change casts the deciding vote.
 fn rivals_in_a_change(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = asking(keeping(servers, is_read), 0, &[0, 1, 3]).firings(1);
     let system = following(contested(system, &[&[0], &[2, 3]]), &[&[], &[], &[0], &[0]]);
@@ -218,7 +217,7 @@ fn steps_down(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
     })
 }
 
-/// Another leader comes in between.
+/// The leader changes during the membership change.
 fn between(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
     let goes_on = |state: &Known| {
         let began = state.durable.log.get(2).is_some_and(|entry| entry.term == 1);
@@ -231,8 +230,8 @@ fn between(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
         .processes(move |p| p.states().any(|(_, state)| goes_on(state)))
 }
 
-/// Of four voters two lead in turn, and each removes the other, or one of the rest: the first leads again after that.
-/// None waits until an entry of its own term is committed, and none is: each hears of one other server, and that is no
+/// Two of four voters lead in turn, and each starts to remove a server; then the first leads again. Neither waits for
+/// an entry of its own term to commit, and none commits: each leader reaches only one other server, which is not a
 /// majority.
 fn changes_of_two_leaders(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = asking(asking(keeping(servers, is_read), 0, &[0, 2, 3]), 1, &[0, 1, 2]);
@@ -247,7 +246,7 @@ fn changes_of_two_leaders(servers: Vec<Server>) -> System<Server, Outcomes> {
     })
 }
 
-/// Time passes in step. The leader is to be removed, and may stop meanwhile.
+/// Synchronous. The leader is being removed, and may crash during the change.
 fn a_change_ends(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = asking(keeping(servers, is_read), 0, &[1, 2]).crash_stop(Faults::at_most(1).among([0]));
     ending(in_step(system))
@@ -260,9 +259,9 @@ fn a_change_ends(servers: Vec<Server>) -> System<Server, Outcomes> {
         .history(is_done)
 }
 
-/// Time passes in step. The leader is asked for a third voter, but then for the two that there are; for the middle of a
-/// change; and that the other only learns, during which it is asked for two voters again. The other is asked for that
-/// change, too.
+/// Synchronous. The leader is asked to add a third voter, to return to the current two, to adopt a joint configuration,
+/// to demote the other voter and, during that change, to have two voters again. The follower receives the demotion
+/// request too.
 fn changes_refused(servers: Vec<Server>) -> System<Server, Outcomes> {
     let only = |id: usize| [Id::from(id)].into_iter().collect::<ProcessSet>();
     let one = Configuration::with_learners(only(0), only(1)).expect("the learner does not vote");
@@ -287,14 +286,14 @@ fn changes_refused(servers: Vec<Server>) -> System<Server, Outcomes> {
         .history(move |Outcomes { told, .. }| told.values().eq(&outcomes))
 }
 
-/// Two careful servers, whose leader gives one sign of life before it looks around.
+/// Returns two servers with CheckQuorum, whose leader sends one heartbeat before each quorum check.
 fn two_of_which_one_is_removed() -> Vec<Server> {
     let servers = careful(first_leads(members(2, &[0, 1])));
     servers.into_iter().map(|server| server.heartbeat_interval(6 * DELAY)).collect()
 }
 
-/// Figure 4.6 of Ongaro's dissertation. Time passes in step. Of two servers the leader is to be removed, and steps down
-/// when it hears nothing, perhaps before the other has heard of that: then nobody but the one that is removed can win
+/// Figure 4.6 of Ongaro's dissertation, in a synchronous system. The leader of two servers is being removed, and steps
+/// down when it gets no responses, perhaps before the other learns of the change. Then only the removed server can win
 /// an election.
 fn a_removed_leader_is_needed(servers: Vec<Server>) -> System<Server, Outcomes> {
     let leads = |p: Processes<'_, Server>| p.states().any(|(_, state)| state.is_leader());
@@ -311,8 +310,7 @@ fn a_removed_leader_is_needed(servers: Vec<Server>) -> System<Server, Outcomes> 
         })
 }
 
-/// Who is to vote catches up first. One that has stopped never does, and the change waits for it, or for another
-/// change.
+/// A new voter must catch up first. A crashed one never does, so the change waits for it or for another change.
 fn a_newcomer_stops() -> System<Server, Outcomes> {
     let system = asking(keeping(first_leads(members(2, &[0])), is_read), 0, &[0, 1]);
     ending(in_step(system.crash_stop(Faults::at_most(1).among([1]))))

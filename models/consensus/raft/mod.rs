@@ -105,7 +105,7 @@ pub type Server = Raft<Journal>;
 /// The state of a server.
 pub type Known = StateOf<Journal>;
 
-/// Who stands in which term, counted from 1; nobody does after the last.
+/// The servers that may campaign in each term, starting with term 1. None may campaign in later terms.
 type Standing = &'static [&'static [usize]];
 
 const FIRST: Standing = &[&[0]];
@@ -308,13 +308,13 @@ pub fn systems() -> Vec<Case> {
     groups.into_iter().flatten().collect()
 }
 
-/// Servers that send two entries at a time, in one message after the other.
+/// Returns servers that send two entries per message, one message at a time.
 fn servers(count: usize) -> Vec<Server> {
     let configuration = Configuration::new(ProcessSet::all(count)).expect("there are voters");
     vec![Raft::new(configuration, Journal::default()).max_message_entries(2).max_inflight_messages(1); count]
 }
 
-/// On any network, these servers stand in these terms, and all of what Raft promises always is claimed.
+/// Allows every network fault, restricts each term's candidates to `standing`, and adds all safety properties.
 fn contested<H: Data>(system: System<Server, H>, standing: Standing) -> System<Server, H> {
     let stands = move |id: Id, state: &Known| {
         let next = usize::try_from(state.term()).ok().and_then(|term| standing.get(term));
@@ -329,7 +329,7 @@ fn contested<H: Data>(system: System<Server, H>, standing: Standing) -> System<S
     invariants::backed_by_messages(properties::safe(properties::elects(system)))
 }
 
-/// Elections, and nothing that comes of them.
+/// Elections only: the search is pruned when a server hears from a leader.
 fn alone(servers: Vec<Server>, standing: Standing) -> System<Server> {
     properties::safe_without_a_commit(contested(System::new(servers), standing))
         .explore_while("no server hears from a leader")
@@ -341,7 +341,7 @@ fn without_earlier_terms<H: Data>(system: System<Server, H>) -> System<Server, H
     system.dead_messages(|state, sent| sent.message.term < state.term()).hide_dead_messages()
 }
 
-/// A server is asked for commands, each at any time; without a leader it refuses.
+/// A server receives commands at arbitrary times. It refuses them while it has no leader.
 fn proposing<const N: usize>(
     system: System<Server, Answers>,
     server: usize,
@@ -351,14 +351,14 @@ fn proposing<const N: usize>(
     system.script(server, Script::at_any_time(commands.map(propose)))
 }
 
-/// By hand. An election takes one step, with the entry that begins the term; so does a proposal.
+/// Derived by hand. An election takes one step, including the term's no-op entry; so does a proposal.
 ///
-/// - Nothing crashes: before all; refused; elected; elected and applied; refused and elected: 5.
-/// - It is down: crashed in one of these five, or in the request after the save, untold: 6. (In any other step it is
-///   down as if it had crashed before or after it.)
-/// - It is up again, with an empty log: 5, as above. With the entry of the first term: before, refused, elected for the
-///   second term, applied then, and refused and elected: 5. With the command, and told of it or not: before and after
-///   the election: 4.
+/// - No crash: initial; refused; elected; elected and applied; refused and elected: 5.
+/// - Down: crashed in one of these five states, or during the request, after the save but before the response: 6. (A
+///   crash during any other step equals one before or after it.)
+/// - Restarted with an empty log: 5, as above. With the entry of the first term: initial, refused, elected for the
+///   second term, applied in it, and refused and elected: 5. With the command, reported or not, before and after the
+///   election: 4.
 const ONE_SERVER: u64 = 5 + 6 + (5 + 5 + 4);
 
 fn one_server(servers: Vec<Server>) -> System<Server, Answers> {
@@ -414,7 +414,7 @@ fn without_retransmission<H: Data>(system: System<Server, H>) -> System<Server, 
         .processes(|p| p.iter().all(|(_, process)| process.fired.keys().all(|timer| *timer == Timer::Election)))
 }
 
-/// Each server hears as leaders of these alone, besides itself.
+/// Lets server `i` follow only itself and the servers in `leaders[i]`.
 fn following<H: Data>(system: System<Server, H>, leaders: &'static [&'static [usize]]) -> System<Server, H> {
     let may_follow = |id: Id, leader: Id| id == leader || leaders[usize::from(id)].contains(&leader.into());
     system
@@ -422,7 +422,7 @@ fn following<H: Data>(system: System<Server, H>, leaders: &'static [&'static [us
         .processes(move |p| p.states().all(|(id, state)| state.leader.is_none_or(|leader| may_follow(id, leader))))
 }
 
-/// The others decide which of the first two servers leads: these do not say of one another that they would vote for it.
+/// The first two servers grant no pre-votes, so the others decide which of them leads.
 fn decided_by_others<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.explore_while("others decide between the first two").messages(|messages| {
         let would_vote =
@@ -472,7 +472,7 @@ fn succession_in_three_terms(servers: Vec<Server>) -> System<Server, Answers> {
     without_earlier_terms(succeeding(servers, [1], EACH_ONCE))
 }
 
-/// Each server hears as a leader of the one before it alone.
+/// Each server follows only its predecessor.
 fn succession_in_three_terms_with_a_crash() -> System<Server, Answers> {
     let system = succeeding(servers(3), [1], EACH_ONCE).crash_recovery(1);
     following(properties::recoveries(system), &[&[2], &[0], &[1]])

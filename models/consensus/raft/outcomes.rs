@@ -12,7 +12,7 @@ use synod::system::{Observation, System};
 pub struct Outcomes {
     /// The response to each request, by request number.
     pub told: BTreeMap<u64, Indication<usize>>,
-    /// What they wait for.
+    /// The pending requests.
     asked: Asked,
 }
 

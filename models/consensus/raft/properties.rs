@@ -45,7 +45,7 @@ pub fn safe_without_a_commit<H: Data>(system: System<Server, H>) -> System<Serve
         .fold(system, |system, (name, holds)| system.without_property(name).always(name).processes(holds))
 }
 
-/// A claim about processes, and its name.
+/// A named predicate on the processes.
 type Named = (&'static str, fn(Processes<'_, Server>) -> bool);
 
 fn of_what_is_committed() -> [Named; 3] {
@@ -88,7 +88,7 @@ fn has_one_leader_per_term<H>(view: View<'_, Server, H>) -> bool {
     is_function(&leaders)
 }
 
-/// A server has voted as it has stored and as it has told others. A candidate votes for itself.
+/// Counts both stored votes and votes in messages. A candidate votes for itself.
 fn has_one_vote_per_term<H>(view: View<'_, Server, H>) -> bool {
     let mut votes = Vec::with_capacity(16);
     for (id, durable) in view.processes.stored() {
@@ -106,7 +106,7 @@ fn has_one_vote_per_term<H>(view: View<'_, Server, H>) -> bool {
     is_function(&votes)
 }
 
-/// What a leader has sent in its term is still in its log, where it was, unless a snapshot stands for it.
+/// Every entry that a leader has sent in its term is still at the same index of its log, unless a snapshot covers it.
 fn leaders_append_only<H>(view: View<'_, Server, H>) -> bool {
     view.messages.iter().all(|envelope| {
         let Body::AppendEntries { previous, entries, .. } = &envelope.message.body else { return true };
@@ -133,8 +133,8 @@ fn last_same_term<T>(one: &Log<T>, other: &Log<T>) -> u64 {
     both.rev().find(|index| one.term_at(*index) == other.term_at(*index)).unwrap_or(0)
 }
 
-/// Whether two logs have an entry at `index` and the same ones up to there. What one of them has forgotten is not
-/// compared; but that one does not have it which ends before.
+/// Returns `true` if both logs reach `index` and agree up to there. Compacted entries are not compared, but a log that
+/// ends before `index` fails.
 pub fn both_have<T: PartialEq>(one: &Log<T>, other: &Log<T>, index: u64) -> bool {
     let (base, longer) = if one.base().index < other.base().index { (other.base(), one) } else { (one.base(), other) };
     let agree = || longer.position_at(base.index) == Some(base) && one.agrees_up_to(other) >= index;
@@ -149,8 +149,8 @@ pub fn is_quorum(configuration: Configuration, servers: ProcessSet) -> bool {
     has_majority(configuration.left().voters()) && (old.is_empty() || has_majority(old))
 }
 
-/// What somebody knows to be committed a quorum has stored, of the configuration that is in force there. If that is a
-/// joint one, the new voters are enough as soon as it is committed itself: whoever is elected from then on needs a
+/// Every entry that a server knows to be committed is stored on a quorum of the configuration in force at its index.
+/// For a joint configuration, the new voters suffice once it is committed itself, because every later leader needs a
 /// majority of them.
 fn committed_is_on_a_majority(processes: Processes<'_, Server>) -> bool {
     processes.states().all(|(_, knowing)| {
@@ -178,7 +178,7 @@ fn in_force_since(durable: &DurableOf<Journal>, configuration: Configuration) ->
     named.map(|(index, _)| index).into_iter().chain(covered).min()
 }
 
-/// What somebody knows to be committed is in the log of whoever leads that term or a later one.
+/// Every entry that a server knows to be committed is in the log of each leader of that term or a later one.
 fn leaders_are_complete(processes: Processes<'_, Server>) -> bool {
     let leaders = || processes.states().filter(|(_, state)| state.is_leader());
     processes.states().all(|(_, knowing)| {
@@ -187,8 +187,8 @@ fn leaders_are_complete(processes: Processes<'_, Server>) -> bool {
     })
 }
 
-/// Two servers have applied the same entries, as far as both have: the commands of one begin with those of the other,
-/// and equally many entries have left the same.
+/// Servers apply the same entries: one's commands are a prefix of the other's, and equally many applied entries yield
+/// equal state.
 fn machines_agree(processes: Processes<'_, Server>) -> bool {
     let is_cleared = |state: &Known| state.machine.0.first() == Some(&CLEAR);
     processes.states().all(|(_, one)| {
@@ -201,7 +201,7 @@ fn machines_agree(processes: Processes<'_, Server>) -> bool {
     })
 }
 
-/// All that the entries which a server has applied have changed.
+/// Returns all state that applied entries can change.
 fn left_by_entries(state: &Known) -> (&Journal, &Clients<usize>, &Sessions, Configuration) {
     (&state.machine, &state.clients, &state.applied, state.configurations.at(state.commit))
 }
@@ -317,7 +317,7 @@ pub fn forwarding(system: System<Server, Answers>) -> System<Server, Answers> {
 /// Asserts that the commands of process 1 are applied in the order proposed. Both stay pending there until it receives
 /// their responses.
 pub fn in_order(system: System<Server, Answers>) -> System<Server, Answers> {
-    /// Two commands that wait, one right after the other; the second is applied somewhere, and the first too or not.
+    /// Whether a server applied the second of two consecutive pending commands, and `is_so(first is applied)` holds.
     fn any_applied(p: Processes<'_, Server>, is_so: impl Fn(bool) -> bool) -> bool {
         let proposer = p.get(Id::from(1)).state();
         let waiting = proposer.into_iter().flat_map(|state| state.proposals.from(0));

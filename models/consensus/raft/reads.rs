@@ -39,7 +39,7 @@ pub(super) fn read(number: u64) -> Request<u8> {
     Request::Read { number, query: 1 }
 }
 
-/// Each read after the answer to the one before.
+/// Each read waits for the response to the previous one.
 pub(super) fn one_after_the_other<const N: usize>(reads: [Request<u8>; N]) -> Script<Request<u8>, Indication<usize>> {
     Script::in_turn(reads, |request, indication: &Indication<usize>| {
         let Request::Read { number, .. } = request else { return false };
@@ -47,7 +47,7 @@ pub(super) fn one_after_the_other<const N: usize>(reads: [Request<u8>; N]) -> Sc
     })
 }
 
-/// The leader is asked for two reads, the second of which may come during the round for the first.
+/// The leader receives two reads. The second may arrive during the round for the first.
 fn reads() -> System<Server, Judged> {
     let system = contested(judged(servers(3)), FIRST).script(0, Script::at_any_time([read(2), read(3)])).firings(1);
     system
@@ -77,8 +77,7 @@ fn both_answers(system: System<Server, Judged>) -> System<Server, Judged> {
         .history(|judged: &Judged| judged.read.get(&2) == Some(&2))
 }
 
-/// A leader is asked for two reads, one after the other, while another, of which it hears nothing, may have committed a
-/// command.
+/// A leader receives two reads in sequence, unaware of a successor that may have committed a command.
 fn reads_of_a_deposed_leader(servers: Vec<Server>) -> System<Server, Judged> {
     decided_by_others(following(contested(judged(servers), IN_TURN), &[&[], &[0], &[1]]))
         .explore_while("the first server hears nothing of the second term")
@@ -100,7 +99,7 @@ fn reads_of_a_deposed_leader(servers: Vec<Server>) -> System<Server, Judged> {
         })
 }
 
-/// A leader is asked for a read before it knows what the one before it has committed, which has crashed.
+/// A leader receives a read before it knows what its crashed predecessor committed.
 fn reads_of_the_next_leader(servers: Vec<Server>) -> System<Server, Judged> {
     let system = contested(judged(servers), IN_TURN)
         .script(0, Script::at_any_time([propose()]))

@@ -8,7 +8,7 @@ use synod::consensus::raft::{Indication, Operation, Payload, Proposal, Refusal, 
 use synod::stateright::actor::Id;
 use synod::system::{Network, Script, System, View};
 
-/// The session, if its entry is the first after that which begins the term.
+/// The session ID, if its entry directly follows the term's no-op entry.
 const SESSION: u64 = 2;
 /// The requests of the client.
 const OPEN: u64 = 1;
@@ -32,7 +32,7 @@ fn once(number: u64) -> Request<u8> {
     Request::ProposeOnce { number, session: SESSION, serial: 1, command: 1 }
 }
 
-/// Each request of the client after the answer to the one before.
+/// Each request of the client waits for the response to the previous one.
 fn in_turn<const N: usize>(requests: [Request<u8>; N]) -> Script<Request<u8>, Indication<usize>> {
     Script::in_turn(requests, |request, indication: &Indication<usize>| {
         let (Request::Open { number } | Request::ProposeOnce { number, .. }) = request else { return false };
@@ -40,7 +40,7 @@ fn in_turn<const N: usize>(requests: [Request<u8>; N]) -> Script<Request<u8>, In
     })
 }
 
-/// A follower is asked to open a session and for a command there, the leader for the same command.
+/// The client opens a session and sends a command at a follower, and sends the same command to the leader.
 fn asked_of_two(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = contested(keeping(servers, is_read), FIRST)
         .script(1, in_turn([Request::Open { number: OPEN }, once(ONCE)]))
@@ -48,7 +48,7 @@ fn asked_of_two(servers: Vec<Server>) -> System<Server, Outcomes> {
     applied_once(system)
 }
 
-/// The leader forgets what a snapshot stands for, and so that is all that the other may hear of the command.
+/// The leader compacts its log, so the other server may learn of the command only from a snapshot.
 fn sessions_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
     asked_of_two(servers).firings(1).sometimes("a snapshot supplies a pending command's result").everything(
         |view: View<'_, Server, Outcomes>| {
@@ -59,7 +59,7 @@ fn sessions_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
     )
 }
 
-/// The same, where all that was applied stands in the log.
+/// Like [`sessions_by_a_snapshot`], without log compaction.
 fn sessions(servers: Vec<Server>) -> System<Server, Outcomes> {
     asked_of_two(servers)
         .firings(2)
@@ -69,7 +69,7 @@ fn sessions(servers: Vec<Server>) -> System<Server, Outcomes> {
         .history(|outcomes: &Outcomes| outcomes.any(|outcome| matches!(outcome, Indication::Refused { .. })))
 }
 
-/// The same, where the server that the client has asked first may crash.
+/// Like [`sessions`], but the server that the client contacts first may crash.
 fn sessions_with_a_crash() -> System<Server, Outcomes> {
     let system = properties::recoveries(sessions(servers(2)).crash_recovery(1));
     system.sometimes("a second server answers a retry after the first crashes").everything(
@@ -82,12 +82,12 @@ fn sessions_with_a_crash() -> System<Server, Outcomes> {
     )
 }
 
-/// A server alone, which takes a snapshot when it has applied the client's command.
+/// Returns a single server that takes a snapshot once it has applied the client's command.
 fn compacting() -> Vec<Server> {
     servers(1).into_iter().map(|server| server.snapshots(3, 0)).collect()
 }
 
-/// The client asks again, perhaps after the server has recovered with a snapshot.
+/// The client retries, perhaps after the server has recovered from a snapshot.
 fn sessions_in_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = contested(keeping(servers, is_read), &[&[0], &[0]])
         .script(0, in_turn([Request::Open { number: OPEN }, once(ONCE), once(AGAIN)]))
@@ -125,7 +125,7 @@ fn applied_once(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
         .history(|outcomes: &Outcomes| applied(outcomes).count() == 2)
 }
 
-/// What the client was told of its command, and that its session is not open.
+/// Selects the results of the client's command, and refusals for lack of a session.
 fn is_read(indication: &Indication<usize>) -> bool {
     matches!(indication, Indication::Applied { .. } | Indication::Refused { reason: Refusal::NoSession, .. })
 }

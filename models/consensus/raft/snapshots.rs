@@ -19,7 +19,7 @@ systems! {
     background_snapshot: verified(44_358, snapshots_ahead());
 }
 
-/// Three servers, the first of which takes a snapshot when it has applied so many entries.
+/// Returns three servers, the first of which takes a snapshot after the given number of applied entries.
 fn compacting(after: u64) -> Vec<Server> {
     let mut servers = servers(3);
     servers[0] = servers[0].clone().snapshots(after, 0);
@@ -52,7 +52,7 @@ fn snapshots_with_a_crash() -> System<Server, Answers> {
         .processes(move |p| p.states().any(|(id, state)| is_follower(id) && recovered(state)))
 }
 
-/// The snapshot is of two commands, each of which is a part.
+/// The snapshot has two commands, one per part.
 fn snapshots_in_parts() -> System<Server, Answers> {
     snapshots(compacting(3), [1, 2])
         .firings(1)
@@ -67,7 +67,7 @@ fn snapshots_one_after_another(servers: Vec<Server>) -> System<Server, Answers> 
         .processes(|p| p.states().any(|(id, state)| is_follower(id) && state.durable.log.base().index == 2))
 }
 
-/// The second snapshot is taken of two entries, and counts when the third is applied.
+/// The second snapshot covers two entries, and takes effect when the third is applied.
 fn snapshots_ahead() -> System<Server, Answers> {
     let mut servers = compacting(1);
     servers[0] = servers[0].clone().snapshots_ahead(1);

@@ -152,7 +152,7 @@ fn patient(system: System<Server>, timeouts: &'static [u8]) -> System<Server> {
         })
 }
 
-/// Servers that begin with this configuration.
+/// Creates a conformance check for servers that start in this configuration.
 fn in_the_words_of(config: &'static str, initial: Configuration, system: System<Server>) -> Conformance {
     with_readers(config, initial, ProcessSet::new(), system)
 }
@@ -170,8 +170,8 @@ fn with_readers(
         .between(move |transition| between::states(transition, &same, None))
 }
 
-/// Three servers, some of which take a snapshot whenever they have applied something, and keep nothing for which it
-/// stands.
+/// Returns three servers, some of which take a snapshot after every applied entry and discard all entries that it
+/// covers.
 fn compacting(
     config: &'static str,
     initial: Configuration,
@@ -197,7 +197,7 @@ pub fn replicating(servers: Vec<Server>, requests: &[Vec<Request<u8>>], crashes:
     larger(conformance, voters, &timeouts, crashes).constant("Script", words::requests(requests))
 }
 
-/// With more servers than in the configuration of TLC, more election timeouts, and more crashes.
+/// Uses more servers, election timeouts and crashes than the TLC configuration.
 fn larger(conformance: Conformance, initial: Configuration, timeouts: &[u8], crashes: u8) -> Conformance {
     conformance
         .constant("N", number(timeouts.len()))

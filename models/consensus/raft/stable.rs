@@ -22,7 +22,7 @@ systems! {
     leader_transfer_target_crashes: verified(90_993, handed_over_or_not(in_turn(servers(3))));
 }
 
-/// The third server may miss whatever it is sent, and what it sends may get lost, as often as it likes.
+/// Any number of messages to and from the third server may be lost.
 fn one_is_cut_off(servers: Vec<Server>) -> System<Server, Answers> {
     let deaf = Faults::unlimited().among([2]);
     in_step(proposing(answered(servers), 1, [1]).omission(deaf))
@@ -37,8 +37,8 @@ fn one_is_cut_off(servers: Vec<Server>) -> System<Server, Answers> {
         })
 }
 
-/// Both servers are asked for two reads, the second perhaps for a command in place of one. It misses one message, or
-/// sends one in vain.
+/// Both servers receive two reads; the second may receive a command in place of one. One message to or from the second
+/// server may be lost.
 fn one_message_is_lost(servers: Vec<Server>) -> System<Server, Answers> {
     let command = Request::Propose { number: 1, command: 1 };
     let system = answered(servers)
@@ -50,7 +50,7 @@ fn one_message_is_lost(servers: Vec<Server>) -> System<Server, Answers> {
         .processes(|p| p.states().any(|(_, state)| state.reads.len() == 2))
 }
 
-/// Another is asked for a command or for a read, and the leader may stop.
+/// A follower receives a command or a read, and the leader may crash.
 fn asked_before_an_election(servers: Vec<Server>) -> System<Server, Answers> {
     let requests = [read(2), Request::Propose { number: 1, command: 1 }];
     let system = answered(servers).script(1, Script::choosing([requests]));
@@ -62,7 +62,7 @@ fn asked_before_an_election(servers: Vec<Server>) -> System<Server, Answers> {
         .processes(move |p| p.states().any(|(_, state)| campaigns(state) && !state.reads.is_empty()))
 }
 
-/// The leader is to hand over to one that may stop, and is asked for a command.
+/// The leader receives a command, and a request to transfer leadership to a server that may crash.
 fn handed_over_or_not(servers: Vec<Server>) -> System<Server, Answers> {
     let requests = [Request::Transfer { number: 9, to: Id::from(1) }, Request::Propose { number: 1, command: 1 }];
     let system = answered(servers).script(0, Script::at_any_time(requests));

@@ -19,34 +19,33 @@ use synod::runtime::simulation::{Conditions, Judging, Partitions, Simulation};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Processes, System};
 
-/// How many servers there are, of which any may vote eventually.
+/// The number of servers. Any of them may become a voter.
 const SERVERS: usize = 5;
-/// How many commands each process proposes.
+/// The number of commands that each process proposes.
 const OWN: u64 = 40;
-/// The sessions are the entries of the log with these indices, if clients have opened any there.
+/// The log indexes that serve as session IDs, if clients have opened sessions there.
 const SESSIONS: Range<u64> = 2..7;
-/// How many commands there are in a session.
+/// The number of commands per session.
 const SERIALS: u64 = 10;
-/// How many requests of each process are to open a session, before all others: so that the first entries of the log are
-/// such.
+/// The number of initial requests of each process that open a session, so that the log begins with such entries.
 const OPENING: u64 = 12;
-/// Numbers of requests tell which command they are for: it is the quotient by this.
+/// A request number divided by this gives the request's command.
 const COMMAND: u64 = 1_000_000;
 
 /// The responses that applications have received, reduced to what is needed to check them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Told {
-    /// How many commands the machine has, as far as anybody was told.
+    /// The highest number of applied commands that any response has reported.
     applied: usize,
-    /// Of each request that waits: by process and number, how many were applied when it was made.
+    /// For each pending request, by process and number, the value of `applied` when it was made.
     waiting: BTreeMap<(Id, u64), usize>,
-    /// Which command is the first, the second and so on, as far as anybody was told.
+    /// The command at each position, according to the responses.
     order: BTreeMap<usize, u8>,
-    /// The place of the last command of its own that each process was told of.
+    /// The position of each process's last acknowledged command.
     last: BTreeMap<Id, usize>,
-    /// What was not right.
+    /// The violation, if any.
     wrong: Option<&'static str>,
-    /// How many requests were answered.
+    /// The number of responses.
     answers: usize,
 }
 
@@ -66,13 +65,13 @@ impl Told {
                     Indication::Applied { number, output, .. } => {
                         self.hear_of((number / COMMAND) as u8, *output, *process, before)
                     }
-                    // The machine says how many it would have.
+                    // The output is the count that the machine would have after one more command.
                     Indication::Answered { output, .. } if *output <= before => self.object("a read is out of date"),
                     Indication::Answered { output, .. } => self.applied = self.applied.max(output - 1),
                     _ => {}
                 }
             }
-            // What it was asked for, nobody hears of any more.
+            // The pending requests of a crashed process never get a response.
             Observation::Crash { process } => {
                 self.waiting.retain(|(other, _), _| other != process);
                 self.last.remove(process);
@@ -81,7 +80,7 @@ impl Told {
         }
     }
 
-    /// A command stands at this place.
+    /// Records that `command` was applied at position `place`.
     fn hear_of(&mut self, command: u8, place: usize, process: Id, before: usize) {
         if self.order.insert(place, command).is_some_and(|other| other != command) {
             self.object("two commands are at one place");
@@ -102,12 +101,12 @@ impl Told {
     }
 }
 
-/// Whether one process alone asks for it.
+/// Returns `true` if only one process proposes the command.
 fn is_own(command: u8) -> bool {
     u64::from(command) < OWN * SERVERS as u64
 }
 
-/// What a process is asked for, the `count`-th time.
+/// Returns request number `count` of a process.
 fn request(process: Id, count: u64) -> Request<u8> {
     let mut random = Random::new(count * SERVERS as u64 + usize::from(process) as u64);
     let mut below = |bound: u64| random.below(bound as usize) as u64;
@@ -120,7 +119,7 @@ fn request(process: Id, count: u64) -> Request<u8> {
         }
         2 | 6 => {
             let session = SESSIONS.start + below(SESSIONS.end - SESSIONS.start);
-            // All clients of a session get on about as quickly.
+            // All clients of a session advance at about the same rate.
             let serial = (count_since / 16).min(SERIALS - 1);
             let command = (OWN * SERVERS as u64 + (session - SESSIONS.start) * SERIALS + serial) as u8;
             Request::ProposeOnce { number: of(command), session, serial: serial + 1, command }
@@ -131,8 +130,8 @@ fn request(process: Id, count: u64) -> Request<u8> {
     }
 }
 
-/// Voters, so many that one of them can fail (one alone would soon be left, whom nobody contradicts), and perhaps one
-/// who learns.
+/// Picks enough voters to tolerate one crash, and perhaps a learner. (Otherwise a sole voter would soon remain, and no
+/// server could conflict with it.)
 fn any_configuration(random: &mut Random) -> Configuration {
     let mut all: Vec<Id> = (0..SERVERS).map(Id::from).collect();
     random.shuffle(&mut all);
@@ -146,12 +145,12 @@ fn servers() -> Vec<Server> {
     let servers = members(SERVERS, &[0, 1, 2])
         .into_iter()
         .map(|server| server.max_inflight_messages(2).max_pending_requests(64).snapshots(5, 2));
-    // Those that look for a quorum notice that they are alone; the others lead on, and must not believe it.
+    // Isolated leaders step down with CheckQuorum. The others keep leading, and must not rely on it.
     servers.enumerate().map(|(id, server)| if id % 2 == 0 { server } else { server.check_quorum() }).collect()
 }
 
-/// Cuts and crashes last as long as an election takes, and longer, so that leaders are deposed without knowing it.
-/// Between crashes there is time for something to be done: a leader has hundreds of batches in a second.
+/// Partitions and crashes last as long as an election or longer, so leaders are deposed without knowing it. There is
+/// time for progress between crashes: a leader handles hundreds of batches per second.
 fn conditions() -> Conditions {
     let milliseconds = |range: Range<u64>| Duration::from_millis(range.start)..Duration::from_millis(range.end);
     let partitions = Partitions { after: milliseconds(100..1500), lasts: milliseconds(50..3000), one_way: 0.3 };
@@ -174,7 +173,7 @@ pub fn storm() -> Simulation<Server, Told> {
     simulation.requests(|process, count| Some(request(process, count)))
 }
 
-/// That it is a storm, and that servers live in it.
+/// Requires that the simulation exercises faults and features, and that the servers still make progress.
 fn happening(system: System<Server, Told>) -> System<Server, Told> {
     let somebody =
         |is_so: fn(&Known) -> bool| move |p: Processes<'_, Server>| p.states().any(|(_, state)| is_so(state));

@@ -19,7 +19,7 @@ systems! {
     rejected_leader_transfers: verified(16_008, transfers_refused(two_and_a_learner()));
 }
 
-/// The only server that stands by itself hands over to another.
+/// The only server that campaigns on its own transfers leadership to another.
 fn transferring(servers: Vec<Server>, requests: &[Request<u8>]) -> System<Server, Answers> {
     let requests = [Request::Transfer { number: 9, to: Id::from(1) }].into_iter().chain(requests.iter().cloned());
     let system = answered(servers).script(0, Script::at_any_time(requests));
@@ -27,7 +27,7 @@ fn transferring(servers: Vec<Server>, requests: &[Request<u8>]) -> System<Server
         .always("a reported transfer's target was elected")
         .given(history(|answers: &Answers| answers.transferred))
         .messages(|messages| {
-            // What a leader has said stays in flight.
+            // A leader's messages stay in the network.
             let mut said = messages.iter().filter(|envelope| envelope.from == Id::from(1));
             said.any(|envelope| matches!(envelope.message.body, Body::AppendEntries { .. }))
         })
@@ -39,7 +39,7 @@ fn transfer(servers: Vec<Server>) -> System<Server, Answers> {
     transferring(servers, &[])
 }
 
-/// What is proposed meanwhile waits, and is applied by whoever leads.
+/// A command proposed during the transfer waits, and is applied by the server that leads afterwards.
 fn transfer_with_a_command() -> System<Server, Answers> {
     let system = transferring(servers(3), &[Request::Propose { number: 1, command: 1 }]).firings(1);
     properties::answers(without_earlier_terms(system)).sometimes("a command waits for the next leader").processes(|p| {
@@ -56,8 +56,8 @@ fn two_and_a_learner() -> Vec<Server> {
     in_turn(vec![Raft::new(configuration, Journal::default()).max_message_entries(2).max_inflight_messages(1); 3])
 }
 
-/// Time passes in step. The leader is to hand over to the learner, to itself, and twice to the other voter, who is
-/// asked to lead too.
+/// Synchronous. The leader is asked to transfer leadership to the learner, to itself, and twice to the other voter,
+/// which receives a transfer request too.
 fn transfers_refused(servers: Vec<Server>) -> System<Server, Outcomes> {
     let transfer = |(number, to): (u64, usize)| Request::Transfer { number, to: Id::from(to) };
     let refused = |reason| {

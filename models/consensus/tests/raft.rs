@@ -1,4 +1,4 @@
-//! Raft as a whole: every feature is switched on in some system, and seen at work there; and all of them at once.
+//! Tests Raft as a whole: some system enables and exercises each feature, and a simulation combines them all.
 
 use synod::system::Kind;
 use synod_models_consensus::raft;
@@ -14,7 +14,7 @@ fn every_feature_is_seen() {
     }
 }
 
-/// How many events there are, unless `SYNOD_EVENTS` says otherwise.
+/// The number of simulated events, unless `SYNOD_EVENTS` overrides it.
 const EVENTS: u64 = 300_000;
 
 /// The seed is printed: `SYNOD_SEED` sets it.

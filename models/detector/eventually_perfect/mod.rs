@@ -50,7 +50,7 @@ systems! {
     recovers: verified(3_600, recovers());
 }
 
-/// Messages take any time up to some moment. Of the equal questions of all rounds so far, one is in flight.
+/// Delays are unbounded until some point in time. The pings of all rounds are equal, so one copy is kept in flight.
 fn partially_synchronous() -> System<EventuallyPerfect, Suspicions> {
     checked(group(2, 3), 3).timing(Timing::PartialTicks { unit: DELAY }).network(Network::unordered().copies(1))
 }

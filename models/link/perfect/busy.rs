@@ -86,12 +86,12 @@ pub fn busy() -> System<Busy, ()> {
         })
 }
 
-/// How many messages process 0 has sent.
+/// Returns the number of messages that process 0 has sent.
 fn sent(processes: Processes<'_, Busy>) -> Payload {
     processes.get(Id::from(0)).state().map_or(0, |state| state.layer)
 }
 
-/// How many of them process 1 has received without a gap.
+/// Returns the number of messages that process 1 has received without a gap.
 fn received(processes: Processes<'_, Busy>) -> u64 {
     let state = processes.get(Id::from(1)).state();
     state.and_then(|state| state.below.incoming.get(&Id::from(0))).map_or(0, |incoming| incoming.received.first_gap())

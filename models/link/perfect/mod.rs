@@ -47,19 +47,19 @@ const DUPLICATING: u64 = 1 + 1 + 4 + 7;
 /// The states of [`fair_loss`]: not sent; then not delivered; delivered; acknowledged. What was in flight stays there.
 const FAIR_LOSS: u64 = 1 + 3;
 
-/// The states of one direction of [`any_network`]; what happens in the other is independent.
+/// The state count of one direction of [`any_network`]; the other direction is independent.
 ///
 /// - Neither message is sent: 1. One is, and is undelivered, delivered or acknowledged: 3.
-/// - The second is sent after the first was acknowledged, which it says: 3.
-/// - Or before: 3·3. And when the first has been acknowledged, the second may have been sent again meanwhile, saying
-///   so: 3.
+/// - The second is sent after the first was acknowledged, and carries that fact: 3.
+/// - Or it is sent before: 3·3. Once the first is acknowledged, the second may have been retransmitted with that
+///   fact: 3.
 const TWO_MESSAGES: u64 = 1 + 3 + 3 + (3 * 3 + 3);
 
-/// The states of the system `continuous_sender`.
+/// The state count of `continuous_sender`.
 ///
-/// - Nothing was lost: each of four messages is in flight, then its acknowledgement, then neither; and the timer of the
-///   last has run out: 13.
-/// - One of these eight was lost, and others are sent while it is made up for: 73, which is nine for each.
+/// - No loss: each of four messages is in flight, then its acknowledgment, then neither; and the last timer has
+///   fired: 13.
+/// - One of these eight is lost, and others are sent while it is retransmitted: 73, about nine for each.
 const BUSY: u64 = (4 * 3 + 1) + 73;
 
 systems! {
@@ -132,12 +132,12 @@ fn pair(window: u64) -> [Links; 2] {
     [links(window), links(window)]
 }
 
-/// What perfect links guarantee.
+/// Builds a system with the guarantees of perfect links.
 fn guarantees(actors: impl IntoIterator<Item = Links>, window: u64) -> System<Links, Traffic> {
     properties::invariants(properties::rest(super::reliable_delivery(super::system(actors))), window)
 }
 
-/// What is sent again while it is in flight makes no further copy.
+/// A retransmission adds no copy while the message is still in flight.
 fn finite(network: Network) -> Network {
     network.copies(1)
 }
@@ -251,7 +251,7 @@ pub fn stops(actors: Vec<Links>) -> System<Links, Traffic> {
     happens::in_vain(link::everything_arrives(link::stops(system), 3))
 }
 
-/// Where processes recover, and recovery is fair.
+/// Returns a system in which crashed processes eventually recover.
 fn recovering(actors: impl IntoIterator<Item = Links>, window: u64, crashes: Faults) -> System<Links, Traffic> {
     let system = guarantees(actors, window).network(any_links()).crash_recovery(crashes).fair_recovery();
     link::recoveries(system)
@@ -290,26 +290,26 @@ fn partition(actors: [Links; 2]) -> System<Links, Traffic> {
     link::cuts(sending(sending(system, 0, [(1, 1)]), 1, [(0, 2)]), 2)
 }
 
-/// Outside the model: all that is sent may be lost, again and again.
+/// Violates the fault model: every retransmission may be lost.
 fn unfair_loss(actors: [Links; 2]) -> System<Links, Traffic> {
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     sending(guarantees(actors, 1).network(network), 0, [(1, 1)])
 }
 
-/// Outside the model: links that are down for ever.
+/// Violates the fault model: a partition never heals.
 fn lasting_partition(actors: [Links; 2]) -> System<Links, Traffic> {
     let network = finite(Network::unordered().fair_loss().partition([0], [1]).lasting());
     sending(guarantees(actors, 1).network(network), 0, [(1, 1)])
 }
 
-/// No receiver remembers, beyond a crash, what it has delivered.
+/// A receiver forgets its deliveries in a crash.
 fn delivered_again(actors: [Links; 2]) -> System<Links, Traffic> {
     sending(recovering(actors, 1, Faults::at_most(1).among([1])), 0, [(1, 1)])
         .always("at-most-once delivery across restarts")
         .history(|t: &Traffic| t.sent.keys().all(|message| t.deliveries(message) <= 1))
 }
 
-/// A process acknowledges what it delivers in the same step, and may die before its application has seen it.
+/// A process acknowledges a message in the step that delivers it, and may crash before its application sees it.
 fn untold(actors: [Links; 2]) -> System<Links, Traffic> {
     sending(recovering(actors, 1, Faults::at_most(1).among([1])), 0, [(1, 1)])
         .finally("at-least-once delivery")

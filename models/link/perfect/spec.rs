@@ -55,7 +55,7 @@ pub fn sending(actors: Vec<Links>, window: u64, crashes: u8, scripts: &[Vec<Send
         .constant("MaxCrashes", number(crashes))
 }
 
-/// Processes that are asked to send to one another, of which some may crash.
+/// Builds a system in which processes send to each other, and some may crash.
 fn system(
     actors: impl IntoIterator<Item = Links>,
     crashes: u8,
@@ -79,12 +79,12 @@ fn observe(delivered: &mut Delivered, seen: &ObservationOf<Links>) {
     }
 }
 
-/// A process that dies in a step, once that is durable, takes the step and crashes then.
+/// A crash during a step, after its state is persisted, maps to the step followed by a crash.
 fn in_the_words_of(config: &'static str, system: System<Links, Delivered>) -> Conformance {
     Conformance::new("Perfect", config, system, state).between(|transition| transition.survived().into_iter().collect())
 }
 
-/// The incarnation is mapped from the storage, so that what is believed and not saved counts as nothing.
+/// The incarnation is read from storage, so an unsaved one does not count.
 fn state(view: View<'_, Links, Delivered>) -> State {
     let n = view.processes.count();
     let all = || view.processes.iter().map(|(_, process)| process);
@@ -105,7 +105,7 @@ fn state(view: View<'_, Links, Delivered>) -> State {
     ])
 }
 
-/// What a process keeps of each of the others, whether it has heard of them or not.
+/// Maps a process's state for each peer, including peers that it has not heard from.
 fn by_peer<T>(n: usize, kept: Option<&BTreeMap<Id, T>>, in_words: impl Fn(Option<&T>) -> Value) -> Value {
     by_process(processes(n).map(|peer| in_words(kept.and_then(|kept| kept.get(&peer)))))
 }

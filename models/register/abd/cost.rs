@@ -37,7 +37,7 @@ fn a_read_takes_one_round_trip_where_the_answers_agree() {
     }
 }
 
-/// One process alone answers a read, and all have to hold what it returns. As long as nothing is written they do.
+/// A read quorum is one process, and all must hold the value that it returns. They do until the first write.
 #[test]
 fn a_read_of_nothing_takes_one_round_trip_over_every_quorum_system() {
     for n in 2..=7 {
@@ -47,8 +47,8 @@ fn a_read_of_nothing_takes_one_round_trip_over_every_quorum_system() {
     }
 }
 
-/// The write reaches the least majority, to which the reader does not belong. It hears of it from all members but one,
-/// and with itself that is a write quorum; but it does not know yet of the others.
+/// The write reaches a minimal majority without the reader. The reader hears of the version from all its members but
+/// one, and forms a write quorum with them; it has not heard from the others yet.
 #[test]
 fn a_reader_that_was_the_last_to_hear_of_a_version_takes_one_round_trip() {
     for n in 3..=7 {
@@ -60,8 +60,8 @@ fn a_reader_that_was_the_last_to_hear_of_a_version_takes_one_round_trip() {
     }
 }
 
-/// The writer alone holds the version that it writes, and its messages are lost. Of three processes, the reader and the
-/// writer are a majority.
+/// Only the writer holds its version, because its messages are lost. With three processes, the reader and the writer
+/// are a majority.
 #[test]
 fn a_read_of_what_few_hold_takes_two_round_trips() {
     for n in 3..=7 {
@@ -83,7 +83,7 @@ fn a_regular_read_never_writes_back() {
     }
 }
 
-/// Thresholds that need not meet, which the library's own refuse.
+/// Quorum thresholds that need not intersect, which the library's own type rejects.
 #[derive(Clone, Debug)]
 struct Thresholds {
     processes: usize,
@@ -105,7 +105,7 @@ impl Quorums for Thresholds {
     }
 }
 
-/// The least that a read and a write can wait for.
+/// Read and write quorums cannot be any smaller than this.
 #[test]
 fn a_read_finds_the_last_write_exactly_if_the_quorums_meet() {
     for processes in 2..=4 {

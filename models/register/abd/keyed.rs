@@ -15,7 +15,7 @@ use synod::stack::{Instance, Keyed, Many};
 use synod::system::{Observation, Script, System};
 use synod_testkit::live::any_links;
 
-/// The one key that anybody asks for.
+/// The only key in use.
 type Key = ();
 type Asked = Keyed<Key, Request<Value>>;
 type Told = Keyed<Key, Indication<Value>>;
@@ -75,13 +75,13 @@ impl<A: Abdlike + Instance> Replicated for Many<Key, A> {
     }
 }
 
-/// These operations on the register of the key, each after the answer to the one before.
+/// Runs these operations on the key's register, each after the response to the previous one.
 fn operating(operations: &[Operation<Value>]) -> Script<Asked, Told> {
     let requests = numbered(operations).map(|request| Keyed::new((), request));
     Script::in_turn(requests, |request: &Asked, told: &Told| request.what.is_answered_by(&told.what))
 }
 
-/// What is seen of a process is seen of its instance.
+/// Converts an observation of a process into one of its instance.
 fn of_the_instance(seen: &Observation<Asked, Told>) -> Observation<Request<Value>, Indication<Value>> {
     match seen {
         Observation::Request { process, request } => {

@@ -33,7 +33,7 @@ fn written_by_one_of_three() -> System<Linked<Abd<Value, Majority>>, Atomic> {
     properties::everything_ends(live::over_fair_links(written(3)), [(0, 1)])
 }
 
-/// Process 0 of so many writes, over perfect links.
+/// Process 0 of `processes` writes, over perfect links.
 fn written(processes: usize) -> System<Linked<Abd<Value, Majority>>, Atomic> {
     let processes = owned(Majority::new(processes)).into_iter();
     let linked = processes.map(|process| stack::linked(process, PerfectLinks::new())).collect();

@@ -44,33 +44,31 @@ pub fn algorithm() -> Algorithm {
     .known_as("ABD quorum register", &["attiya-bar-noy-dolev", "quorum-register", "atomic-register"])
 }
 
-/// The states of [`one_process`], which ends each operation in the step of its request.
+/// The state count of [`one_process`], which completes each operation in the step of its request.
 ///
-/// - Nothing crashes: before, between and after the two requests: 3.
-/// - It is down: it crashed before the write; in it, before the save (the request is gone) or after it (the answer is
-///   untold, and the write may still happen or not); after it; or in the read or after it, which makes no difference:
-///   5.
-/// - It is up again: before, between and after the requests, if it crashed before the write: 3, and it makes no
-///   difference whether it crashed after it. If the write is gone, before and after a read of nothing: 2. If the write
-///   was untold, before the read, which settles that it happened: 1. If nothing is left to ask for, it has made no
-///   query since: 1.
+/// - No crash: before, between and after the two requests: 3.
+/// - Down: crashed before the write; during it, before the save (the request is lost) or after it (the response is
+///   lost, and the write may or may not take effect); after it; or during or after the read, which is one state: 5.
+/// - Restarted: before, between and after the requests, if it crashed before the write: 3, and a crash after the write
+///   leads to the same states. If the write was lost, before and after a read of no value: 2. If its response was lost,
+///   before the read, which shows that it took effect: 1. With no request left, and so no query since the restart: 1.
 const ONE_PROCESS: u64 = 3 + 5 + (3 + 2 + 1 + 1);
 
-/// The states of [`pair`], by how far the read has got. The write has four places: not asked for, under way to p1,
-/// stored there and acknowledged, answered.
+/// The state count of [`pair`], by the progress of the read. The write has four stages: not requested, in flight to p1,
+/// stored there and acknowledged, completed.
 ///
-/// - The read is not asked for: 4.
-/// - Its query is under way, and p1's own answer is nothing, which it can be in each place of the write: 4; or is the
-///   value: 3, for where the write is answered, it was answered before the read was asked for, or after.
-/// - The answer of p0 is under way. It is nothing, and so was p1's: 4. It is the value, and p1's was nothing: 3, as the
-///   write has begun. Both are the value: 3 as above.
-/// - The read has ended, with nothing: 4; or with the value, when the write has begun: 3. But when the write is
-///   answered too, nothing tells the two apart: one less.
+/// - The read is not requested: 4.
+/// - Its query is in flight, and p1's own reply is empty, in any stage of the write: 4; or has the value: 3, because a
+///   completed write completed either before or after the read was requested.
+/// - The reply of p0 is in flight. Both replies are empty: 4. Only p0's has the value: 3, as the write has begun. Both
+///   have the value: 3, as above.
+/// - The read has returned no value: 4; or the value, once the write has begun: 3. These coincide when the write has
+///   completed too: one less.
 const PAIR: u64 = 4 + (4 + 3) + (4 + 3 + 3) + (4 + 3 - 1);
 
-/// The states of the system `retransmission`, where whatever was sent stays in flight: the write is not asked for; its
-/// query is sent, and answered; the version is sent, acknowledged, and the write has ended. Once the other process has
-/// the version, it may have answered the query again, saying so: 2 more.
+/// The state count of `retransmission`, where sent messages stay in flight: the write is not requested; its query is
+/// sent, then answered; the version is sent, then acknowledged; the write has completed. Once the other process has the
+/// version, it may have answered the query again with it: 2 more.
 const ASKS_AGAIN: u64 = 6 + 2;
 
 const REWRITTEN: Scripts = &[&[Write(4), Read, Write(1)], &[Write(3), Read, Write(2)]];
@@ -201,7 +199,7 @@ fn repairing() -> Vec<Abd<Value, Majority>> {
     vec![Abd::repairing(three(), Id::from(0)); 3]
 }
 
-/// Process 0 writes at one replica, and reads at all; a message is lost.
+/// Process 0 writes to one replica and reads from all; a message is lost.
 fn repaired() -> System<Abd<Value, ReadWrite>, super::AtLeastRegular> {
     let system = super::regular(vec![Abd::repairing(read_all_write_one(), Id::from(0)); 3]);
     doing(system.network(Network::unordered().loss(1)), &[&[Write(1), Read]])
@@ -226,8 +224,8 @@ pub fn read_all_write_one() -> ReadWrite {
     ReadWrite::read_all_write_one(3).expect("three processes")
 }
 
-/// Three processes, of which process 2 is the read quorum, and 1 and 2 are the write quorum. Process 0 and process 1
-/// hold a version that process 2 has not heard of, and are none.
+/// The read quorum is process 2, and the write quorum is 1 and 2. Processes 0 and 1, which are not a quorum, can hold a
+/// version that process 2 has not seen.
 fn one_of_two() -> Configuration {
     let quorum = |members: &[usize]| members.iter().copied().map(Id::from).collect::<ProcessSet>();
     Configuration::new(3, [quorum(&[2])], [quorum(&[1, 2])]).expect("both have process 2")

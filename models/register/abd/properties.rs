@@ -47,7 +47,7 @@ pub fn ties<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A
     })
 }
 
-/// The process has the answer to its last request, which is the one of this number.
+/// Returns `true` if the process is up and has completed exactly `operations` requests.
 fn has_ended<A: Keeping>(processes: Processes<'_, A>, process: usize, operations: u16) -> bool {
     let process = processes.get(Id::from(process));
     process.is_up() && process.asked == operations && process.waiting.is_none()

@@ -34,21 +34,21 @@ type Register = Abd<Value, Majority>;
 pub struct Applications {
     /// The operations that have ended, and found or wrote a value.
     ended: BTreeSet<Ended>,
-    /// Each of them.
+    /// The history of each application.
     clients: Vec<Client>,
 }
 
 /// An operation that has ended: "read" or "write", and its value.
 type Ended = (&'static str, Value);
 
-/// What the spec knows of an application.
+/// The specification's view of an application.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 struct Client {
-    /// What had ended when it made its last request.
+    /// The operations that had completed when it made its last request.
     floor: BTreeSet<Ended>,
-    /// What it has asked to write, until it is told that this has ended.
+    /// The value of its pending write.
     writes: Option<Value>,
-    /// What its last request has returned.
+    /// The result of its last request.
     result: Option<Option<Value>>,
 }
 
@@ -78,7 +78,7 @@ impl Applications {
     }
 }
 
-/// Process p does what `scripts[p]` says; so many crashes befall whom they like.
+/// Process `p` runs `scripts[p]`, with up to `crashes` crashes of any processes.
 fn operating(config: &'static str, actors: Vec<Register>, scripts: &[&[Operation<Value>]], crashes: u8) -> Conformance {
     let first = Applications { ended: BTreeSet::new(), clients: vec![Client::default(); actors.len()] };
     let system = System::new(actors).network(any_network()).crash_recovery(crashes);
@@ -113,7 +113,7 @@ pub fn write_and_read(actors: Vec<Register>) -> Conformance {
     operating("MCAbd", actors, &[&[Write(1)], &[Read], &[]], 1)
 }
 
-/// What is durable is mapped from the storage, so that what is believed and not saved counts as nothing.
+/// Durable variables are read from storage, so unsaved state does not count.
 fn state(view: View<'_, Register, Applications>) -> State {
     let n = view.processes.count();
     let processes = || view.processes.iter().map(|(_, process)| process);
@@ -134,13 +134,13 @@ fn state(view: View<'_, Register, Applications>) -> State {
     ])
 }
 
-/// A process that is down is for the spec one that has started again and does nothing yet.
+/// The specification sees a process that is down as restarted and idle.
 fn incarnation(process: &Process<Register>) -> u64 {
     let stored = process.storage.as_ref().map_or(0, |replica| replica.incarnation);
     if process.is_up() { stored } else { stored + 1 }
 }
 
-/// Timestamps of the spec are numbers in the same order.
+/// Maps a timestamp to a number of the specification, preserving the order.
 fn stamp(Timestamp { number, writer }: Timestamp, n: usize) -> Spec {
     self::number((number as usize - 1) * n + usize::from(writer) + 1)
 }
@@ -195,7 +195,7 @@ mod tests {
     use super::*;
     use synod_testkit::conformance::Manifest;
 
-    /// Being a quorum by itself, a process writes and reads in one step each, and may die in it.
+    /// A single process is a quorum, so each operation takes one step, during which it may crash.
     #[test]
     fn a_process_alone_conforms() {
         let report = operating("MCAbdOne", shared(Majority::new(1)), &[&[Write(1), Read]], 1).explore();

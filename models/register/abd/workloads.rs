@@ -135,7 +135,7 @@ pub(super) fn one_loss<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     properties::losses(operating(system, 1, &[Read, Read]), 1, 2)
 }
 
-/// The writer is cut off from both others for a while, who read without it.
+/// The writer is temporarily partitioned from the other two, which read without it.
 pub(super) fn partition<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let network = Network::unordered().partition([0], [1, 2]);
     let system = operating(termination(atomic(actors).network(network)), 0, &[Write(1)]);
@@ -149,18 +149,18 @@ pub fn impatience<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     properties::refusals(impatient(system, 1, &[Write(2), Read]))
 }
 
-/// What the regular register does not guarantee: while a value is being written, a read returns it, and a later one
+/// The regular register allows a new-old inversion: during a write, one read returns the new value and a later read
 /// does not.
 pub(super) fn inversion<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     operating(operating(operating(atomic(actors), 0, &[Write(1)]), 1, &[Read]), 2, &[Read])
 }
 
-/// Outside the model: links that lose the messages to both others.
+/// Violates the fault model: the messages to both other processes are lost.
 pub(super) fn two_losses<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     operating(termination(atomic(actors).network(Network::unordered().loss(2))), 0, &[Write(1)])
 }
 
-/// Outside the model: no quorum is left.
+/// Violates the fault model: no quorum survives.
 pub(super) fn majority_stops<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     operating(termination(atomic(actors).crash_stop(2)), 0, &[Write(1)])
 }

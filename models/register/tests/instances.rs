@@ -6,7 +6,7 @@ use synod::quorum::Majority;
 use synod_models_register::algorithms;
 use synod_models_register::{abd, atomic, operating};
 
-/// Instances number their starts as one register numbers its queries, and nothing else tells the two apart.
+/// Instances number their incarnations as a single register numbers its queries, and nothing else differs.
 #[test]
 fn registers_at_rest_have_the_states_of_one_that_is_not() {
     let register = operating(atomic(abd::owned(Majority::new(3))), 0, &[Write(1)]);

@@ -13,7 +13,7 @@ use synod_nodes::problem::Crdt;
 use synod_nodes::value::Indication;
 use tla_eval::{State, Value};
 
-/// An edit or a change of a copy.
+/// An edit or a change of a replica.
 #[derive(Clone, Debug)]
 pub enum Change {
     /// A key has these values.
@@ -25,7 +25,7 @@ pub enum Change {
 /// An indication of a replica.
 #[derive(Clone, Debug)]
 pub enum Told {
-    /// The copy has this version after these changes.
+    /// The replica has this version after these changes.
     Changed(VectorClock, Vec<Change>),
     /// The edit with this number is made.
     Edited(u64),
@@ -85,7 +85,7 @@ pub fn history(crdt: Crdt, history: &[Entry]) -> Vec<Entry<Change, Told>> {
     )
 }
 
-/// Returns what an indication of a replica says about its copy and its edits.
+/// Returns what a replica's indication reports about its value and its edits.
 pub fn told(crdt: Crdt, indication: &Indication) -> Option<Told> {
     fn of<T: crdt::Crdt>(indication: &Indication, change: fn(&T::Change) -> Change) -> Option<Told> {
         match indication.get::<crdt::Indication<T, T::Change>>() {

@@ -85,7 +85,7 @@ impl Layer for Program {
 
 type Process = Stack<Program, Ownership<char, Value>>;
 
-/// Processes that name these managers.
+/// Returns processes that are configured with these managers.
 fn group<const N: usize>(managers: [usize; N]) -> Vec<Process> {
     managers.map(|manager| Stack::new(Program, Ownership::new(N, manager.into()))).to_vec()
 }

@@ -47,7 +47,7 @@ systems! {
     reordering_breaks_consistency: violated(82, "consistency", 4, system(group([1, 1]), 2, [0]));
 }
 
-/// Process 0 is asked to pay. It pays the next one by itself; the other one only if it is asked.
+/// Process 0 is asked to pay. On its own it pays only the next process, so only this request can pay process 2.
 fn paying(system: System<Process, Snapshots>) -> System<Process, Snapshots> {
     system.script(0, Script::at_any_time([Request::Actor(())])).sometimes("process 2 is paid by process 0").messages(
         |messages| {

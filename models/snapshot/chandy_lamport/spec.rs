@@ -29,7 +29,7 @@ fn state(view: &View<'_, Process, Snapshots>) -> State {
     let all = || processes(view.processes.iter().count());
     let layers: Vec<_> = view.processes.states().map(|(_, state)| &state.layer).collect();
     let ended = |id: usize| view.history.parts.values().next().and_then(|parts| parts[id]);
-    // What a process has recorded: the coins in its purse, those under way, and whose markers are to come.
+    // A process's recorded state: the coins in its purse, the coins in flight, and the markers that it awaits.
     let recorded = |id: usize| {
         let ended = ended(id).map(|part| (part, ProcessSet::new()));
         ended.or_else(|| {

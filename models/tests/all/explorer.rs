@@ -1,11 +1,11 @@
-//! What the Explorer shows of every system can be read: states, steps and diagrams are for people.
+//! Checks that the Explorer shows the states, steps and diagrams of every system in a readable form.
 
 use synod::random::Random;
 use synod_models::{Explorable, algorithms};
 
-/// Characters in a line of a state or a step, at most.
+/// The maximum line length of a state or a step.
 const WIDTH: usize = 100;
-/// Walks through each system, and steps in each walk.
+/// The number of walks per system, and of steps per walk.
 const WALKS: u64 = 6;
 const STEPS: usize = 25;
 
@@ -33,7 +33,7 @@ fn readable(place: &str, text: &str) {
     }
 }
 
-/// In flight, timers, faults and verdicts: a walk shows them where they are.
+/// A walk shows in-flight messages, timers, faults and verdicts where they occur.
 #[test]
 fn what_matters_is_shown() {
     let algorithms = algorithms();

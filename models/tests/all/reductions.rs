@@ -5,7 +5,7 @@ use synod_models::{Case, Explorable, algorithms, share};
 
 /// The full search of a system with more reduced states takes too long.
 const REDUCED_MAX: u64 = 25_000;
-/// Systems with more reduced states take turns.
+/// Systems with more reduced states are checked in rotation.
 const REDUCED_OF_ALL: u64 = 2_000;
 /// A full search stops here. What it has decided by then is still compared.
 const FULL_MAX: u64 = 100_000;

@@ -1,13 +1,12 @@
-//! Where processes are interchangeable: the classes of states that the engine explores are all the states that there
-//! are.
+//! Checks symmetry reduction: the equivalence classes that the engine explores must cover exactly all states.
 
 use std::collections::BTreeSet;
 use synod::check::{Options, Verdict};
 use synod_models::{Case, Explorable, StaterightChecker, algorithms, share};
 
-/// Systems with more states take too long when each is looked at.
+/// Larger systems take too long without the reduction.
 const STATES_MAX: u64 = 3_000_000;
-/// Stateright takes longer. Systems with more states also take turns.
+/// Stateright is slower. Larger systems are also checked in rotation.
 const STATES_MAX_OF_STATERIGHT: u64 = 100_000;
 
 /// The systems with interchangeable processes of all algorithms, with their full names.
@@ -25,8 +24,7 @@ fn several_algorithms_have_interchangeable_processes() {
     assert!(algorithms.len() >= 3, "{algorithms:?}");
 }
 
-/// Pinned are the classes and the states that they stand for: that these are as many as there are is counted here, one
-/// by one.
+/// Each system pins its number of classes and of states. This verifies the latter with an unreduced search.
 #[test]
 fn the_orbits_are_all_the_states() {
     let mut counted = 0;

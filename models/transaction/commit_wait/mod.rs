@@ -69,7 +69,7 @@ const TICK: Duration = Duration::from_millis(10);
 /// The number of ticks after which the clocks stop.
 const TICKS: u32 = 6;
 
-/// Sets all readings back by so much.
+/// Sets all readings back by this duration.
 #[derive(Clone)]
 struct Behind(Duration);
 
@@ -192,7 +192,7 @@ fn timed(behind: u32, scripts: Scripts) -> System<Process, Outcomes> {
     )
 }
 
-/// The history has, for each process, the stamp that it has to exceed, and its own.
+/// The history has, for each process, the timestamp that it must exceed, and its own.
 fn stamps() -> System<Process, [(Option<Duration>, Option<Duration>); 2]> {
     let system = submitting(group(0), vec![vec![write(0, 1)], vec![write(1, 2)]]).observing(
         [(None, None); 2],

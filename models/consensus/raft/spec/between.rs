@@ -83,7 +83,7 @@ fn field(record: &Value, name: &str) -> Value {
     record.apply(&string(name)).expect("the record has the field")
 }
 
-/// A leader that steps down because it is removed leads still, and has told nobody to stand.
+/// A leader that steps down because it is removed still leads, and has not sent `TimeoutNow`.
 fn leading_still(before: &Spec, mut end: Spec) -> Spec {
     if before["timeouts"] != end["timeouts"] {
         return end;
@@ -98,7 +98,7 @@ fn leading_still(before: &Spec, mut end: Spec) -> Spec {
     end
 }
 
-/// Leaders have said nothing new.
+/// Leaders have sent no new entries, commit indexes or snapshots.
 fn silent(before: &Spec, mut end: Spec) -> Spec {
     unsay(before, &mut end, &["entry", "commit", "snapshot"]);
     end
@@ -122,7 +122,7 @@ fn leaders(state: &Spec) -> Vec<Value> {
     roles.iter().filter(|(_, role)| **role == string("leader")).map(|(id, _)| id.clone()).collect()
 }
 
-/// What a variable says of one process.
+/// Returns the value of a variable for one process.
 fn of<'s>(state: &'s Spec, variable: &str, id: &Value) -> &'s Value {
     let Some(Value::Func(values)) = state.get(variable) else { panic!("{variable} is of processes") };
     &values[id]
@@ -137,7 +137,7 @@ fn length(log: &Value) -> usize {
     if let Value::Seq(entries) = log { entries.len() } else { 0 }
 }
 
-/// Of messages of these types, those were said that were said before.
+/// Resets the messages of these types to those in `before`.
 fn unsay(before: &Spec, end: &mut Spec, types: &[&str]) {
     let (Some(Value::Record(old)), Some(Value::Record(said))) = (before.get("msgs"), end.get_mut("msgs")) else {
         panic!("messages are sorted by their types");

@@ -94,7 +94,7 @@ pub fn voters(voters: ProcessSet) -> Value {
     set(voters.iter().map(process))
 }
 
-/// Those who vote; in a joint configuration the old ones and the new ones.
+/// Maps the voters; for a joint configuration, both the old and the new ones.
 fn configuration(configuration: Configuration) -> Value {
     let outgoing = configuration.is_joint().then(|| configuration.outgoing());
     tuple(outgoing.into_iter().chain([configuration.left().voters()]).map(voters))
@@ -109,7 +109,7 @@ fn entry(entry: &Entry<Payload<u8>>) -> Value {
     record([("term", number(entry.term)), ("command", command), ("voters", voters)])
 }
 
-/// Of the entries that are forgotten, the term of the last is known.
+/// Only the term of the last compacted entry is known.
 fn log(durable: &DurableOf<Journal>) -> Value {
     let base = durable.log.base();
     assert_eq!(base, covered(durable), "the spec's servers keep nothing for which a snapshot stands");
@@ -118,7 +118,7 @@ fn log(durable: &DurableOf<Journal>) -> Value {
     tuple(forgotten.map(|forgotten| entry(&forgotten)).chain(durable.log.iter().map(entry)))
 }
 
-/// The last entry for which the snapshot stands.
+/// Returns the last entry that the snapshot covers.
 fn covered(durable: &DurableOf<Journal>) -> Position {
     durable.snapshot.as_ref().map_or(Position::default(), |snapshot| snapshot.header.last)
 }
@@ -160,7 +160,7 @@ fn said<'m>(messages: impl Iterator<Item = &'m Envelope<MessageOf<Journal>>>) ->
     said.value()
 }
 
-/// What messages there are.
+/// The message types of the specification.
 const TYPES: [&str; 14] = [
     "prevote",
     "prevotegranted",
@@ -178,10 +178,10 @@ const TYPES: [&str; 14] = [
     "mayread",
 ];
 
-/// Who says something, and in which term.
+/// A sender and its term.
 type Sender = (Id, u64);
 
-/// What was said: of what holds up to some index, the largest; of a snapshot, the parts.
+/// The sent messages. Keeps only the highest commit and match indexes, and collects the parts of each snapshot.
 #[derive(Default)]
 struct Said<'m> {
     messages: Vec<(&'static str, Value)>,
@@ -212,7 +212,7 @@ impl<'m> Said<'m> {
                 raise(self.committed.entry(sender).or_default(), *commit);
             }
             Body::Appended { matched } => raise(self.matched.entry((sender, *to)).or_default(), *matched),
-            // That nothing was appended is no news.
+            // The specification has no rejections.
             Body::Rejected { .. } | Body::Needs { .. } => {}
             Body::InstallSnapshot(part) => {
                 self.parts.entry((sender, &part.header)).or_default().insert(part.number, part);

@@ -104,7 +104,7 @@ fn faults(row: &Deployment, cut: Fault, load: Load) -> Vec<Phase> {
 /// Returns the restarts of an ordinary node, of the one with a special role, and of all at once.
 fn restarts(row: &Deployment) -> Vec<Fault> {
     let mut victims = vec![vec![2], vec![SERVER]];
-    // The copies of these machines are in memory.
+    // The replicas of these machines are in memory.
     if row.problem != Problem::StateMachine(Machine::Views) {
         victims.push((0..NODES).collect());
     }

@@ -1,4 +1,4 @@
-//! Nodes that keep a register, or do so wrongly.
+//! Recordings of nodes that run ABD, or a mutant of it.
 
 use super::*;
 use synod::event::Module;
@@ -17,7 +17,7 @@ fn write(number: u64, value: &str) -> Request<String> {
     Request::Write { number, value: value.to_string() }
 }
 
-/// Two write the same, one of them again after a crash, and the third reads.
+/// Two nodes write the same value, one of them writes again after a crash, and the third reads.
 fn with_a_crash<A: Keeping>(make: fn(usize) -> A, directory: &Path) {
     let mut cluster = Cluster::start("abd", make, directory);
     for id in [0, 1] {
@@ -56,7 +56,7 @@ fn who_does_not_wait_for_an_answer_is_judged_by_the_actor_alone() {
         cluster.request(id, write(1, "tea"));
         cluster.told(id);
     }
-    // Nobody is left to answer.
+    // No other node is left to respond.
     [1, 2].into_iter().for_each(|id| cluster.kill(id));
     cluster.request(0, write(1, "tea"));
     cluster.request(0, write(2, "milk"));
@@ -65,7 +65,7 @@ fn who_does_not_wait_for_an_answer_is_judged_by_the_actor_alone() {
     is_not_judged(&judged(&judge(), directory.path()), reason);
 }
 
-/// What a process does not save does not count for the spec.
+/// Unsaved state does not count in the specification.
 #[test]
 fn who_does_not_save_its_version_is_refused() {
     fn make<V>(processes: usize) -> version_not_saved::Abd<V, Majority> {

@@ -1,4 +1,4 @@
-//! Nodes that broadcast, over the network as it is and over perfect links, or with a variant of an algorithm.
+//! Recordings of nodes that run a broadcast or a mutant of it, directly on the network or over perfect links.
 
 use super::*;
 use synod::broadcast::{Broadcast, Deliver, best_effort::BestEffort, causal::Causal, eager::Eager, uniform::Uniform};
@@ -18,7 +18,7 @@ fn say<A: Talking>(cluster: &Cluster<'_, A>, id: usize, word: &str) {
     cluster.request(id, Broadcast(word.to_string()));
 }
 
-/// Two of three broadcast, one of them the same word twice; then the third is killed, and they go on.
+/// Two of three nodes broadcast, one of them the same word twice. Then the third is killed, and they continue.
 fn talk<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, directory: &Path) {
     let mut cluster = Cluster::start(algorithm, make, directory);
     say(&cluster, 0, "tea");
@@ -39,7 +39,7 @@ fn on_links<A: Module>(actor: A) -> Linked<A> {
     linked(actor, PerfectLinks::new())
 }
 
-/// The judge of a broadcast.
+/// Returns the checker for a broadcast.
 fn judge(algorithm: &str) -> Box<dyn Judge> {
     judges().into_iter().find(|judge| judge.algorithm() == algorithm).expect("each has one")
 }
@@ -87,7 +87,7 @@ fn rounds_of_paxos_are_allowed_by_their_spec() {
     );
 }
 
-/// What one broadcasts, another delivers.
+/// One node broadcasts a word, and another delivers it.
 fn one_word<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, directory: &Path) {
     let cluster = Cluster::start(algorithm, make, directory);
     say(&cluster, 0, "tea");

@@ -50,25 +50,25 @@ impl<'f, A: Runnable> Cluster<'f, A> {
         runtime.block_on(soon(handle.request(request))).unwrap();
     }
 
-    /// The next that a node tells its application.
+    /// Returns the node's next indication.
     pub fn told(&self, id: usize) -> A::Indication {
         let (runtime, handle) = self.running(id);
         runtime.block_on(soon(handle.indications().next())).expect("it goes on")
     }
 
-    /// The same, if it tells something within this time.
+    /// Returns the node's next indication, if it arrives in time.
     pub fn told_within(&self, id: usize, time: Duration) -> Option<A::Indication> {
         let (runtime, handle) = self.running(id);
         runtime.block_on(async { tokio::time::timeout(time, handle.indications().next()).await }).ok().flatten()
     }
 
-    /// The node is cut off wherever it is.
+    /// Kills the node without a graceful shutdown.
     pub fn kill(&mut self, id: usize) {
         let (runtime, _) = self.nodes[id].take().expect("it runs");
         runtime.shutdown_timeout(Duration::from_secs(30));
     }
 
-    /// Starts a node again that was killed.
+    /// Restarts a killed node.
     pub fn restart(&mut self, id: usize) {
         self.nodes[id] = Some(self.node(id));
     }

@@ -1,4 +1,4 @@
-//! What nodes have recorded is judged by their actors, and held against the TLA+ specifications.
+//! Checks the recordings of nodes against their actors and against the TLA+ specifications.
 
 mod abd;
 mod broadcast;
@@ -18,7 +18,7 @@ fn judged(judge: &dyn Judge, directory: &Path) -> Judgement {
     judge.judge(&Records::open([directory]).unwrap(), usize::MAX).unwrap()
 }
 
-/// The spec allows what all nodes did, and they took these of its actions.
+/// Asserts that the specification allows the run, and that the run takes each of `actions`.
 fn is_allowed(judgement: &Judgement, actions: &[&str]) {
     assert!(judgement.is_ok(), "{judgement:?}");
     let report = held(judgement);
@@ -26,7 +26,7 @@ fn is_allowed(judgement: &Judgement, actions: &[&str]) {
     actions.iter().for_each(|action| assert!(taken(action), "{action} is never taken: {report}"));
 }
 
-/// The actors do what they recorded, and the spec refuses a step of this kind, to which this action comes close.
+/// Asserts that the actors reproduce the recording, but the specification rejects a `kind` step, closest to `action`.
 fn is_refused(judgement: &Judgement, kind: &str, action: &str) {
     assert!(judgement.nodes.iter().all(|node| node.difference.is_none()) && !judgement.is_ok(), "{judgement:?}");
     let report = held(judgement);
@@ -42,7 +42,7 @@ fn held(judgement: &Judgement) -> &Report {
     }
 }
 
-/// The actors do what they recorded, and the spec says nothing, for this reason.
+/// Asserts that the actors reproduce the recording, and that the specification check is skipped for `reason`.
 fn is_not_judged(judgement: &Judgement, reason: &str) {
     assert!(judgement.is_ok(), "{judgement:?}");
     let Verdict::NotJudged(why) = &judgement.spec else { panic!("{:?}", judgement.spec) };

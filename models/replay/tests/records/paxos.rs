@@ -1,4 +1,4 @@
-//! Nodes that run Paxos, or a variant of it.
+//! Recordings of nodes that run Paxos, or a mutant of it.
 
 use super::*;
 use std::time::Duration;
@@ -13,7 +13,7 @@ fn propose(value: &str) -> Propose<String> {
     Propose(value.to_string())
 }
 
-/// One decides, another is killed and comes back, and proposes another value.
+/// One node's value is decided. Another node is killed, restarts, and proposes a different value.
 fn with_a_crash(directory: &Path) {
     let mut cluster = Cluster::start("paxos", |n| Paxos::<String, _>::new(Majority::new(n)), directory);
     cluster.request(0, propose("tea"));
@@ -22,7 +22,7 @@ fn with_a_crash(directory: &Path) {
     cluster.request(0, propose("milk"));
     cluster.kill(1);
     cluster.restart(1);
-    // Its ballot may be below what the others have promised; it tries again, as applications of Paxos do.
+    // Its ballot may be below the others' promises, so it retries, as applications of Paxos do.
     loop {
         cluster.request(1, propose("coffee"));
         if cluster.told_within(1, Duration::from_millis(200)).is_some() {
@@ -66,7 +66,7 @@ fn forgetful<V>(processes: usize) -> promise_omits_vote::Paxos<V, Majority> {
     promise_omits_vote::Paxos::new(Majority::new(processes))
 }
 
-/// Actors that do what they recorded, which is not what the spec allows.
+/// The actors reproduce the recording, but the specification does not allow it.
 #[test]
 fn what_a_mutant_did_is_refused_by_the_spec() {
     let directory = tempfile::tempdir().unwrap();

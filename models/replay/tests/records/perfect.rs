@@ -1,4 +1,4 @@
-//! Nodes that use perfect links by themselves, or links that are not perfect.
+//! Recordings of nodes that run only perfect links, or a mutant of them.
 
 use super::*;
 use stateright::actor::Id;
@@ -18,7 +18,7 @@ fn send<A: Linking>(cluster: &Cluster<'_, A>, from: usize, to: usize, message: &
     assert_eq!(cluster.told(to), Deliver { from: Id::from(from), message: message.to_string() });
 }
 
-/// They send to one another, and one is killed and comes back.
+/// The nodes send to each other, and one is killed and restarts.
 fn with_a_crash<A: Linking>(make: fn(usize) -> A, directory: &Path) {
     let mut cluster = Cluster::start("perfect", make, directory);
     send(&cluster, 0, 1, "tea");

@@ -6,7 +6,7 @@ use synod::consensus::raft::{Configuration, Indication, Raft, Request, StateMach
 use synod::event::processes;
 use synod_replay::raft::judge;
 
-/// A machine of which the judge knows nothing: it answers with all that it was told.
+/// A state machine unknown to the checker. It returns the concatenation of all its commands.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Story(String);
 
@@ -33,21 +33,21 @@ fn server(count: usize) -> Raft<Story> {
     Raft::new(Configuration::new(processes(count).collect()).unwrap(), Story::default())
 }
 
-/// Asks until there is a leader; gives what the machine says then.
+/// Retries until there is a leader, and returns the state machine's output.
 fn propose(cluster: &Cluster<'_, Raft<Story>>, id: usize, number: &mut u64, command: &str) -> String {
     loop {
         *number += 1;
         cluster.request(id, Request::Propose { number: *number, command: command.to_string() });
         match cluster.told(id) {
             Indication::Applied { output, .. } => return output,
-            // Until then, it tells nothing.
+            // No other indication arrives until then.
             Indication::Refused { .. } => assert_eq!(cluster.told_within(id, Duration::from_millis(20)), None),
             other => panic!("{other:?}"),
         }
     }
 }
 
-/// A story is told by three nodes, of which one is killed and comes back.
+/// Three nodes each propose a command, and one is killed and restarts.
 fn with_a_crash(directory: &Path) {
     let mut cluster = Cluster::start("raft", server, directory);
     let mut number = 0;
@@ -67,7 +67,7 @@ fn what_three_nodes_did_is_allowed_by_the_spec() {
     is_allowed(&judgement, &["NextTimeout", "NextStand", "NextLead", "NextSay", "NextCommit", "NextRequest"]);
 }
 
-/// A follower says that it was told something else than what it passed on.
+/// In the altered recording, a follower receives a different command than the one that it forwards.
 #[test]
 fn an_altered_record_is_refused() {
     let directory = tempfile::tempdir().unwrap();

@@ -1,4 +1,4 @@
-//! Nodes that run two-phase commit, or a variant of it.
+//! Recordings of nodes that run two-phase commit, or a mutant of it.
 
 use super::*;
 use stateright::actor::Id;
@@ -18,7 +18,7 @@ fn transaction(coordinator: usize, number: u64) -> Transaction {
     Transaction { coordinator: Id::from(coordinator), number }
 }
 
-/// Asks to commit it with the votes of all others.
+/// Requests the commit of a transaction in which all other nodes participate.
 fn commit<A: Committing>(cluster: &Cluster<'_, A>, Transaction { coordinator, number }: Transaction) {
     let others = (0..3).map(Id::from).filter(|id| *id != coordinator);
     cluster.request(coordinator.into(), Request::Commit { number, participants: others.collect() });
@@ -28,7 +28,7 @@ fn vote<A: Committing>(cluster: &Cluster<'_, A>, id: usize, transaction: Transac
     cluster.request(id, Request::Vote { transaction, vote });
 }
 
-/// Waits until the node tells its application this decision.
+/// Waits until the node indicates this decision.
 fn decides<A: Committing>(cluster: &Cluster<'_, A>, id: usize, transaction: Transaction, decision: Decision) {
     while cluster.told(id) != (Indication::Decided { transaction, decision }) {}
 }
@@ -37,7 +37,7 @@ fn make(_: usize) -> TwoPhase {
     TwoPhase::new(Duration::from_secs(20), Duration::from_millis(50))
 }
 
-/// A transaction is committed, the next of the same coordinator refused; another coordinator is killed before it
+/// One transaction commits, and the same coordinator's next one aborts. Another coordinator is killed before it
 /// decides.
 fn three_transactions(directory: &Path) {
     let [first, second, other] = [transaction(0, 1), transaction(0, 2), transaction(1, 7)];
@@ -69,7 +69,7 @@ fn what_three_nodes_did_is_allowed_by_the_spec() {
     is_allowed(&judgement, &["NextRecover"]);
 }
 
-/// Who takes a vote that has not come for a yes commits what the spec does not.
+/// A coordinator that counts a missing vote as yes commits where the specification does not.
 #[test]
 fn who_does_not_wait_for_votes_is_refused() {
     fn make(_: usize) -> missing_vote_counts_as_yes::TwoPhase {

@@ -93,7 +93,7 @@ impl Workload for Edits {
     }
 }
 
-/// Copies are compared after this many changes at most, evenly spread, and at the end.
+/// Replicas are compared after at most this many changes, evenly spread, and at the end.
 const COMPARED: usize = 1_000;
 
 fn check(history: &[Entry<Change, Told>]) -> Result<(), String> {
