@@ -75,12 +75,12 @@ fn eager_sends_one_message_from_each_process_to_each_other() {
 }
 
 #[test]
-fn uniform_sends_as_much_as_eager_and_waits_for_a_second_delay() {
+fn uniform_sends_as_many_messages_as_eager_and_takes_two_delays() {
     costs(|n| Uniform::new(Majority::new(n)), |n| Cost { messages: n * (n - 1), delays: 2 });
 }
 
 #[test]
-fn stamps_cost_an_acknowledgement_from_each_process_to_each_other() {
+fn lamport_timestamps_cost_an_acknowledgement_from_each_process_to_each_other() {
     costs(Stamped::new, |n| Cost { messages: n - 1 + (n - 1) * (n - 1), delays: 2 });
 }
 
@@ -93,7 +93,7 @@ fn delivered(broadcasts: u64) -> BTreeMap<Id, Received> {
 
 /// A gapless prefix is stored as one number, so receivers need constant memory for a live sender.
 #[test]
-fn eager_remembers_a_sender_by_one_number() {
+fn eager_keeps_one_counter_per_sender() {
     let mut group = Cluster::new(vec![Eager::new(3); 3]);
     for _ in 0..4 {
         broadcast(&mut group);
@@ -103,7 +103,7 @@ fn eager_remembers_a_sender_by_one_number() {
 
 /// A delivered message is discarded, and later relays of it add no state.
 #[test]
-fn uniform_keeps_what_waits_and_remembers_a_sender_by_one_number() {
+fn uniform_keeps_only_pending_messages_and_one_counter_per_sender() {
     let mut group = Cluster::new(vec![Uniform::new(Majority::new(5)); 5]);
     for _ in 0..4 {
         broadcast(&mut group);
@@ -126,7 +126,7 @@ fn causal_order_costs_no_messages() {
 
 /// Deliveries are tracked by one counter per sender, and a message carries one for each process that has broadcast.
 #[test]
-fn causal_order_remembers_a_sender_by_one_number() {
+fn causal_order_keeps_one_counter_per_sender() {
     let mut group = Cluster::new(vec![Stack::new(Causal::new(), BestEffort::new(3)); 3]);
     for _ in 0..4 {
         broadcast(&mut group);

@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn perfect_links_are_in_no_order() {
+    fn perfect_links_do_not_guarantee_fifo_order() {
         let report = conformance("MCDeliveryLinksInOrder", both_send()).explore();
         assert!(report.is_refused("deliver", "Deliver"), "{report}");
     }

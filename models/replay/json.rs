@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_is_written_as_it_was_read() {
+    fn json_text_round_trips_unchanged() {
         for text in ["\"tea\"", "7", "null", "{\"b\":[1,2.50],\"a\":{}}", "123456789012345678901234567890"] {
             let value: Json = serde_json::from_str(text).unwrap();
             assert_eq!((value.text(), serde_json::to_string(&value).unwrap().as_str()), (text, text));

@@ -127,7 +127,7 @@ mod tests {
 
     /// The specification would reject this step, although it is correct.
     #[test]
-    fn several_commands_at_once_are_unknown_to_the_spec() {
+    fn batched_commands_are_not_modeled_by_the_spec() {
         let mut two = Two(Rerun::start(vec![servers(2), servers(2)]).unwrap(), Vec::new());
         two.act(0, Local::Timeout(Timer::Election));
         two.talk(0);

@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn each_broadcast_is_enough_for_one_more_machine() {
+    fn each_stronger_broadcast_makes_one_more_state_machine_converge() {
         assert_eq!(column(BestEffort::new(3)), [false, false, false, true]);
         assert_eq!(column(Eager::new(3)), [false, false, true, true]);
         assert_eq!(column(Stack::new(Causal::new(), Eager::new(3))), [false, true, true, true]);

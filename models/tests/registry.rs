@@ -8,7 +8,7 @@ use synod_models_harness::PROBLEMS;
 
 /// A property that holds because nothing happens is a failure.
 #[test]
-fn every_verified_system_shows_that_something_happens() {
+fn every_verified_system_has_a_reachability_property() {
     for algorithm in algorithms() {
         for case in algorithm.systems.iter().filter(|case| case.expects == Expectation::Verified) {
             let sometimes = case.system.properties().iter().any(|(_, kind)| *kind == Kind::Sometimes);
@@ -19,7 +19,7 @@ fn every_verified_system_shows_that_something_happens() {
 
 /// Covers every algorithm, and every state count in the manifest.
 #[test]
-fn every_algorithm_is_held_against_its_spec() {
+fn every_algorithm_is_checked_against_its_spec() {
     let mut explored = BTreeSet::new();
     for Algorithm { name, spec, conformance: suite, .. } in algorithms() {
         let instances = suite().instances;

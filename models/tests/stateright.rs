@@ -329,7 +329,7 @@ fn digest(value: &impl Hash) -> u64 {
 }
 
 #[test]
-fn actor_model_takes_one_process_s_timer_for_another_s() {
+fn actor_model_confuses_the_timers_of_different_processes() {
     // The alarm was given to process 0, or to process 1, and has been received. The states differ in whose timer is
     // armed, and in nothing else; but the timers of all processes are hashed one after the other, without a mark in
     // between.
@@ -344,7 +344,7 @@ fn actor_model_takes_one_process_s_timer_for_another_s() {
 }
 
 #[test]
-fn system_tells_the_timers_of_processes_apart() {
+fn system_distinguishes_the_timers_of_different_processes() {
     // In the beginning; and for each of two processes: given, received, rung. That is 7 states, a tree.
     let system = || {
         System::new([Alarm, Alarm, Alarm])

@@ -70,7 +70,7 @@ fn a_transaction_costs_four_messages_for_each_participant() {
 
 /// Other processes' transactions leave no permanent gaps: each decision tells a participant which numbers are finished.
 #[test]
-fn what_is_over_is_remembered_by_one_number() {
+fn finished_transactions_are_tracked_by_one_watermark() {
     let mut group = cluster(3);
     for number in 0..10 {
         let participant = if number % 2 == 0 { 1 } else { 2 };
@@ -93,7 +93,7 @@ fn wire(group: &mut Cluster<TwoPhase>, from: usize, to: usize, message: Message)
 }
 
 #[test]
-fn a_question_is_answered_when_there_is_a_decision() {
+fn a_decision_query_is_answered_only_after_the_decision() {
     let mut group = cluster(3);
     let transaction = transaction(0, 0);
     group.request(0, commit_of(0, [1, 2]));
@@ -104,7 +104,7 @@ fn a_question_is_answered_when_there_is_a_decision() {
 }
 
 #[test]
-fn an_application_is_asked_once_and_answers_once() {
+fn duplicate_prepares_and_votes_are_ignored() {
     let mut group = cluster(3);
     let transaction = transaction(0, 0);
     let prepare = Message::Prepare { transaction };

@@ -122,14 +122,14 @@ mod tests {
     }
 
     #[test]
-    fn a_process_alone_conforms() {
+    fn a_single_process_conforms() {
         let report = in_the_words_of("MCPaxosOne", one_process()).explore();
         report.is_not_refused();
         assert_eq!(Some(report.mapped), Manifest::read().run("MCPaxosOne").distinct);
     }
 
     #[test]
-    fn to_die_in_a_step_is_more_than_one_step() {
+    fn a_crash_during_a_step_is_rejected_without_intermediate_states() {
         let report = Conformance::new("Paxos", "MCPaxosOne", one_process(), state).explore();
         let refusal = report.refusal.expect("it is refused");
         assert_eq!(refusal.kind, "request");

@@ -4,7 +4,7 @@ use synod::system::Kind;
 use synod_models_consensus::raft;
 
 #[test]
-fn every_feature_is_seen() {
+fn every_feature_is_exercised_by_a_system() {
     let systems = raft::systems();
     for (feature, system, sometimes) in raft::FEATURES {
         let case = systems.iter().find(|case| case.name == *system);
@@ -20,7 +20,7 @@ const EVENTS: u64 = 300_000;
 /// The seed is printed: `SYNOD_SEED` sets it.
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn a_storm_breaks_nothing() {
+fn randomized_simulation_violates_no_property() {
     let number = |name, usual| std::env::var(name).map_or(usual, |text| text.parse().expect("a number"));
     let (seed, events) = (number("SYNOD_SEED", 1), number("SYNOD_EVENTS", EVENTS));
     let storm = raft::storm::storm();

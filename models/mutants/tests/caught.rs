@@ -33,7 +33,7 @@ fn every_mutant_is_caught() {
 }
 
 #[test]
-fn specs_refuse_mutants() {
+fn specs_reject_mutants() {
     let mut others = Vec::new();
     for algorithm in algorithms() {
         let refused = suite(&algorithm).mutants;

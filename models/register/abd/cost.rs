@@ -16,7 +16,7 @@ fn each_start_is_one_storage_write() {
 }
 
 #[test]
-fn the_only_writer_takes_one_round_trip_and_others_two() {
+fn a_write_takes_one_round_trip_with_one_writer_and_two_with_many() {
     for n in 2..=7 {
         let all = ProcessSet::all(n);
         let cost = Cluster::new(owned(Majority::new(n))).write(0, 1, all);
@@ -39,7 +39,7 @@ fn a_read_takes_one_round_trip_where_the_answers_agree() {
 
 /// A read quorum is one process, and all must hold the value that it returns. They do until the first write.
 #[test]
-fn a_read_of_nothing_takes_one_round_trip_over_every_quorum_system() {
+fn reading_an_unwritten_read_one_write_all_register_takes_no_round_trip() {
     for n in 2..=7 {
         let quorums = ReadWrite::read_one_write_all(n).expect("some processes");
         let cost = Cluster::new(owned(quorums)).read(1, 1, None);
@@ -50,7 +50,7 @@ fn a_read_of_nothing_takes_one_round_trip_over_every_quorum_system() {
 /// The write reaches a minimal majority without the reader. The reader hears of the version from all its members but
 /// one, and forms a write quorum with them; it has not heard from the others yet.
 #[test]
-fn a_reader_that_was_the_last_to_hear_of_a_version_takes_one_round_trip() {
+fn a_read_takes_one_round_trip_if_the_reader_completes_the_write_quorum() {
     for n in 3..=7 {
         let mut group = Cluster::new(owned(Majority::new(n)));
         group.write(0, 1, ProcessSet::all(majority(n)));
@@ -63,7 +63,7 @@ fn a_reader_that_was_the_last_to_hear_of_a_version_takes_one_round_trip() {
 /// Only the writer holds its version, because its messages are lost. With three processes, the reader and the writer
 /// are a majority.
 #[test]
-fn a_read_of_what_few_hold_takes_two_round_trips() {
+fn reading_a_version_held_by_a_minority_takes_two_round_trips() {
     for n in 3..=7 {
         let mut group = Cluster::new(owned(Majority::new(n)));
         group.request(0, Request::Write { number: 1, value: 1 });
@@ -107,7 +107,7 @@ impl Quorums for Thresholds {
 
 /// Read and write quorums cannot be any smaller than this.
 #[test]
-fn a_read_finds_the_last_write_exactly_if_the_quorums_meet() {
+fn a_read_finds_the_last_write_if_and_only_if_the_quorums_intersect() {
     for processes in 2..=4 {
         for (read, write) in (1..=processes).flat_map(|read| (1..=processes).map(move |write| (read, write))) {
             let group = vec![Abd::repairing(Thresholds { processes, read, write }, Id::from(0)); processes];

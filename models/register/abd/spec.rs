@@ -197,7 +197,7 @@ mod tests {
 
     /// A single process is a quorum, so each operation takes one step, during which it may crash.
     #[test]
-    fn a_process_alone_conforms() {
+    fn a_single_process_conforms() {
         let report = operating("MCAbdOne", shared(Majority::new(1)), &[&[Write(1), Read]], 1).explore();
         report.is_not_refused();
         assert_eq!(Some(report.mapped), Manifest::read().run("MCAbdOne").distinct);

@@ -8,7 +8,7 @@ use synod_models_register::{abd, atomic, operating};
 
 /// Instances number their incarnations as a single register numbers its queries, and nothing else differs.
 #[test]
-fn registers_at_rest_have_the_states_of_one_that_is_not() {
+fn dropping_idle_instances_does_not_change_the_state_count() {
     let register = operating(atomic(abd::owned(Majority::new(3))), 0, &[Write(1)]);
     let states = check(&operating(register, 1, &[Read, Read])).verified().unique;
     let algorithms = algorithms();

@@ -35,7 +35,7 @@ fn readable(place: &str, text: &str) {
 
 /// A walk shows in-flight messages, timers, faults and verdicts where they occur.
 #[test]
-fn what_matters_is_shown() {
+fn walks_show_messages_timers_faults_and_verdicts() {
     let algorithms = algorithms();
     let paxos = algorithms.iter().find(|algorithm| algorithm.name == "paxos").expect("paxos is in the table");
     let case = paxos.systems.iter().find(|case| case.name == "message_loss").expect("it is a system of Paxos");

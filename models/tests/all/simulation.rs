@@ -6,7 +6,7 @@ use synod_models::{Explorable, algorithms};
 const EVENTS: u64 = 5_000;
 
 #[test]
-fn what_is_verified_stands_and_what_falls_is_what_is_expected_to() {
+fn simulation_finds_only_expected_violations() {
     let (mut simulated, mut fallen) = (0, 0);
     for algorithm in algorithms() {
         for case in &algorithm.systems {

@@ -26,7 +26,7 @@ fn several_algorithms_have_interchangeable_processes() {
 
 /// Each system pins its number of classes and of states. This verifies the latter with an unreduced search.
 #[test]
-fn the_orbits_are_all_the_states() {
+fn symmetry_classes_cover_all_states() {
     let mut counted = 0;
     for (index, (name, case)) in systems().into_iter().enumerate() {
         let orbits = case.orbits.expect("only such systems are looked at");

@@ -38,7 +38,7 @@ fn register<V>(processes: usize) -> Abd<V, Majority> {
 }
 
 #[test]
-fn what_three_nodes_did_is_allowed_by_the_spec() {
+fn a_three_node_run_conforms_to_the_spec() {
     let directories = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
     with_a_crash(register, directories[0].path());
     with_a_crash(|n| Stubborn::new(register(n)), directories[1].path());
@@ -49,7 +49,7 @@ fn what_three_nodes_did_is_allowed_by_the_spec() {
 }
 
 #[test]
-fn who_does_not_wait_for_an_answer_is_judged_by_the_actor_alone() {
+fn overlapping_requests_are_checked_against_the_actor_only() {
     let directory = tempfile::tempdir().unwrap();
     let mut cluster = Cluster::start("abd", register, directory.path());
     for id in [1, 2] {
@@ -67,7 +67,7 @@ fn who_does_not_wait_for_an_answer_is_judged_by_the_actor_alone() {
 
 /// Unsaved state does not count in the specification.
 #[test]
-fn who_does_not_save_its_version_is_refused() {
+fn a_mutant_that_does_not_save_its_version_is_rejected() {
     fn make<V>(processes: usize) -> version_not_saved::Abd<V, Majority> {
         version_not_saved::Abd::many_writers(Majority::new(processes))
     }

@@ -96,7 +96,7 @@ fn one_word<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, directory
 }
 
 #[test]
-fn who_does_not_deliver_its_own_is_refused() {
+fn a_mutant_that_skips_self_delivery_is_rejected() {
     use wrong::best_effort::sender_skips_itself::BestEffort;
     let directory = tempfile::tempdir().unwrap();
     one_word("best_effort", BestEffort::<String>::new, directory.path());
@@ -110,7 +110,7 @@ fn who_does_not_deliver_its_own_is_refused() {
 }
 
 #[test]
-fn who_relays_nothing_is_refused() {
+fn a_mutant_that_does_not_relay_is_rejected() {
     use wrong::eager::relays_nothing::Eager;
     fn make<P: Data>(processes: usize) -> Linked<Eager<P>> {
         on_links(Eager::new(processes))
@@ -122,7 +122,7 @@ fn who_relays_nothing_is_refused() {
 }
 
 #[test]
-fn who_delivers_without_a_quorum_is_refused() {
+fn a_mutant_that_delivers_without_a_quorum_is_rejected() {
     use wrong::uniform::delivers_without_quorum::Uniform;
     fn make<P>(processes: usize) -> Uniform<P> {
         Uniform::new(Majority::new(processes))
@@ -134,7 +134,7 @@ fn who_delivers_without_a_quorum_is_refused() {
 }
 
 #[test]
-fn who_depends_on_nothing_that_it_heard_is_refused() {
+fn a_mutant_that_omits_dependencies_on_other_senders_is_rejected() {
     use wrong::causal::dependencies_omit_other_senders::{Causal, Clocked};
     fn make<P: Data>(processes: usize) -> Stack<Causal<P>, Eager<Clocked<P>>> {
         Stack::new(Causal::new(), Eager::new(processes))
@@ -151,7 +151,7 @@ fn who_depends_on_nothing_that_it_heard_is_refused() {
 }
 
 #[test]
-fn who_was_started_again_is_judged_by_the_actor_alone() {
+fn a_run_with_a_restart_is_checked_against_the_actor_only() {
     let directory = tempfile::tempdir().unwrap();
     let mut cluster = Cluster::start("eager", |n| on_links(Eager::new(n)), directory.path());
     say(&cluster, 0, "tea");

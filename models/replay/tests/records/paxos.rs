@@ -33,7 +33,7 @@ fn with_a_crash(directory: &Path) {
 }
 
 #[test]
-fn what_three_nodes_did_is_allowed_by_the_spec() {
+fn a_three_node_run_conforms_to_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     with_a_crash(directory.path());
     let judgement = judged(&judge(), directory.path());
@@ -44,7 +44,7 @@ fn what_three_nodes_did_is_allowed_by_the_spec() {
 }
 
 #[test]
-fn of_a_long_run_the_first_steps_are_held_against_the_spec() {
+fn only_a_prefix_of_a_long_run_is_checked_against_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     with_a_crash(directory.path());
     let judgement = judge().judge(&Records::open([directory.path()]).unwrap(), 5).unwrap();
@@ -53,7 +53,7 @@ fn of_a_long_run_the_first_steps_are_held_against_the_spec() {
 }
 
 #[test]
-fn what_fewer_nodes_did_is_judged_by_the_actor_alone() {
+fn a_run_with_a_missing_recording_is_checked_against_the_actor_only() {
     let directory = tempfile::tempdir().unwrap();
     with_a_crash(directory.path());
     std::fs::remove_file(directory.path().join("node-2.life-1.part-0.ndjson")).unwrap();
@@ -68,7 +68,7 @@ fn forgetful<V>(processes: usize) -> promise_omits_vote::Paxos<V, Majority> {
 
 /// The actors reproduce the recording, but the specification does not allow it.
 #[test]
-fn what_a_mutant_did_is_refused_by_the_spec() {
+fn a_mutant_run_is_rejected_by_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     let cluster = Cluster::start("paxos", forgetful::<String>, directory.path());
     cluster.request(0, propose("tea"));

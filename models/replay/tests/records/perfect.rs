@@ -30,7 +30,7 @@ fn with_a_crash<A: Linking>(make: fn(usize) -> A, directory: &Path) {
 }
 
 #[test]
-fn what_three_nodes_did_is_allowed_by_the_spec() {
+fn a_three_node_run_conforms_to_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     with_a_crash(|_| PerfectLinks::new(), directory.path());
     let actions = ["NextSend", "NextReceive", "NextAcknowledge", "NextCrash", "NextRecover"];
@@ -38,7 +38,7 @@ fn what_three_nodes_did_is_allowed_by_the_spec() {
 }
 
 #[test]
-fn who_does_not_save_its_incarnation_is_refused() {
+fn a_mutant_that_does_not_save_its_incarnation_is_rejected() {
     fn make<M>(_: usize) -> incarnation_not_saved::PerfectLinks<M> {
         incarnation_not_saved::PerfectLinks::new()
     }

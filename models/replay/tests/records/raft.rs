@@ -60,7 +60,7 @@ fn with_a_crash(directory: &Path) {
 }
 
 #[test]
-fn what_three_nodes_did_is_allowed_by_the_spec() {
+fn a_three_node_run_conforms_to_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     with_a_crash(directory.path());
     let judgement = judged(&judge(), directory.path());
@@ -82,7 +82,7 @@ fn an_altered_record_is_refused() {
 }
 
 #[test]
-fn reads_are_unknown_to_the_spec() {
+fn reads_are_not_checked_against_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     let cluster = Cluster::start("raft", server, directory.path());
     cluster.request(0, Request::Read { number: 1, query: String::new() });
@@ -94,7 +94,7 @@ fn reads_are_unknown_to_the_spec() {
 }
 
 #[test]
-fn leaders_that_look_for_a_quorum_are_unknown_to_the_spec() {
+fn check_quorum_runs_are_not_checked_against_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     let cluster = Cluster::start("raft", |count| server(count).check_quorum(), directory.path());
     assert_eq!(propose(&cluster, 0, &mut 0, "once"), "once");

@@ -60,7 +60,7 @@ fn three_transactions(directory: &Path) {
 }
 
 #[test]
-fn what_three_nodes_did_is_allowed_by_the_spec() {
+fn a_three_node_run_conforms_to_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     three_transactions(directory.path());
     let judgement = judged(&judge(), directory.path());
@@ -71,7 +71,7 @@ fn what_three_nodes_did_is_allowed_by_the_spec() {
 
 /// A coordinator that counts a missing vote as yes commits where the specification does not.
 #[test]
-fn who_does_not_wait_for_votes_is_refused() {
+fn a_mutant_that_does_not_wait_for_votes_is_rejected() {
     fn make(_: usize) -> missing_vote_counts_as_yes::TwoPhase {
         missing_vote_counts_as_yes::TwoPhase::new(Duration::from_secs(20), Duration::from_millis(50))
     }
@@ -88,7 +88,7 @@ fn who_does_not_wait_for_votes_is_refused() {
 }
 
 #[test]
-fn what_the_spec_does_not_know_is_not_judged() {
+fn a_participating_coordinator_is_not_checked_against_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     let cluster = Cluster::start("two_phase", make, directory.path());
     cluster.request(0, Request::Commit { number: 1, participants: [0, 1].map(Id::from).into_iter().collect() });
