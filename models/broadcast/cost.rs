@@ -22,7 +22,7 @@ use synod::time::vector::VectorClock;
 struct Cost {
     /// Messages sent.
     messages: usize,
-    /// Message delays until everyone has delivered.
+    /// Message delays until every process has delivered.
     delays: usize,
 }
 
@@ -34,7 +34,7 @@ fn step<A: Broadcasting>(group: &mut Cluster<A>, id: usize, input: InputOf<A>) {
     });
 }
 
-/// Lets process 0 broadcast, and all messages arrive. Every message takes one delay.
+/// Broadcasts from process 0 and delivers all messages. Every message takes one delay.
 fn broadcast<A: Broadcasting>(group: &mut Cluster<A>) -> Cost {
     group.told.iter_mut().for_each(Vec::clear);
     let mut cost = Cost::default();
@@ -75,12 +75,12 @@ fn eager_sends_one_message_from_each_process_to_each_other() {
 }
 
 #[test]
-fn uniform_sends_as_much_as_eager_and_waits_for_a_second_delay() {
+fn uniform_sends_as_many_messages_as_eager_and_takes_two_delays() {
     costs(|n| Uniform::new(Majority::new(n)), |n| Cost { messages: n * (n - 1), delays: 2 });
 }
 
 #[test]
-fn stamps_cost_an_acknowledgement_from_each_process_to_each_other() {
+fn lamport_timestamps_cost_an_acknowledgement_from_each_process_to_each_other() {
     costs(Stamped::new, |n| Cost { messages: n - 1 + (n - 1) * (n - 1), delays: 2 });
 }
 
@@ -91,9 +91,9 @@ fn delivered(broadcasts: u64) -> BTreeMap<Id, Received> {
     BTreeMap::from([(Id::from(0), received)])
 }
 
-/// What has arrived without a gap is one number, so a sender that lives costs its receivers no memory.
+/// A gapless prefix is stored as one number, so receivers need constant memory for a live sender.
 #[test]
-fn eager_remembers_a_sender_by_one_number() {
+fn eager_keeps_one_counter_per_sender() {
     let mut group = Cluster::new(vec![Eager::new(3); 3]);
     for _ in 0..4 {
         broadcast(&mut group);
@@ -101,9 +101,9 @@ fn eager_remembers_a_sender_by_one_number() {
     assert!(group.processes.iter().all(|process| process.state.delivered == delivered(4)));
 }
 
-/// Of a message that has been delivered nothing is kept, and what everyone says of it afterwards leaves no trace.
+/// A delivered message is discarded, and later relays of it add no state.
 #[test]
-fn uniform_keeps_what_waits_and_remembers_a_sender_by_one_number() {
+fn uniform_keeps_only_pending_messages_and_one_counter_per_sender() {
     let mut group = Cluster::new(vec![Uniform::new(Majority::new(5)); 5]);
     for _ in 0..4 {
         broadcast(&mut group);
@@ -124,9 +124,9 @@ fn causal_order_costs_no_messages() {
     }
 }
 
-/// What has been delivered is one number, and a message carries one for each process that has broadcast.
+/// Deliveries are tracked by one counter per sender, and a message carries one for each process that has broadcast.
 #[test]
-fn causal_order_remembers_a_sender_by_one_number() {
+fn causal_order_keeps_one_counter_per_sender() {
     let mut group = Cluster::new(vec![Stack::new(Causal::new(), BestEffort::new(3)); 3]);
     for _ in 0..4 {
         broadcast(&mut group);

@@ -1,4 +1,4 @@
-//! Nodes that broadcast, over the network as it is and over perfect links, or with a variant of an algorithm.
+//! Recordings of nodes that run a broadcast or a mutant of it, directly on the network or over perfect links.
 
 use super::*;
 use synod::broadcast::{Broadcast, Deliver, best_effort::BestEffort, causal::Causal, eager::Eager, uniform::Uniform};
@@ -18,7 +18,7 @@ fn say<A: Talking>(cluster: &Cluster<'_, A>, id: usize, word: &str) {
     cluster.request(id, Broadcast(word.to_string()));
 }
 
-/// Two of three broadcast, one of them the same word twice; then the third is killed, and they go on.
+/// Two of three nodes broadcast, one of them the same word twice. Then the third is killed, and they continue.
 fn talk<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, directory: &Path) {
     let mut cluster = Cluster::start(algorithm, make, directory);
     say(&cluster, 0, "tea");
@@ -39,7 +39,7 @@ fn on_links<A: Module>(actor: A) -> Linked<A> {
     linked(actor, PerfectLinks::new())
 }
 
-/// The judge of a broadcast.
+/// Returns the checker for a broadcast.
 fn judge(algorithm: &str) -> Box<dyn Judge> {
     judges().into_iter().find(|judge| judge.algorithm() == algorithm).expect("each has one")
 }
@@ -87,7 +87,7 @@ fn rounds_of_paxos_are_allowed_by_their_spec() {
     );
 }
 
-/// What one broadcasts, another delivers.
+/// One node broadcasts a word, and another delivers it.
 fn one_word<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, directory: &Path) {
     let cluster = Cluster::start(algorithm, make, directory);
     say(&cluster, 0, "tea");
@@ -96,7 +96,7 @@ fn one_word<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, directory
 }
 
 #[test]
-fn who_does_not_deliver_its_own_is_refused() {
+fn a_mutant_that_skips_self_delivery_is_rejected() {
     use wrong::best_effort::sender_skips_itself::BestEffort;
     let directory = tempfile::tempdir().unwrap();
     one_word("best_effort", BestEffort::<String>::new, directory.path());
@@ -110,7 +110,7 @@ fn who_does_not_deliver_its_own_is_refused() {
 }
 
 #[test]
-fn who_relays_nothing_is_refused() {
+fn a_mutant_that_does_not_relay_is_rejected() {
     use wrong::eager::relays_nothing::Eager;
     fn make<P: Data>(processes: usize) -> Linked<Eager<P>> {
         on_links(Eager::new(processes))
@@ -122,7 +122,7 @@ fn who_relays_nothing_is_refused() {
 }
 
 #[test]
-fn who_delivers_without_a_quorum_is_refused() {
+fn a_mutant_that_delivers_without_a_quorum_is_rejected() {
     use wrong::uniform::delivers_without_quorum::Uniform;
     fn make<P>(processes: usize) -> Uniform<P> {
         Uniform::new(Majority::new(processes))
@@ -134,7 +134,7 @@ fn who_delivers_without_a_quorum_is_refused() {
 }
 
 #[test]
-fn who_depends_on_nothing_that_it_heard_is_refused() {
+fn a_mutant_that_omits_dependencies_on_other_senders_is_rejected() {
     use wrong::causal::dependencies_omit_other_senders::{Causal, Clocked};
     fn make<P: Data>(processes: usize) -> Stack<Causal<P>, Eager<Clocked<P>>> {
         Stack::new(Causal::new(), Eager::new(processes))
@@ -151,7 +151,7 @@ fn who_depends_on_nothing_that_it_heard_is_refused() {
 }
 
 #[test]
-fn who_was_started_again_is_judged_by_the_actor_alone() {
+fn a_run_with_a_restart_is_checked_against_the_actor_only() {
     let directory = tempfile::tempdir().unwrap();
     let mut cluster = Cluster::start("eager", |n| on_links(Eager::new(n)), directory.path());
     say(&cluster, 0, "tea");

@@ -1,4 +1,4 @@
-//! Nodes that use perfect links by themselves, or links that are not perfect.
+//! Recordings of nodes that run only perfect links, or a mutant of them.
 
 use super::*;
 use stateright::actor::Id;
@@ -18,7 +18,7 @@ fn send<A: Linking>(cluster: &Cluster<'_, A>, from: usize, to: usize, message: &
     assert_eq!(cluster.told(to), Deliver { from: Id::from(from), message: message.to_string() });
 }
 
-/// They send to one another, and one is killed and comes back.
+/// The nodes send to each other, and one is killed and restarts.
 fn with_a_crash<A: Linking>(make: fn(usize) -> A, directory: &Path) {
     let mut cluster = Cluster::start("perfect", make, directory);
     send(&cluster, 0, 1, "tea");
@@ -30,7 +30,7 @@ fn with_a_crash<A: Linking>(make: fn(usize) -> A, directory: &Path) {
 }
 
 #[test]
-fn what_three_nodes_did_is_allowed_by_the_spec() {
+fn a_three_node_run_conforms_to_the_spec() {
     let directory = tempfile::tempdir().unwrap();
     with_a_crash(|_| PerfectLinks::new(), directory.path());
     let actions = ["NextSend", "NextReceive", "NextAcknowledge", "NextCrash", "NextRecover"];
@@ -38,7 +38,7 @@ fn what_three_nodes_did_is_allowed_by_the_spec() {
 }
 
 #[test]
-fn who_does_not_save_its_incarnation_is_refused() {
+fn a_mutant_that_does_not_save_its_incarnation_is_rejected() {
     fn make<M>(_: usize) -> incarnation_not_saved::PerfectLinks<M> {
         incarnation_not_saved::PerfectLinks::new()
     }
