@@ -21,16 +21,12 @@ pub use super::delivery::in_total_order as conformance;
 
 /// Returns the registry entry for consensus-based total order broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "consensus_broadcast",
-        family: "broadcast",
-        summary: "total order broadcast over any consensus: each round decides the next batch of messages",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("consensus-based total order broadcast", &["rounds"])
+    Algorithm::new("consensus_broadcast")
+        .family("broadcast")
+        .summary("total order broadcast over any consensus: each round decides the next batch of messages")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("consensus-based total order broadcast", &["rounds"])
 }
 
 systems! {

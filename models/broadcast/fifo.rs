@@ -14,16 +14,12 @@ use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the registry entry for FIFO broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "fifo",
-        family: "broadcast",
-        summary: "FIFO order over any broadcast: each sender's messages are delivered in the order sent",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("FIFO broadcast", &["fifo-broadcast"])
+    Algorithm::new("fifo")
+        .family("broadcast")
+        .summary("FIFO order over any broadcast: each sender's messages are delivered in the order sent")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("FIFO broadcast", &["fifo-broadcast"])
 }
 
 /// The state count of `reordering`: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice,

@@ -14,16 +14,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for causal broadcast by full history.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "full_history",
-        family: "broadcast",
-        summary: "causal order without waiting: each message carries all that happened before it",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("causal broadcast by full history", &["no-waiting-causal-broadcast"])
+    Algorithm::new("full_history")
+        .family("broadcast")
+        .summary("causal order without waiting: each message carries all that happened before it")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("causal broadcast by full history", &["no-waiting-causal-broadcast"])
 }
 
 systems! {

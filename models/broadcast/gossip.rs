@@ -11,16 +11,12 @@ use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the registry entry for gossip (epidemic) broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "gossip",
-        family: "broadcast",
-        summary: "gossip: new messages are forwarded to random peers, and reach all with a known probability",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("gossip (epidemic) broadcast", &["epidemic", "probabilistic-broadcast"])
+    Algorithm::new("gossip")
+        .family("broadcast")
+        .summary("gossip: new messages are forwarded to random peers, and reach all with a known probability")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("gossip (epidemic) broadcast", &["epidemic", "probabilistic-broadcast"])
 }
 
 /// The state count of `three_processes`. Before the broadcast, and while the sender picks a target: 2. Then, for either

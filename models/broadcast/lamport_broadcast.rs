@@ -14,16 +14,12 @@ pub use super::delivery::in_total_order as conformance;
 
 /// Returns the registry entry for total order broadcast with Lamport timestamps.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "lamport_broadcast",
-        family: "broadcast",
-        summary: "total order broadcast with Lamport timestamps: leaderless, but every process must be up",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("total order broadcast with Lamport timestamps", &["stamped"])
+    Algorithm::new("lamport_broadcast")
+        .family("broadcast")
+        .summary("total order broadcast with Lamport timestamps: leaderless, but every process must be up")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("total order broadcast with Lamport timestamps", &["stamped"])
 }
 
 systems! {

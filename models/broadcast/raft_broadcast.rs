@@ -17,19 +17,15 @@ pub use super::delivery::in_total_order as conformance;
 
 /// Returns the registry entry for total order broadcast over Raft.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "raft_broadcast",
-        family: "broadcast",
-        summary: "total order broadcast over Raft: makes progress while a majority is up",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as(
-        "total order broadcast over Raft",
-        &["total-order", "total-order-broadcast", "atomic-broadcast", "tob", "agreed"],
-    )
+    Algorithm::new("raft_broadcast")
+        .family("broadcast")
+        .summary("total order broadcast over Raft: makes progress while a majority is up")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as(
+            "total order broadcast over Raft",
+            &["total-order", "total-order-broadcast", "atomic-broadcast", "tob", "agreed"],
+        )
 }
 
 systems! {

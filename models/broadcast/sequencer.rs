@@ -15,16 +15,12 @@ pub use super::delivery::in_total_order as conformance;
 
 /// Returns the registry entry for total order broadcast with a fixed sequencer.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "sequencer",
-        family: "broadcast",
-        summary: "total order broadcast with a fixed sequencer, which numbers every message",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("total order broadcast with a fixed sequencer", &["fixed-sequencer"])
+    Algorithm::new("sequencer")
+        .family("broadcast")
+        .summary("total order broadcast with a fixed sequencer, which numbers every message")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("total order broadcast with a fixed sequencer", &["fixed-sequencer"])
 }
 
 systems! {

@@ -16,16 +16,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for atomic commit by total order broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "first_vote",
-        family: "commit",
-        summary: "atomic commit over total order broadcast: the first vote by or for each participant counts",
-        spec: "Commit.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("atomic commit over total order broadcast", &["total-order-commit"])
+    Algorithm::new("first_vote")
+        .family("commit")
+        .summary("atomic commit over total order broadcast: the first vote by or for each participant counts")
+        .cases(Systems::all())
+        .conformance("Commit.tla", suite)
+        .known_as("atomic commit over total order broadcast", &["total-order-commit"])
 }
 
 systems! {

@@ -10,16 +10,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for centralized consensus.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "arbiter",
-        family: "consensus",
-        summary: "centralized consensus: one process decides the first proposal that it receives",
-        spec: "Consensus.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("centralized consensus", &["centralized-consensus"])
+    Algorithm::new("arbiter")
+        .family("consensus")
+        .summary("centralized consensus: one process decides the first proposal that it receives")
+        .cases(Systems::all())
+        .conformance("Consensus.tla", suite)
+        .known_as("centralized consensus", &["centralized-consensus"])
 }
 
 /// The state count of `two_processes`. Undecided, and process 1 has proposed or not: 2. Its proposal has won; the

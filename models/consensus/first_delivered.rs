@@ -15,16 +15,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for consensus from total order broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "first_delivered",
-        family: "consensus",
-        summary: "consensus from total order broadcast: every process decides the first proposal delivered",
-        spec: "Consensus.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("consensus from total order broadcast", &["total-order-consensus"])
+    Algorithm::new("first_delivered")
+        .family("consensus")
+        .summary("consensus from total order broadcast: every process decides the first proposal delivered")
+        .cases(Systems::all())
+        .conformance("Consensus.tla", suite)
+        .known_as("consensus from total order broadcast", &["total-order-consensus"])
 }
 
 systems! {

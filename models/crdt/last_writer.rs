@@ -14,16 +14,12 @@ use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for the last-writer-wins (LWW) map.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "last_writer",
-        family: "crdt",
-        summary: "last-writer-wins (LWW) map CRDT: the write with the highest timestamp wins",
-        spec: "Convergence.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("last-writer-wins (LWW) map", &["lww", "lww-map", "last-writer-wins"])
+    Algorithm::new("last_writer")
+        .family("crdt")
+        .summary("last-writer-wins (LWW) map CRDT: the write with the highest timestamp wins")
+        .cases(Systems::all())
+        .conformance("Convergence.tla", suite)
+        .known_as("last-writer-wins (LWW) map", &["lww", "lww-map", "last-writer-wins"])
 }
 
 /// The states of `different_keys`. The keys differ, so the replicas do not depend on the order: each edit is not made,

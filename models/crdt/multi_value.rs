@@ -14,16 +14,12 @@ use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for the multi-value register (MVR) map.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "multi_value",
-        family: "crdt",
-        summary: "multi-value map CRDT: concurrent writes to a key are all kept",
-        spec: "Convergence.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("multi-value register (MVR) map", &["mvr", "mv-register"])
+    Algorithm::new("multi_value")
+        .family("crdt")
+        .summary("multi-value map CRDT: concurrent writes to a key are all kept")
+        .cases(Systems::all())
+        .conformance("Convergence.tla", suite)
+        .known_as("multi-value register (MVR) map", &["mvr", "mv-register"])
 }
 
 systems! {

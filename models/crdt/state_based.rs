@@ -19,16 +19,12 @@ use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for state-based CRDT replication.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "state_based",
-        family: "crdt",
-        summary: "state-based CRDT replication: each process periodically sends its state and merges others'",
-        spec: "Convergence.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("state-based CRDT replication", &["cvrdt", "anti-entropy", "merged"])
+    Algorithm::new("state_based")
+        .family("crdt")
+        .summary("state-based CRDT replication: each process periodically sends its state and merges others'")
+        .cases(Systems::all())
+        .conformance("Convergence.tla", suite)
+        .known_as("state-based CRDT replication", &["cvrdt", "anti-entropy", "merged"])
 }
 
 systems! {

@@ -15,16 +15,12 @@ use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for the text (sequence) CRDT.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "text",
-        family: "crdt",
-        summary: "text CRDT: each character has an immutable position in a dense order",
-        spec: "Convergence.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("text (sequence) CRDT", &["text-crdt", "sequence-crdt"])
+    Algorithm::new("text")
+        .family("crdt")
+        .summary("text CRDT: each character has an immutable position in a dense order")
+        .cases(Systems::all())
+        .conformance("Convergence.tla", suite)
+        .known_as("text (sequence) CRDT", &["text-crdt", "sequence-crdt"])
 }
 
 systems! {

@@ -14,16 +14,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for operational transformation (OT).
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "transformation",
-        family: "crdt",
-        summary: "operational transformation (OT) over total order: indices are adjusted for concurrent edits",
-        spec: "Convergence.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("operational transformation (OT)", &["ot", "operational-transformation"])
+    Algorithm::new("transformation")
+        .family("crdt")
+        .summary("operational transformation (OT) over total order: indices are adjusted for concurrent edits")
+        .cases(Systems::all())
+        .conformance("Convergence.tla", suite)
+        .known_as("operational transformation (OT)", &["ot", "operational-transformation"])
 }
 
 systems! {

@@ -10,16 +10,12 @@ use synod_testkit::conformance::value::number;
 
 /// Returns the registry entry for the failure detector oracle.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "oracle",
-        family: "detector",
-        summary: "perfect failure detector for models only: the model notifies it of each crash",
-        spec: "Detector.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("failure detector oracle", &[])
+    Algorithm::new("oracle")
+        .family("detector")
+        .summary("perfect failure detector for models only: the model notifies it of each crash")
+        .cases(Systems::all())
+        .conformance("Detector.tla", suite)
+        .known_as("failure detector oracle", &[])
 }
 
 systems! {

@@ -8,16 +8,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the perfect failure detector.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "ping",
-        family: "detector",
-        summary: "perfect failure detector: a process that does not answer a ping in time has crashed",
-        spec: "Detector.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("perfect failure detector", &["perfect-failure-detector", "heartbeat"])
+    Algorithm::new("ping")
+        .family("detector")
+        .summary("perfect failure detector: a process that does not answer a ping in time has crashed")
+        .cases(Systems::all())
+        .conformance("Detector.tla", suite)
+        .known_as("perfect failure detector", &["perfect-failure-detector", "heartbeat"])
 }
 
 systems! {

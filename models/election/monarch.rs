@@ -16,16 +16,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for monarchical leader election.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "monarch",
-        family: "election",
-        summary: "leader election over any failure detector: the highest unsuspected process leads",
-        spec: "Election.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("monarchical leader election", &["monarchical", "omega"])
+    Algorithm::new("monarch")
+        .family("election")
+        .summary("leader election over any failure detector: the highest unsuspected process leads")
+        .cases(Systems::all())
+        .conformance("Election.tla", suite)
+        .known_as("monarchical leader election", &["monarchical", "omega"])
 }
 
 systems! {

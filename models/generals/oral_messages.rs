@@ -11,16 +11,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for Byzantine generals with oral messages (OM).
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "oral_messages",
-        family: "generals",
-        summary: "Byzantine agreement without signatures, if fewer than a third of the processes are faulty",
-        spec: "Generals.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("Byzantine generals with oral messages (OM)", &["om", "byzantine-generals"])
+    Algorithm::new("oral_messages")
+        .family("generals")
+        .summary("Byzantine agreement without signatures, if fewer than a third of the processes are faulty")
+        .cases(Systems::all())
+        .conformance("Generals.tla", suite)
+        .known_as("Byzantine generals with oral messages (OM)", &["om", "byzantine-generals"])
 }
 
 systems! {

@@ -12,16 +12,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for Byzantine generals with signed messages (SM).
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "signed_messages",
-        family: "generals",
-        summary: "Byzantine agreement with signatures, for any number of faulty processes",
-        spec: "Generals.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("Byzantine generals with signed messages (SM)", &["sm"])
+    Algorithm::new("signed_messages")
+        .family("generals")
+        .summary("Byzantine agreement with signatures, for any number of faulty processes")
+        .cases(Systems::all())
+        .conformance("Generals.tla", suite)
+        .known_as("Byzantine generals with signed messages (SM)", &["sm"])
 }
 
 systems! {

@@ -8,16 +8,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the two generals problem.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "two_generals",
-        family: "generals",
-        summary: "two generals problem: no number of acknowledgements ensures agreement over lossy links",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("two generals problem", &["coordinated-attack"])
+    Algorithm::new("two_generals")
+        .family("generals")
+        .summary("two generals problem: no number of acknowledgements ensures agreement over lossy links")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("two generals problem", &["coordinated-attack"])
 }
 
 const TOGETHER: &str = "all generals attack, or none";

@@ -15,16 +15,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for authenticated links.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "authenticated",
-        family: "link",
-        summary: "authenticated links: messages with a forged sender are not delivered",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("authenticated links", &["authenticated-links", "hmac", "sealed"])
+    Algorithm::new("authenticated")
+        .family("link")
+        .summary("authenticated links: messages with a forged sender are not delivered")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("authenticated links", &["authenticated-links", "hmac", "sealed"])
 }
 
 systems! {

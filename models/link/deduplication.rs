@@ -10,16 +10,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for message deduplication.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "deduplication",
-        family: "link",
-        summary: "message deduplication: delivers each message once over stubborn links",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("message deduplication", &["dedup", "once"])
+    Algorithm::new("deduplication")
+        .family("link")
+        .summary("message deduplication: delivers each message once over stubborn links")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("message deduplication", &["dedup", "once"])
 }
 
 /// The state count of one direction: no message was sent, one (delivered or not), or both. Sent messages stay in

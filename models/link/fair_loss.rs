@@ -8,16 +8,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for fair-loss links.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "fair_loss",
-        family: "link",
-        summary: "fair-loss links: the raw network as a module, for layers that need links",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("fair-loss links", &["plain"])
+    Algorithm::new("fair_loss")
+        .family("link")
+        .summary("fair-loss links: the raw network as a module, for layers that need links")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("fair-loss links", &["plain"])
 }
 
 /// The state count of `reliable_network`. Of the two messages to the other process, none was sent, one (arrived or

@@ -10,16 +10,12 @@ use synod_testkit::live::{any_links, over_fair_links};
 
 /// Returns the registry entry for FIFO perfect links.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "fifo_link",
-        family: "link",
-        summary: "FIFO perfect links: messages are delivered in the order sent",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("FIFO perfect links", &["fifo-links", "ordered"])
+    Algorithm::new("fifo_link")
+        .family("link")
+        .summary("FIFO perfect links: messages are delivered in the order sent")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("FIFO perfect links", &["fifo-links", "ordered"])
 }
 
 systems! {

@@ -10,16 +10,12 @@ use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the registry entry for the three-way handshake.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "handshake",
-        family: "link",
-        summary: "three-way handshake: opens a connection, and never opens one for a stale request",
-        spec: "Handshake.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("three-way handshake", &["three-way-handshake"])
+    Algorithm::new("handshake")
+        .family("link")
+        .summary("three-way handshake: opens a connection, and never opens one for a stale request")
+        .cases(Systems::all())
+        .conformance("Handshake.tla", suite)
+        .known_as("three-way handshake", &["three-way-handshake"])
 }
 
 systems! {

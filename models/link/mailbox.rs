@@ -12,16 +12,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for links over shared memory.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "mailbox",
-        family: "link",
-        summary: "FIFO links over shared memory: the sender writes a register, and the receiver polls it",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("links over shared memory", &["shared-memory-links"])
+    Algorithm::new("mailbox")
+        .family("link")
+        .summary("FIFO links over shared memory: the sender writes a register, and the receiver polls it")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("links over shared memory", &["shared-memory-links"])
 }
 
 const RELIABLE: &str = "reliable delivery (liveness)";

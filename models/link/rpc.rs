@@ -10,16 +10,12 @@ use synod_testkit::conformance::{Conformance, Instance, Suite};
 
 /// Returns the registry entry for remote procedure calls (RPC).
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "rpc",
-        family: "link",
-        summary: "remote procedure calls (RPC) with at-most-once, at-least-once or exactly-once semantics",
-        spec: "Call.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("remote procedure call (RPC)", &["remote-procedure-call", "call"])
+    Algorithm::new("rpc")
+        .family("link")
+        .summary("remote procedure calls (RPC) with at-most-once, at-least-once or exactly-once semantics")
+        .cases(Systems::all())
+        .conformance("Call.tla", suite)
+        .known_as("remote procedure call (RPC)", &["remote-procedure-call", "call"])
 }
 
 /// The state count of two calls, each of which is not made, made, applied or answered. If the server crashes once,

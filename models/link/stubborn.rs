@@ -10,16 +10,12 @@ use synod_testkit::{Algorithm, live};
 
 /// Returns the registry entry for stubborn links.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "stubborn",
-        family: "link",
-        summary: "stubborn links: a message is retransmitted forever, and every copy is delivered",
-        spec: "Delivery.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("stubborn links", &["stubborn-links", "retransmission"])
+    Algorithm::new("stubborn")
+        .family("link")
+        .summary("stubborn links: a message is retransmitted forever, and every copy is delivered")
+        .cases(Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as("stubborn links", &["stubborn-links", "retransmission"])
 }
 
 /// The states of two messages, of which the second is sent after the first. Each is in flight or not, and was delivered

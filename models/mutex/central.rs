@@ -11,16 +11,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for centralized mutual exclusion.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "central",
-        family: "mutex",
-        summary: "centralized mutual exclusion: a server grants the lock to one process at a time",
-        spec: "Mutex.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("centralized mutual exclusion", &["centralized-mutex", "lock-server"])
+    Algorithm::new("central")
+        .family("mutex")
+        .summary("centralized mutual exclusion: a server grants the lock to one process at a time")
+        .cases(Systems::all())
+        .conformance("Mutex.tla", suite)
+        .known_as("centralized mutual exclusion", &["centralized-mutex", "lock-server"])
 }
 
 systems! {

@@ -15,16 +15,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for fault-tolerant mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "evicting_queue",
-        family: "mutex",
-        summary: "mutual exclusion over total order and a failure detector: suspected processes are evicted",
-        spec: "Mutex.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("fault-tolerant mutual exclusion over total order broadcast", &["fault-tolerant-mutex"])
+    Algorithm::new("evicting_queue")
+        .family("mutex")
+        .summary("mutual exclusion over total order and a failure detector: suspected processes are evicted")
+        .cases(Systems::all())
+        .conformance("Mutex.tla", suite)
+        .known_as("fault-tolerant mutual exclusion over total order broadcast", &["fault-tolerant-mutex"])
 }
 
 /// The state count of `live_holder_evicted`. Until the sequencer has the request: it is made or not, and 0 does not yet

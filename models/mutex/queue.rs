@@ -11,16 +11,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "queue",
-        family: "mutex",
-        summary: "mutual exclusion over total order broadcast: the head of a replicated queue holds the lock",
-        spec: "Mutex.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("mutual exclusion over total order broadcast", &["total-order-mutex"])
+    Algorithm::new("queue")
+        .family("mutex")
+        .summary("mutual exclusion over total order broadcast: the head of a replicated queue holds the lock")
+        .cases(Systems::all())
+        .conformance("Mutex.tla", suite)
+        .known_as("mutual exclusion over total order broadcast", &["total-order-mutex"])
 }
 
 systems! {

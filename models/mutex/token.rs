@@ -10,16 +10,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for token ring mutual exclusion.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "token",
-        family: "mutex",
-        summary: "token ring mutual exclusion: the holder of a circulating token may enter",
-        spec: "Mutex.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("token ring mutual exclusion", &["token-ring"])
+    Algorithm::new("token")
+        .family("mutex")
+        .summary("token ring mutual exclusion: the holder of a circulating token may enter")
+        .cases(Systems::all())
+        .conformance("Mutex.tla", suite)
+        .known_as("token ring mutual exclusion", &["token-ring"])
 }
 
 /// The state count of `three_processes`. A process that is not inside has not requested the lock, waits, or has left.

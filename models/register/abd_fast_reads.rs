@@ -18,16 +18,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for ABD with fast reads.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "abd_fast_reads",
-        family: "register",
-        summary: "ABD with fast reads: reading a version announced as complete takes one round trip",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("ABD register with fast reads", &["fast-reads", "announcing"])
+    Algorithm::new("abd_fast_reads")
+        .family("register")
+        .summary("ABD with fast reads: reading a version announced as complete takes one round trip")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("ABD register with fast reads", &["fast-reads", "announcing"])
 }
 
 // `two_writes_two_reads` omits "a new read would be consistent", which would take most of its time.

@@ -16,16 +16,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the bitwise register.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "bitwise",
-        family: "register",
-        summary: "a safe multi-valued register built from binary registers, one bit at a time",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("multi-valued register from binary registers", &["bitwise-register"])
+    Algorithm::new("bitwise")
+        .family("register")
+        .summary("a safe multi-valued register built from binary registers, one bit at a time")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("multi-valued register from binary registers", &["bitwise-register"])
 }
 
 /// The two values differ in their lowest two bits and in the highest one.

@@ -13,16 +13,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for write-invalidate caching.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "invalidation",
-        family: "register",
-        summary: "write-invalidate register: readers cache the value, and a write first invalidates the caches",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("write-invalidate cache coherence", &["write-invalidate", "cache-coherence"])
+    Algorithm::new("invalidation")
+        .family("register")
+        .summary("write-invalidate register: readers cache the value, and a write first invalidates the caches")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("write-invalidate cache coherence", &["write-invalidate", "cache-coherence"])
 }
 
 const ALL: Scripts = &[&[Read, Write(1)], &[Read, Read], &[Write(2), Read]];

@@ -15,16 +15,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the multi-reader register.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "many_readers",
-        family: "register",
-        summary: "multi-reader atomic register built from single-reader registers",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("single-writer multi-reader (SWMR) register", &["swmr"])
+    Algorithm::new("many_readers")
+        .family("register")
+        .summary("multi-reader atomic register built from single-reader registers")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("single-writer multi-reader (SWMR) register", &["swmr"])
 }
 
 systems! {

@@ -17,16 +17,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the multi-writer register.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "many_writers",
-        family: "register",
-        summary: "multi-writer atomic register built from single-writer registers",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("multi-writer multi-reader (MWMR) register", &["mwmr"])
+    Algorithm::new("many_writers")
+        .family("register")
+        .summary("multi-writer atomic register built from single-writer registers")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("multi-writer multi-reader (MWMR) register", &["mwmr"])
 }
 
 const THREE: Scripts = &[&[Write(1)], &[Write(2)], &[Read, Read]];

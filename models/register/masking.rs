@@ -20,16 +20,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the masking quorum register.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "masking",
-        family: "register",
-        summary: "safe register without signatures, if fewer than a quarter of the replicas are Byzantine",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("Byzantine register with masking quorums", &["masking-quorums"])
+    Algorithm::new("masking")
+        .family("register")
+        .summary("safe register without signatures, if fewer than a quarter of the replicas are Byzantine")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("Byzantine register with masking quorums", &["masking-quorums"])
 }
 
 /// The writer reads its own write.

@@ -15,16 +15,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the quorum register with locks.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "quorum_locking",
-        family: "register",
-        summary: "atomic register by two-phase locking of quorums; a crash can block it",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("quorum register with locking", &["locked"])
+    Algorithm::new("quorum_locking")
+        .family("register")
+        .summary("atomic register by two-phase locking of quorums; a crash can block it")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("quorum register with locking", &["locked"])
 }
 
 const THREE: Scripts = &[&[Write(1), Read], &[Write(2)], &[Read, Read]];

@@ -16,16 +16,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the read-one write-all register.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "read_one",
-        family: "register",
-        summary: "read-one write-all (ROWA): a regular register with local reads, given a perfect detector",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("read-one write-all (ROWA) register", &["rowa", "read-one-write-all"])
+    Algorithm::new("read_one")
+        .family("register")
+        .summary("read-one write-all (ROWA): a regular register with local reads, given a perfect detector")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("read-one write-all (ROWA) register", &["rowa", "read-one-write-all"])
 }
 
 /// The state count of `two_processes`. The write is not requested, in flight, stored or completed, and the read is made

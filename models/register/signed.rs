@@ -20,16 +20,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the signed register.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "signed",
-        family: "register",
-        summary: "regular register with signed versions, if fewer than a third of the replicas are Byzantine",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("Byzantine register with signatures", &["byzantine-register", "dissemination-quorums"])
+    Algorithm::new("signed")
+        .family("register")
+        .summary("regular register with signed versions, if fewer than a third of the replicas are Byzantine")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("Byzantine register with signatures", &["byzantine-register", "dissemination-quorums"])
 }
 
 systems! {

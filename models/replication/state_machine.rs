@@ -16,16 +16,16 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for state machine replication.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "state_machine",
-        family: "replication",
-        summary: "state machine replication (SMR): every replica applies every command",
-        spec: "Delivery.tla",
-        systems: Systems::all().into_iter().chain(super::nondeterminism::Systems::all()).collect(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("state machine replication (SMR)", &["smr", "state-machine-replication", "active-replication", "active"])
+    Algorithm::new("state_machine")
+        .family("replication")
+        .summary("state machine replication (SMR): every replica applies every command")
+        .cases(Systems::all())
+        .cases(super::nondeterminism::Systems::all())
+        .conformance("Delivery.tla", suite)
+        .known_as(
+            "state machine replication (SMR)",
+            &["smr", "state-machine-replication", "active-replication", "active"],
+        )
 }
 
 systems! {

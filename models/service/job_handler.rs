@@ -8,16 +8,12 @@ use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the registry entry for the job handler.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "job_handler",
-        family: "service",
-        summary: "job handler: confirms each job, after processing it or after buffering it",
-        spec: "Jobs.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("job handler", &["jobs"])
+    Algorithm::new("job_handler")
+        .family("service")
+        .summary("job handler: confirms each job, after processing it or after buffering it")
+        .cases(Systems::all())
+        .conformance("Jobs.tla", suite)
+        .known_as("job handler", &["jobs"])
 }
 
 const PROCESSED: &str = "every confirmed job is processed";

@@ -15,16 +15,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the single-copy object.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "single_copy",
-        family: "shared_memory",
-        summary: "single-copy object: one process hosts it and applies all requests",
-        spec: "Histories.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("single-copy (central server) object", &["central-server"])
+    Algorithm::new("single_copy")
+        .family("shared_memory")
+        .summary("single-copy object: one process hosts it and applies all requests")
+        .cases(Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("single-copy (central server) object", &["central-server"])
 }
 
 /// The state count of `one_writer_one_reader`. The write is not requested, in flight, applied or completed. The read is

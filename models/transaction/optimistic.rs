@@ -13,16 +13,12 @@ use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for optimistic concurrency control.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "optimistic",
-        family: "transaction",
-        summary: "sharded transactions with optimistic concurrency control (OCC): conflicts abort, never wait",
-        spec: "Transactions.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("optimistic concurrency control (OCC)", &["occ", "optimistic-concurrency-control"])
+    Algorithm::new("optimistic")
+        .family("transaction")
+        .summary("sharded transactions with optimistic concurrency control (OCC): conflicts abort, never wait")
+        .cases(Systems::all())
+        .conformance("Transactions.tla", suite)
+        .known_as("optimistic concurrency control (OCC)", &["occ", "optimistic-concurrency-control"])
 }
 
 systems! {

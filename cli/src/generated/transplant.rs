@@ -16,14 +16,7 @@ pub fn algorithm(text: &str, target: &Target) -> String {
 pub fn systems(text: &str, target: &Target) -> String {
     let text = text.replace("#[cfg(test)]", "#[cfg(any())]");
     let text = target.redirect(&text, "synod");
-    let Some(begin) = text.find("pub fn algorithm()") else { return text };
-    let end = text[begin..].find("\n}\n").map_or(text.len(), |length| begin + length);
-    let line = |line: &str| match line.trim_start().split([':', ',']).next() {
-        Some("conformance") => "conformance: || unreachable!(),".to_string(),
-        _ => line.to_string(),
-    };
-    let table: Vec<String> = text[begin..end].lines().map(line).collect();
-    [&text[..begin], &table.join("\n"), &text[end..]].concat()
+    text.split_inclusive('\n').filter(|line| !line.starts_with("        .conformance(\"")).collect()
 }
 
 /// Returns the root of both, whose files are in these two directories.
@@ -61,16 +54,9 @@ fn systems() -> Vec<::synod_testkit::Case> {{
 #[cfg(test)]
 mod tests {
     #[test]
-    fn systems_keep_all_but_what_is_not_checked() {
-        let text = "use synod::link::flood::Flood;\npub fn algorithm() -> Algorithm {\n    Algorithm {\n        \
-        name: \"flood\",
-        systems: Systems::all(),\n        conformance,\n    }\n}\n\
-        fn other() {\n    conformance,\n}\n";
-        let expected =
-            "use erring::altered::flood::Flood;\npub fn algorithm() -> Algorithm {\n    Algorithm {\n        \
-        name: \"flood\",
-        systems: Systems::all(),\nconformance: || unreachable!(),\n    }\n}\n\
-        fn other() {\n    conformance,\n}\n";
+    fn systems_use_the_mutated_algorithm_and_omit_the_specification() {
+        let text = "use synod::link::flood::Flood;\n        .conformance(\"Flood.tla\", suite)\n        .cases(all)\n";
+        let expected = "use erring::altered::flood::Flood;\n        .cases(all)\n";
         assert_eq!(super::systems(text, &super::Target::new("link", "flood", "src/link/flood")), expected);
     }
 }

@@ -17,16 +17,12 @@ pub mod spec;
 
 /// Returns the registry entry for MapReduce.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "map_reduce",
-        family: "batch",
-        summary: "MapReduce: a coordinator assigns tasks to workers, and assigns them again after failures",
-        spec: "MapReduce.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("MapReduce", &["mapreduce"])
+    Algorithm::new("map_reduce")
+        .family("batch")
+        .summary("MapReduce: a coordinator assigns tasks to workers, and assigns them again after failures")
+        .cases(Systems::all())
+        .conformance("MapReduce.tla", spec::suite)
+        .known_as("MapReduce", &["mapreduce"])
 }
 
 systems! {

@@ -13,16 +13,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for best-effort broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "best_effort",
-        family: "broadcast",
-        summary: "best-effort broadcast: every correct process delivers what a correct process broadcasts",
-        spec: "BestEffort.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("best-effort broadcast", &["beb", "best-effort-broadcast"])
+    Algorithm::new("best_effort")
+        .family("broadcast")
+        .summary("best-effort broadcast: every correct process delivers what a correct process broadcasts")
+        .cases(Systems::all())
+        .conformance("BestEffort.tla", spec::suite)
+        .known_as("best-effort broadcast", &["beb", "best-effort-broadcast"])
 }
 
 /// The state count of [`runs::pair`].

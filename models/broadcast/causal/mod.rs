@@ -20,16 +20,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for causal broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "causal",
-        family: "broadcast",
-        summary: "causal order over any broadcast: a message is delivered after its causal predecessors",
-        spec: "Causal.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("causal broadcast", &["causal-broadcast", "causal-order"])
+    Algorithm::new("causal")
+        .family("broadcast")
+        .summary("causal order over any broadcast: a message is delivered after its causal predecessors")
+        .cases(Systems::all())
+        .conformance("Causal.tla", spec::suite)
+        .known_as("causal broadcast", &["causal-broadcast", "causal-order"])
 }
 
 /// The payload of the underlying broadcast.

@@ -15,16 +15,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for crash-recovery causal broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "durable_causal",
-        family: "broadcast",
-        summary: "crash-recovery causal broadcast: each process logs messages and fetches those it is missing",
-        spec: "Logged.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("crash-recovery causal broadcast", &["logged-broadcast", "durable-broadcast", "logged"])
+    Algorithm::new("durable_causal")
+        .family("broadcast")
+        .summary("crash-recovery causal broadcast: each process logs messages and fetches those it is missing")
+        .cases(Systems::all())
+        .conformance("Logged.tla", spec::suite)
+        .known_as("crash-recovery causal broadcast", &["logged-broadcast", "durable-broadcast", "logged"])
 }
 
 /// The states of `two_processes`: the update is not yet broadcast, is in flight, or is delivered.

@@ -14,16 +14,13 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for eager reliable broadcast.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "eager",
-        family: "broadcast",
-        summary: "eager reliable broadcast: processes relay new messages, so all correct ones deliver the same set",
-        spec: "Eager.tla",
-        systems: Systems::all().into_iter().chain(interchangeable::Systems::all()).collect(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("eager reliable broadcast", &["rb", "reliable-broadcast"])
+    Algorithm::new("eager")
+        .family("broadcast")
+        .summary("eager reliable broadcast: processes relay new messages, so all correct ones deliver the same set")
+        .cases(Systems::all())
+        .cases(interchangeable::Systems::all())
+        .conformance("Eager.tla", spec::suite)
+        .known_as("eager reliable broadcast", &["rb", "reliable-broadcast"])
 }
 
 /// The state count of [`runs::pair`].

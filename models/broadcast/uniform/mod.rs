@@ -15,16 +15,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for uniform reliable broadcast (URB).
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "uniform",
-        family: "broadcast",
-        summary: "uniform reliable broadcast: if any process delivers a message, every correct process does",
-        spec: "Uniform.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("uniform reliable broadcast (URB)", &["urb", "uniform-reliable-broadcast"])
+    Algorithm::new("uniform")
+        .family("broadcast")
+        .summary("uniform reliable broadcast: if any process delivers a message, every correct process does")
+        .cases(Systems::all())
+        .conformance("Uniform.tla", spec::suite)
+        .known_as("uniform reliable broadcast (URB)", &["urb", "uniform-reliable-broadcast"])
 }
 
 /// The state count of [`pair`], in sequence: before the broadcast; p0 waits; p1 has delivered; so has p0.

@@ -25,16 +25,12 @@ use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for Paxos Commit.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "paxos_commit",
-        family: "commit",
-        summary: "Paxos Commit: consensus decides each vote, so a coordinator crash does not block",
-        spec: "PaxosCommit.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Paxos Commit", &[])
+    Algorithm::new("paxos_commit")
+        .family("commit")
+        .summary("Paxos Commit: consensus decides each vote, so a coordinator crash does not block")
+        .cases(Systems::all())
+        .conformance("PaxosCommit.tla", spec::suite)
+        .known_as("Paxos Commit", &[])
 }
 
 systems! {

@@ -18,16 +18,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for three-phase commit.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "three_phase",
-        family: "commit",
-        summary: "three-phase commit (3PC): non-blocking atomic commit, given a perfect failure detector",
-        spec: "ThreePhase.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("three-phase commit (3PC)", &["3pc", "three-phase-commit"])
+    Algorithm::new("three_phase")
+        .family("commit")
+        .summary("three-phase commit (3PC): non-blocking atomic commit, given a perfect failure detector")
+        .cases(Systems::all())
+        .conformance("ThreePhase.tla", spec::suite)
+        .known_as("three-phase commit (3PC)", &["3pc", "three-phase-commit"])
 }
 
 /// The state count of `one_participant`. The request is not yet made or in flight, and the participant has voted or

@@ -19,19 +19,14 @@ use synod_testkit::live::any_network;
 
 /// Returns the registry entry for two-phase commit.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "two_phase",
-        family: "commit",
-        summary: "two-phase commit (2PC): all participants commit or all abort, across crashes and restarts",
-        spec: "TwoPhase.tla",
-        systems: [Systems::all(), concurrent::Systems::all(), interchangeable::Systems::all()]
-            .into_iter()
-            .flatten()
-            .collect(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("two-phase commit (2PC)", &["2pc", "two-phase-commit"])
+    Algorithm::new("two_phase")
+        .family("commit")
+        .summary("two-phase commit (2PC): all participants commit or all abort, across crashes and restarts")
+        .cases(Systems::all())
+        .cases(concurrent::Systems::all())
+        .cases(interchangeable::Systems::all())
+        .conformance("TwoPhase.tla", spec::suite)
+        .known_as("two-phase commit (2PC)", &["2pc", "two-phase-commit"])
 }
 
 /// The coordinator and its participants.

@@ -15,16 +15,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for Ben-Or's consensus.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "ben_or",
-        family: "consensus",
-        summary: "Ben-Or's randomized binary consensus, without a leader or timeouts",
-        spec: "BenOr.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Ben-Or's randomized consensus", &["benor", "randomized-consensus"])
+    Algorithm::new("ben_or")
+        .family("consensus")
+        .summary("Ben-Or's randomized binary consensus, without a leader or timeouts")
+        .cases(Systems::all())
+        .conformance("BenOr.tla", spec::suite)
+        .known_as("Ben-Or's randomized consensus", &["benor", "randomized-consensus"])
 }
 
 systems! {

@@ -21,16 +21,12 @@ use synod_testkit::live::any_network;
 
 /// Returns the registry entry for Multi-Paxos.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "multi_paxos",
-        family: "consensus",
-        summary: "Multi-Paxos: a replicated state machine over any quorum system, one Paxos instance per log slot",
-        spec: "MultiPaxos.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Multi-Paxos", &["multipaxos"])
+    Algorithm::new("multi_paxos")
+        .family("consensus")
+        .summary("Multi-Paxos: a replicated state machine over any quorum system, one Paxos instance per log slot")
+        .cases(Systems::all())
+        .conformance("MultiPaxos.tla", spec::suite)
+        .known_as("Multi-Paxos", &["multipaxos"])
 }
 
 const ONE: Scripts = &[&[Write(1)]];

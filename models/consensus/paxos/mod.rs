@@ -21,19 +21,14 @@ use synod_testkit::{Algorithm, live};
 
 /// Returns the registry entry for Paxos.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "paxos",
-        family: "consensus",
-        summary: "single-decree Paxos: consensus that tolerates crashes, restarts and every network fault",
-        spec: "Paxos.tla",
-        systems: [Systems::all(), interchangeable::Systems::all(), cluster::Systems::all()]
-            .into_iter()
-            .flatten()
-            .collect(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("single-decree Paxos", &["single-decree-paxos", "basic-paxos", "synod"])
+    Algorithm::new("paxos")
+        .family("consensus")
+        .summary("single-decree Paxos: consensus that tolerates crashes, restarts and every network fault")
+        .cases(Systems::all())
+        .cases(interchangeable::Systems::all())
+        .cases(cluster::Systems::all())
+        .conformance("Paxos.tla", spec::suite)
+        .known_as("single-decree Paxos", &["single-decree-paxos", "basic-paxos", "synod"])
 }
 
 /// The state count of [`spent`] with one ballot: not proposed; each of its five messages in turn, in flight or lost;

@@ -120,16 +120,12 @@ const FOUR_TURNS: Standing = &[&[0], &[1], &[0], &[1]];
 
 /// Returns Raft's catalog entry: its systems and specification.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "raft",
-        family: "consensus",
-        summary: "Raft: leader election, log replication, membership, snapshots, reads, sessions, leadership transfer",
-        spec: "Raft.tla",
-        systems: systems(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Raft", &[])
+    Algorithm::new("raft")
+        .family("consensus")
+        .summary("Raft: leader election, log replication, membership, snapshots, reads, sessions, leadership transfer")
+        .cases(systems())
+        .conformance("Raft.tla", spec::suite)
+        .known_as("Raft", &[])
 }
 
 /// Each Raft feature, a system that exercises it, and the `sometimes` property that observes its effect.

@@ -10,16 +10,12 @@ mod spec;
 
 /// Returns the registry entry for the eventually perfect failure detector.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "eventually_perfect",
-        family: "detector",
-        summary: "eventually perfect failure detector: retracts false suspicions and increases its timeout",
-        spec: "EventuallyPerfect.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("eventually perfect failure detector", &["eventually-perfect-failure-detector", "diamond-p"])
+    Algorithm::new("eventually_perfect")
+        .family("detector")
+        .summary("eventually perfect failure detector: retracts false suspicions and increases its timeout")
+        .cases(Systems::all())
+        .conformance("EventuallyPerfect.tla", spec::suite)
+        .known_as("eventually perfect failure detector", &["eventually-perfect-failure-detector", "diamond-p"])
 }
 
 systems! {

@@ -10,16 +10,12 @@ mod spec;
 
 /// Returns the registry entry for bully leader election.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "bully",
-        family: "election",
-        summary: "bully leader election: a process becomes leader if no higher process answers in time",
-        spec: "Bully.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("bully leader election", &["bully-election"])
+    Algorithm::new("bully")
+        .family("election")
+        .summary("bully leader election: a process becomes leader if no higher process answers in time")
+        .cases(Systems::all())
+        .conformance("Bully.tla", spec::suite)
+        .known_as("bully leader election", &["bully-election"])
 }
 
 systems! {

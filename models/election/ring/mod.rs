@@ -16,16 +16,12 @@ mod spec;
 
 /// Returns the registry entry for ring leader election.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "ring",
-        family: "election",
-        summary: "ring leader election: a message circulates, and the highest process that it visits leads",
-        spec: "Ring.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("ring leader election", &["ring-election"])
+    Algorithm::new("ring")
+        .family("election")
+        .summary("ring leader election: a message circulates, and the highest process that it visits leads")
+        .cases(Systems::all())
+        .conformance("Ring.tla", spec::suite)
+        .known_as("ring leader election", &["ring-election"])
 }
 
 systems! {

@@ -15,16 +15,12 @@ use synod_testkit::live::{any_links, over_fair_links};
 
 /// Returns the registry entry for perfect (reliable) links.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "perfect",
-        family: "link",
-        summary: "perfect links: retransmission until acknowledged, and deduplication, in bounded memory",
-        spec: "Perfect.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("perfect (reliable) links", &["perfect-links", "reliable-links"])
+    Algorithm::new("perfect")
+        .family("link")
+        .summary("perfect links: retransmission until acknowledged, and deduplication, in bounded memory")
+        .cases(Systems::all())
+        .conformance("Perfect.tla", spec::suite)
+        .known_as("perfect (reliable) links", &["perfect-links", "reliable-links"])
 }
 
 /// The states of [`lossy`]: D and A are copies of the message and of its acknowledgement in flight, one of each at

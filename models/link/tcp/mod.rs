@@ -13,16 +13,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for TCP.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "tcp",
-        family: "link",
-        summary: "TCP connections: a handshake, reliable ordered data in both directions, and a FIN from each end",
-        spec: "Stream.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("TCP connections with data and FIN", &["transmission-control-protocol"])
+    Algorithm::new("tcp")
+        .family("link")
+        .summary("TCP connections: a handshake, reliable ordered data in both directions, and a FIN from each end")
+        .cases(Systems::all())
+        .conformance("Stream.tla", spec::suite)
+        .known_as("TCP connections with data and FIN", &["transmission-control-protocol"])
 }
 
 systems! {

@@ -10,16 +10,12 @@ mod spec;
 
 /// Returns the registry entry for Lamport's mutual exclusion.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "lamport",
-        family: "mutex",
-        summary: "Lamport's mutual exclusion: the earliest request enters once all processes acknowledge it",
-        spec: "LamportMutex.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Lamport's mutual exclusion", &["lamport-mutex"])
+    Algorithm::new("lamport")
+        .family("mutex")
+        .summary("Lamport's mutual exclusion: the earliest request enters once all processes acknowledge it")
+        .cases(Systems::all())
+        .conformance("LamportMutex.tla", spec::suite)
+        .known_as("Lamport's mutual exclusion", &["lamport-mutex"])
 }
 
 systems! {

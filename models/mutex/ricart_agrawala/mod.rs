@@ -10,16 +10,12 @@ mod spec;
 
 /// Returns the registry entry for Ricart-Agrawala mutual exclusion.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "ricart_agrawala",
-        family: "mutex",
-        summary: "Ricart-Agrawala mutual exclusion: a process enters with the permission of all others",
-        spec: "RicartAgrawala.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Ricart-Agrawala mutual exclusion", &[])
+    Algorithm::new("ricart_agrawala")
+        .family("mutex")
+        .summary("Ricart-Agrawala mutual exclusion: a process enters with the permission of all others")
+        .cases(Systems::all())
+        .conformance("RicartAgrawala.tla", spec::suite)
+        .known_as("Ricart-Agrawala mutual exclusion", &[])
 }
 
 systems! {

@@ -26,22 +26,16 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for ABD.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "abd",
-        family: "register",
-        summary: "ABD (Attiya, Bar-Noy, Dolev) quorum registers: atomic with one or many writers, or regular",
-        spec: "Abd.tla",
-        systems: Systems::all()
-            .into_iter()
-            .chain(linked::Systems::all())
-            .chain(retransmitting::Systems::all())
-            .chain(interchangeable::Systems::all())
-            .chain(super::linearization::Systems::all())
-            .collect(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("ABD quorum register", &["attiya-bar-noy-dolev", "quorum-register", "atomic-register"])
+    Algorithm::new("abd")
+        .family("register")
+        .summary("ABD (Attiya, Bar-Noy, Dolev) quorum registers: atomic with one or many writers, or regular")
+        .cases(Systems::all())
+        .cases(linked::Systems::all())
+        .cases(retransmitting::Systems::all())
+        .cases(interchangeable::Systems::all())
+        .cases(super::linearization::Systems::all())
+        .conformance("Abd.tla", spec::suite)
+        .known_as("ABD quorum register", &["attiya-bar-noy-dolev", "quorum-register", "atomic-register"])
 }
 
 /// The state count of [`one_process`], which completes each operation in the step of its request.

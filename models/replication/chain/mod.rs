@@ -19,16 +19,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for chain replication.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "chain",
-        family: "replication",
-        summary: "chain replication: commands flow from head to tail, which responds; views are external",
-        spec: "Chain.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("chain replication", &["chain-replication"])
+    Algorithm::new("chain")
+        .family("replication")
+        .summary("chain replication: commands flow from head to tail, which responds; views are external")
+        .cases(Systems::all())
+        .conformance("Chain.tla", spec::suite)
+        .known_as("chain replication", &["chain-replication"])
 }
 
 systems! {

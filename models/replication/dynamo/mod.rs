@@ -19,16 +19,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for Dynamo.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "dynamo",
-        family: "replication",
-        summary: "leaderless key-value store: sloppy quorums, siblings, hinted handoff, Merkle anti-entropy",
-        spec: "Dynamo.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Dynamo", &["leaderless", "sloppy-quorum", "hinted-handoff"])
+    Algorithm::new("dynamo")
+        .family("replication")
+        .summary("leaderless key-value store: sloppy quorums, siblings, hinted handoff, Merkle anti-entropy")
+        .cases(Systems::all())
+        .conformance("Dynamo.tla", spec::suite)
+        .known_as("Dynamo", &["leaderless", "sloppy-quorum", "hinted-handoff"])
 }
 
 systems! {

@@ -22,16 +22,12 @@ pub mod spec;
 
 /// Returns the registry entry for GFS.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "gfs",
-        family: "replication",
-        summary: "GFS: a master grants leases on chunks, whose primaries order writes and record appends",
-        spec: "Gfs.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Google File System", &["record-append", "distributed-file-system"])
+    Algorithm::new("gfs")
+        .family("replication")
+        .summary("GFS: a master grants leases on chunks, whose primaries order writes and record appends")
+        .cases(Systems::all())
+        .conformance("Gfs.tla", spec::suite)
+        .known_as("Google File System", &["record-append", "distributed-file-system"])
 }
 
 const APPEND: Operation = Operation::Append(1, 1);

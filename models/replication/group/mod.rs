@@ -31,16 +31,12 @@ use synod_testkit::live::any_network;
 
 /// Returns the registry entry for replicated groups.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "group",
-        family: "replication",
-        summary: "runs any actor on a Raft or Multi-Paxos group, as one process that never crashes",
-        spec: "Group.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("replicated group", &["replicated-actor", "paxos-group", "raft-group"])
+    Algorithm::new("group")
+        .family("replication")
+        .summary("runs any actor on a Raft or Multi-Paxos group, as one process that never crashes")
+        .cases(Systems::all())
+        .conformance("Group.tla", spec::suite)
+        .known_as("replicated group", &["replicated-actor", "paxos-group", "raft-group"])
 }
 
 systems! {

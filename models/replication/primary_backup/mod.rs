@@ -20,17 +20,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for primary-backup replication.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "primary_backup",
-        family: "replication",
-        summary: "primary-backup replication: the primary responds once all backups have a command; views are \
-                  external",
-        spec: "PrimaryBackup.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("primary-backup replication", &["passive-replication"])
+    Algorithm::new("primary_backup")
+        .family("replication")
+        .summary("primary-backup replication: the primary responds once all backups have a command; views are external")
+        .cases(Systems::all())
+        .conformance("PrimaryBackup.tla", spec::suite)
+        .known_as("primary-backup replication", &["passive-replication"])
 }
 
 systems! {

@@ -22,16 +22,13 @@ use synod_testkit::conformance::{Suite, value};
 
 /// Returns the registry entry for the atomic snapshot.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "atomic_snapshot",
-        family: "shared_memory",
-        summary: "atomic snapshot over registers: a scan returns all writers' values at a single instant",
-        spec: "Histories.tla",
-        systems: Systems::all().into_iter().chain(endless::Systems::all()).collect(),
-        mutants: Vec::new(),
-        conformance: suite,
-    }
-    .known_as("atomic snapshot object", &["snapshot-object"])
+    Algorithm::new("atomic_snapshot")
+        .family("shared_memory")
+        .summary("atomic snapshot over registers: a scan returns all writers' values at a single instant")
+        .cases(Systems::all())
+        .cases(endless::Systems::all())
+        .conformance("Histories.tla", suite)
+        .known_as("atomic snapshot object", &["snapshot-object"])
 }
 
 const WRITERS: usize = 2;

@@ -17,16 +17,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for page-based shared memory.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "dsm",
-        family: "shared_memory",
-        summary: "distributed shared memory: a page has one writer or many readers, and only diffs are sent",
-        spec: "Ownership.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("distributed shared memory (DSM)", &["distributed-shared-memory", "ownership"])
+    Algorithm::new("dsm")
+        .family("shared_memory")
+        .summary("distributed shared memory: a page has one writer or many readers, and only diffs are sent")
+        .cases(Systems::all())
+        .conformance("Ownership.tla", spec::suite)
+        .known_as("distributed shared memory (DSM)", &["distributed-shared-memory", "ownership"])
 }
 
 const ALL: Scripts = &[&[Write(1), Read], &[Write(2), Read], &[Read, Read]];

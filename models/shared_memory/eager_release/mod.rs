@@ -12,16 +12,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for eager release consistency.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "eager_release",
-        family: "shared_memory",
-        summary: "distributed shared memory with locks: a release sends its diffs to all processes",
-        spec: "Release.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("eager release consistency", &["erc"])
+    Algorithm::new("eager_release")
+        .family("shared_memory")
+        .summary("distributed shared memory with locks: a release sends its diffs to all processes")
+        .cases(Systems::all())
+        .conformance("Release.tla", spec::suite)
+        .known_as("eager release consistency", &["erc"])
 }
 
 type Eager = EagerRelease<usize>;

@@ -13,16 +13,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for lazy release consistency.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "lazy_release",
-        family: "shared_memory",
-        summary: "distributed shared memory with locks: an acquire fetches the diffs that its vector clock lacks",
-        spec: "Release.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("lazy release consistency (LRC)", &["lrc", "treadmarks"])
+    Algorithm::new("lazy_release")
+        .family("shared_memory")
+        .summary("distributed shared memory with locks: an acquire fetches the diffs that its vector clock lacks")
+        .cases(Systems::all())
+        .conformance("Release.tla", spec::suite)
+        .known_as("lazy release consistency (LRC)", &["lrc", "treadmarks"])
 }
 
 type Lazy = LazyRelease<usize>;

@@ -14,16 +14,12 @@ pub mod spec;
 
 /// Returns the registry entry for the Chandy-Lamport snapshot.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "chandy_lamport",
-        family: "snapshot",
-        summary: "Chandy-Lamport snapshot: markers record a consistent global state without pausing the system",
-        spec: "Snapshot.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Chandy-Lamport distributed snapshot", &["distributed-snapshot"])
+    Algorithm::new("chandy_lamport")
+        .family("snapshot")
+        .summary("Chandy-Lamport snapshot: markers record a consistent global state without pausing the system")
+        .cases(Systems::all())
+        .conformance("Snapshot.tla", spec::suite)
+        .known_as("Chandy-Lamport distributed snapshot", &["distributed-snapshot"])
 }
 
 systems! {

@@ -15,16 +15,12 @@ pub mod spec;
 
 /// Returns the registry entry for leases.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "lease",
-        family: "time",
-        summary: "leases: a lock that expires by clocks with bounded error, with fencing tokens",
-        spec: "Lease.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("leases with fencing tokens", &["leases", "fencing"])
+    Algorithm::new("lease")
+        .family("time")
+        .summary("leases: a lock that expires by clocks with bounded error, with fencing tokens")
+        .cases(Systems::all())
+        .conformance("Lease.tla", spec::suite)
+        .known_as("leases with fencing tokens", &["leases", "fencing"])
 }
 
 systems! {

@@ -15,16 +15,12 @@ pub mod spec;
 
 /// Returns the registry entry for NTP.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "ntp",
-        family: "time",
-        summary: "NTP: a client bounds the true time by intersecting the intervals of several servers",
-        spec: "Ntp.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Network Time Protocol (NTP)", &["network-time-protocol", "clock-synchronization"])
+    Algorithm::new("ntp")
+        .family("time")
+        .summary("NTP: a client bounds the true time by intersecting the intervals of several servers")
+        .cases(Systems::all())
+        .conformance("Ntp.tla", spec::suite)
+        .known_as("Network Time Protocol (NTP)", &["network-time-protocol", "clock-synchronization"])
 }
 
 systems! {

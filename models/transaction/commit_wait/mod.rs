@@ -19,16 +19,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for commit wait.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "commit_wait",
-        family: "transaction",
-        summary: "commit wait: transactions take timestamps from bounded-error clocks and wait out the error",
-        spec: "CommitWait.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("commit wait (Spanner)", &["truetime"])
+    Algorithm::new("commit_wait")
+        .family("transaction")
+        .summary("commit wait: transactions take timestamps from bounded-error clocks and wait out the error")
+        .cases(Systems::all())
+        .conformance("CommitWait.tla", spec::suite)
+        .known_as("commit wait (Spanner)", &["truetime"])
 }
 
 systems! {

@@ -21,16 +21,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for Spanner.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "spanner",
-        family: "transaction",
-        summary: "Spanner: replicated shards, wound-wait, two-phase commit, commit wait, snapshot reads, leader leases",
-        spec: "Spanner.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("Spanner", &["wound-wait", "safe-time"])
+    Algorithm::new("spanner")
+        .family("transaction")
+        .summary("Spanner: replicated shards, wound-wait, two-phase commit, commit wait, snapshot reads, leader leases")
+        .cases(Systems::all())
+        .conformance("Spanner.tla", spec::suite)
+        .known_as("Spanner", &["wound-wait", "safe-time"])
 }
 
 systems! {

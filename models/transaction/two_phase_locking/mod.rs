@@ -16,16 +16,12 @@ use synod_testkit::Algorithm;
 
 /// Returns the registry entry for two-phase locking.
 pub fn algorithm() -> Algorithm {
-    Algorithm {
-        name: "two_phase_locking",
-        family: "transaction",
-        summary: "sharded transactions with strict two-phase locking (2PL), locking shards in order",
-        spec: "Locking.tla",
-        systems: Systems::all(),
-        mutants: Vec::new(),
-        conformance: spec::suite,
-    }
-    .known_as("two-phase locking (2PL)", &["2pl", "locking"])
+    Algorithm::new("two_phase_locking")
+        .family("transaction")
+        .summary("sharded transactions with strict two-phase locking (2PL), locking shards in order")
+        .cases(Systems::all())
+        .conformance("Locking.tla", spec::suite)
+        .known_as("two-phase locking (2PL)", &["2pl", "locking"])
 }
 
 systems! {
