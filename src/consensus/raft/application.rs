@@ -14,8 +14,7 @@ use stateright::actor::Id;
 use std::iter;
 
 impl<M: StateMachine> Server<'_, M> {
-    /// Takes one or several proposals of the application: the leader appends them, every other server sends them to the
-    /// leader.
+    /// Handles the application's proposals: the leader appends them, and any other server forwards them to the leader.
     pub(super) fn propose(
         &mut self,
         number: u64,
@@ -40,7 +39,7 @@ impl<M: StateMachine> Server<'_, M> {
         (number..).take(count).for_each(|number| self.refuse(number, reason));
     }
 
-    /// Sends the leader the waiting proposals that flow control allows.
+    /// Forwards as many pending proposals to the leader as flow control allows.
     pub(super) fn forward(&mut self, trigger: Trigger) {
         let Some(leader) = self.state.leader else { return };
         let messages = forward::<M>(&mut self.state.proposals, trigger, &self.raft.limits);
@@ -57,7 +56,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Sends the first waiting proposals again if that is due, since they may not have reached the leader.
+    /// Retransmits the oldest pending proposals when due, since they may not have reached the leader.
     pub(super) fn propose_again(&mut self) {
         self.forward(Trigger::Tick {
             interval: self.raft.heartbeat_interval,
@@ -65,7 +64,7 @@ impl<M: StateMachine> Server<'_, M> {
         });
     }
 
-    /// Appends the leader's own proposals, from this number on.
+    /// Appends the leader's own proposals, starting at `serial`.
     pub(super) fn append_own(&mut self, serial: u64) {
         let entries = self.admit_own(serial).collect::<Run<_>>();
         if !entries.is_empty() {
@@ -73,14 +72,14 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Appends the first entries of a leader: one that says nothing, and the waiting proposals of its own application.
+    /// Appends a new leader's first entries: a no-op, and the pending proposals of its own application.
     pub(super) fn begin_term(&mut self) {
         let nothing = Entry { term: self.state.term(), payload: Payload::Nothing };
         let entries = iter::once(nothing).chain(self.admit_own(0)).collect();
         self.append(entries);
     }
 
-    /// Returns the entries that the leader will append for its own application, from this number on.
+    /// Returns the entries that the leader will append for its own application, starting at `serial`.
     fn admit_own(&mut self, serial: u64) -> impl Iterator<Item = Entry<Payload<M::Command>>> {
         let State { durable, role, proposals, .. } = &mut *self.state;
         let serial = serial.max(proposals.first());
@@ -96,10 +95,10 @@ impl<M: StateMachine> Server<'_, M> {
         entries_of(durable.ballot.term, self.id, first, operations)
     }
 
-    /// Takes the proposals of another server, as the leader.
+    /// At the leader: handles proposals forwarded by another server.
     pub(super) fn on_propose(&mut self, from: Id, first: Turn, mut operations: Vec<Operation<M::Command>>) {
         if self.state.handover.is_some() {
-            // The proposals come again.
+            // The sender will retransmit the proposals.
             return;
         }
         let term = self.state.term();
@@ -112,7 +111,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Returns the last proposal of each process in the log, to its end.
+    /// Returns the last proposal of each process in the whole log, including uncommitted entries.
     pub(super) fn sessions_of_log(&self) -> Sessions {
         let mut sessions = self.state.applied.clone();
         for entry in self.state.durable.log.entries(self.state.commit + 1..=u64::MAX) {
@@ -123,8 +122,8 @@ impl<M: StateMachine> Server<'_, M> {
         sessions
     }
 
-    /// Applies the entries up to this index, which are committed, and tells the application the outcome of its own
-    /// proposals. Returns the other processes whose proposals were among the entries.
+    /// Applies the entries up to `commit`, and reports the results of its own proposals to the application. Returns the
+    /// other processes whose proposals were among the entries.
     pub(super) fn apply(&mut self, commit: u64) -> ProcessSet {
         let mut others = ProcessSet::new();
         if commit <= self.state.commit {
@@ -157,7 +156,7 @@ impl<M: StateMachine> Server<'_, M> {
             }
         }
         self.state.commit = commit;
-        // A leader sends its own proposals to no other server, and has no such timer.
+        // A leader does not forward its proposals, so it has no retransmission timer.
         if self.state.proposals.len() < waited && !self.state.is_leader() {
             self.forward(Trigger::Applied);
         }

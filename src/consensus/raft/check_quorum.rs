@@ -13,7 +13,7 @@ use crate::consensus::replicated_log::StateMachine;
 use stateright::actor::Id;
 
 impl<M: StateMachine> Server<'_, M> {
-    /// Notes that another server is up, and in the leader's term.
+    /// Records that `from` is up and in the leader's term.
     pub(super) fn hear(&mut self, from: Id) {
         if self.raft.check_quorum
             && let Role::Leader { heard, .. } = &mut self.state.role
@@ -22,8 +22,8 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Checks, an election time-out after the election or the last check, whether the leader has heard from a quorum,
-    /// itself included. If not, it steps down.
+    /// Steps down unless the leader has heard from a quorum, including itself. Runs one election timeout after the
+    /// election or the previous check.
     pub(super) fn check_quorum(&mut self) {
         let Role::Leader { heard, .. } = &mut self.state.role else { return };
         if !self.raft.check_quorum {

@@ -73,7 +73,7 @@ mod tests {
     use crate::quorum::ProcessSet;
 
     #[test]
-    fn the_last_that_was_not_taken_away_is_in_force() {
+    fn the_latest_untruncated_configuration_is_current() {
         let voters = |count| Configuration::new(ProcessSet::all(count)).expect("there are voters");
         let mut configurations = Configurations::new(0, voters(1));
         configurations.add(4, voters(2));
@@ -88,7 +88,7 @@ mod tests {
         assert_eq!(configurations.current(), voters(2));
     }
 
-    /// Process 1 votes in the configuration at 4 alone.
+    /// Process 1 is a voter only in the configuration at index 4.
     #[test]
     fn a_voter_is_needed_until_a_configuration_without_it_is_committed() {
         let only = |id: usize| Configuration::new([Id::from(id)].into_iter().collect()).expect("there is a voter");

@@ -13,8 +13,8 @@ use crate::quorum::ProcessSet;
 use stateright::actor::Id;
 
 impl<M: StateMachine> Server<'_, M> {
-    /// Looks for a new leader, since an election time-out has passed without one. Every voter stands for election, also
-    /// one that is being removed: until the removal is committed, it may be the only server that can win.
+    /// Starts a pre-vote after an election timeout without a leader. Every voter campaigns, even one that is being
+    /// removed: until the removal is committed, it may be the only server that can win.
     pub(super) fn on_election_timeout(&mut self) {
         self.state.leader = None;
         self.set_timer(Timer::Election);
@@ -24,7 +24,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Returns whether the server stands for election when it hears of no leader.
+    /// Returns `true` if this server campaigns after an election timeout.
     fn is_promotable(&self) -> bool {
         self.state.configurations.may_need(self.id, self.state.commit)
     }
@@ -44,7 +44,7 @@ impl<M: StateMachine> Server<'_, M> {
     pub(super) fn become_candidate(&mut self) {
         self.state.durable.ballot = Ballot { term: self.state.term() + 1, vote: Some(self.id) };
         self.save();
-        // Another leader may divide the same snapshot differently.
+        // Another leader may split the same snapshot into different parts.
         // Without this: mutant candidate_keeps_snapshot_chunks.
         self.state.arrival = Arrival::default();
         let tally = Tally::of(self.id);
@@ -57,8 +57,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.send_to_voters(Body::RequestVote { last });
     }
 
-    /// Becomes the leader, after winning the election: begins the term with an entry that says nothing, and with the
-    /// proposals of its own application.
+    /// Becomes leader after winning the election, and starts the term with a no-op entry and its own pending proposals.
     fn become_leader(&mut self) {
         let next = self.state.durable.log.last().index + 1;
         let others = self.state.configurations.current().members().iter().filter(|other| *other != self.id);
@@ -87,8 +86,8 @@ impl<M: StateMachine> Server<'_, M> {
         self.begin_term();
     }
 
-    /// Answers whether the server would vote for another, which is in the same term: not while it trusts a leader, nor
-    /// for a log less up to date than its own. The answer promises nothing.
+    /// Handles a pre-vote request from the same term. Denies it if this server has a leader or a more up-to-date log.
+    /// Granting a pre-vote is not binding.
     pub(super) fn on_pre_vote(&mut self, from: Id, last: Position) {
         // Without this: mutant grants_pre_vote_despite_leader.
         if self.state.leader.is_none() && vote::is_up_to_date(last, self.state.durable.log.last()) {
@@ -106,7 +105,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Votes for a candidate of the same term, or is silent.
+    /// Grants a vote to a candidate of the same term, or denies it by not responding.
     pub(super) fn on_request_vote(&mut self, from: Id, last: Position) {
         if !vote::grants(self.state.durable.ballot, self.state.durable.log.last(), from, last) {
             return;
@@ -114,7 +113,7 @@ impl<M: StateMachine> Server<'_, M> {
         if self.state.durable.ballot.vote.is_none() {
             self.state.durable.ballot.vote = Some(from);
             self.save();
-            // A server that has voted gives the candidate time.
+            // Reset the election timer to give the candidate time to win.
             self.state.role = Role::Follower;
             self.set_timer(Timer::Election);
         }
@@ -131,7 +130,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Enters a later term, of which another server has told: all that this server did in its own term is over.
+    /// Adopts a higher term seen in a message, and abandons this server's role in the old term.
     pub(super) fn enter_term(&mut self, term: u64) {
         self.state.durable.ballot = Ballot { term, vote: None };
         self.save();
@@ -143,18 +142,17 @@ impl<M: StateMachine> Server<'_, M> {
         self.state.arrival = Arrival::default();
     }
 
-    /// Answers a message from an earlier term. A leader of that term has to learn that a later one has begun, or this
-    /// server would hear of no leader. The leader learns it from requests for votes, or from this answer of servers
-    /// that never stand for election.
+    /// Handles a message from an earlier term. A stale leader must learn of the higher term, or this server would stay
+    /// without a leader. It learns of it from vote requests or, if this server never campaigns, from this response.
     pub(super) fn on_earlier_term(&mut self, from: Id, body: &BodyOf<M>) {
         let leads = matches!(body, Body::AppendEntries { .. } | Body::InstallSnapshot(_));
         if leads && !self.is_promotable() {
-            // Only the term counts: up to index 0 all logs agree.
+            // Only the term matters: all logs match up to index 0.
             self.send(from, Body::Appended { matched: 0 });
         }
     }
 
-    /// Follows the leader of the term, from which a message has come.
+    /// Follows `leader` after receiving a message from it in the current term.
     #[inline(always)]
     pub(super) fn follow(&mut self, leader: Id) {
         self.state.role = Role::Follower;

@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn their_order_is_that_of_their_ids() {
+    fn followers_are_sorted_by_id() {
         let followers =
             |ids: [usize; 3]| ids.map(|id| (Id::from(id), Progress::new(1))).into_iter().collect::<Followers>();
         assert_eq!(followers([2, 0, 1]), followers([0, 1, 2]));

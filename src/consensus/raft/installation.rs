@@ -53,7 +53,7 @@ impl<M: StateMachine> Server<'_, M> {
             .postpones_compaction(|follower| Some(role.progress(follower)?.matched))
     }
 
-    /// Replaces the machine, and all else that entries change, by the state in the snapshot.
+    /// Restores the state machine, and all other state derived from the log, from `snapshot`.
     pub(super) fn load(&mut self, snapshot: &SnapshotOf<M>) {
         self.state.machine = self.raft.machine.clone();
         self.state.clients = restore(&mut self.state.machine, snapshot);
@@ -62,7 +62,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.state.uncompacted = 0;
     }
 
-    /// Starts sending a snapshot to a follower that needs forgotten entries, or retries the transfer in progress.
+    /// Starts sending a snapshot to a follower that needs compacted entries, or retries the transfer in progress.
     #[cold]
     pub(super) fn send_snapshot(&mut self, to: Id) {
         let Some(progress) = self.state.role.progress_mut(to) else { return };
@@ -95,7 +95,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.state.transfers.get_mut(&follower).filter(|_| is_sent)
     }
 
-    /// Notes that a follower has some parts, and needs this one next.
+    /// Handles a follower's request for the next snapshot part.
     pub(super) fn on_needs(&mut self, from: Id, last: u64, number: u64) {
         let limits = self.raft.limits;
         let transfer = self.transfer_to(from).filter(|transfer| transfer.snapshot.header.last.index == last);
@@ -104,14 +104,14 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Retransmits a part if this answer to a probe shows that it was lost.
+    /// Handles a probe response: retransmits a part if the response shows that it was lost.
     pub(super) fn on_echo(&mut self, from: Id, round: u64) {
         if let Some(part) = self.transfer_to(from).and_then(|transfer| transfer.on_echo(round)) {
             self.send_part(from, part);
         }
     }
 
-    /// Takes a part of the leader's snapshot.
+    /// Handles a part of the leader's snapshot.
     pub(super) fn on_install_snapshot(&mut self, from: Id, part: Part<PieceOf<M>>) {
         if self.state.is_leader() {
             return;
@@ -133,7 +133,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Replaces the beginning of the log by a snapshot, and goes on from there.
+    /// Installs a snapshot: replaces the log prefix with it, and resumes from its state.
     fn begin_with(&mut self, snapshot: SnapshotOf<M>) {
         self.load(&snapshot);
         let configuration = snapshot.header.configuration;
@@ -147,8 +147,8 @@ impl<M: StateMachine> Server<'_, M> {
         self.answer_reads();
     }
 
-    /// Tells the application about those of its proposals that a snapshot stands for: they are applied. Their outcome
-    /// is known if they belong to a session.
+    /// Notifies the application of its pending proposals that the snapshot covers. They are applied, but their output
+    /// is known only if they belong to a session.
     fn tell_covered(&mut self) {
         // Without this: mutant snapshot_reply_ignores_incarnation.
         let last = self.state.applied.last(self.id).filter(|turn| turn.incarnation == self.state.durable.incarnation);

@@ -32,7 +32,7 @@ use crate::consensus::replicated_log::{Configuration, DurableOf, Entry, Indicati
 use crate::quorum::ProcessSet;
 
 impl<M: StateMachine> Raft<M> {
-    /// Returns the configurations with which a server goes on that has stored this state.
+    /// Rebuilds the configurations from a server's durable state.
     pub(super) fn configurations(&self, durable: &DurableOf<M>) -> Configurations {
         let snapshot = durable.snapshot.as_ref().map(|snapshot| &snapshot.header);
         let (first, configuration) =
@@ -46,7 +46,7 @@ impl<M: StateMachine> Raft<M> {
 }
 
 impl<M: StateMachine> Server<'_, M> {
-    /// Takes the application's request for other voters and learners.
+    /// Handles the application's request for a membership change.
     pub(super) fn reconfigure(&mut self, number: u64, next: Configuration) {
         let is_changing = self.state.configurations.current().is_joint()
             || self.state.configurations.index() > self.state.commit
@@ -71,7 +71,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.begin_change();
     }
 
-    /// Begins the requested change, by rule 2, as soon as the future voters have caught up.
+    /// Begins the requested change (step 2) once the new voters have caught up.
     pub(super) fn begin_change(&mut self) {
         let Role::Leader { followers, .. } = &self.state.role else { return };
         let Some(change) = self.state.reconfiguration.as_mut().filter(|change| change.joint.is_none()) else { return };
@@ -91,7 +91,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Continues the change by rules 3 and 4, since something was committed.
+    /// Continues the change (steps 3 and 4) after the commit index has advanced.
     pub(super) fn continue_change(&mut self) {
         let current = self.state.configurations.current();
         if !self.state.is_leader() || self.state.configurations.index() > self.state.commit {
@@ -100,7 +100,7 @@ impl<M: StateMachine> Server<'_, M> {
         if current.is_joint() {
             self.append_configuration(current.left());
         } else if !current.voters().contains(self.id) {
-            // So the others need not wait for the next leader to learn that the change is over.
+            // Send the commit index now, so that the others need not learn it from the next leader.
             for member in current.members() {
                 self.tell_commit(member);
             }
@@ -116,9 +116,9 @@ impl<M: StateMachine> Server<'_, M> {
         self.append([entry].into());
     }
 
-    /// Makes the leader keep track of the members, and of the future ones.
+    /// Makes the leader track the progress of current and prospective members.
     fn follow_members(&mut self) {
-        // There must be something to send, whose answer tells what the server has.
+        // Start at the last entry, so that there is something to send: the response reveals the server's log.
         let next = self.state.durable.log.last().index.max(1);
         let to_be = self.state.reconfiguration.as_ref().filter(|change| change.joint.is_none());
         let to_be = to_be.map_or(ProcessSet::new(), |change| change.next.members());
@@ -128,8 +128,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.state.transfers.retain(|follower, _| members.contains(*follower));
     }
 
-    /// Replaces the configurations that the entries from `first` on have named: other entries have come from the
-    /// leader, which name these.
+    /// Replaces the configurations from index `first` on with `named`, those in the entries received from the leader.
     pub(super) fn adopt_configurations(&mut self, first: u64, named: Vec<(u64, Configuration)>) {
         self.state.configurations.truncate(first);
         for (index, configuration) in named.into_iter().filter(|(index, _)| *index >= first) {
@@ -141,7 +140,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Takes note of a committed configuration: if the application has asked for it, the change is over.
+    /// Handles a committed configuration: completes the pending change if this is the one that it requested.
     pub(super) fn end_change(&mut self, committed: Configuration) {
         let asked = self.state.reconfiguration.as_ref().filter(|change| change.joint.is_some());
         if let Some(Reconfiguration { number, next, .. }) = asked.filter(|_| !committed.is_joint()).cloned() {
@@ -154,7 +153,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Tells the application that nothing comes of the change that it has asked for.
+    /// Notifies the application that its pending membership change is withdrawn.
     pub(super) fn withdraw_change(&mut self) {
         if let Some(Reconfiguration { number, .. }) = self.state.reconfiguration.take() {
             self.refuse(number, Refusal::Withdrawn);
@@ -162,8 +161,8 @@ impl<M: StateMachine> Server<'_, M> {
     }
 }
 
-/// Returns the configurations that entries name, each with the index of its entry. The first entry is at `first`, which
-/// may be any number as long as it was not checked whether the entries fit.
+/// Returns the configurations in `entries`, each with its index. The first entry is at index `first`, which may be any
+/// number because the entries may not have passed the consistency check yet.
 pub(super) fn configurations_named<'e, C: 'e>(
     first: u64,
     entries: impl Iterator<Item = &'e Entry<Payload<C>>>,

@@ -20,8 +20,7 @@ pub struct Message<C, P> {
 
 /// The content of a message, for a state machine with commands `C` and snapshot parts `P`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
-// Behind a tag of one byte the fields would be copied out of line with how they were written, for which the processor
-// waits.
+// With a one-byte tag, copies would read the fields at other offsets than they were written at, which stalls the CPU.
 #[repr(u64)]
 pub enum Body<C, P> {
     /// To all voters: asks whether they would vote for the sender in the next term.

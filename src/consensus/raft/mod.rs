@@ -192,7 +192,7 @@ pub struct Raft<M> {
     flight: usize,
     window: usize,
     sessions: u64,
-    /// The weights between two snapshots, and of what stays in the log.
+    /// The entry weight between two snapshots, and the weight retained in the log after one.
     compaction: Option<(u64, u64)>,
     ahead: u64,
     check_quorum: bool,

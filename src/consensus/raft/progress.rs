@@ -82,7 +82,7 @@ impl Progress {
                     in_flight.pop_front();
                 }
             }
-            // Where a probe has found the end, there may be nothing to send; an older answer tells nothing about it.
+            // An ack of the probed index ends probing even if it is not new, as with an empty log. Older acks do not.
             Flow::Probe { .. } if is_news || index + 1 == self.next => {
                 self.next = self.matched + 1;
                 self.flow = Flow::Replicate { in_flight: VecDeque::new() };
@@ -132,7 +132,7 @@ mod tests {
     const FLIGHT: usize = 2;
 
     #[test]
-    fn a_probe_is_alone_on_the_way() {
+    fn only_one_probe_is_in_flight() {
         let mut progress = Progress::new(5);
         assert!(progress.may_send(FLIGHT));
         progress.sent(6);
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agreement_opens_the_flow_up_to_its_bound() {
+    fn an_ack_starts_pipelining_up_to_the_in_flight_limit() {
         let mut progress = Progress::new(5);
         progress.sent(4);
         assert!(progress.acknowledged(4));
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn a_follower_with_an_empty_log_is_found_out() {
+    fn an_ack_of_an_empty_log_ends_probing() {
         let mut progress = Progress::new(1);
         progress.sent(0);
         assert!(!progress.acknowledged(0));
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rejection_goes_back_no_further_than_what_agrees() {
+    fn a_rejection_never_rewinds_past_the_match_index() {
         let mut progress = Progress::new(9);
         progress.sent(9);
         assert!(progress.rejected(8, 5));
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rejection_of_what_was_not_sent_says_nothing() {
+    fn a_rejection_of_an_unsent_index_is_ignored() {
         let mut progress = Progress::new(5);
         progress.sent(4);
         progress.acknowledged(4);
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn an_old_agreement_neither_answers_a_probe_nor_ends_a_snapshot() {
+    fn a_stale_ack_ends_neither_probing_nor_a_snapshot_transfer() {
         for flow in [Flow::Probe { awaiting: true }, Flow::Snapshot { awaiting: true }] {
             let mut progress = Progress { matched: 3, next: 6, flow: flow.clone() };
             assert!(!progress.acknowledged(3));
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_answered_is_sent_again() {
+    fn unacknowledged_entries_are_retransmitted_after_expiry() {
         let mut progress = Progress::new(1);
         progress.sent(1);
         progress.acknowledged(1);
@@ -235,7 +235,7 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever a follower answers, and however late.
+        /// The follower's responses are arbitrary, and arbitrarily delayed.
         #[test]
         fn the_invariants_hold(first in 1..9_u64, run in proptest::collection::vec(happens(), 0..30)) {
             let mut progress = Progress::new(first);

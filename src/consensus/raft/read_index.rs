@@ -22,7 +22,7 @@ use crate::consensus::replicated_log::{Indication, Refusal, StateMachine, Turn};
 use stateright::actor::Id;
 
 impl<M: StateMachine> Server<'_, M> {
-    /// Takes a read of the application.
+    /// Handles a read request from the application.
     pub(super) fn read(&mut self, number: u64, query: M::Command) {
         let reason = match self.state.leader {
             None => Refusal::NoLeader,
@@ -36,7 +36,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.refuse(number, reason);
     }
 
-    /// Asks the leader how far this server's reads must wait.
+    /// Requests the read index for this server's pending reads from the leader.
     pub(super) fn ask_to_read(&mut self, leader: Id) {
         let Some(serial) = self.state.reads.unconfirmed() else { return };
         let turn = Turn { incarnation: self.state.durable.incarnation, serial };
@@ -48,14 +48,14 @@ impl<M: StateMachine> Server<'_, M> {
         self.set_timer(Timer::Read);
     }
 
-    /// Asks the leader again, since the question may not have reached it.
+    /// Retransmits the ReadIndex request, which may not have reached the leader.
     pub(super) fn ask_to_read_again(&mut self) {
         if let Some(leader) = self.state.leader {
             self.ask_to_read(leader);
         }
     }
 
-    /// Takes the reads of another server: the leader confirms in the next round that it still leads.
+    /// At the leader: handles a ReadIndex request. The next round confirms its leadership for these reads.
     pub(super) fn on_read(&mut self, from: Id, turn: Turn) {
         if let Role::Leader { rounds, .. } = &mut self.state.role {
             match rounds.enrol(from, turn) {
@@ -79,7 +79,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Sends the round in flight to all servers that have not confirmed it.
+    /// Sends the current round to all voters that have not confirmed it.
     pub(super) fn send_round(&mut self) {
         let Role::Leader { rounds, .. } = &self.state.role else { return };
         let Some(round) = rounds.current() else { return };
@@ -97,8 +97,8 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Counts the confirmation of a round, perhaps by the leader itself. When a quorum has confirmed it, the reads that
-    /// it serves may be answered.
+    /// Records a confirmation, possibly the leader's own. Once a quorum has confirmed the round, its reads get their
+    /// read index.
     pub(super) fn on_confirmed(&mut self, from: Id, round: u64) {
         let Role::Leader { rounds, .. } = &mut self.state.role else { return };
         rounds.confirm(round, from);
@@ -118,13 +118,13 @@ impl<M: StateMachine> Server<'_, M> {
         self.begin_round();
     }
 
-    /// Tells another server how far its reads must wait, and what is committed.
+    /// Sends the read index and the commit index to another server.
     fn let_read(&mut self, reader: Id, turn: Turn, index: u64) {
         self.send(reader, Body::MayRead { turn, index });
         self.tell_commit(reader);
     }
 
-    /// Takes the leader's answer, which says how far this server's reads must wait.
+    /// Handles the leader's response with the read index for this server's reads.
     pub(super) fn on_may_read(&mut self, turn: Turn, index: u64) {
         // Without this: mutant read_index_of_earlier_incarnation.
         if turn.incarnation == self.state.durable.incarnation {
@@ -133,7 +133,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Answers the reads that need not wait any longer.
+    /// Serves the reads whose read index has been applied.
     pub(super) fn answer_reads(&mut self) {
         while let Some(read) = self.state.reads.take(self.state.commit) {
             let output = self.state.machine.read(&read.query);

@@ -41,7 +41,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.advance_commit();
     }
 
-    /// Sends heartbeats. They repeat what is unacknowledged if that is small, and are probes otherwise.
+    /// Sends heartbeats. A heartbeat retransmits unacknowledged data if that is small, and is a probe otherwise.
     pub(super) fn send_heartbeats(&mut self) {
         if !self.state.is_leader() {
             return;
@@ -63,8 +63,8 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Returns the position at which to probe a follower that lacks much: the one before its next entry. The follower
-    /// rejects the probe if a message was lost. For any other follower, counts the messages in flight as lost.
+    /// If a follower lacks more than a small amount of data, returns the position to probe: the one before its next
+    /// entry. It rejects the probe if a message was lost. Otherwise, treats the messages in flight as lost.
     fn probe_or_expire(&mut self, follower: Id) -> Option<Position> {
         let (progress, load) = self.state.role.progress_and_load(follower)?;
         let log = &self.state.durable.log;
@@ -85,8 +85,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Sends a follower the entries that it lacks, as far as messages may be in flight; returns whether anything was
-    /// sent.
+    /// Sends a follower its missing entries, within the in-flight limits. Returns `true` if any were sent.
     #[inline(always)]
     pub(super) fn replicate(&mut self, to: Id) -> bool {
         let mut sent = false;
@@ -97,8 +96,8 @@ impl<M: StateMachine> Server<'_, M> {
         sent
     }
 
-    /// Returns the next message for a follower, which counts as sent, if there are entries for it and they may be sent.
-    /// If the entries are forgotten, sends a snapshot instead.
+    /// Returns the next message for a follower and records it as sent, if there are entries and flow control allows it.
+    /// If the entries are compacted, sends a snapshot instead.
     #[inline(always)]
     fn next_entries(&mut self, to: Id) -> Option<BodyOf<M>> {
         let (progress, load) = self.state.role.progress_and_load(to)?;
@@ -122,7 +121,7 @@ impl<M: StateMachine> Server<'_, M> {
         Some(Body::AppendEntries { previous, entries, commit: self.state.commit })
     }
 
-    /// Sends a heartbeat, which also tells a follower how far its entries are committed.
+    /// Sends a follower a heartbeat, which carries the commit index.
     pub(super) fn tell_commit(&mut self, to: Id) {
         let Some(progress) = self.state.role.progress(to) else { return };
         if let Some(previous) = self.state.durable.log.position_at(progress.matched) {
@@ -135,7 +134,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.send(to, Body::AppendEntries { previous, entries: Run::default(), commit: self.state.commit });
     }
 
-    /// Takes entries from the leader: makes the log agree with the leader's, and applies the committed part.
+    /// Handles `AppendEntries`: merges the leader's entries into the log, and applies the committed ones.
     pub(super) fn on_append_entries(
         &mut self,
         from: Id,
@@ -144,7 +143,7 @@ impl<M: StateMachine> Server<'_, M> {
         commit: u64,
     ) {
         if self.state.is_leader() {
-            // The term has no other leader: the sender is no server of this cluster.
+            // A term has only one leader, so the sender cannot be a server of this cluster.
             return;
         }
         self.follow(from);
@@ -168,7 +167,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Notes that a follower agrees with the leader's log up to this index.
+    /// Records that a follower's log matches the leader's up to `matched`.
     pub(super) fn on_appended(&mut self, from: Id, matched: u64) {
         let Some((progress, load)) = self.state.role.progress_and_load(from) else { return };
         let (before, commit) = (progress.matched, self.state.commit);
@@ -179,7 +178,7 @@ impl<M: StateMachine> Server<'_, M> {
                 self.state.transfers.remove(&from);
             }
             self.advance_commit();
-            // Proposals of the follower were committed without it, and its application waits.
+            // The follower's proposals were committed before it acknowledged them, and its application is waiting.
             if self.state.proposes(from, before + 1..=matched.min(commit)) {
                 self.tell_commit(from);
             }
@@ -189,10 +188,10 @@ impl<M: StateMachine> Server<'_, M> {
         self.hand_over(from);
     }
 
-    /// Notes that a follower's log does not go on where the leader thought.
+    /// Handles a follower's failed consistency check: rewinds its next index, and retries.
     pub(super) fn on_rejected(&mut self, from: Id, previous: u64, conflict: Conflict) {
         let Some((progress, load)) = self.state.role.progress_and_load(from) else { return };
-        // The entries before the rejected one may be forgotten.
+        // The entries before the rejected one may be compacted.
         let agreeing = self.state.durable.log.retreat(previous, conflict).min(previous.saturating_sub(1));
         if progress.rejected(previous, agreeing) {
             load.clear();
@@ -200,8 +199,8 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Commits the entries that a quorum has. A follower that has them and proposed some is told at once, all others
-    /// with the next entries or the next heartbeat.
+    /// Commits the entries that a quorum has stored. A follower that has them and proposed some of them is notified
+    /// immediately; the others learn of it with the next entries or heartbeat.
     fn advance_commit(&mut self) {
         let Role::Leader { followers, .. } = &self.state.role else { return };
         let log = &self.state.durable.log;

@@ -8,7 +8,7 @@ use crate::consensus::replicated_log::{Indication, Operation, Refusal, Request, 
 use crate::event::Emit;
 use stateright::actor::Id;
 
-/// A server while it takes a step. The handlers are its methods.
+/// The context of a server during one step. The handlers are its methods.
 pub(super) struct Server<'s, M: StateMachine> {
     /// The settings of the server.
     pub raft: &'s Raft<M>,
@@ -21,7 +21,7 @@ pub(super) struct Server<'s, M: StateMachine> {
 }
 
 impl<M: StateMachine> Server<'_, M> {
-    /// Starts the server, with what it had saved.
+    /// Starts a new incarnation of the server from its durable state.
     pub(super) fn on_start(&mut self) {
         self.state.durable.incarnation += 1;
         self.save();
@@ -51,7 +51,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Handles a message. Terms come first: a larger one is entered, and a message of a smaller one ignored.
+    /// Handles a message. First adopts a higher term, or ignores the message if its term is lower.
     pub(super) fn on_message(&mut self, from: Id, message: MessageOf<M>) {
         let Message { term, body } = message;
         if term > self.state.term() {
@@ -84,7 +84,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Handles a timer that has run out.
+    /// Handles an expired timer.
     pub(super) fn on_timeout(&mut self, timer: Timer) {
         match timer {
             Timer::Election if self.state.is_leader() => {
@@ -110,7 +110,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.out.save(self.state.durable.clone());
     }
 
-    /// Arms the timer, or arms it anew.
+    /// Sets or resets the timer.
     pub(super) fn set_timer(&mut self, timer: Timer) {
         let range = match timer {
             Timer::Election => self.raft.election_timeout.clone(),
@@ -126,12 +126,12 @@ impl<M: StateMachine> Server<'_, M> {
         self.out.cancel_timer(timer);
     }
 
-    /// Makes an indication to the application.
+    /// Sends an indication to the application.
     pub(super) fn indicate(&mut self, indication: Indication<M::Output>) {
         self.out.indicate(self.id, indication);
     }
 
-    /// Tells the application that nothing comes of its request.
+    /// Notifies the application that its request is refused.
     pub(super) fn refuse(&mut self, number: u64, reason: Refusal) {
         self.indicate(Indication::Refused { number, reason });
     }

@@ -116,19 +116,19 @@ pub enum Timer {
 }
 
 impl Role {
-    /// Returns the progress of this follower, on a leader.
+    /// On a leader, returns the progress of `follower`.
     pub(super) fn progress(&self, follower: Id) -> Option<&Progress> {
         let Role::Leader { followers, .. } = self else { return None };
         followers.get(&follower)
     }
 
-    /// Returns the progress of this follower, to be changed, on a leader.
+    /// On a leader, returns a mutable reference to the progress of `follower`.
     pub(super) fn progress_mut(&mut self, follower: Id) -> Option<&mut Progress> {
         let Role::Leader { followers, .. } = self else { return None };
         followers.get_mut(&follower)
     }
 
-    /// Returns the progress of this follower and the bytes in flight to it, on a leader.
+    /// On a leader, returns the progress of `follower` and the bytes in flight to it.
     #[inline]
     pub(super) fn progress_and_load(&mut self, follower: Id) -> Option<(&mut Progress, &mut Load)> {
         let Role::Leader { followers, .. } = self else { return None };
@@ -142,14 +142,14 @@ impl<C, M, O, P> State<C, M, O, P> {
         self.durable.ballot.term
     }
 
-    /// Returns whether an entry with one of these indices, all of which are applied, is a proposal of this process.
+    /// Returns `true` if an entry in `indices` is a proposal of `process`. All these entries must be applied.
     pub(super) fn proposes(&self, process: Id, indices: RangeInclusive<u64>) -> bool {
         let is_its =
             |payload: &Payload<C>| matches!(payload, Payload::Command(proposal) if proposal.process == process);
         self.applied.last(process).is_some() && self.durable.log.entries(indices).any(|entry| is_its(&entry.payload))
     }
 
-    /// Returns whether a follower is known to agree with this leader's log up to this index.
+    /// Returns `true` if the log of `follower` is known to match this leader's up to `index`.
     pub(super) fn has_matched(&self, follower: Id, index: u64) -> bool {
         self.role.progress(follower).is_some_and(|progress| progress.matched >= index)
     }

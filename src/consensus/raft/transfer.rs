@@ -24,7 +24,7 @@ use crate::consensus::replicated_log::{Indication, Refusal, StateMachine};
 use stateright::actor::Id;
 
 impl<M: StateMachine> Server<'_, M> {
-    /// Takes the application's request that another server lead.
+    /// Handles the application's request for a leadership transfer.
     pub(super) fn transfer(&mut self, number: u64, to: Id) {
         let refusal = match self.state.leader {
             None => Some(Refusal::NoLeader),
@@ -46,7 +46,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.hand_over(to);
     }
 
-    /// Follows rule 2, when it is known which entries `to` has.
+    /// Step 2: sends `TimeoutNow` if `to` is the target of the transfer and has the leader's whole log.
     pub(super) fn hand_over(&mut self, to: Id) {
         let last = self.state.durable.log.last().index;
         let is_to_lead = self.state.handover.as_ref().is_some_and(|handover| handover.to == to);
@@ -55,7 +55,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Hands over to a voter that has the leader's whole log, if there is any, since the leader is about to step down.
+    /// Before the leader steps down, transfers leadership to a voter that has its whole log, if there is one.
     pub(super) fn hand_over_to_any(&mut self) {
         let Role::Leader { followers, .. } = &self.state.role else { return };
         let last = self.state.durable.log.last().index;
@@ -66,8 +66,8 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Follows rule 3. To a server that has no vote any more the message comes late: it does not depose the leader that
-    /// has gone on.
+    /// Step 3: starts an election. A server that is no longer a voter ignores the delayed message, so that it does not
+    /// depose the leader, which has resumed.
     pub(super) fn on_timeout_now(&mut self) {
         if !self.state.is_leader() && self.state.configurations.current().voters().contains(self.id) {
             self.state.leader = None;
@@ -75,7 +75,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Ends a transfer that has taken too long: the leader goes on, and appends the proposals that have waited.
+    /// Aborts a transfer that has timed out: the leader resumes, and appends the pending proposals.
     pub(super) fn keep_leading(&mut self) {
         if let Some(Handover { number, .. }) = self.state.handover.take() {
             self.refuse(number, Refusal::InVain);
@@ -83,7 +83,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
-    /// Ends the transfer by rule 4, since a server leads, the requested one or another.
+    /// Step 4: ends the transfer once there is a new leader, which may or may not be the target.
     pub(super) fn end_handover(&mut self, leader: Id) {
         match self.state.handover.take() {
             Some(Handover { number, to }) if to == leader => self.indicate(Indication::Transferred { number }),

@@ -59,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_is_given_once_and_may_be_repeated() {
+    fn a_vote_goes_to_one_candidate_and_may_be_granted_to_it_again() {
         let end = Position { term: 1, index: 1 };
         let free = Ballot { term: 2, vote: None };
         let given = Ballot { term: 2, vote: Some(id(1)) };
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_logs_the_last_term_counts_before_the_length() {
+    fn logs_are_compared_by_last_term_and_then_by_length() {
         let at = |term, index| Position { term, index };
         assert!(is_up_to_date(at(2, 1), at(1, 9)));
         assert!(!is_up_to_date(at(1, 9), at(2, 1)));
@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_vote_twice_is_one_vote() {
+    fn a_duplicate_vote_counts_once() {
         let three = Configuration::new(ProcessSet::all(3)).unwrap();
         let mut tally = Tally::default();
         for _ in 0..3 {

@@ -1,4 +1,4 @@
-//! A leader looks around for a quorum.
+//! CheckQuorum: a leader steps down unless it hears from a quorum.
 
 use super::*;
 
@@ -7,7 +7,7 @@ fn careful(servers: usize) -> Servers {
 }
 
 #[test]
-fn a_leader_that_hears_of_a_quorum_stays() {
+fn a_leader_that_hears_from_a_quorum_remains_leader() {
     let mut three = careful(3).led();
     three.timeout(0, Timer::Election);
     for _ in 0..2 {
@@ -19,9 +19,9 @@ fn a_leader_that_hears_of_a_quorum_stays() {
     }
 }
 
-/// With the first look it goes on, for it has heard of the others before; not with the next.
+/// The first check passes on messages from before the partition. The second fails.
 #[test]
-fn a_leader_that_is_cut_off_steps_down() {
+fn a_partitioned_leader_steps_down() {
     let mut three = careful(3).led();
     three.timeout(0, Timer::Election);
     three.timeout(0, Timer::Heartbeat);
@@ -34,9 +34,9 @@ fn a_leader_that_is_cut_off_steps_down() {
     assert_eq!(three.told, [(0, Indication::Refused { number: 1, reason: Refusal::NoLeader })]);
 }
 
-/// What it had appended for its application waits, and goes to the next leader.
+/// The proposal stays pending, and is forwarded to the next leader.
 #[test]
-fn what_was_proposed_to_a_leader_that_steps_down_is_not_forgotten() {
+fn a_pending_proposal_survives_its_leader_stepping_down() {
     let mut three = careful(3).led();
     three.timeout(0, Timer::Election);
     three.propose(0, 1, 10);
@@ -47,9 +47,9 @@ fn what_was_proposed_to_a_leader_that_steps_down_is_not_forgotten() {
     assert_eq!(three.told, [(0, Indication::Applied { number: 1, index: 3, output: 1 })]);
 }
 
-/// A word of an earlier term says nothing of who would follow now.
+/// A message from an earlier term does not show that its sender follows the current leader.
 #[test]
-fn only_messages_of_the_term_count() {
+fn only_messages_of_the_current_term_count() {
     let mut three = careful(3).led();
     three.elect(1, &[0, 2]);
     three.timeout(1, Timer::Election);
@@ -59,7 +59,7 @@ fn only_messages_of_the_term_count() {
 }
 
 #[test]
-fn a_server_alone_is_a_quorum() {
+fn a_single_server_is_its_own_quorum() {
     let mut one = careful(1);
     one.timeout(0, Timer::Election);
     one.timeout(0, Timer::Election);
@@ -67,7 +67,7 @@ fn a_server_alone_is_a_quorum() {
 }
 
 #[test]
-fn the_first_check_comes_an_election_time_out_after_the_election() {
+fn the_first_check_runs_one_election_timeout_after_the_election() {
     let mut three = careful(3);
     three.timeout(0, Timer::Election);
     three.round_trip(0, 1);

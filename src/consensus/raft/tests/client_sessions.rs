@@ -1,4 +1,4 @@
-//! Sessions of clients.
+//! Client sessions.
 
 use super::*;
 
@@ -8,7 +8,7 @@ fn once(number: u64, serial: u64, command: u8) -> Request<u8> {
     Request::ProposeOnce { number, session: SESSION, serial, command }
 }
 
-/// Three servers, led by the first, at which a session was opened.
+/// Returns three servers with one session, opened at the leader, server 0.
 fn opened() -> Servers {
     let mut three = Servers::of(3, |server| server.sessions(2), &[None, None, None]).led();
     three.request(0, Request::Open { number: 1 });
@@ -17,9 +17,9 @@ fn opened() -> Servers {
     three
 }
 
-/// Rudder, definition 3.17: the client has heard nothing, since its server has crashed, and asks another.
+/// Rudder, definition 3.17: the client gets no response because its server has crashed, and retries at another.
 #[test]
-fn a_command_that_comes_again_is_applied_once() {
+fn a_retried_command_is_applied_once() {
     let mut three = opened();
     three.request(0, once(2, 1, 70));
     three.deliver_among(&[0, 1]);
@@ -43,9 +43,9 @@ fn the_next_command_of_a_session_is_applied() {
     assert_eq!(three.told[1..], [(1, applied(2, 3, 1)), (1, applied(3, 3, 1)), (1, applied(4, 5, 2)), (1, late)]);
 }
 
-/// Also when a client does not wait: its command stands in the log twice.
+/// The client retries without waiting for a response, so the command is appended twice.
 #[test]
-fn a_command_that_stands_twice_in_the_log_is_applied_once() {
+fn a_command_that_is_in_the_log_twice_is_applied_once() {
     let mut three = opened();
     three.request(1, once(2, 1, 70));
     three.request(2, once(3, 1, 70));
@@ -55,9 +55,9 @@ fn a_command_that_stands_twice_in_the_log_is_applied_once() {
     assert_eq!(three.told.iter().filter(|(_, told)| matches!(told, Indication::Applied { index: 3, .. })).count(), 2);
 }
 
-/// Sessions are rebuilt from the log, as the machine is.
+/// Sessions are rebuilt from the log, like the state machine.
 #[test]
-fn a_server_that_was_down_keeps_the_sessions() {
+fn sessions_survive_a_restart() {
     let mut three = opened();
     three.request(0, once(2, 1, 70));
     three.deliver_all();
@@ -71,7 +71,7 @@ fn a_server_that_was_down_keeps_the_sessions() {
 }
 
 #[test]
-fn a_session_that_made_room_is_refused() {
+fn an_evicted_session_is_refused() {
     let mut three = opened();
     three.request(0, once(2, 1, 70));
     three.request(1, Request::Open { number: 1 });

@@ -7,7 +7,7 @@ use crate::step::{Change as TimerChange, Effects, Input};
 use std::collections::BTreeSet;
 use std::ops::{Deref, DerefMut};
 
-/// A machine that keeps the commands that it was given, and answers how many they are. Those from 200 on weigh 10.
+/// A state machine that records its commands and returns their count. Commands from 200 on weigh 10.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Journal(pub Vec<u8>);
 
@@ -34,18 +34,18 @@ impl StateMachine for Journal {
     }
 }
 
-/// A test is over long before: one that waits for something that never comes fails, and does not wait for ever.
+/// A step limit far above what any test needs, so that a test that never converges fails instead of hanging.
 const MOVES: usize = 10_000;
 
 pub struct Servers {
     cluster: Cluster<Raft<Journal>>,
     down: BTreeSet<usize>,
     pub timers: Vec<BTreeSet<Timer>>,
-    /// Every time that a timer was armed, or armed anew.
+    /// Every setting or resetting of a timer, in order.
     pub armed: Vec<(usize, Timer)>,
     /// The indications of all servers, in order.
     pub told: Vec<(usize, Indication<usize>)>,
-    /// How many steps were taken, and deliveries tried.
+    /// The number of steps and attempted deliveries.
     moves: usize,
 }
 
@@ -64,18 +64,18 @@ impl DerefMut for Servers {
 }
 
 impl Servers {
-    /// So many voters, which start with empty logs.
+    /// Creates `servers` voters with empty logs.
     pub fn new(servers: usize) -> Self {
         Servers::of(servers, |server| server, &vec![None; servers])
     }
 
-    /// So many voters, made like that, which recover with what they had stored.
+    /// Creates `servers` voters, configured by `make`, that recover from `stored`.
     pub fn of(servers: usize, make: fn(Raft<Journal>) -> Raft<Journal>, stored: &[Option<DurableOf<Journal>>]) -> Self {
         let configuration = Configuration::new(ProcessSet::all(servers)).expect("there are voters");
         Servers::with(servers, make(Raft::new(configuration, Journal::default())), stored)
     }
 
-    /// So many servers like this one, which recover with what they had stored.
+    /// Creates `servers` clones of `server` that recover from `stored`.
     pub fn with(servers: usize, server: Raft<Journal>, stored: &[Option<DurableOf<Journal>>]) -> Self {
         let (cluster, timers) = (Cluster::new(vec![server; servers]), vec![BTreeSet::new(); servers]);
         let (down, armed, told, moves) = Default::default();
@@ -126,13 +126,13 @@ impl Servers {
         self.deliver(to, from);
     }
 
-    /// The timer fires, which is armed.
+    /// Fires a timer, which must be armed.
     pub fn timeout(&mut self, server: usize, timer: Timer) {
         assert!(self.timers[server].remove(&timer), "{timer:?} of {server} is not armed");
         self.step(server, |process| process.step(Input::Timeout(timer)));
     }
 
-    /// Its election timer fires, and what it asks the others is lost.
+    /// Fires a server's election timer, and drops the messages that it sends.
     pub fn give_up(&mut self, server: usize) {
         let before = self.in_flight.len();
         self.timeout(server, Timer::Election);
@@ -149,13 +149,12 @@ impl Servers {
         self.deliver_all();
     }
 
-    /// Several commands at once, of which the first has this number.
+    /// Proposes several commands at once. `number` is the request ID of the first.
     pub fn propose_all(&mut self, server: usize, number: u64, commands: &[u8]) {
         self.request(server, Request::ProposeAll { number, commands: commands.to_vec() });
     }
 
-    /// Delivers all messages between these servers, and all that come of them, the oldest first. The others stay in
-    /// flight.
+    /// Delivers the messages among `servers`, oldest first, until none is left. Other messages stay in flight.
     pub fn deliver_among(&mut self, servers: &[usize]) {
         while let Some(place) =
             self.in_flight.iter().position(|(from, to, _)| servers.contains(from) && servers.contains(to))
@@ -169,7 +168,7 @@ impl Servers {
         self.deliver_among(&Vec::from_iter(0..self.processes.len()));
     }
 
-    /// Messages from one server to another arrive, those that are in flight now; returns what they said.
+    /// Delivers the messages currently in flight from one server to another, and returns their bodies.
     pub fn deliver(&mut self, from: usize, to: usize) -> Vec<BodyOf<Journal>> {
         self.count_move();
         let (arriving, rest) = self.in_flight.drain(..).partition(|(f, t, _)| (*f, *t) == (from, to));
@@ -179,19 +178,19 @@ impl Servers {
         bodies
     }
 
-    /// All messages in flight are lost.
+    /// Drops all messages in flight.
     pub fn lose_all(&mut self) {
         self.in_flight.clear();
     }
 
-    /// A message arrives, which is not taken out of flight. Who is down does not hear it.
+    /// Delivers `message` without removing it from those in flight. A crashed server drops it.
     pub fn receive(&mut self, from: usize, to: usize, message: MessageOf<Journal>) {
         if !self.down.contains(&to) {
             self.step(to, |process| process.receive(from, message));
         }
     }
 
-    /// A server is elected by these others, who have waited too long for the leader before.
+    /// Elects `server` with the votes of `by`, after timing out those of them that still follow a leader.
     pub fn elect(&mut self, server: usize, by: &[usize]) {
         for voter in by.iter().filter(|voter| self.state(**voter).leader.is_some()).copied().collect::<Vec<_>>() {
             self.give_up(voter);
@@ -237,8 +236,7 @@ impl Servers {
     }
 }
 
-/// What a server had stored that was in this term and whose log has entries of these terms. An entry's command is its
-/// index.
+/// Returns the durable state of a server in `term` whose log has entries of `terms`. Each entry's command is its index.
 pub fn crashed_log(term: u64, terms: &[u64]) -> Option<DurableOf<Journal>> {
     let turn = |serial| Turn { incarnation: 1, serial };
     let operation = |index: u64| Operation::Apply(index as u8);
@@ -262,7 +260,7 @@ pub fn log_of(cluster: &Servers, server: usize) -> Vec<u64> {
     cluster.state(server).durable.log.iter().map(|entry| entry.term).collect()
 }
 
-/// Whether a server leads this term, and these follow it.
+/// Returns `true` if `server` is the leader of `term` and all of `followers` follow it.
 pub fn leads(cluster: &Servers, server: usize, term: u64, followers: &[usize]) -> bool {
     let leader = cluster.state(server);
     let follows = |follower: &usize| cluster.state(*follower).leader == Some(Id::from(server));

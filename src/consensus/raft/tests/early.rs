@@ -1,9 +1,9 @@
-//! What a leader may send before it has saved it.
+//! The messages that a leader may send before its own write is durable.
 
 use super::*;
 
 #[test]
-fn entries_of_a_saved_term_need_no_save() {
+fn entries_may_precede_the_save_once_the_term_is_durable() {
     let durable = crashed_log(3, &[1, 3]);
     let say = |term, body| Message { term, body };
     let append = |term, commit| {

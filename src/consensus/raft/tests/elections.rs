@@ -5,7 +5,7 @@ use crate::quorum::ProcessSet;
 use crate::step::{Change, Input, react, start};
 
 #[test]
-fn a_server_alone_elects_itself() {
+fn a_single_server_elects_itself() {
     let mut one = Servers::new(1);
     one.timeout(0, Timer::Election);
     assert!(leads(&one, 0, 1, &[]));
@@ -14,7 +14,7 @@ fn a_server_alone_elects_itself() {
 }
 
 #[test]
-fn timers_run_as_long_as_was_said() {
+fn timers_use_the_configured_durations() {
     let [one, three, five] = [1, 3, 5].map(Duration::from_secs);
     let alone = Configuration::new(ProcessSet::all(1)).expect("there is a voter");
     let server = Raft::new(alone, Journal::default()).election_timeout(three..five).heartbeat_interval(one);
@@ -25,25 +25,25 @@ fn timers_run_as_long_as_was_said() {
     assert!(effects.changes.contains(&Change::SetTimer(Timer::Heartbeat, one..one)));
 }
 
-/// Rudder, figure 2.11: three servers, the first to time out leads the first term.
+/// Rudder, figure 2.11: of three servers, the first to time out leads the first term.
 #[test]
-fn the_first_to_time_out_leads() {
+fn the_first_server_to_time_out_becomes_leader() {
     let three = Servers::new(3).led();
     assert!(leads(&three, 0, 1, &[1, 2]));
     assert_eq!(three.timers[0], [Timer::Heartbeat].into());
     assert_eq!(three.timers[1], [Timer::Election].into());
 }
 
-/// Rudder, figure 2.12: of four servers two stand together, and each has two votes, where three are needed. Then one
-/// that times out first in the next term is elected by all.
+/// Rudder, figure 2.12: two of four servers campaign at once, and each gets two of the three votes that it needs. The
+/// next server to time out is then elected by all.
 #[test]
-fn a_split_vote_is_ended_by_the_next_time_out() {
+fn the_next_timeout_resolves_a_split_vote() {
     let [a, b, c, d] = [0, 1, 2, 3];
     let mut four = Servers::new(4);
     for candidate in [a, c] {
         four.timeout(candidate, Timer::Election);
     }
-    // Everyone would vote for either, as nobody leads.
+    // There is no leader, so the voters grant pre-votes to both.
     for (candidate, voter) in [(a, b), (a, d), (c, b), (c, d)] {
         four.round_trip(candidate, voter);
     }
@@ -57,9 +57,9 @@ fn a_split_vote_is_ended_by_the_next_time_out() {
     assert!(leads(&four, d, 2, &[a, b, c]));
 }
 
-/// Exercise 18 (c) of the slides: with these logs a can win nobody's vote, b that of a, c everyone's.
+/// Exercise 18 (c) of the slides: with these logs, a can win no vote, b can win a's, and c can win all.
 #[test]
-fn who_is_more_up_to_date_wins() {
+fn only_a_candidate_with_an_up_to_date_log_is_granted_pre_votes() {
     let logs = [crashed_log(3, &[1, 1]), crashed_log(3, &[1, 2, 2, 2]), crashed_log(3, &[1, 2, 3])];
     for (candidate, would) in [(0, vec![]), (1, vec![0]), (2, vec![0, 1])] {
         let mut three = Servers::of(3, |server| server, &logs);
@@ -74,7 +74,7 @@ fn who_is_more_up_to_date_wins() {
 }
 
 #[test]
-fn a_vote_is_not_forgotten_in_a_crash() {
+fn a_vote_survives_a_crash() {
     let mut three = Servers::new(3);
     for candidate in [0, 1] {
         three.timeout(candidate, Timer::Election);
@@ -88,9 +88,9 @@ fn a_vote_is_not_forgotten_in_a_crash() {
     assert!(leads(&three, 0, 1, &[]));
 }
 
-/// A server that was cut off asks again and again, and enters no new term: when it is back, nobody is disturbed.
+/// A partitioned server repeats its pre-vote without entering a new term, so it causes no disruption when it rejoins.
 #[test]
-fn who_was_cut_off_deposes_nobody() {
+fn a_partitioned_server_does_not_depose_the_leader() {
     let mut three = Servers::new(3).led();
     for _ in 0..3 {
         three.timeout(2, Timer::Election);
@@ -102,7 +102,7 @@ fn who_was_cut_off_deposes_nobody() {
     assert!(leads(&three, 0, 1, &[1, 2]));
 }
 
-/// A leader that was cut off is deposed by the first message of the next term; its timers are a follower's again.
+/// The first message of the next term deposes a partitioned leader, which then runs only a follower's timers.
 #[test]
 fn a_leader_of_an_earlier_term_steps_down() {
     let mut three = Servers::new(3).led();
@@ -115,7 +115,7 @@ fn a_leader_of_an_earlier_term_steps_down() {
 }
 
 #[test]
-fn a_candidate_that_hears_of_a_leader_follows_it() {
+fn a_candidate_that_hears_from_a_leader_follows_it() {
     let mut three = Servers::new(3);
     for candidate in [0, 1] {
         three.timeout(candidate, Timer::Election);
@@ -128,9 +128,9 @@ fn a_candidate_that_hears_of_a_leader_follows_it() {
     assert_eq!(three.state(1).role, Role::Follower);
 }
 
-/// Its candidacy is over, though the other, whose log is shorter, gets no vote and no time for an election.
+/// The other candidate has a shorter log, so it gets no vote and does not reset this server's election timer.
 #[test]
-fn a_candidate_that_hears_of_a_later_term_follows() {
+fn a_candidate_that_sees_a_higher_term_becomes_a_follower() {
     let mut three = Servers::of(3, |server| server, &[crashed_log(1, &[1]), None, None]);
     three.timeout(0, Timer::Election);
     three.deliver(0, 1);
@@ -144,7 +144,7 @@ fn a_candidate_that_hears_of_a_later_term_follows() {
 }
 
 #[test]
-fn who_votes_for_another_waits_for_it() {
+fn granting_a_vote_ends_a_pre_candidacy_and_resets_the_election_timer() {
     let mut three = Servers::new(3);
     let last = Position::default();
     three.receive(1, 2, Message { term: 1, body: Body::PreVote { last } });
@@ -156,9 +156,9 @@ fn who_votes_for_another_waits_for_it() {
     assert_eq!(three.armed[asked..], [(2, Timer::Election)]);
 }
 
-/// What it had asked the leader before it will answer itself.
+/// The new leader now serves the proposals and reads that it had forwarded.
 #[test]
-fn who_is_elected_asks_no_leader_any_more() {
+fn a_new_leader_cancels_its_retransmission_timers() {
     let mut three = Servers::new(3).led();
     three.propose(2, 1, 10);
     three.read(2, 2);
@@ -171,9 +171,9 @@ fn who_is_elected_asks_no_leader_any_more() {
     assert_eq!(three.timers[2], [Timer::Heartbeat].into());
 }
 
-/// A term has one leader: who speaks like another is no server of this cluster.
+/// A term has only one leader, so a sender that acts as a second one cannot be a server of this cluster.
 #[test]
-fn a_leader_follows_nobody_in_its_own_term() {
+fn a_leader_ignores_another_leader_of_its_own_term() {
     let mut three = Servers::new(3).led();
     let leader = three.state(0).clone();
     let nothing = Body::AppendEntries { previous: Position::default(), entries: Run::default(), commit: 0 };
@@ -193,7 +193,7 @@ fn a_heartbeat_restarts_the_election_timer() {
 }
 
 #[test]
-fn a_voter_forgets_its_leader_and_waits_once_for_the_candidate() {
+fn a_voter_clears_its_leader_and_resets_its_election_timer_only_once() {
     let mut three = Servers::new(3).led();
     three.armed.clear();
     for _ in 0..2 {

@@ -1,4 +1,4 @@
-//! Flow control in bytes. With `batch_bytes(40)`, an entry fills a message and is too large to repeat on a heartbeat.
+//! Flow control in bytes. At `max_message_bytes(40)`, an entry fills a message and is too large for a heartbeat.
 
 use super::snapshots::{part, snapshot_of};
 use super::*;
@@ -28,7 +28,7 @@ fn sending_pauses_at_the_byte_limit_and_resumes_with_each_acknowledgment() {
 }
 
 #[test]
-fn a_heartbeat_probes_large_entries_and_a_rejection_repeats_them() {
+fn a_heartbeat_probes_large_entries_and_a_rejection_retransmits_them() {
     let mut two = two();
     two.propose_all(0, 1, &[1, 2, 3, 4]);
     two.lose_all();
@@ -41,7 +41,7 @@ fn a_heartbeat_probes_large_entries_and_a_rejection_repeats_them() {
 }
 
 #[test]
-fn a_heartbeat_repeats_small_entries_only_while_all_of_them_are_small() {
+fn a_heartbeat_retransmits_entries_only_while_their_total_size_is_small() {
     let mut two = Servers::of(2, |server| server.max_message_bytes(512 * 70), &[None, None]).led();
     for (command, repeated) in [(1, (1, 1)), (2, (1, 2)), (3, (4, 0))] {
         two.propose(0, command.into(), command);
@@ -54,7 +54,7 @@ fn a_heartbeat_repeats_small_entries_only_while_all_of_them_are_small() {
 }
 
 #[test]
-fn a_small_first_message_of_a_term_is_repeated_however_long_the_log_is() {
+fn a_small_first_message_of_a_term_is_retransmitted_however_long_the_log_is() {
     let stored = crashed_log(1, &[1; 5]);
     let mut two = Servers::of(2, |server| server.max_message_bytes(512 * 40), &[stored.clone(), stored]);
     two.timeout(0, Timer::Election);
@@ -66,7 +66,7 @@ fn a_small_first_message_of_a_term_is_repeated_however_long_the_log_is() {
 }
 
 #[test]
-fn a_lost_part_of_a_large_snapshot_is_repeated_after_a_probe() {
+fn a_lost_part_of_a_large_snapshot_is_retransmitted_after_a_probe() {
     let mut three = Servers::of(3, |server| server.max_message_bytes(40).snapshots(3, 0), &[None, None, None]).led();
     three.crash(2);
     three.propose_all(0, 1, &[1, 2]);

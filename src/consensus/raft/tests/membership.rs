@@ -1,4 +1,4 @@
-//! Changes of the membership.
+//! Membership changes.
 
 use super::*;
 use crate::quorum::ProcessSet;
@@ -15,7 +15,7 @@ pub fn learning(voters: &[usize], learners: &[usize]) -> Configuration {
     Configuration::with_learners(ids(voters), ids(learners)).expect("no voter learns")
 }
 
-/// So many servers, of which these are the first voters, and the first of them leads.
+/// Returns `servers` servers, of which `first` are the initial voters and `first[0]` is the leader.
 pub fn led(servers: usize, first: &[usize]) -> Servers {
     let mut cluster =
         Servers::with(servers, Raft::new(voters(first), Journal::default()).snapshots(9, 0), &vec![None; servers]);
@@ -44,7 +44,7 @@ pub fn done(number: u64) -> Indication<usize> {
 }
 
 #[test]
-fn one_server_becomes_three() {
+fn a_single_server_cluster_grows_to_three() {
     let mut three = led(3, &[0]);
     three.propose(0, 1, 10);
     ask(&mut three, 0, 2, voters(&[0, 1, 2]));
@@ -74,9 +74,9 @@ fn one_of_three_is_replaced() {
     assert_eq!(four.told[1], (0, Indication::Applied { number: 2, index: 4, output: 1 }));
 }
 
-/// Rule 4: it leads, without counting itself, until it is no member any more.
+/// Step 4: the leader keeps leading, without counting itself, until its removal is committed.
 #[test]
-fn a_leader_that_is_removed_steps_down_when_that_is_committed() {
+fn a_removed_leader_steps_down_once_its_removal_is_committed() {
     let mut three = led(3, &[0, 1, 2]);
     ask(&mut three, 0, 1, voters(&[1, 2]));
     for other in [1, 2] {
@@ -97,10 +97,10 @@ fn a_leader_that_is_removed_steps_down_when_that_is_committed() {
     assert!(three.in_flight.is_empty(), "who is no voter does not stand");
 }
 
-/// It crashes before anybody else has the configuration that does not name it. The others may need its vote, and its
-/// log is longer than theirs: so it leads once more.
+/// The leader crashes before any other server has the configuration that removes it. The others may need its vote, and
+/// its log is longer than theirs, so it must lead once more.
 #[test]
-fn a_leader_that_is_removed_is_elected_again_if_nobody_else_can_be() {
+fn a_removed_leader_is_reelected_if_no_other_server_can_win() {
     let cases: [(&[usize], &[usize], &[usize]); 4] =
         [(&[0], &[1], &[]), (&[0, 1], &[1], &[]), (&[0, 1], &[1, 2], &[]), (&[0, 1, 2], &[1, 2, 3], &[1])];
     for (first, next, down) in cases {
@@ -129,7 +129,7 @@ fn a_leader_that_is_removed_is_elected_again_if_nobody_else_can_be() {
     }
 }
 
-/// Nothing is decided by new voters alone, nor by old ones alone.
+/// Neither the old voters nor the new ones can commit on their own.
 #[test]
 fn a_joint_configuration_needs_both_majorities() {
     for (some, who) in [(vec![0, 1], "the old voters, and one of the new"), (vec![0, 3, 4], "the new voters")] {
@@ -170,9 +170,9 @@ fn an_election_in_a_joint_configuration_needs_both_majorities() {
     assert!(!five.state(1).is_leader());
 }
 
-/// The leader of before had asked: it is told when it hears of it.
+/// The former leader requested the change, and reports the result once it learns of the commit.
 #[test]
-fn whoever_asked_is_told_also_by_the_next_leader() {
+fn the_requester_is_notified_when_the_next_leader_completes_the_change() {
     let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]).led();
     three.timeout(0, Timer::Election);
     ask(&mut three, 0, 1, voters(&[0, 1]));
@@ -184,9 +184,9 @@ fn whoever_asked_is_told_also_by_the_next_leader() {
     assert_eq!(three.told, [(0, done(1))]);
 }
 
-/// The next leader has ended the change, and made another, when the one that had asked hears of both together.
+/// The next leader completes the change and makes another. The requester learns of both at once.
 #[test]
-fn a_change_is_over_also_when_another_has_followed() {
+fn a_change_is_reported_complete_even_if_another_has_followed() {
     let mut three = led(3, &[0, 1, 2]);
     ask(&mut three, 0, 1, learning(&[1, 2], &[0]));
     three.deliver(0, 1);
@@ -199,9 +199,9 @@ fn a_change_is_over_also_when_another_has_followed() {
     assert_eq!(three.told[1..], [(0, done(1))]);
 }
 
-/// What nobody else has is gone with its leader, and the configuration before is in force again.
+/// No other server has the joint configuration, so it is overwritten and the previous one takes effect again.
 #[test]
-fn a_change_may_come_to_nothing() {
+fn an_unreplicated_change_is_withdrawn_after_a_leader_change() {
     let mut three = led(3, &[0, 1, 2]);
     ask(&mut three, 0, 1, voters(&[0]));
     assert!(current(&three, 0).is_joint());
@@ -213,7 +213,7 @@ fn a_change_may_come_to_nothing() {
 }
 
 #[test]
-fn newcomers_catch_up_first_and_a_change_that_waits_can_be_withdrawn() {
+fn new_voters_catch_up_first_and_a_waiting_change_can_be_withdrawn() {
     let mut four = led(4, &[0, 1, 2]);
     four.crash(3);
     ask(&mut four, 0, 1, voters(&[0, 1, 3]));
@@ -227,9 +227,9 @@ fn newcomers_catch_up_first_and_a_change_that_waits_can_be_withdrawn() {
     assert!(four.in_flight.iter().all(|(_, to, _)| *to != 3));
 }
 
-/// A leader that is deposed while newcomers catch up tells so.
+/// The leader is deposed while the new voters are catching up.
 #[test]
-fn a_change_that_has_not_begun_goes_with_its_leader() {
+fn a_change_that_has_not_begun_is_withdrawn_when_its_leader_is_deposed() {
     let mut four = led(4, &[0, 1, 2]);
     ask(&mut four, 0, 1, voters(&[0, 1, 3]));
     four.lose_all();
@@ -240,7 +240,7 @@ fn a_change_that_has_not_begun_goes_with_its_leader() {
 }
 
 #[test]
-fn one_change_is_made_at_a_time_and_by_the_leader() {
+fn only_the_leader_accepts_changes_and_only_one_at_a_time() {
     let mut three = led(3, &[0, 1, 2]);
     ask(&mut three, 1, 1, voters(&[0]));
     ask(&mut three, 0, 2, voters(&[0, 1]));
@@ -253,9 +253,9 @@ fn one_change_is_made_at_a_time_and_by_the_leader() {
     assert_eq!(three.told[2..], [(0, done(2)), (0, refused(4, Refusal::Changing))]);
 }
 
-/// The new configuration is in force with the next leader, too, and not committed: another change has to wait.
+/// The next leader already uses the new configuration, but it is not committed yet, so another change must wait.
 #[test]
-fn a_change_of_the_leader_before_is_ended_first() {
+fn the_previous_leaders_change_must_complete_first() {
     let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]).led();
     ask(&mut three, 0, 1, voters(&[0, 1]));
     three.round_trip(0, 1);
@@ -278,7 +278,7 @@ fn a_change_of_the_leader_before_is_ended_first() {
 }
 
 #[test]
-fn a_configuration_in_the_log_outlives_a_crash() {
+fn a_configuration_in_the_log_survives_a_crash() {
     let mut three = led(3, &[0, 1, 2]);
     three.propose(0, 1, 10);
     ask(&mut three, 0, 2, voters(&[0, 1]));
@@ -288,9 +288,9 @@ fn a_configuration_in_the_log_outlives_a_crash() {
     assert_eq!(three.state(0).configurations, before);
 }
 
-/// Rule 1: a newcomer may lack as much as fits into a message, and no more.
+/// Step 1: a new voter may lack at most one message's worth of entries.
 #[test]
-fn a_change_begins_when_newcomers_have_nearly_caught_up() {
+fn a_change_begins_when_new_voters_have_nearly_caught_up() {
     let server = Raft::new(voters(&[0, 1, 2]), Journal::default()).max_message_entries(2).max_inflight_messages(1);
     let mut four = Servers::with(4, server, &vec![None; 4]);
     four.elect(0, &[1, 2]);
@@ -301,14 +301,14 @@ fn a_change_begins_when_newcomers_have_nearly_caught_up() {
     while !current(&four, 0).is_joint() {
         four.round_trip(0, 3);
     }
-    // Of ten entries it has all but the last two.
+    // The new voter has all but the last two of ten entries.
     let Role::Leader { followers, .. } = &four.state(0).role else { panic!("it leads") };
     assert_eq!(followers.get(&Id::from(3)).map(|newcomer| newcomer.matched), Some(8));
 }
 
-/// Definition 3.13 of Rudder: who was removed and does not know it deposes nobody, and its term does not grow.
+/// Rudder, definition 3.13: a server that is unaware of its removal deposes no leader, and its term does not grow.
 #[test]
-fn who_was_removed_disturbs_nobody() {
+fn a_removed_server_does_not_disrupt_the_cluster() {
     let mut three = led(3, &[0, 1, 2]);
     ask(&mut three, 0, 1, voters(&[0, 1]));
     three.deliver_among(&[0, 1]);
@@ -322,7 +322,7 @@ fn who_was_removed_disturbs_nobody() {
 }
 
 #[test]
-fn learners_learn_and_do_not_count() {
+fn learners_replicate_but_neither_count_in_quorums_nor_campaign() {
     let mut four = with_a_learner();
     four.replicate(3, 5, 50);
     four.heartbeat(0);
@@ -336,9 +336,8 @@ fn learners_learn_and_do_not_count() {
     assert!(!four.in_flight.iter().any(|(from, _, _)| *from == 3), "a learner does not stand");
 }
 
-/// In one change a learner becomes a voter, and a voter a learner.
 #[test]
-fn a_learner_and_a_voter_change_places() {
+fn one_change_promotes_a_learner_and_demotes_a_voter() {
     let mut four = led(4, &[0, 1, 2]);
     let before = learning(&[0, 1, 2], &[3]);
     let after = learning(&[0, 1, 3], &[2]);
@@ -351,9 +350,9 @@ fn a_learner_and_a_voter_change_places() {
     assert!((0..4).all(|server| current(&four, server) == after));
 }
 
-/// Who is in the cluster is part of a snapshot, and so is known to whoever has got that, or has recovered with it.
+/// A server that installs a snapshot, or recovers from one, gets the configuration from it.
 #[test]
-fn a_snapshot_says_who_is_in_the_cluster() {
+fn a_snapshot_includes_the_configuration() {
     let mut four = led(4, &[0, 1, 2]);
     four.crash(2);
     ask(&mut four, 0, 1, voters(&[0, 1, 2, 3]));
@@ -373,9 +372,9 @@ fn a_snapshot_says_who_is_in_the_cluster() {
     four.elect(2, &[1, 3]);
 }
 
-/// What was committed before the change is not lost by it.
+/// Entries that were committed before the change survive it.
 #[test]
-fn all_voters_are_exchanged_at_once() {
+fn all_voters_are_replaced_at_once() {
     let mut six = led(6, &[0, 1, 2]);
     six.replicate(0, 1, 10);
     ask(&mut six, 0, 2, voters(&[3, 4, 5]));
@@ -386,16 +385,16 @@ fn all_voters_are_exchanged_at_once() {
     assert_eq!(six.state(leader).machine, Journal(vec![10]));
 }
 
-/// A candidate that is gone has told the learner, and nobody else, of its term.
+/// Delivers a vote request of a later term to the learner only, from a candidate that then disappears.
 fn heard_of_a_later_term(cluster: &mut Servers, learner: usize) {
     let last = Position::default();
     cluster.receive(1, learner, Message { term: 5, body: Body::RequestVote { last } });
     assert_eq!(cluster.state(learner).term(), 5);
 }
 
-/// A learner asks nobody for votes: by its answer the leader learns that a later term has begun, once.
+/// A learner never requests votes, so the leader learns of the later term from its response, and steps down only once.
 #[test]
-fn a_learner_in_a_later_term_is_heard() {
+fn a_learner_in_a_later_term_deposes_the_leader_once() {
     let mut four = with_a_learner();
     heard_of_a_later_term(&mut four, 3);
     four.timeout(0, Timer::Heartbeat);
@@ -410,9 +409,9 @@ fn a_learner_in_a_later_term_is_heard() {
     assert_eq!(log_of(&four, 3), log_of(&four, 0));
 }
 
-/// It is sent nothing but parts of a snapshot.
+/// The leader sends the learner only snapshot parts.
 #[test]
-fn a_learner_in_a_later_term_is_heard_also_if_it_needs_a_snapshot() {
+fn a_learner_in_a_later_term_deposes_the_leader_even_if_it_needs_a_snapshot() {
     let mut four = with_a_learner();
     four.crash(3);
     for number in 2..=12 {
@@ -426,18 +425,18 @@ fn a_learner_in_a_later_term_is_heard_also_if_it_needs_a_snapshot() {
     assert!(!four.state(0).is_leader());
 }
 
-/// A candidate of an earlier term learns from others that it is late.
+/// A candidate of an earlier term learns of the later term from other servers.
 #[test]
-fn a_learner_in_a_later_term_answers_nobody_but_leaders() {
+fn a_learner_in_a_later_term_responds_only_to_leaders() {
     let mut four = with_a_learner();
     heard_of_a_later_term(&mut four, 3);
     four.receive(1, 3, Message { term: 2, body: Body::RequestVote { last: Position::default() } });
     assert!(four.in_flight.is_empty());
 }
 
-/// The leader of before hears of the change, or of another one in its place, by a snapshot alone.
+/// The former leader learns of the change, or of one that superseded it, only from a snapshot.
 #[test]
-fn whoever_asked_is_told_also_by_a_snapshot() {
+fn the_requester_learns_the_result_of_a_change_from_a_snapshot() {
     for (is_known, told) in [(true, done(1)), (false, refused(1, Refusal::Withdrawn))] {
         let mut three = led(3, &[0, 1, 2]);
         ask(&mut three, 0, 1, learning(&[1, 2], &[0]));
@@ -461,9 +460,9 @@ fn whoever_asked_is_told_also_by_a_snapshot() {
     }
 }
 
-/// A leader sends snapshots to members and newcomers. Who stays is sent the rest, and not all of it again.
+/// The leader is sending snapshots to a member and a new voter. A transfer to a server that stays does not restart.
 #[test]
-fn a_change_ends_no_transfer_but_to_those_who_leave() {
+fn a_change_cancels_snapshot_transfers_only_to_removed_servers() {
     let mut five = led(5, &[0, 1, 2]);
     five.crash(2);
     for number in 1..=8 {

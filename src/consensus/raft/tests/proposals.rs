@@ -1,19 +1,19 @@
-//! Proposals, and what their applications are told.
+//! Proposals, and the responses that applications get.
 
 use super::*;
 
 #[test]
-fn a_server_alone_applies_at_once() {
+fn a_single_server_applies_immediately() {
     let mut one = Servers::new(1);
     one.timeout(0, Timer::Election);
     one.propose(0, 7, 70);
     assert_eq!(one.told, [(0, applied(7, 2, 1))]);
 }
 
-/// Rudder, figure 2.13: the client has come to a follower, which passes its command on; the leader applies it when a
-/// majority has it, and the others when they hear of that. (Index 1 is the leader's own first entry.)
+/// Rudder, figure 2.13: a follower forwards its client's command. The leader applies it once a majority has it, and the
+/// followers once they learn of the commit. (Index 1 is the leader's no-op entry.)
 #[test]
-fn a_follower_passes_a_command_on() {
+fn a_follower_forwards_a_command_to_the_leader() {
     let [a, b, c] = [0, 1, 2];
     let mut three = Servers::new(3);
     three.elect(a, &[b, c]);
@@ -33,7 +33,7 @@ fn without_a_leader_a_proposal_is_refused() {
 }
 
 #[test]
-fn no_more_wait_than_may() {
+fn proposals_beyond_the_pending_limit_are_refused() {
     let mut two = Servers::of(2, |server| server.max_pending_requests(2), &[None, None]).led();
     for number in 1..=3 {
         two.propose(1, number, number as u8);
@@ -43,9 +43,9 @@ fn no_more_wait_than_may() {
     assert_eq!(two.told[1..], [(1, applied(1, 2, 1)), (1, applied(2, 3, 2))]);
 }
 
-/// The first of two was appended already when both come again.
+/// The first of two proposals is already appended when both are retransmitted.
 #[test]
-fn what_comes_again_is_appended_as_far_as_it_is_new() {
+fn only_the_new_proposals_of_a_retransmission_are_appended() {
     let mut three = Servers::new(3).led();
     three.propose(2, 1, 10);
     three.deliver(2, 0);
@@ -58,7 +58,7 @@ fn what_comes_again_is_appended_as_far_as_it_is_new() {
 }
 
 #[test]
-fn several_commands_travel_together_and_are_answered_one_by_one() {
+fn a_batch_is_sent_in_one_message_and_gets_one_response_per_command() {
     for (server, messages) in [(0, 2), (1, 1)] {
         let mut three = Servers::of(3, |server| server.max_inflight_messages(1), &[None, None, None]).led();
         three.propose_all(server, 5, &[50, 60, 70]);
@@ -69,7 +69,7 @@ fn several_commands_travel_together_and_are_answered_one_by_one() {
 }
 
 #[test]
-fn of_several_commands_all_are_refused_or_none() {
+fn a_batch_is_refused_entirely_or_not_at_all() {
     let mut one = Servers::of(1, |server| server.max_pending_requests(2), &[None]);
     let refused = |number, reason| (0, Indication::Refused { number, reason });
     one.propose_all(0, 1, &[10, 20]);
@@ -84,7 +84,7 @@ fn of_several_commands_all_are_refused_or_none() {
 }
 
 #[test]
-fn a_proposal_that_is_lost_is_sent_again() {
+fn a_lost_proposal_is_retransmitted() {
     let mut three = Servers::new(3).led();
     three.propose(1, 1, 10);
     three.lose_all();
@@ -94,7 +94,7 @@ fn a_proposal_that_is_lost_is_sent_again() {
 }
 
 #[test]
-fn a_proposal_that_comes_twice_is_applied_once() {
+fn a_duplicated_proposal_is_applied_once() {
     let mut three = Servers::new(3).led();
     three.propose(1, 1, 10);
     let (_, _, twin) = three.in_flight[0].clone();
@@ -104,13 +104,13 @@ fn a_proposal_that_comes_twice_is_applied_once() {
     assert_eq!(three.state(0).machine, Journal(vec![10]));
 }
 
-/// The slides promise that what a process broadcasts is delivered in that order everywhere; but there a message that
-/// waits for the old leader is overtaken by one that goes to the new leader. Here the second waits for its turn.
+/// The slides promise FIFO delivery, but there a message to the new leader can overtake one that is still in flight to
+/// the old leader. Here the second proposal waits for the first.
 #[test]
 fn proposals_of_a_process_never_overtake_one_another() {
     let mut three = Servers::new(3).led();
     three.propose(2, 1, 10);
-    // It stays on the way to the old leader, while the third server hears of the new one.
+    // The proposal stays in flight to the old leader while the third server learns of the new one.
     let late = three.in_flight.pop_front().unwrap();
     three.elect(1, &[2]);
     assert!(leads(&three, 1, 2, &[2]));
@@ -123,9 +123,9 @@ fn proposals_of_a_process_never_overtake_one_another() {
     assert_eq!(three.told.iter().filter(|(server, _)| *server == 2).count(), 2);
 }
 
-/// What a leader had appended and could not commit is proposed again to the one after it.
+/// A proposal that a leader appended but could not commit is resubmitted to the next leader.
 #[test]
-fn what_a_leader_has_lost_comes_again() {
+fn a_deposed_leader_resubmits_its_uncommitted_proposal() {
     let mut three = Servers::new(3).led();
     three.propose(0, 1, 10);
     three.lose_all();
@@ -136,9 +136,9 @@ fn what_a_leader_has_lost_comes_again() {
     assert_eq!(three.state(0).machine, Journal(vec![10]));
 }
 
-/// Its log has what it had appended then, and its application still waits for that.
+/// The proposals from its earlier term are still in its log, and still pending.
 #[test]
-fn a_leader_that_leads_again_appends_nothing_twice() {
+fn a_reelected_leader_appends_no_proposal_twice() {
     let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]).led();
     three.propose_all(0, 1, &[10, 20]);
     three.lose_all();
@@ -150,9 +150,9 @@ fn a_leader_that_leads_again_appends_nothing_twice() {
     assert_eq!(three.told, [(0, applied(1, 2, 1)), (0, applied(2, 3, 2))]);
 }
 
-/// An answer belongs to the incarnation that asked: what is applied after a crash answers nobody.
+/// A response belongs to the incarnation that made the request, so a proposal applied after a crash gets none.
 #[test]
-fn a_recovered_server_is_not_answered_for_what_it_asked_before() {
+fn a_restarted_server_reports_no_result_for_a_pre_crash_proposal() {
     let mut three = Servers::new(3).led();
     three.propose(1, 1, 10);
     three.deliver(1, 0);
@@ -166,7 +166,7 @@ fn a_recovered_server_is_not_answered_for_what_it_asked_before() {
 
 /// Both are the first proposal of their incarnation.
 #[test]
-fn what_was_proposed_before_a_crash_is_no_answer_to_what_waits() {
+fn a_pre_crash_proposal_does_not_complete_a_pending_one() {
     let mut three = Servers::new(3).led();
     three.propose(1, 1, 10);
     three.deliver(1, 0);
@@ -179,9 +179,9 @@ fn what_was_proposed_before_a_crash_is_no_answer_to_what_waits() {
     assert_eq!(three.told, [(1, applied(1, 3, 2))]);
 }
 
-/// Only who waits for an entry, and has it, is told at once that it is committed.
+/// Only a follower that proposed an entry, and has stored it, is notified of the commit immediately.
 #[test]
-fn others_hear_with_the_next_entries_what_is_committed() {
+fn only_the_proposer_is_notified_of_a_commit_immediately() {
     let mut three = Servers::new(3).led();
     let to_second = |cluster: &Servers| cluster.in_flight.iter().filter(|(_, to, _)| *to == 1).count();
     three.propose(1, 1, 10);
@@ -198,7 +198,7 @@ fn others_hear_with_the_next_entries_what_is_committed() {
 }
 
 #[test]
-fn an_answer_names_its_request() {
+fn a_response_matches_its_request_by_id_and_reports_transient_refusals() {
     let request = Request::Read { number: 7, query: 0_u8 };
     assert!(request.is_answered_by(&refused(7, Refusal::Full)) && !request.is_answered_by(&applied(8, 1, 1)));
     assert!([Refusal::Full, Refusal::NoLeader].iter().all(|reason| refused(7, *reason).is_too_early()));
@@ -206,7 +206,7 @@ fn an_answer_names_its_request() {
 }
 
 #[test]
-fn a_proposer_is_told_of_the_commit_once() {
+fn a_proposer_is_notified_of_the_commit_once() {
     let mut three = Servers::new(3).led();
     three.propose(1, 1, 10);
     three.round_trip(1, 0);

@@ -1,4 +1,4 @@
-//! Reads without an entry in the log. The machine answers how many commands it would have with one more.
+//! ReadIndex. A read of a [`Journal`] returns its number of commands plus one.
 
 use super::*;
 
@@ -7,7 +7,7 @@ fn answered(number: u64, output: usize) -> Indication<usize> {
 }
 
 #[test]
-fn a_server_alone_reads_at_once() {
+fn a_single_server_reads_immediately() {
     let mut one = Servers::new(1);
     one.timeout(0, Timer::Election);
     one.propose(0, 1, 10);
@@ -17,7 +17,7 @@ fn a_server_alone_reads_at_once() {
 }
 
 #[test]
-fn a_leader_asks_a_quorum_before_it_answers() {
+fn a_leader_confirms_with_a_quorum_before_serving_a_read() {
     let mut three = Servers::new(3).led();
     three.read(0, 1);
     assert!(three.told.is_empty());
@@ -27,9 +27,9 @@ fn a_leader_asks_a_quorum_before_it_answers() {
     assert_eq!(log_of(&three, 0).len(), 1);
 }
 
-/// Rudder §2.3.5: before an entry of its own term is committed, a leader may not know of what is.
+/// Rudder §2.3.5: a leader may not know the commit index until it has committed an entry of its own term.
 #[test]
-fn a_read_waits_for_an_entry_of_the_term() {
+fn a_read_waits_for_a_commit_in_the_leaders_term() {
     let mut three = Servers::of(3, |server| server, &[crashed_log(1, &[1]), crashed_log(1, &[1]), None]);
     three.timeout(0, Timer::Election);
     for _ in 0..2 {
@@ -42,9 +42,9 @@ fn a_read_waits_for_an_entry_of_the_term() {
     assert_eq!(three.told, [(0, answered(1, 2))]);
 }
 
-/// The one that was deposed without knowing it is told so by whoever it asks to confirm; then it asks the new leader.
+/// A deposed leader gets no confirmation. Once it hears from the new leader, it requests the read index there.
 #[test]
-fn a_leader_that_was_deposed_answers_nothing_old() {
+fn a_deposed_leader_serves_no_stale_read() {
     let mut three = Servers::new(3).led();
     three.elect(1, &[2]);
     three.propose(1, 1, 10);
@@ -59,9 +59,9 @@ fn a_leader_that_was_deposed_answers_nothing_old() {
     assert_eq!(three.told[1..], [(0, answered(2, 2))]);
 }
 
-/// What is answered by a follower is at least what was committed when it was asked for.
+/// A follower's read reflects at least the entries that were committed when it was requested.
 #[test]
-fn a_follower_reads_when_it_has_applied_enough() {
+fn a_follower_serves_a_read_once_it_has_applied_the_read_index() {
     let mut three = Servers::new(3).led();
     three.propose(0, 1, 10);
     three.deliver_among(&[0, 1]);
@@ -80,7 +80,7 @@ fn a_follower_reads_when_it_has_applied_enough() {
 }
 
 #[test]
-fn a_question_or_a_round_that_is_lost_comes_again() {
+fn lost_read_requests_and_rounds_are_retransmitted() {
     let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.lose_all();
@@ -91,9 +91,8 @@ fn a_question_or_a_round_that_is_lost_comes_again() {
     assert_eq!(three.told, [(2, answered(1, 1))]);
 }
 
-/// Whoever waits for an answer and is elected meanwhile gives it itself.
 #[test]
-fn a_question_to_the_leader_before_is_the_new_leader_s_own() {
+fn a_new_leader_serves_the_reads_that_it_had_forwarded() {
     let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.lose_all();
@@ -103,9 +102,9 @@ fn a_question_to_the_leader_before_is_the_new_leader_s_own() {
     assert_eq!(three.told, [(2, answered(1, 1))]);
 }
 
-/// A round that began before a read was asked for says nothing of it.
+/// A round that started before a read was requested cannot confirm it.
 #[test]
-fn whoever_asks_during_a_round_waits_for_the_next() {
+fn a_read_requested_during_a_round_waits_for_the_next() {
     let mut three = Servers::new(3).led();
     three.read(0, 1);
     three.deliver(0, 1);
@@ -116,9 +115,8 @@ fn whoever_asks_during_a_round_waits_for_the_next() {
     assert_eq!(three.told[1..], [(0, answered(2, 1))]);
 }
 
-/// An old answer, of an incarnation before, answers nobody.
 #[test]
-fn an_answer_belongs_to_the_incarnation_that_asked() {
+fn a_read_index_for_an_earlier_incarnation_is_ignored() {
     let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.deliver(2, 0);
@@ -138,9 +136,9 @@ fn reads_are_refused_without_a_leader_and_beyond_the_window() {
     assert_eq!(two.told, [refused(1, Refusal::NoLeader), refused(3, Refusal::Full)]);
 }
 
-/// It was asked for by an earlier incarnation, and is older than the read that waits.
+/// The read index was requested by an earlier incarnation, and is older than the pending read.
 #[test]
-fn an_old_answer_serves_no_new_read() {
+fn a_stale_read_index_serves_no_new_read() {
     let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.deliver(2, 0);
@@ -161,9 +159,9 @@ fn an_old_answer_serves_no_new_read() {
     assert_eq!(three.told.last(), Some(&(2, answered(3, 2))));
 }
 
-/// The question for the second one is lost.
+/// The ReadIndex request for the second read is lost.
 #[test]
-fn a_read_that_still_waits_is_asked_for_again() {
+fn the_request_for_a_pending_read_is_retransmitted() {
     let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.deliver(2, 0);
@@ -178,7 +176,7 @@ fn a_read_that_still_waits_is_asked_for_again() {
 }
 
 #[test]
-fn a_round_tells_who_leads() {
+fn a_confirmation_round_announces_the_leader() {
     let mut three = Servers::new(3).led();
     three.read(0, 1);
     assert_eq!(three.timers[0], [Timer::Heartbeat].into(), "a leader asks itself at once");
@@ -189,7 +187,7 @@ fn a_round_tells_who_leads() {
 }
 
 #[test]
-fn a_lost_read_index_is_repeated_without_a_new_round_also_after_a_snapshot() {
+fn a_lost_read_index_is_resent_without_a_new_round_even_after_a_snapshot() {
     let mut three = Servers::of(3, |server| server.snapshots(2, 0), &[None, None, None]).led();
     three.replicate(0, 1, 10);
     three.read(1, 2);

@@ -11,16 +11,16 @@ fn entries_sent(cluster: &Servers, to: usize) -> Vec<usize> {
     cluster.in_flight.iter().filter_map(entries).collect()
 }
 
-/// Exercise 18 (d) of the slides: b is elected in term 4, and makes c's log its own. The slides try one entry after the
-/// other; with the hint the second message fits.
+/// Exercise 18 (d) of the slides: b is elected in term 4, and repairs c's log. The slides back up one entry at a time;
+/// here the follower's conflict hints guide the leader.
 #[test]
-fn a_follower_s_log_is_corrected() {
+fn the_leader_repairs_a_divergent_follower_log() {
     let logs = [crashed_log(3, &[1, 1]), crashed_log(3, &[1, 2, 2, 2]), crashed_log(3, &[1, 2, 3])];
     let mut three = Servers::of(3, |server| server, &logs);
     three.timeout(1, Timer::Election);
     three.deliver_among(&[0, 1]);
     assert!(leads(&three, 1, 4, &[0]));
-    // What the leader had sent to c so far: the question before the election, the candidacy, and its first entry.
+    // The leader has so far sent c a pre-vote request, a vote request, and its no-op entry.
     let sent = three.deliver(1, 2);
     let Some(Body::AppendEntries { previous, entries, .. }) = sent.last() else { panic!("{sent:?}") };
     assert_eq!((*previous, entries.len()), (Position { term: 2, index: 4 }, 1));
@@ -34,12 +34,12 @@ fn a_follower_s_log_is_corrected() {
     assert_eq!(log_of(&three, 0), [1, 2, 2, 2, 4]);
 }
 
-/// Figure 8 of the paper: an entry of an earlier term may be on a majority and be replaced all the same, so it is not
-/// committed before one of the leader's own term is.
+/// Figure 8 of the paper: an entry of an earlier term can be overwritten even if a majority has it, so it is committed
+/// only together with an entry of the leader's own term.
 #[test]
 fn an_entry_of_an_earlier_term_is_not_committed_by_counting() {
     let [s1, s2, s3, s4, s5] = [0, 1, 2, 3, 4];
-    // (b): s1 had led term 2 and reached s2, s5 had led term 3 and reached nobody.
+    // (b): s1 led term 2 and replicated to s2; s5 led term 3 and replicated to no server.
     let logs = [
         crashed_log(3, &[1, 2]),
         crashed_log(2, &[1, 2]),
@@ -58,17 +58,17 @@ fn an_entry_of_an_earlier_term_is_not_committed_by_counting() {
         five.round_trip(s1, voter);
     }
     assert!(leads(&five, s1, 4, &[]));
-    // s3 does not have what comes before the entry of term 4; then it is sent the entry of term 2.
+    // s3 lacks the entry before that of term 4, so it is next sent the entry of term 2.
     five.round_trip(s1, s3);
     five.round_trip(s1, s3);
     assert_eq!(log_of(&five, s3), [1, 2]);
     five.lose_all();
-    // Entry 2 is on s1, s2 and s3 now; the leader knows it of s3, and hears of s2.
+    // Entry 2 is now on s1, s2 and s3. The leader has the acknowledgement of s3, and receives that of s2.
     let Role::Leader { followers, .. } = &five.state(s1).role else { panic!("it leads") };
     assert_eq!(followers.get(&Id::from(s3)).map(|progress| progress.matched), Some(2));
     five.receive(s2, s1, Message { term: 4, body: Body::Appended { matched: 2 } });
     assert_eq!(five.state(s1).commit, 0);
-    // (d): s1 crashes. s5, which hears of term 4 when s3 asks it for its vote, replaces the entry everywhere.
+    // (d): s1 crashes. s5 learns of term 4 from the pre-vote request of s3, and overwrites the entry everywhere.
     five.crash(s1);
     five.timeout(s3, Timer::Election);
     five.deliver(s3, s5);
@@ -80,9 +80,9 @@ fn an_entry_of_an_earlier_term_is_not_committed_by_counting() {
     assert_eq!(log_of(&five, s2), [1, 3, 5]);
 }
 
-/// (e) of figure 8: with an entry of its own term on a majority, the leader commits what is before it too.
+/// Figure 8 (e): once a majority has an entry of the leader's own term, all earlier entries are committed too.
 #[test]
-fn an_entry_of_the_own_term_commits_those_before_it() {
+fn an_entry_of_the_current_term_commits_earlier_entries() {
     let logs = [crashed_log(2, &[1, 2]), crashed_log(2, &[1]), crashed_log(2, &[1])];
     let mut three = Servers::of(3, |server| server, &logs);
     three.elect(0, &[1]);
@@ -92,9 +92,8 @@ fn an_entry_of_the_own_term_commits_those_before_it() {
     assert!((0..3).all(|server| three.state(server).machine == Journal(vec![1, 2])));
 }
 
-/// A message that comes late, with fewer entries than have come since, takes nothing away.
 #[test]
-fn a_late_message_takes_nothing_away() {
+fn a_delayed_append_does_not_truncate_the_log() {
     let mut three = Servers::new(3).led();
     three.propose(0, 1, 7);
     let late = three.in_flight.iter().find(|(_, to, _)| *to == 1).cloned().expect("the entry is on the way");
@@ -118,9 +117,9 @@ fn a_recovered_server_catches_up() {
     assert_eq!(three.state(2).machine.0.len(), 20);
 }
 
-/// What comes while messages are on the way travels together afterwards, so many entries in each.
+/// Entries that arrive while the window is full are batched afterwards, up to `max_message_entries` per message.
 #[test]
-fn messages_on_the_way_and_entries_in_them_are_bounded() {
+fn messages_in_flight_and_entries_per_message_are_bounded() {
     let mut two = Servers::of(2, |server| server.max_inflight_messages(2).max_message_entries(3), &[None, None]).led();
     for number in 1..=9 {
         two.propose(0, number, number as u8);
@@ -133,7 +132,7 @@ fn messages_on_the_way_and_entries_in_them_are_bounded() {
 }
 
 #[test]
-fn what_is_lost_is_sent_again() {
+fn lost_entries_are_retransmitted() {
     let mut two = Servers::new(2).led();
     two.propose(0, 1, 7);
     two.lose_all();
@@ -143,7 +142,7 @@ fn what_is_lost_is_sent_again() {
 
 #[test]
 #[should_panic(expected = "entry 1 is committed, and the leader of 3 has another")]
-fn what_is_committed_is_never_replaced() {
+fn overwriting_a_committed_entry_panics() {
     let mut three = Servers::new(3).led();
     three.heartbeat(0);
     assert_eq!(three.state(1).commit, 1);
@@ -152,9 +151,9 @@ fn what_is_committed_is_never_replaced() {
     three.receive(2, 1, Message { term: 3, body: forged });
 }
 
-/// A new leader does not know yet how far the others are.
+/// A new leader does not know the match indices of its followers yet.
 #[test]
-fn what_is_committed_stays_so() {
+fn the_commit_index_never_decreases() {
     let log = &crashed_log(1, &[1, 1, 1]).expect("it is there").log;
     let three = Configuration::new(ProcessSet::all(3)).expect("there are voters");
     assert_eq!([1, 2, 3].map(|reached| committed(three, log, 1, 2, |_| reached)), [2, 2, 3]);

@@ -1,9 +1,8 @@
-//! Rules of the sources, one step each, that no other test shows alone.
+//! Single-step tests of the rules in the sources that no other test shows in isolation.
 
 use super::*;
 
-/// Three servers of which the last has stored a log with entries of these terms, and is in the term of the last of
-/// them.
+/// Returns three servers. The last has a log with entries of `terms`, and is in the last of those terms.
 fn with_log(terms: &[u64]) -> Servers {
     Servers::of(3, |server| server, &[None, None, crashed_log(terms.last().copied().unwrap_or(0), terms)])
 }
@@ -12,14 +11,14 @@ fn entries(terms: &[u64]) -> Vec<Entry<Payload<u8>>> {
     terms.iter().map(|term| Entry { term: *term, payload: Payload::Nothing }).collect()
 }
 
-/// What the first server would say as the leader of a term.
+/// Returns an `AppendEntries` message from the leader of `term`.
 fn append(term: u64, previous: (u64, u64), terms: &[u64], commit: u64) -> MessageOf<Journal> {
     let previous = Position { term: previous.0, index: previous.1 };
     Message { term, body: Body::AppendEntries { previous, entries: entries(terms).into(), commit } }
 }
 
 #[test]
-fn a_server_begins_as_a_follower_in_no_term() {
+fn a_server_starts_as_a_follower_in_term_zero() {
     let three = Servers::new(3);
     let state = three.state(0);
     assert_eq!((state.term(), state.durable.ballot.vote, state.durable.log.len(), state.commit), (0, None, 0, 0));
@@ -28,7 +27,7 @@ fn a_server_begins_as_a_follower_in_no_term() {
 }
 
 #[test]
-fn a_recovered_server_follows_and_knows_what_it_has_saved() {
+fn a_restarted_server_is_a_follower_with_its_durable_state() {
     let mut three = Servers::new(3).led();
     three.propose(0, 1, 10);
     let durable = three.state(0).durable.clone();
@@ -38,9 +37,9 @@ fn a_recovered_server_follows_and_knows_what_it_has_saved() {
     assert_eq!((state.durable.ballot, &state.durable.log), (durable.ballot, &durable.log));
 }
 
-/// It asks first whether it would win. Then it votes for itself, and tells the others where its log ends.
+/// The server first runs a pre-vote. It then votes for itself, and sends its last log position to the others.
 #[test]
-fn who_stands_enters_a_new_term_and_asks_everyone() {
+fn a_candidate_enters_a_new_term_and_requests_all_votes() {
     let mut three = with_log(&[1, 2]);
     three.timeout(2, Timer::Election);
     three.round_trip(2, 1);
@@ -62,9 +61,9 @@ fn a_candidate_of_an_earlier_term_gets_no_vote() {
     assert!(three.in_flight.is_empty());
 }
 
-/// Whoever is elected takes everyone's log for its own until it hears otherwise, and counts nothing of it.
+/// The leader initializes each next index to the end of its own log, and each match index to 0.
 #[test]
-fn a_new_leader_knows_nothing_of_the_others_logs() {
+fn a_new_leader_initializes_match_and_next_indices() {
     let mut three = with_log(&[1, 2]);
     three.timeout(2, Timer::Election);
     for _ in 0..2 {
@@ -75,7 +74,7 @@ fn a_new_leader_knows_nothing_of_the_others_logs() {
 }
 
 #[test]
-fn entries_of_an_earlier_term_are_void() {
+fn entries_from_an_earlier_term_are_ignored() {
     let mut three = with_log(&[1, 2]);
     let before = three.state(2).clone();
     three.receive(0, 2, append(1, (1, 1), &[1], 2));
@@ -84,7 +83,7 @@ fn entries_of_an_earlier_term_are_void() {
 }
 
 #[test]
-fn an_entry_that_differs_goes_with_all_that_follow_it() {
+fn a_conflicting_entry_is_removed_with_all_that_follow_it() {
     let mut three = with_log(&[1, 1, 1, 1]);
     three.receive(0, 2, append(2, (1, 1), &[2], 0));
     assert_eq!(log_of(&three, 2), [1, 2]);
@@ -92,7 +91,7 @@ fn an_entry_that_differs_goes_with_all_that_follow_it() {
 }
 
 #[test]
-fn entries_that_are_there_are_not_appended_again() {
+fn existing_entries_are_not_appended_again() {
     let mut three = with_log(&[1, 1]);
     for _ in 0..2 {
         three.receive(0, 2, append(1, (0, 0), &[1, 1, 1], 0));
@@ -100,7 +99,7 @@ fn entries_that_are_there_are_not_appended_again() {
     }
 }
 
-/// What follows the entries of the message may not be the leader's.
+/// The follower's entries after those in the message may differ from the leader's.
 #[test]
 fn a_follower_commits_no_further_than_it_was_sent() {
     let mut three = with_log(&[1, 1, 1]);
@@ -110,9 +109,9 @@ fn a_follower_commits_no_further_than_it_was_sent() {
     assert_eq!((three.state(2).commit, log_of(&three, 2)), (2, vec![1, 2, 2]));
 }
 
-/// It says where the follower's log ends, as far as the leader knows, and what is committed.
+/// The heartbeat carries the follower's last known log position, and the commit index.
 #[test]
-fn a_sign_of_life_has_no_entries_where_none_are_missing() {
+fn a_heartbeat_to_an_up_to_date_follower_has_no_entries() {
     let mut three = Servers::new(3).led();
     three.timeout(0, Timer::Heartbeat);
     for follower in [1, 2] {

@@ -5,7 +5,7 @@ use crate::consensus::raft::snapshot::Header;
 use crate::patch::Patch;
 use crate::quorum::ProcessSet;
 
-/// A snapshot after every second entry; nothing behind it is kept.
+/// Takes a snapshot after every second entry, and retains none of the entries that it covers.
 fn compacting(server: Raft<Journal>) -> Raft<Journal> {
     server.snapshots(2, 0)
 }
@@ -29,7 +29,7 @@ pub fn part(term: u64, snapshot: &SnapshotOf<Journal>, number: u64) -> MessageOf
     Message { term, body: Body::InstallSnapshot(Box::new(snapshot.part(number).expect("it has that part"))) }
 }
 
-/// The first leads, the third has been down while these were applied.
+/// Returns three servers. The first is the leader, and the third was down while `commands` were applied.
 fn with_one_behind(commands: &[u8]) -> Servers {
     let mut three = three().led();
     three.crash(2);
@@ -40,7 +40,7 @@ fn with_one_behind(commands: &[u8]) -> Servers {
     three
 }
 
-/// The third has been sent the first of three parts, and has asked for the next.
+/// Returns three servers. The third has received the first of three snapshot parts, and has requested the next.
 fn with_a_part_sent() -> Servers {
     let mut three = with_one_behind(&[10, 20, 30]);
     three.timeout(0, Timer::Heartbeat);
@@ -48,9 +48,9 @@ fn with_a_part_sent() -> Servers {
     three
 }
 
-/// Rudder, figure 2.15: what is committed is replaced by a snapshot, what is not yet stays.
+/// Rudder, figure 2.15: a snapshot replaces the committed entries, and uncommitted ones stay in the log.
 #[test]
-fn a_snapshot_stands_for_what_is_committed() {
+fn a_snapshot_replaces_only_committed_entries() {
     let mut three = three().led();
     for number in 1..=3 {
         three.propose(0, number, number as u8 * 10);
@@ -64,9 +64,9 @@ fn a_snapshot_stands_for_what_is_committed() {
     assert!(snapshot.parts().eq(&[10, 20, 30].map(Piece::Machine)));
 }
 
-/// Definition 3.15: the leader has forgotten what a follower needs, and sends the snapshot, one part after the other.
+/// Definition 3.15: the leader has compacted entries that a follower needs, and sends the snapshot part by part.
 #[test]
-fn a_follower_that_needs_what_is_forgotten_gets_the_snapshot() {
+fn a_follower_that_needs_compacted_entries_gets_the_snapshot() {
     let mut three = with_one_behind(&[10, 20, 30]);
     assert_eq!(base(&three, 0), 4);
     three.timeout(0, Timer::Heartbeat);
@@ -85,7 +85,7 @@ fn a_follower_that_needs_what_is_forgotten_gets_the_snapshot() {
 }
 
 #[test]
-fn a_part_that_is_lost_is_sent_again() {
+fn a_lost_part_is_retransmitted() {
     let mut three = with_one_behind(&[10, 20, 30]);
     for _ in 0..20 {
         three.timeout(0, Timer::Heartbeat);
@@ -95,9 +95,9 @@ fn a_part_that_is_lost_is_sent_again() {
     assert_eq!(three.state(2).machine, Journal(vec![10, 20, 30]));
 }
 
-/// A need that was told before, or is of another snapshot, is no reason to send anything.
+/// The request is a duplicate, or refers to another snapshot.
 #[test]
-fn an_old_need_moves_nothing_on() {
+fn a_stale_part_request_is_ignored() {
     let mut three = with_one_behind(&[10, 20, 30]);
     three.timeout(0, Timer::Heartbeat);
     while three.state(0).transfers.values().all(|transfer| transfer.number == 0) {
@@ -112,7 +112,7 @@ fn an_old_need_moves_nothing_on() {
     }
 }
 
-/// A follower that crashes in between has nothing of it any more, and is sent all of it again.
+/// A follower that crashes during a transfer loses its parts, and is sent all of them again.
 #[test]
 fn parts_are_collected_in_memory() {
     let mut three = with_one_behind(&[10, 20, 30]);
@@ -126,7 +126,7 @@ fn parts_are_collected_in_memory() {
 }
 
 #[test]
-fn those_that_are_a_little_behind_need_no_snapshot() {
+fn a_slightly_lagging_follower_needs_no_snapshot() {
     let mut three = Servers::of(3, |server| server.snapshots(2, 3), &[None, None, None]).led();
     for number in 1..=3 {
         three.propose(0, number, number as u8 * 10);
@@ -139,10 +139,10 @@ fn those_that_are_a_little_behind_need_no_snapshot() {
     assert!(matches!(&sent[0], Body::AppendEntries { entries, .. } if entries.len() == 3), "{sent:?}");
 }
 
-/// The third entry is the last of a snapshot that is taken ahead. It counts two entries later; until then, what is
-/// saved says what comes.
+/// A background snapshot ends at the third entry, and takes effect two entries later. Until then, the saved state
+/// announces it through `coming`.
 #[test]
-fn a_snapshot_that_is_taken_ahead_counts_later() {
+fn a_background_snapshot_takes_effect_later() {
     let mut one = Servers::of(1, |server| server.snapshots(2, 0).snapshots_ahead(2), &[None]);
     one.timeout(0, Timer::Election);
     let mut seen = Vec::new();
@@ -161,9 +161,8 @@ fn a_snapshot_that_is_taken_ahead_counts_later() {
     assert_eq!(one.state(0).machine, Journal(vec![10, 20, 30, 40, 50]));
 }
 
-/// One that crashes before it counts has not been taken.
 #[test]
-fn a_snapshot_that_does_not_count_yet_is_lost_in_a_crash_and_nothing_else() {
+fn a_crash_loses_a_pending_background_snapshot_but_no_entries() {
     let mut one = Servers::of(1, |server| server.snapshots(2, 0).snapshots_ahead(2), &[None]);
     one.timeout(0, Timer::Election);
     (1..=3).for_each(|number| one.propose(0, number, number as u8 * 10));
@@ -174,9 +173,9 @@ fn a_snapshot_that_does_not_count_yet_is_lost_in_a_crash_and_nothing_else() {
     assert_eq!(one.state(0).machine, Journal(vec![10, 20, 30]));
 }
 
-/// What was saved is a snapshot and the entries after it; together they are what was there.
+/// The saved snapshot and the entries after it together restore the state.
 #[test]
-fn a_server_goes_on_from_its_snapshot() {
+fn a_server_recovers_from_its_snapshot() {
     let mut three = three().led();
     three.replicate(0, 1, 10);
     three.replicate(0, 2, 20);
@@ -189,7 +188,7 @@ fn a_server_goes_on_from_its_snapshot() {
 
 /// Rule 1.
 #[test]
-fn a_snapshot_of_an_earlier_term_is_void() {
+fn a_snapshot_from_an_earlier_term_is_ignored() {
     let mut three = three().led();
     three.elect(1, &[2]);
     three.lose_all();
@@ -199,9 +198,9 @@ fn a_snapshot_of_an_earlier_term_is_void() {
     assert_eq!(three.state(2).durable.snapshot, None);
 }
 
-/// Rules 2 to 5: out of order, twice, and after something older.
+/// Rules 2 to 5: parts arrive out of order, duplicated, and after a part of an older snapshot.
 #[test]
-fn parts_are_put_together_in_order() {
+fn parts_are_assembled_in_order() {
     let mut three = three();
     let (earlier, snapshot) = (snapshot_of(1, 5, &[1, 2]), snapshot_of(1, 9, &[1, 2, 3]));
     three.receive(0, 2, part(1, &earlier, 0));
@@ -219,9 +218,9 @@ fn parts_are_put_together_in_order() {
     assert_eq!(told[5..], [needs(2), needs(2), needs(2), Body::Appended { matched: 9 }]);
 }
 
-/// Rule 5: it would take back what is applied.
+/// Rule 5: installing the snapshot would roll back applied entries.
 #[test]
-fn a_snapshot_that_is_not_beyond_what_is_applied_changes_nothing() {
+fn a_snapshot_of_only_applied_entries_is_ignored() {
     let mut three = three().led();
     for number in 1..=2 {
         three.replicate(0, number, number as u8 * 10);
@@ -238,7 +237,7 @@ fn a_snapshot_that_is_not_beyond_what_is_applied_changes_nothing() {
 
 /// Rules 6 and 8.
 #[test]
-fn entries_that_follow_a_snapshot_stay() {
+fn entries_after_a_matching_snapshot_are_kept() {
     let mut three = Servers::of(3, compacting, &[None, None, crashed_log(2, &[1, 1, 2, 2])]);
     three.receive(0, 2, part(2, &snapshot_of(2, 3, &[1, 2, 3]), 0));
     for number in 1..3 {
@@ -250,7 +249,7 @@ fn entries_that_follow_a_snapshot_stay() {
 
 /// Rules 7 and 8.
 #[test]
-fn a_log_that_a_snapshot_contradicts_goes() {
+fn a_log_that_conflicts_with_a_snapshot_is_discarded() {
     let mut three = Servers::of(3, compacting, &[None, None, crashed_log(3, &[1, 1, 1, 1])]);
     three.receive(0, 2, part(3, &snapshot_of(2, 3, &[1]), 0));
     let state = three.state(2);
@@ -258,9 +257,9 @@ fn a_log_that_a_snapshot_contradicts_goes() {
     assert_eq!(state.machine, Journal(vec![1]));
 }
 
-/// What the leader of an earlier term had begun to send is no obstacle to what the next one sends.
+/// A partial snapshot from the previous term's leader does not block the new leader's snapshot.
 #[test]
-fn a_new_leader_begins_anew() {
+fn a_new_leaders_snapshot_replaces_a_partial_one() {
     let mut three = three();
     three.receive(0, 2, part(1, &snapshot_of(1, 9, &[1, 2]), 0));
     three.receive(1, 2, part(2, &snapshot_of(1, 5, &[1]), 0));
@@ -279,7 +278,7 @@ fn a_candidate_discards_the_parts_from_the_previous_leader() {
     assert_eq!(three.state(2).machine, Journal(vec![2, 1]));
 }
 
-/// Without the sessions, what a client asks for again would be applied again.
+/// Without the sessions, a retried command would be applied twice.
 #[test]
 fn sessions_are_part_of_a_snapshot() {
     let once = |number| Request::ProposeOnce { number, session: 2, serial: 1, command: 70 };
@@ -301,10 +300,10 @@ fn sessions_are_part_of_a_snapshot() {
     assert_eq!(three.state(2).machine, Journal(vec![70, 30]));
 }
 
-/// Of what a follower has proposed it sees only a snapshot: it knows that it was applied, and of a session also what
-/// came of it.
+/// A follower receives its own proposals only as part of a snapshot. It learns that they were applied, and for a
+/// session command also the output.
 #[test]
-fn whoever_proposed_what_a_snapshot_stands_for_is_told() {
+fn a_proposer_is_notified_of_proposals_that_a_snapshot_covers() {
     let mut three = three().led();
     three.request(0, Request::Open { number: 1 });
     three.deliver_all();
@@ -321,9 +320,9 @@ fn whoever_proposed_what_a_snapshot_stands_for_is_told() {
     assert!(three.state(2).proposals.is_empty() && !three.timers[2].contains(&Timer::Propose));
 }
 
-/// What it proposed after that still waits, and is proposed again.
+/// The proposal after the snapshot is still pending.
 #[test]
-fn what_a_snapshot_does_not_stand_for_comes_again() {
+fn a_proposal_that_a_snapshot_does_not_cover_is_retransmitted() {
     let mut three = three().led();
     three.propose(2, 5, 50);
     three.deliver(2, 0);
@@ -341,13 +340,13 @@ fn what_a_snapshot_does_not_stand_for_comes_again() {
 
 #[test]
 #[should_panic(expected = "the log begins after entry 2, but no snapshot covers the earlier entries")]
-fn a_log_without_its_beginning_is_refused() {
+fn a_compacted_log_without_a_snapshot_panics_on_start() {
     let mut stored = crashed_log(1, &[1, 1, 1]);
     stored.as_mut().expect("it is there").log.compact(2);
     Servers::of(1, compacting, &[stored]);
 }
 
-/// The follower has crashed while it was sent a snapshot, and then hears late of an earlier one.
+/// The follower restarts during a transfer, and then receives a delayed part of an earlier snapshot.
 #[test]
 fn a_part_of_an_earlier_snapshot_does_not_stop_a_later_one() {
     let mut three = with_a_part_sent();
@@ -357,9 +356,9 @@ fn a_part_of_an_earlier_snapshot_does_not_stop_a_later_one() {
     assert_eq!(three.state(2).machine, Journal(vec![10, 20, 30]));
 }
 
-/// The leader has just been elected, and its log begins after the entry that it takes to be the follower's last.
+/// The leader has just been elected, and its log starts after the entry that it assumes to be the follower's last.
 #[test]
-fn who_lacks_the_last_forgotten_entry_gets_the_snapshot() {
+fn a_follower_that_lacks_the_last_compacted_entry_gets_the_snapshot() {
     let mut three = with_one_behind(&[10, 20, 30]);
     three.restart(0);
     three.elect(0, &[1]);
@@ -369,7 +368,7 @@ fn who_lacks_the_last_forgotten_entry_gets_the_snapshot() {
 }
 
 #[test]
-fn who_stops_leading_forgets_what_it_was_sending() {
+fn a_deposed_leader_cancels_its_snapshot_transfers() {
     let mut three = with_one_behind(&[10, 20, 30]);
     three.timeout(0, Timer::Heartbeat);
     assert_eq!(three.state(0).transfers.len(), 1);
@@ -377,9 +376,9 @@ fn who_stops_leading_forgets_what_it_was_sending() {
     assert!(three.state(0).transfers.is_empty());
 }
 
-/// It was sent before the crash, and says of two entries that the follower has them; the snapshot has four.
+/// The acknowledgement predates the crash, and covers two entries; the snapshot covers four.
 #[test]
-fn a_late_acknowledgement_does_not_begin_a_snapshot_anew() {
+fn a_late_acknowledgement_does_not_restart_a_transfer() {
     let mut three = with_a_part_sent();
     let number = |cluster: &Servers| cluster.state(0).transfers.get(&Id::from(2)).map(|transfer| transfer.number);
     assert_eq!(number(&three), Some(1));
@@ -387,7 +386,7 @@ fn a_late_acknowledgement_does_not_begin_a_snapshot_anew() {
     assert_eq!(number(&three), Some(1));
 }
 
-/// The entries have come after all, before the whole snapshot has.
+/// The entries arrive before the snapshot is complete.
 #[test]
 fn parts_that_are_not_needed_any_more_are_dropped() {
     let mut three = three();
@@ -402,21 +401,21 @@ fn parts_that_are_not_needed_any_more_are_dropped() {
 }
 
 #[test]
-fn a_read_that_waits_is_answered_by_a_snapshot() {
+fn installing_a_snapshot_serves_a_pending_read() {
     let mut three = with_one_behind(&[10, 20, 30]);
     three.timeout(0, Timer::Heartbeat);
     three.deliver(0, 2);
     three.read(2, 9);
-    // It hears how far the read must wait before the last part comes.
+    // The read index arrives before the last part.
     three.deliver(2, 0);
     three.deliver_among(&[0, 1]);
     three.deliver_all();
     assert_eq!(three.told.last(), Some(&(2, Indication::Answered { number: 9, output: 4 })));
 }
 
-/// The snapshot stands for the first proposal of the incarnation before, not for that of this one.
+/// The snapshot covers the first proposal of the previous incarnation, not that of the current one.
 #[test]
-fn a_snapshot_does_not_stand_for_what_was_proposed_after_a_crash() {
+fn a_snapshot_does_not_cover_a_proposal_of_a_later_incarnation() {
     let mut three = three().led();
     three.propose(2, 5, 50);
     three.deliver(2, 0);

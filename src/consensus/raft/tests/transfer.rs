@@ -1,4 +1,4 @@
-//! Leadership is handed over.
+//! Leadership transfer.
 
 use super::*;
 use crate::quorum::ProcessSet;
@@ -7,9 +7,9 @@ fn transfer(cluster: &mut Servers, server: usize, number: u64, to: usize) {
     cluster.request(server, Request::Transfer { number, to: Id::from(to) });
 }
 
-/// Though all others hear of the leader, and would not say that they would vote for anybody.
+/// The transfer succeeds although the other servers hear from the leader, and would deny any pre-vote.
 #[test]
-fn another_leads_at_once() {
+fn the_target_becomes_leader_without_a_timeout() {
     let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.deliver_all();
@@ -18,7 +18,7 @@ fn another_leads_at_once() {
     assert!(three.state(0).handover.is_none());
 }
 
-/// It has all that the leader has before it stands; and what is proposed meanwhile waits for it.
+/// The target has the leader's whole log before it campaigns. Proposals made meanwhile wait for the new leader.
 #[test]
 fn the_next_leader_has_the_whole_log() {
     let mut three = Servers::new(3).led();
@@ -38,7 +38,7 @@ fn the_next_leader_has_the_whole_log() {
 }
 
 #[test]
-fn a_word_that_is_lost_comes_again() {
+fn a_lost_timeout_now_is_retransmitted() {
     let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.lose_all();
@@ -46,9 +46,9 @@ fn a_word_that_is_lost_comes_again() {
     assert!(leads(&three, 2, 2, &[0, 1]));
 }
 
-/// The other is down: after an election time-out the leader goes on, with what has waited.
+/// The target is down. After an election timeout the leader resumes, and appends the pending proposals.
 #[test]
-fn a_leader_goes_on_if_it_is_in_vain() {
+fn the_leader_resumes_if_the_transfer_times_out() {
     for careful in [false, true] {
         let make = if careful { Raft::check_quorum } else { |server| server };
         let mut three = Servers::of(3, make, &[None, None, None]).led();
@@ -66,7 +66,7 @@ fn a_leader_goes_on_if_it_is_in_vain() {
 }
 
 #[test]
-fn another_than_the_one_that_was_to_may_lead() {
+fn a_transfer_fails_if_another_server_is_elected() {
     let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.lose_all();
@@ -76,7 +76,7 @@ fn another_than_the_one_that_was_to_may_lead() {
 }
 
 #[test]
-fn it_is_asked_of_the_leader_and_for_a_voter() {
+fn a_transfer_must_be_requested_at_the_leader_and_target_a_voter() {
     let mut three = Servers::new(3);
     transfer(&mut three, 0, 1, 2);
     three.elect(0, &[1, 2]);
@@ -93,9 +93,9 @@ fn it_is_asked_of_the_leader_and_for_a_voter() {
     assert_eq!(three.told, told);
 }
 
-/// A word of an earlier term is void: who has stood once does not stand again for it.
+/// The duplicate is from an earlier term, and is ignored.
 #[test]
-fn who_was_told_twice_stands_once() {
+fn a_duplicate_timeout_now_starts_no_second_election() {
     let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     let word = three.in_flight.iter().find(|(_, to, _)| *to == 2).cloned().expect("it is told");
@@ -104,9 +104,8 @@ fn who_was_told_twice_stands_once() {
     assert!(leads(&three, 2, 2, &[0, 1]));
 }
 
-/// A leader that is removed hands over.
 #[test]
-fn after_the_removal_of_the_leader_another_leads_at_once() {
+fn a_removed_leader_transfers_leadership_without_a_timeout() {
     let mut three = Servers::new(3).led();
     let voters = [1, 2].map(Id::from).into_iter().collect::<ProcessSet>();
     let configuration = Configuration::new(voters).expect("there are voters");
@@ -116,9 +115,9 @@ fn after_the_removal_of_the_leader_another_leads_at_once() {
     assert!(!three.state(0).is_leader());
 }
 
-/// It was a voter when it was told to stand, and the leader has gone on.
+/// The server was a voter when `TimeoutNow` was sent, and the transfer has since timed out.
 #[test]
-fn who_only_learns_now_does_not_stand_though_it_was_told_to() {
+fn a_demoted_voter_ignores_a_delayed_timeout_now() {
     let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     let word = three.in_flight.iter().find(|(_, to, _)| *to == 2).cloned().expect("it is told");
@@ -134,7 +133,7 @@ fn who_only_learns_now_does_not_stand_though_it_was_told_to() {
 }
 
 #[test]
-fn nobody_else_is_told_to_stand() {
+fn only_the_target_is_sent_timeout_now() {
     let mut three = Servers::new(3).led();
     three.crash(2);
     transfer(&mut three, 0, 1, 2);
@@ -142,9 +141,8 @@ fn nobody_else_is_told_to_stand() {
     assert!(leads(&three, 0, 1, &[1]));
 }
 
-/// The leader of before is no leader any more for who stands in its place.
 #[test]
-fn who_is_told_to_stand_trusts_no_leader() {
+fn the_target_clears_its_leader_when_it_campaigns() {
     let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.deliver(0, 2);
@@ -152,9 +150,9 @@ fn who_is_told_to_stand_trusts_no_leader() {
     assert_eq!(three.state(2).leader, None);
 }
 
-/// It has stepped down meanwhile, and the other has not heard that it was to lead.
+/// The leader has stepped down meanwhile, and the target never received `TimeoutNow`.
 #[test]
-fn a_transfer_is_over_also_when_the_same_server_leads_again() {
+fn a_transfer_fails_if_the_old_leader_is_reelected() {
     let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.lose_all();
@@ -164,9 +162,9 @@ fn a_transfer_is_over_also_when_the_same_server_leads_again() {
     assert_eq!(three.told, [(0, refused(1, Refusal::InVain))]);
 }
 
-/// The first of those that have the whole log only learns.
+/// The first follower that has the whole log is a learner.
 #[test]
-fn a_leader_that_is_removed_hands_over_to_a_voter() {
+fn a_removed_leader_transfers_leadership_to_a_voter() {
     let [first, next, learners] =
         [vec![0, 2, 3], vec![2, 3], vec![1]].map(|ids| ids.into_iter().map(Id::from).collect::<ProcessSet>());
     let server = Raft::new(Configuration::new(first).expect("there are voters"), Journal::default());

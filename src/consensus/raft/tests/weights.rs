@@ -1,9 +1,9 @@
-//! Commands of different weight: what a message has at most, and when a snapshot is taken. In a [`Journal`], commands
-//! from 200 on weigh 10, all others 1.
+//! How command weights limit messages and trigger snapshots. In a [`Journal`], commands from 200 on weigh 10, and all
+//! others 1.
 
 use super::*;
 
-/// In messages of weight 12 at most these are three, one and two.
+/// With a maximum message weight of 12, these split into messages of three, one and two commands.
 const COMMANDS: [u8; 6] = [200, 1, 2, 201, 202, 3];
 
 fn three() -> Servers {
@@ -33,7 +33,7 @@ fn a_message_has_as_many_entries_as_their_weight_allows() {
     assert_eq!(three.state(0).machine, Journal(COMMANDS.to_vec()));
 }
 
-/// Of what is sent again there is one message at a time: a leader that is slow is not sent everything again and again.
+/// Only one message is retransmitted at a time, so that a slow leader is not flooded with duplicates.
 #[test]
 fn a_message_has_as_many_proposals_as_their_weight_allows() {
     let mut three = three();
@@ -53,7 +53,7 @@ fn a_message_has_as_many_proposals_as_their_weight_allows() {
 }
 
 #[test]
-fn a_snapshot_is_taken_and_the_log_forgotten_by_weight() {
+fn snapshots_and_compaction_follow_entry_weights() {
     let mut one = Servers::of(1, |server| server.snapshots(12, 11), &[None]);
     one.timeout(0, Timer::Election);
     let mut bases = Vec::new();
@@ -61,8 +61,7 @@ fn a_snapshot_is_taken_and_the_log_forgotten_by_weight() {
         one.propose(0, number, command);
         bases.push((one.state(0).durable.log.base().index, one.state(0).uncompacted));
     }
-    // The first entry says nothing, and weighs 1. At 12 a snapshot is taken, and of what it covers 11 are kept at
-    // least.
+    // The no-op entry weighs 1. A snapshot is taken at weight 12, and covered entries of at least weight 11 are kept.
     assert_eq!(bases, [(0, 11), (1, 0), (1, 1), (1, 11), (4, 0), (4, 1)]);
 }
 
