@@ -121,7 +121,7 @@ impl BenOr {
         self.end_phase(id, state, out);
     }
 
-    /// Goes on to the next phase, if a majority has voted in this one.
+    /// Advances to the next phase if a majority has voted in this one.
     fn end_phase(&self, id: Id, state: &mut State, out: &mut Out<Self>) {
         let votes: Vec<_> =
             state.own.iter().chain(state.votes.get(&state.phase).into_iter().flatten()).copied().collect();

@@ -41,11 +41,11 @@ impl<C: Clone, P> Acceptor<C, P> {
         self.votes.reached(self.promised())
     }
 
-    /// Votes for these values of the next slots, in the promised ballot.
+    /// Accepts `entries` for the next slots, in the promised ballot.
     pub(super) fn vote(&mut self, entries: Run<Payload<C>>) {
         let reached = self.reached();
         let (last, log) = (reached + entries.len() as u64, &mut self.durable.log);
-        // Unlike in Raft the later slots stay: each is an instance of its own, and a vote there may have decided it.
+        // Unlike Raft, keep later slots: each is a separate Paxos instance, which its vote may have decided.
         let later = (last < log.last().index).then(|| log.run(last + 1, log.last().index));
         log.truncate(reached);
         log.append(entries);

@@ -11,7 +11,7 @@ use crate::event::Emit;
 use crate::quorum::{ProcessSet, Quorums};
 use stateright::actor::Id;
 
-/// The term of all entries. Their ballots change, and are kept beside the log.
+/// The placeholder term of all entries. Their ballots change, and are stored outside the log.
 const TERM: u64 = 1;
 
 impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
@@ -48,7 +48,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.submit_all(serial, Trigger::Added(serial));
     }
 
-    /// Notes who leads. A new leader is told all that waits.
+    /// Records the leader. If it is new, resubmits all pending proposals and reads.
     #[inline]
     pub(super) fn follow(&mut self, leader: Id) {
         if self.state.leader.replace(leader).is_none() {
@@ -64,7 +64,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.ask_to_read();
     }
 
-    /// Gives the leader the waiting proposals, from this number on.
+    /// Submits the pending proposals to the leader, starting at `serial`.
     fn submit_all(&mut self, serial: u64, trigger: Trigger) {
         let (first, proposals) = (self.turn(serial), &self.state.proposals);
         if let Role::Leader(leader) = &mut self.state.role {
@@ -75,7 +75,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.forward(trigger);
     }
 
-    /// Sends the leader the waiting proposals that flow control allows.
+    /// Forwards as many pending proposals to the leader as flow control allows.
     pub(super) fn forward(&mut self, trigger: Trigger) {
         let Some(leader) = self.state.leader else { return };
         for (serial, operations) in forward::<M>(&mut self.state.proposals, trigger, &self.paxos.limits) {
@@ -90,7 +90,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    /// Applies the slots up to this one, which are decided. Returns the servers whose proposals they have.
+    /// Applies the slots up to `decided`. Returns the servers whose proposals were applied.
     pub(super) fn apply(&mut self, decided: u64) -> ProcessSet {
         let (mut proposers, slots) = (ProcessSet::new(), self.state.decided() + 1..=decided);
         if slots.is_empty() {
@@ -101,8 +101,8 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         for (slot, entry) in slots.clone().zip(state.acceptor.durable.log.entries(slots)) {
             state.uncompacted += weight_of_entry::<M>(&entry);
             let Payload::Command(Proposal { process, turn, operation }) = &entry.payload else { continue };
-            // Neighbouring slots may be of different leaders, so a proposal may be decided twice, or without the one
-            // before it.
+            // Adjacent slots may come from different leaders, so a proposal may be decided twice, or without its
+            // predecessor.
             if state.applied.admit(*process, *turn) {
                 proposers.insert(*process);
                 let is_own = (*process, turn.incarnation) == (self.id, state.acceptor.durable.incarnation);
@@ -122,7 +122,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     }
 }
 
-/// Returns the entries of those proposals of a server that follow its last one in the log.
+/// Returns entries for the proposals of `server` that continue its sequence in the log.
 fn admit<C>(
     sessions: &mut Sessions,
     server: Id,

@@ -11,7 +11,7 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 
 impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
-    /// Abstains from all lower ballots, and gives up its own.
+    /// Promises not to vote in any lower ballot, and abandons this server's own ballot.
     pub(super) fn promise(&mut self, ballot: u64) {
         self.state.acceptor.durable.ballot.term = ballot;
         self.save();
@@ -45,7 +45,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    /// Takes over the votes for the next slots, or asks for them. When nobody has voted for any more, the server leads.
+    /// Adopts or fetches the votes for the next slots. Becomes leader once no promise reports a further vote.
     pub(super) fn recover(&mut self) {
         let Role::Recovering(promises) = &self.state.role else { return };
         let after = self.state.acceptor.reached();
@@ -64,7 +64,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    /// Returns the server whose votes for the next slots a recovering candidate takes over, and the last such slot.
+    /// Returns the server whose votes for the next slots a recovering candidate adopts, and the last such slot.
     fn source(&self) -> Option<(Id, u64)> {
         let Role::Recovering(promises) = &self.state.role else { return None };
         let after = self.state.acceptor.reached();
@@ -73,7 +73,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         highest.map(|(promiser, span)| (*promiser, span.last))
     }
 
-    /// Probes whether the last fetch was lost. Its answer may be large, and still in flight.
+    /// Probes whether the last fetch was lost. Its response may be large and still in flight.
     pub(super) fn probe_source(&mut self) {
         if let Some((promiser, _)) = self.source() {
             self.send(promiser, Body::Confirm(self.fetch_probe()));
@@ -84,7 +84,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         probe(self.state.acceptor.reached(), self.state.arrival.parity)
     }
 
-    /// Repeats the last fetch if this answer to a probe has arrived in place of its answer.
+    /// Retries the last fetch if the response to the probe has arrived but the response to the fetch has not.
     pub(super) fn fetch_again(&mut self, from: Id, round: u64) {
         if round == self.fetch_probe() && self.source().is_some_and(|(promiser, _)| promiser == from) {
             self.state.arrival.parity ^= true;
@@ -92,7 +92,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    /// Tells the values of its votes, which cannot change before the candidate leads.
+    /// Responds with the accepted values, which cannot change until the candidate becomes leader.
     pub(super) fn on_fetch(&mut self, from: Id, after: u64, last: u64) {
         if self.state.leader.is_none() {
             match self.batch(after, last) {

@@ -42,7 +42,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
             .postpones_compaction(|follower| Some(leader.followers.get(usize::from(follower))?.voted))
     }
 
-    /// Replaces the machine, and all else that slots change, by the state in the server's snapshot.
+    /// Restores the state machine, and all other state derived from the log, from the server's snapshot.
     pub(super) fn load_snapshot(&mut self) {
         let state = &mut *self.state;
         let Some(snapshot) = &state.acceptor.durable.snapshot else { return };
@@ -68,7 +68,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    /// Ends the transfer to a server that has reached its snapshot.
+    /// Ends the snapshot transfer to a server that has caught up to that snapshot.
     pub(super) fn end_transfer(&mut self, to: Id, reached: u64) {
         if self.state.transfers.get(&to).is_some_and(|transfer| transfer.snapshot.header.last.index <= reached) {
             self.state.transfers.remove(&to);

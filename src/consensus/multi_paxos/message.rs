@@ -16,8 +16,7 @@ pub struct Message<C, P> {
 
 /// The content of a message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-// Behind a tag of one byte the fields would be copied out of line with how they were written, for which the processor
-// waits.
+// With a one-byte tag, copies would read the fields at other offsets than they were written at, which stalls the CPU.
 #[repr(u64)]
 pub enum Body<C, P> {
     /// Phase 1, from a candidate: asks for a promise for all slots.

@@ -32,8 +32,8 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    /// Begins a round, once the slots of earlier leaders are decided. Until then the leader does not know which of them
-    /// a read has to see; and a read that waited for all would wait for ever if the next leader has fewer.
+    /// Starts a confirmation round once all recovered slots are decided. Until then the leader does not know which of
+    /// them a read must see, and a read that waited for all would block forever if the next leader recovers fewer.
     pub(super) fn begin_round(&mut self) {
         let decided = self.state.decided();
         let Role::Leader(leader) = &mut self.state.role else { return };

@@ -11,7 +11,7 @@ use crate::quorum::Quorums;
 use stateright::actor::Id;
 
 impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
-    /// Gives the next slots these values, as the leader.
+    /// At the leader: proposes `entries` for the next slots.
     pub(super) fn append(&mut self, entries: Run<Payload<M::Command>>) {
         if entries.is_empty() {
             return;
@@ -27,8 +27,8 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.count_votes(self.id, self.state.acceptor.reached());
     }
 
-    /// Returns the values of as many of these slots as fit into a message, and their size; `None` if the first is
-    /// forgotten.
+    /// Returns as many entries of this range as fit into a message, and their size, or `None` if the first is
+    /// compacted.
     pub(super) fn batch(&self, after: u64, last: u64) -> Option<(Run<Payload<M::Command>>, u64)> {
         let log = &self.state.acceptor.durable.log;
         (after >= log.base().index).then(|| self.paxos.limits.entries::<M>(log, after, last.min(log.last().index)))
@@ -46,10 +46,10 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         bytes
     }
 
-    /// Sends further messages behind full ones, to a follower that has voted up to `reached`.
+    /// Pipelines further messages behind full ones, to a follower that has voted up to `reached`.
     fn fill_window(&mut self, to: Id, reached: u64) {
         let (log, limits) = (&self.state.acceptor.durable.log, &self.paxos.limits);
-        // The size of forgotten entries is unknown.
+        // The size of compacted entries is unknown.
         let Some(sent) = self.unsent_after(to).filter(|_| reached >= log.base().index) else { return };
         let mut in_flight = bytes_between(log, reached, sent);
         let mut latest = in_flight;
@@ -104,15 +104,15 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.count_votes(from, reached);
     }
 
-    /// Goes back to what a follower has. That may be less than it had, if it has forgotten decisions in a crash.
+    /// Rewinds a follower's progress to `reached`. It can regress if the follower lost unsaved decisions in a crash.
     pub(super) fn on_gap(&mut self, from: Id, reached: u64) {
         let Some(progress) = self.progress(from) else { return };
         *progress = Follower { voted: 0, sent: reached };
         if self.paxos.limits.is_small_after(&self.state.acceptor.durable.log, reached) {
             self.on_accepted(from, reached);
         } else {
-            // Every message behind a lost one reports the gap. The answer to this probe follows all those reports, so
-            // the entries are retransmitted once.
+            // Every message after a lost one reports the gap. The response to this probe follows all those reports, so
+            // the entries are retransmitted only once.
             self.send_heartbeat(from);
         }
     }
@@ -126,7 +126,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         let all = || leader.followers.iter().map(|progress| progress.voted);
         let voters = |slot| all().enumerate().filter(|(_, voted)| *voted >= slot).map(|(id, _)| Id::from(id)).collect();
         let chosen = all().filter(|slot| *slot > decided && self.paxos.quorums.is_write_quorum(voters(*slot))).max();
-        // Those whose applications wait need not wait for the next heartbeat.
+        // Notify the proposers now, so that their applications need not wait for the next heartbeat.
         for proposer in chosen.map(|chosen| self.apply(chosen)).unwrap_or_default() {
             self.send_heartbeat(proposer);
         }

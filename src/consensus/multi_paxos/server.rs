@@ -15,7 +15,7 @@ pub(super) struct Server<'a, M: StateMachine, Q: Quorums> {
 }
 
 impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
-    /// Begins an incarnation, and applies again what is known to be decided.
+    /// Starts a new incarnation, and replays the slots that are known to be decided.
     pub(super) fn on_start(&mut self) {
         self.state.acceptor.durable.incarnation += 1;
         self.save();
@@ -57,7 +57,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    /// Repeats whatever the server waits for an answer to, or probes whether it was lost.
+    /// Retransmits the messages that still await a response, or probes whether they were lost.
     pub(super) fn on_heartbeat(&mut self) {
         self.out.set_timer(Timer::Heartbeat, self.paxos.heartbeat_interval..self.paxos.heartbeat_interval);
         for transfer in self.state.transfers.values_mut() {
@@ -66,8 +66,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         match &self.state.role {
             Role::Follower => self.ask_leader_again(),
             Role::Candidate(_) | Role::Recovering(_) => {
-                // Those that have promised hear it too, so that they do not give up on a candidate that has much to
-                // fetch.
+                // Also sent to servers that have promised, so that they do not time out during a long recovery.
                 self.send_to_others(&Body::Prepare);
                 self.probe_source();
             }
@@ -81,7 +80,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    /// Retransmits what this answer to a probe shows to be lost.
+    /// Handles a probe response: retransmits the snapshot part or fetch that it shows to be lost.
     fn on_echo(&mut self, from: Id, round: u64) {
         match self.state.transfers.get_mut(&from).and_then(|transfer| transfer.on_echo(round)) {
             Some(part) => self.send_part(from, part),

@@ -143,17 +143,16 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
         processes(self.quorums.processes())
     }
 
-    /// Begins phase 1: tells everyone of a new ballot, which has no value yet.
+    /// Begins phase 1: broadcasts a new ballot, which has no value yet.
     ///
-    /// The process itself is among those told, so it has promised the ballot, durably, before any other process hears
-    /// of it.
+    /// The broadcast includes this process, so it has durably promised the ballot before any other process receives it.
     fn start_ballot(&self, id: Id, state: &mut State<V>, value: V, out: &mut Out<Self>) {
         let ballot = Ballot::after(state.acceptor.promised, id);
         state.proposal = Some(Proposal::new(ballot, value));
         out.wire_all(self.everyone(), &Message::Prepare { ballot });
     }
 
-    /// Promises a ballot, as an acceptor in phase 1: abstains from all smaller ballots, and tells its last vote.
+    /// Phase 1b: promises not to vote in any lower ballot, and reports the acceptor's last vote.
     fn promise(&self, state: &mut State<V>, from: Id, ballot: Ballot, out: &mut Out<Self>) {
         // Without this: mutant promises_lower_ballot.
         if Some(ballot) <= state.acceptor.promised {
@@ -165,7 +164,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
         out.wire(from, Message::Promise { ballot, vote });
     }
 
-    /// Counts a promise. With those of a read quorum phase 1 ends: the ballot gets its value, and phase 2 begins.
+    /// Records a promise. With a read quorum of promises, chooses the ballot's value and begins phase 2.
     fn collect(&self, state: &mut State<V>, from: Id, ballot: Ballot, vote: Option<Vote<V>>, out: &mut Out<Self>) {
         // Without this: mutant stale_ballot_promise_counted.
         let Some(proposal) = state.proposal.as_mut().filter(|own| own.ballot == ballot) else {
@@ -183,7 +182,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
         }
     }
 
-    /// Votes for a ballot, as an acceptor in phase 2, unless the process has abstained from it.
+    /// Phase 2b: votes in a ballot, unless the acceptor has promised a higher one.
     fn vote(&self, state: &mut State<V>, from: Id, ballot: Ballot, value: V, out: &mut Out<Self>) {
         // Without this: mutant votes_below_promised_ballot.
         if Some(ballot) < state.acceptor.promised {
@@ -194,7 +193,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
         out.wire(from, Message::Accepted { ballot });
     }
 
-    /// Counts a vote. With those of a write quorum phase 2 ends: the ballot succeeds.
+    /// Records a vote. With a write quorum of votes, the ballot succeeds.
     fn count(&self, state: &mut State<V>, from: Id, ballot: Ballot, out: &mut Out<Self>) {
         // Without this: mutant stale_ballot_vote_counted.
         let Some(proposal) = state.proposal.as_mut().filter(|own| own.ballot == ballot) else {
@@ -211,7 +210,7 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
         }
     }
 
-    /// Decides the value of a ballot that has succeeded, of whichever process.
+    /// Decides the value of a successful ballot, regardless of its owner.
     fn decide(&self, id: Id, state: &mut State<V>, value: V, out: &mut Out<Self>) {
         // Without this: mutant decides_more_than_once.
         if state.decided.is_none() {

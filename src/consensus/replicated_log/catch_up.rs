@@ -14,7 +14,7 @@ use crate::quorum::ProcessSet;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 
-/// A follower has caught up when it lacks at most one in this many of the log's entries.
+/// A follower has caught up when it lacks at most `1 / NEARLY_ALL` of the log's entries.
 const NEARLY_ALL: u64 = 64;
 
 /// The parts of a server's state that decide whether it may compact its log.

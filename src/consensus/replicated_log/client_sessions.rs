@@ -66,7 +66,7 @@ pub struct Client<O> {
 #[serde(from = "Stored<O>", bound(serialize = "O: Serialize", deserialize = "O: Deserialize<'de>"))]
 pub struct Clients<O> {
     open: BTreeMap<u64, Client<O>>,
-    /// The [`Client::index`] and the number of each session: the least recently used one is first.
+    /// The [`Client::index`] and ID of each session, least recently used first.
     #[serde(skip)]
     by_use: BTreeSet<(u64, u64)>,
 }
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_is_applied_once_and_answered_as_often_as_it_comes() {
+    fn a_command_is_applied_once_and_every_retry_gets_its_output() {
         let mut clients = Clients::default();
         clients.open(3, 2);
         assert_eq!(clients.once(3, 1, 4, || 'a'), Ok((4, &'a')));
@@ -175,12 +175,12 @@ mod tests {
         assert_eq!(clients.once(3, 1, 7, never), Err(Refusal::Superseded));
         assert_eq!(clients.once(3, 0, 8, never), Err(Refusal::Superseded));
         assert_eq!(clients.once(4, 1, 9, never), Err(Refusal::NoSession));
-        // The answer to a later command is no answer to an earlier one.
+        // Only the output of the latest command is available.
         assert_eq!([1, 2, 3].map(|serial| clients.outcome(3, serial)), [None, Some((6, &'b')), None]);
     }
 
     #[test]
-    fn the_session_that_was_not_used_for_longest_makes_room() {
+    fn the_least_recently_used_session_is_evicted() {
         let mut clients = Clients::default();
         clients.open(1, 2);
         clients.open(2, 2);
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn a_session_that_is_opened_again_starts_anew() {
+    fn reopening_a_session_resets_it() {
         let (mut clients, mut fresh) = (Clients::default(), Clients::default());
         clients.open(1, 9);
         assert_eq!(clients.once(1, 1, 2, || 'a'), Ok((2, &'a')));
@@ -205,7 +205,7 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever comes, however often and in whatever order: what is applied in a session ascends.
+        /// Commands may be duplicated and reordered arbitrarily.
         #[test]
         fn commands_of_a_session_are_applied_in_order(serials in proptest::collection::vec(0..6_u64, 0..30)) {
             let mut clients = Clients::default();

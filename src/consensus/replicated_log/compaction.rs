@@ -12,17 +12,17 @@ use std::sync::Arc;
 /// The largest number of client sessions in one part of a snapshot.
 const CLIENTS: usize = 256;
 
-/// A snapshot that is taken ahead counts once entries of this part of the machine's size were applied after it, at
-/// least. The smaller the part, the more of the snapshot a store has to write with each entry.
+/// A background snapshot takes effect only after entries of at least `1 / AHEAD` of the state machine's size have been
+/// applied. The smaller that fraction, the more of the snapshot a store must write with each entry.
 const AHEAD: u64 = 12;
 
-/// A snapshot is taken ahead when entries of this part of the machine's size were applied after the last one. The
-/// smaller the part, the fewer overwritten values are held in memory. The interval depends on the server's id as well,
-/// so that the servers seldom write their snapshots at the same time.
+/// A background snapshot is due once entries of `1 / OFTEN` of the state machine's size have been applied since the
+/// last. The smaller that fraction, the fewer overwritten values are held in memory. The interval also depends on the
+/// server's ID, so that servers rarely write their snapshots at the same time.
 const OFTEN: u64 = 7;
 
-/// Where snapshots are taken ahead, the first one is taken so many times earlier than the others: no earlier snapshot
-/// can announce it, so it should be small.
+/// With background snapshots, the first one is due after `1 / FIRST` of the usual interval. It should be small, because
+/// no earlier snapshot can announce it to the store.
 const FIRST: u64 = 16;
 
 /// The compaction policy. All three fields are total [weights](StateMachine::weight) of entries.
@@ -88,7 +88,7 @@ impl Compaction {
         }
     }
 
-    /// Replaces the beginning of the log by a snapshot that this server has taken; returns its last index.
+    /// Replaces the log prefix with a snapshot that this server has taken, and returns its last index.
     fn begin_log_after<M: StateMachine>(
         self,
         snapshot: Arc<SnapshotOf<M>>,
@@ -97,7 +97,7 @@ impl Compaction {
     ) -> u64 {
         let last = snapshot.header.last.index;
         durable.snapshot = Some(snapshot);
-        // The entries after the snapshot may weigh as much already.
+        // The entries after the snapshot may already weigh `keep`.
         let forgotten = if *applied.uncompacted >= self.keep {
             last
         } else {
@@ -107,7 +107,7 @@ impl Compaction {
         last
     }
 
-    /// Returns the last entry that may be forgotten, of those that are applied up to `index`.
+    /// Returns the last index that may be compacted while retaining a weight of `keep` up to the applied `index`.
     fn last_forgotten<M: StateMachine>(self, durable: &DurableOf<M>, index: u64) -> u64 {
         let base = durable.log.base().index;
         let applied = || durable.log.entries(base + 1..=index);

@@ -19,8 +19,7 @@ pub struct Configuration {
     voters: ProcessSet,
     /// In a joint configuration the old voters; empty otherwise.
     outgoing: ProcessSet,
-    /// The servers that receive the log and have no vote. In a joint configuration those of the new one, old voters
-    /// among them.
+    /// The non-voting servers. In a joint configuration these are the new learners, which may include old voters.
     learners: ProcessSet,
 }
 
@@ -117,11 +116,11 @@ pub fn has_majority(voters: ProcessSet, processes: ProcessSet) -> bool {
 ///
 /// Panics if `voters` is empty.
 pub fn reached_by_majority(voters: ProcessSet, index_of: impl Fn(Id) -> u64) -> u64 {
-    // To clear room for as many as there can be takes longer than to look through most clusters.
+    // For most clusters, zeroing an array of the maximum size would take longer than the computation itself.
     const FEW: usize = 8;
     let mut each = voters.iter();
     if let [Some(a), Some(b), Some(c), None] = [(); 4].map(|()| each.next()) {
-        // Most clusters have three, whose median takes no sorting.
+        // Most clusters have three voters, whose median needs no sorting.
         let [a, b, c] = [a, b, c].map(index_of);
         c.clamp(a.min(b), a.max(b))
     } else if voters.len() <= FEW {
@@ -138,7 +137,7 @@ fn reached_with_room<const ROOM: usize>(voters: ProcessSet, index_of: impl Fn(Id
         *place = index_of(voter);
     }
     let indices = &mut indices[..voters.len()];
-    // For so few, sorting is faster than selecting one.
+    // For so few elements, sorting is faster than selection.
     indices.sort_unstable();
     let most_behind_of_a_majority = voters.len() - majority(voters.len());
     indices[most_behind_of_a_majority]
@@ -195,14 +194,14 @@ mod tests {
 
     /// Process n has reached index n.
     #[test]
-    fn as_many_as_there_can_be_reach_an_index() {
+    fn the_majority_index_is_correct_from_one_to_64_voters() {
         for (voters, reached) in [(1, 0), (2, 0), (3, 1), (8, 3), (9, 4), (64, 31)] {
             assert_eq!(reached_by_majority(ProcessSet::all(voters), |id| usize::from(id) as u64), reached);
         }
     }
 
     #[test]
-    fn refuses_what_makes_no_cluster() {
+    fn invalid_configurations_are_rejected() {
         assert_eq!(Configuration::new(set(0)), Err(ConfigurationError::NoVoter));
         let both = Configuration::with_learners(set(0b011), set(0b110)).unwrap_err();
         assert_eq!(both, ConfigurationError::VotingLearner { process: Id::from(1) });
@@ -214,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn quorums_meet() {
+    fn quorums_intersect() {
         for configuration in configurations() {
             for (a, b) in (0..16).flat_map(|a| (0..16).map(move |b| (set(a), set(b)))) {
                 let meet = !a.intersection(b).intersection(configuration.voters()).is_empty();
@@ -223,10 +222,10 @@ mod tests {
         }
     }
 
-    /// What is decided before, during and after a change of membership is never decided by two disjoint sets: each
-    /// quorum of a joint configuration meets each of the old one, and each of the new one.
+    /// Two disjoint sets can never both decide before, during or after a membership change: every quorum of a joint
+    /// configuration intersects every quorum of the old one and of the new one.
     #[test]
-    fn quorums_of_a_joint_configuration_meet_those_before_and_after() {
+    fn joint_quorums_intersect_old_and_new_quorums() {
         let simple: Vec<_> = configurations().into_iter().filter(|c| !c.is_joint()).collect();
         for (old, new) in simple.iter().flat_map(|old| simple.iter().map(move |new| (*old, *new))) {
             let joint = old.towards(new).unwrap();
@@ -237,9 +236,8 @@ mod tests {
         }
     }
 
-    /// The index is one that a quorum has reached, and no quorum has reached the next.
     #[test]
-    fn an_index_is_reached_by_a_quorum_and_the_next_is_not() {
+    fn reached_by_quorum_returns_the_highest_index_that_a_quorum_has() {
         for configuration in configurations().into_iter().step_by(7) {
             for reached in 0..81_u64 {
                 let index_of = |process: Id| reached / 3_u64.pow(usize::from(process) as u32) % 3;
@@ -251,9 +249,9 @@ mod tests {
         }
     }
 
-    /// Each server has reached its own number.
+    /// Process n has reached index n.
     #[test]
-    fn a_majority_of_as_many_as_there_can_be_is_found() {
+    fn the_majority_index_is_correct_at_the_buffer_size_boundaries() {
         for count in [8, 9, ProcessSet::LIMIT] {
             let voters = (0..count).map(Id::from).collect();
             let reached = reached_by_majority(voters, |id| usize::from(id) as u64);
@@ -278,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn learners_and_strangers_do_not_count() {
+    fn learners_and_non_members_do_not_count() {
         let configuration = Configuration::with_learners(set(0b0111), set(0b1000)).unwrap();
         assert!(!configuration.is_quorum(set(0b1111_1001)));
         assert!(configuration.is_quorum(set(0b0011)));

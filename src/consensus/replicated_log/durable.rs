@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn an_append_says_what_is_appended() {
+    fn the_change_of_an_append_contains_only_the_new_entries() {
         let before = durable(&[1, 1, 2]);
         let mut now = before.clone();
         now.log.append(entries(&[3, 3]));
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_truncation_says_how_much_stays() {
+    fn the_change_of_a_truncation_records_the_last_kept_index() {
         let before = durable(&[1, 1, 2]);
         let mut now = before.clone();
         now.log.truncate(1);
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_forgotten_is_not_written_again() {
+    fn compaction_rewrites_no_entries() {
         let before = durable(&[1, 1, 2, 3]);
         let mut now = before.clone();
         now.log.compact(3);
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_that_has_forgotten_more_is_no_beginning() {
+    fn change_since_a_further_compacted_value_returns_none() {
         let mut before = durable(&[1, 1, 2]);
         let now = before.clone();
         before.log.compact(2);
@@ -229,7 +229,7 @@ mod tests {
         (index > 0).then(|| Arc::new(Snapshot::new(header, ['a', 'b'])))
     }
 
-    /// One that was installed: what was there goes, and the snapshot is all that is written.
+    /// An installed snapshot replaces the whole log, so the change contains only the snapshot.
     #[test]
     fn a_snapshot_is_written_once() {
         let before = durable(&[1, 1, 2]);
@@ -245,10 +245,10 @@ mod tests {
         assert_eq!((change.snapshot, change.kept, change.appended.len()), (None, 9, 1));
     }
 
-    /// A snapshot is taken, entries are appended, and then the snapshot counts. The changes since it was taken lead
-    /// from the value that was written in advance to the last one.
+    /// A background snapshot is taken, entries are appended, and then the snapshot takes effect. Applying the changes
+    /// since it was taken to the value that was written in advance yields the final value.
     #[test]
-    fn what_comes_is_known_beforehand() {
+    fn a_background_snapshot_can_be_written_in_advance() {
         let taken = durable(&[1, 1, 2, 4, 4]);
         let next = snapshot(4).expect("it is of something");
         let last = snapshot(2).expect("it is of something").followed_by(next.clone());
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn its_pieces_make_it_whole() {
+    fn a_value_is_rebuilt_from_its_pieces() {
         let whole = Durable { snapshot: snapshot(3), ..durable(&[1, 1]) };
         let mut made = whole.without_pieces();
         assert!(made.piece(0).is_none() && !made.has_pieces_of(&whole));
@@ -318,9 +318,9 @@ mod tests {
             }
         }
 
-        /// A store that is damaged may say anything.
+        /// A corrupted store may return any change.
         #[test]
-        fn a_change_that_does_not_fit_leaves_some_value(
+        fn applying_a_mismatched_change_keeps_the_log_terms_sorted(
             ours in terms(),
             base in (0..4_u64, 0..9_u64),
             kept in 0..9_u64,

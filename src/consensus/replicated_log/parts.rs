@@ -29,7 +29,7 @@ struct Making<P> {
 
 struct Begun<P> {
     made: Vec<Arc<P>>,
-    /// Creates the missing parts; `None` once there are none.
+    /// The iterator that creates the remaining parts, or `None` once it is exhausted.
     rest: Option<Box<dyn Iterator<Item = P> + Send>>,
 }
 
@@ -41,7 +41,7 @@ impl<P> From<Vec<Arc<P>>> for Parts<P> {
 }
 
 impl<P> Parts<P> {
-    /// Creates parts that the iterator gives when they are needed.
+    /// Creates parts that are taken lazily from the iterator.
     pub fn made_by(rest: impl Iterator<Item = P> + Send + 'static) -> Self {
         let begun = Begun { made: Vec::new(), rest: Some(Box::new(rest)) };
         Parts(Arc::new(Making { all: OnceLock::new(), begun: Mutex::new(begun), offsets: OnceLock::new() }))
@@ -66,7 +66,7 @@ impl<P> Parts<P> {
         self.0.all.get().expect("all parts are created")
     }
 
-    /// Returns the estimated bytes of the messages before each part, and then those of all messages.
+    /// Returns the estimated byte offset of each part's message, followed by the total size.
     pub fn offsets(&self) -> &[u64]
     where
         P: Hash,
@@ -91,7 +91,7 @@ impl<P> Parts<P> {
 
     /// Creates the first `count` parts, or all if there are fewer.
     fn make(&self, count: usize) -> MutexGuard<'_, Begun<P>> {
-        // A panic of the iterator leaves the parts before as they are.
+        // If the iterator has panicked, the parts created before are still valid.
         let mut begun = self.0.begun.lock().unwrap_or_else(PoisonError::into_inner);
         while begun.made.len() < count
             && let Some(rest) = &mut begun.rest
@@ -169,7 +169,7 @@ mod tests {
     use super::*;
     use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
-    /// Five parts, and the number of those that are created.
+    /// Returns five lazy parts, and a counter of those created so far.
     fn five() -> (Parts<u32>, Arc<AtomicU32>) {
         let made = Arc::new(AtomicU32::new(0));
         let counter = made.clone();
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_is_created_when_it_is_needed_and_once() {
+    fn a_part_is_created_lazily_and_only_once() {
         let (parts, made) = five();
         let other = parts.clone();
         assert_eq!(made.load(Relaxed), 0);

@@ -86,8 +86,8 @@ pub struct Rounds {
     readers: BTreeMap<Id, Turn>,
     /// The last read of each server that the next round serves.
     next: BTreeMap<Id, Turn>,
-    /// The last read of each server that a round has served, and the index that was committed then: for a server that
-    /// asks again because it did not get the answer.
+    /// The last served read of each server, and its read index. Kept for a server that retries because the response was
+    /// lost.
     served: BTreeMap<Id, (Turn, u64)>,
 }
 
@@ -179,7 +179,7 @@ mod tests {
         assert!(reads.is_empty());
     }
 
-    /// What is true for a read is true for those before it.
+    /// A read index that is valid for a read is valid for all earlier reads.
     #[test]
     fn a_later_confirmation_holds_for_earlier_reads() {
         let mut reads = Reads::default();
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_comes_during_a_round_waits_for_the_next() {
+    fn a_read_enrolled_during_a_round_waits_for_the_next() {
         let two = Configuration::new(ProcessSet::all(2)).expect("there are voters");
         let mut rounds = Rounds::default();
         assert_eq!(rounds.begin(), None, "nobody waits");

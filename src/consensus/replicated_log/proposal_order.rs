@@ -36,7 +36,7 @@ impl std::fmt::Debug for Turn {
 /// The last proposal of each process in a log, or in the applied part of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Sessions {
-    /// The last proposals, in the order of the processes.
+    /// The last proposal of each process, sorted by process ID.
     #[rename(sorted)]
     last: Vec<(Id, Turn)>,
 }
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn a_proposal_is_admitted_once_and_in_its_turn() {
+    fn a_proposal_is_admitted_once_and_in_sequence() {
         let mut sessions = Sessions::default();
         let one = Id::from(1);
         assert!(!sessions.admit(one, turn(3, 2)));
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_recovery_what_was_proposed_before_comes_no_more() {
+    fn proposals_of_an_earlier_incarnation_are_rejected() {
         let mut sessions = Sessions::default();
         let one = Id::from(1);
         assert!(sessions.admit(one, turn(1, 1)));
@@ -115,10 +115,9 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever arrives, however often and in whatever order: what is admitted ascends, and within an incarnation
-        /// there is no gap.
+        /// Despite duplication and reordering, admitted proposals ascend, without gaps within an incarnation.
         #[test]
-        fn what_is_admitted_is_in_order(arrivals in proptest::collection::vec((1..4_u64, 1..4_u64), 0..40)) {
+        fn admissions_are_in_sequence(arrivals in proptest::collection::vec((1..4_u64, 1..4_u64), 0..40)) {
             let mut sessions = Sessions::default();
             let admitted: Vec<_> = arrivals
                 .into_iter()

@@ -22,7 +22,7 @@ pub(super) struct Forwarding {
     pub(super) load: Load,
     /// The heartbeat intervals since the last progress or retransmission.
     pub(super) waited: u32,
-    /// Progress does not reset this, or a slow leader would get every message twice.
+    /// The backoff exponent. Progress does not reset it, or a slow leader would get every message twice.
     pub(super) doublings: u8,
 }
 
@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_applied_waits_no_longer() {
+    fn applied_proposals_are_removed_in_order() {
         let mut proposals = Proposals::default();
         assert_eq!(proposals.add(70, 'a'), 1);
         assert_eq!(proposals.add(80, 'b'), 2);

@@ -36,7 +36,7 @@ impl<P: Clone + Hash> Transfer<P> {
         }
         let cursor = self.snapshot.cursor;
         let sent = self.number.saturating_add(1 + cursor.ahead);
-        // The receiver has started again. Any other step back is more likely a reordered acknowledgement.
+        // The receiver has restarted the transfer. Any other regression is more likely a reordered acknowledgement.
         let has_restarted = number < self.number && window(number) == 1;
         let first = if has_restarted { number } else { sent.max(number) };
         let end = self.window_end(number, limits).max(first);
@@ -86,14 +86,14 @@ impl<P: Clone + Hash> Transfer<P> {
         }
     }
 
-    /// Returns the bytes before each part from this one on, and before the end. Empty if there is no such part.
+    /// Returns the byte offsets of the parts from `number` on, then the total size. Empty if `number` is out of range.
     fn offsets_from(&self, number: u64) -> &[u64] {
         usize::try_from(number).ok().and_then(|number| self.snapshot.offsets().get(number..)).unwrap_or_default()
     }
 
     fn is_rest_small(&self, limits: &Limits) -> bool {
         let total = self.snapshot.offsets().last().copied().unwrap_or_default();
-        // Where there is no such part, the first is sent.
+        // If there is no such part, the first one is sent.
         let rest = self.offsets_from(self.number).first().filter(|start| **start < total);
         limits.is_small(total - rest.unwrap_or(&0))
     }

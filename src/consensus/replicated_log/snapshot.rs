@@ -84,10 +84,10 @@ pub struct Snapshot<P> {
     pub(super) cursor: Cursor,
 }
 
-/// The next snapshot, if one is taken that does not count yet: a store that knows of it writes it in advance.
+/// The next snapshot, if one is taken but not yet in effect. A store that sees it writes it in advance.
 ///
-/// The next snapshot follows from the rest of the server's state: its position from the weight that was applied since,
-/// and its content from the entries up to there. So two states that differ in it alone are equal, and it is not saved.
+/// It is derived from the rest of the server's state: its position from the weight applied since, and its content from
+/// the entries up to there. It is therefore ignored in comparisons, and is not saved.
 #[derive(Clone)]
 struct Next<P>(Option<Arc<Snapshot<P>>>);
 
@@ -116,7 +116,7 @@ impl<P> Snapshot<P> {
         Snapshot { header, parts: parts.into(), next: Next::default(), cursor: Cursor::default() }
     }
 
-    /// Creates a snapshot whose parts, at least one, are created when they are needed.
+    /// Creates a snapshot whose parts are created lazily. There must be at least one.
     pub(super) fn made_by(header: Header, parts: impl Iterator<Item = P> + Send + 'static) -> Self {
         Snapshot { header, parts: Parts::made_by(parts), next: Next::default(), cursor: Cursor::default() }
     }
@@ -138,7 +138,7 @@ impl<P> Snapshot<P> {
         self.parts.get(number)
     }
 
-    /// Returns the estimated bytes before each part, and then those of all parts.
+    /// Returns the estimated byte offset of each part, followed by the total size.
     pub(super) fn offsets(&self) -> &[u64]
     where
         P: Hash,
@@ -161,7 +161,7 @@ impl<P> Snapshot<P> {
         self.parts.push(part);
     }
 
-    /// Returns the same snapshot, which knows the next one.
+    /// Returns a copy of this snapshot that announces `next`.
     pub(super) fn followed_by(&self, next: Arc<Self>) -> Self {
         Snapshot { parts: self.parts.clone(), next: Next(Some(next)), ..self.without_parts() }
     }
@@ -218,13 +218,13 @@ impl<P: Rename + Ord> Rename for Next<P> {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Arrival<P> {
     snapshot: Option<Snapshot<P>>,
-    /// The parts that have overtaken an earlier one, by number.
+    /// The parts that arrived out of order, by number.
     early: BTreeMap<u64, Arc<P>>,
     /// The parity of the probes of a Multi-Paxos candidate that waits for entries or parts.
     #[doc(hidden)]
     pub parity: bool,
-    /// On a leader, the followers that are catching up from its snapshot. The servers' states cannot get a field
-    /// without breaking their users.
+    /// On a leader, the followers that are catching up from its snapshot. Stored here because adding a field to the
+    /// server state types would be a breaking change.
     pub(super) catching_up: ProcessSet,
 }
 
@@ -321,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_in_order_make_a_whole() {
+    fn parts_in_order_complete_a_snapshot() {
         let sent = snapshot(5, &['a', 'b', 'c']);
         let mut arrival = Arrival::default();
         assert_eq!(arrival.take(sent.part(0).unwrap()), Arrived::Needs(1));
@@ -333,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn a_later_snapshot_takes_the_place_of_an_earlier_one() {
+    fn a_later_snapshot_replaces_a_partial_earlier_one() {
         let (earlier, later) = (snapshot(5, &['a', 'b']), snapshot(7, &['x', 'y']));
         let mut arrival = Arrival::default();
         arrival.take(earlier.part(0).unwrap());
@@ -343,9 +343,9 @@ mod tests {
         assert_eq!(arrival.take(later.part(1).unwrap()), Arrived::Whole(later));
     }
 
-    /// Rudder §2.3.5, figure 2.15: the entries up to 5 are committed, and replaced by a snapshot; entry 6 stays.
+    /// Rudder §2.3.5, figure 2.15: a snapshot replaces the committed entries up to 5, and entry 6 is kept.
     #[test]
-    fn what_follows_a_snapshot_stays() {
+    fn entries_after_a_matching_snapshot_are_kept() {
         let mut follower = log(&[1, 1, 1, 2, 3, 3]);
         follower.begin_after(Position { term: 3, index: 5 });
         assert_eq!((follower.base(), follower.len()), (Position { term: 3, index: 5 }, 1));
@@ -356,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_snapshot_contradicts_goes() {
+    fn a_log_that_conflicts_with_a_snapshot_is_discarded() {
         for last in [Position { term: 4, index: 5 }, Position { term: 4, index: 9 }] {
             let mut follower = log(&[1, 1, 1, 2, 3, 3]);
             follower.begin_after(last);
@@ -365,9 +365,9 @@ mod tests {
     }
 
     proptest! {
-        /// However often parts come, and in whatever order: what is whole is what was sent.
+        /// Parts may be duplicated and reordered arbitrarily.
         #[test]
-        fn a_whole_is_what_was_sent(parts in proptest::collection::vec((any::<bool>(), 0..3_u64), 0..30)) {
+        fn reassembly_yields_the_sent_snapshot(parts in proptest::collection::vec((any::<bool>(), 0..3_u64), 0..30)) {
             let sent = [snapshot(5, &['a', 'b']), snapshot(7, &['x', 'y', 'z'])];
             let mut arrival = Arrival::default();
             for (later, number) in parts {

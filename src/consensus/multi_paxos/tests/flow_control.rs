@@ -4,7 +4,7 @@ use super::*;
 
 type Sent = Body<u64, PieceOf<Journal>>;
 
-/// Two commands fill a message, and three messages the window.
+/// Returns a server whose messages hold two commands, and whose window holds three messages.
 fn limited() -> Paxos {
     MultiPaxos::new(ReadWrite::new(3, 2, 2).unwrap(), Journal::default()).max_message_bytes(80).max_inflight_bytes(240)
 }
@@ -25,14 +25,14 @@ fn commit_without_the_last_server(cluster: &mut Cluster<Paxos>, count: u64) {
     cluster.settle_but(|_, to| to == 2);
 }
 
-/// Returns what a server sends to another in answer to a message from it.
+/// Delivers `body` to server `at`, and returns its responses to the sender.
 fn answers(cluster: &mut Cluster<Paxos>, at: usize, from: usize, body: Sent) -> Vec<Sent> {
     let ballot = cluster.processes[at].state.acceptor.promised();
     let sent = cluster.processes[at].receive(from, Message { ballot, body }).sent;
     sent.into_iter().filter(|(to, _)| *to == Id::from(from)).map(|(_, message)| message.body).collect()
 }
 
-/// Returns the slot before the entries, and their number, of each message with which the leader answers server 2.
+/// Returns the preceding slot and the entry count of each `Accept` that the leader sends in response to server 2.
 fn accepts(cluster: &mut Cluster<Paxos>, body: Sent) -> Vec<(u64, usize)> {
     let accept = |body| match body {
         Body::Accept { after, entries, .. } => (after, entries.len()),
@@ -78,7 +78,7 @@ fn a_small_gap_is_filled_at_once() {
 }
 
 #[test]
-fn nothing_is_sent_behind_forgotten_entries() {
+fn nothing_is_pipelined_after_compacted_in_flight_entries() {
     let mut cluster = elected(limited().snapshots(Compaction { after: 12, keep: 8, ahead: 0 }));
     commit_without_the_last_server(&mut cluster, 10);
     assert_eq!(accepts(&mut cluster, Body::Accepted(2)), [(2, 2), (4, 2), (6, 2)]);
@@ -98,7 +98,7 @@ fn a_stalled_transfer_switches_to_the_latest_snapshot() {
 }
 
 #[test]
-fn a_candidate_repeats_a_fetch_once_when_its_source_answers_a_probe() {
+fn a_candidate_retries_a_fetch_once_when_its_source_answers_a_probe() {
     let mut cluster = elected(limited());
     commit_without_the_last_server(&mut cluster, 2);
     cluster.timeout(2, Timer::Election);
@@ -122,7 +122,7 @@ fn proposals_that_were_held_back_are_forwarded_when_a_snapshot_covers_the_earlie
 }
 
 #[test]
-fn lost_proposals_are_repeated_after_an_election_timeout_while_others_are_applied() {
+fn lost_proposals_are_retransmitted_after_an_election_timeout_while_others_are_applied() {
     let mut cluster = elected(limited());
     cluster.request(1, commands(10));
     assert_eq!(cluster.in_flight.drain(..).count(), 3);

@@ -1,4 +1,4 @@
-//! Runs that are too long for a search: servers with all features and all faults, at random, and then in peace.
+//! Runs too long to model-check: all features under random faults of every kind, followed by a fault-free period.
 
 mod flow_control;
 
@@ -11,7 +11,7 @@ use crate::random::Random;
 use crate::step::{Change, Effects, Input, InputOf};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Keeps all commands, and answers with their number.
+/// A state machine that records every command and returns the command count.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 struct Journal(Vec<u64>);
 
@@ -45,16 +45,16 @@ fn paxos(servers: usize, write: usize) -> Paxos {
         .max_message_weight(2)
 }
 
-/// A cluster whose storage, state machines and answers are checked after every step.
+/// A cluster whose storage, state machines and responses are checked after every step.
 struct Checked {
     net: Cluster<Paxos>,
-    /// What each server has saved, as a store has it: made of the changes.
+    /// The storage of each server, rebuilt from its incremental changes as a real store would.
     stored: Vec<<Paxos as Actor>::Storage>,
-    /// The servers that have set their election timer since this was last emptied.
+    /// The servers that have reset their election timer since this set was last cleared.
     patient: BTreeSet<usize>,
     /// The longest journal that any server has had.
     history: Vec<u64>,
-    /// The open requests by number: their server, and the length of the history when they were made.
+    /// The pending requests by number: their server, and the length of the history when they were made.
     open: BTreeMap<u64, (usize, usize)>,
     told: Vec<Indication<usize>>,
 }
@@ -128,7 +128,7 @@ impl Checked {
         self.net.act(at, |_| effects);
     }
 
-    /// Takes a step, and delivers all messages but those to the `absent`. Returns their number.
+    /// Takes a step, then delivers all messages except those to `absent`. Returns the number of messages sent.
     fn settle(&mut self, at: usize, input: InputOf<Paxos>, absent: &[usize]) -> usize {
         self.step(at, input);
         let mut messages = 0;
@@ -155,7 +155,7 @@ const ELECTION: InputOf<Paxos> = Input::Timeout(Timer::Election);
 const HEARTBEAT: InputOf<Paxos> = Input::Timeout(Timer::Heartbeat);
 
 #[test]
-fn nothing_is_lost_in_a_storm_and_all_is_answered_after_it() {
+fn random_faults_lose_no_command_and_all_requests_complete_afterwards() {
     let (mut applied, mut covered) = (0, 0);
     for seed in 0..300 {
         let mut random = Random::new(seed);
@@ -203,11 +203,11 @@ fn nothing_is_lost_in_a_storm_and_all_is_answered_after_it() {
 }
 
 #[test]
-fn requests_are_answered_without_a_heartbeat_at_the_stated_cost() {
+fn requests_complete_at_the_documented_message_cost_without_a_heartbeat_timeout() {
     let mut cluster = Checked::new(paxos(3, 2));
     assert_eq!(cluster.settle(0, ELECTION, &[]), 8);
     assert_eq!([propose(1), read(2)].map(|request| cluster.settle(0, request, &[])), [4, 4]);
-    // At a follower: the way to the leader, a heartbeat with the decision and its answer, and for a read the leave.
+    // A follower adds the message to the leader, a heartbeat and its response, and for a read the `MayRead`.
     assert_eq!([read(3), propose(4)].map(|request| cluster.settle(1, request, &[])), [8, 7]);
     // The second of two reads gets the next round.
     cluster.step(0, read(5));
@@ -216,7 +216,7 @@ fn requests_are_answered_without_a_heartbeat_at_the_stated_cost() {
 }
 
 #[test]
-fn a_server_with_an_empty_log_takes_the_lead_and_no_server_times_out_meanwhile() {
+fn a_server_with_an_empty_log_becomes_leader_and_no_server_times_out_meanwhile() {
     let mut cluster = Checked::new(paxos(3, 2).snapshots(Compaction { after: 20, keep: 0, ahead: 0 }));
     cluster.settle(0, ELECTION, &[2]);
     (1..=25).for_each(|number| _ = cluster.settle(0, propose(number), &[2]));
@@ -253,7 +253,7 @@ fn an_acceptor_serves_a_candidate_until_it_leads() {
     for _ in 0..2 {
         assert!(matches!(answer(Body::Prepare), Some((Body::Promise(_), true))), "it waits anew each time");
     }
-    // For the slot after the last, another acceptor may have a higher vote.
+    // The response must stop at `last`: another acceptor may have a higher vote for the next slot.
     assert!(matches!(answer(fetch()), Some((Body::Fetched(1, entries), _)) if entries.len() == 1));
     answer(Body::Accept { after: 0, entries: Default::default(), decided: 0 });
     assert_eq!(answer(fetch()), None);
@@ -301,7 +301,7 @@ fn a_new_leader_does_not_ask_for_votes_on_slots_that_a_promise_reports_as_decide
 }
 
 #[test]
-fn a_vote_that_completes_two_write_quorums_decides_as_much_as_the_better_one() {
+fn a_vote_that_completes_two_write_quorums_decides_up_to_the_higher_slot() {
     let sets = |bits: &[u64]| Vec::from_iter(bits.iter().copied().map(ProcessSet::from_bits));
     let quorums = Configuration::new(3, sets(&[0b010]), sets(&[0b011, 0b110])).unwrap();
     let mut leader = Process::new(MultiPaxos::new(quorums, Journal::default()), 0, 3);
@@ -316,7 +316,7 @@ fn a_vote_that_completes_two_write_quorums_decides_as_much_as_the_better_one() {
 }
 
 #[test]
-fn votes_are_written_and_read_in_their_order() {
+fn votes_round_trip_in_order() {
     let written = (1, [(9, 2), (8, 3), (7, 4)].map(|(ballot, last)| Span { ballot, last }).to_vec());
     assert_eq!(<(u64, Vec<Span>)>::from(Votes::from(written.clone())), written);
 }

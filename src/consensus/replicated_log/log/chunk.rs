@@ -1,14 +1,14 @@
-//! The chain of chunks that a log consists of: runs of entries, each of which was appended at once.
+//! The chain of chunks that backs a log. A chunk holds runs: batches of entries that were appended together.
 //!
-//! Written entries never change, so that logs can share them. A chunk has room for some runs, and a log knows how many
-//! of them are its own. An append takes the next free place; of two logs that go on from the same place in different
-//! ways, the second begins a chunk of its own. So most appends allocate nothing but their entries. Entries that a log
-//! has removed at its end are freed when no other log shares the chunk.
+//! Written entries are immutable, so logs can share them. A chunk has slots for several runs, and each log records how
+//! many of them it owns. An append takes the next free slot; if two logs diverge at the same slot, the second starts a
+//! new chunk. Most appends therefore allocate only their entries. Truncated entries are freed once no other log shares
+//! the chunk.
 //!
-//! The chain is an applicative random-access stack (Myers, 1983): besides the chunk before it, each chunk knows one
-//! further down, chosen so that every chunk is reached in logarithmically many hops. Where two chains of equal height
-//! jump to depends on their height alone, so two chains are descended in step until they meet; below that point they
-//! are the same, and are not looked at.
+//! The chain is an applicative random-access stack (Myers, 1983): each chunk points to its predecessor and has a jump
+//! pointer to an earlier chunk, so that any chunk is reached in logarithmically many hops. A jump's target depends only
+//! on the height, so two chains of equal height can be descended in lockstep until they meet. Below that point they are
+//! identical, and are not visited.
 
 use super::{Entry, Position, Run};
 use std::sync::{Arc, OnceLock};
@@ -20,7 +20,7 @@ const ROOM: usize = 64;
 /// A chain of chunks; `None` if there is no entry.
 pub(super) type Chain<T> = Option<Top<T>>;
 
-/// The part of a chain that one log has: the first runs of a chunk, and all chunks before it.
+/// One log's view of a chain: the first runs of a chunk, and all chunks before it.
 ///
 /// Invariants: there is at least one run; the chain before, if any, ends just before the first.
 pub(super) struct Top<T> {
@@ -38,7 +38,7 @@ struct Chunk<T> {
     jump: Chain<T>,
     /// The number of chunks in the chain up to here.
     height: u64,
-    /// The runs, written one after the other, each once.
+    /// The runs. Each slot is written once, in order.
     pieces: Box<[OnceLock<Piece<T>>]>,
 }
 
@@ -70,7 +70,7 @@ fn jump<T>(chain: &Chain<T>) -> &Chain<T> {
     chain.as_ref().map_or(&None, |top| &top.chunk.jump)
 }
 
-/// Returns whether two chains end in the same chunk, if not with the same run.
+/// Returns `true` if two chains end in the same chunk, though possibly at different runs.
 fn meet<T>(a: &Chain<T>, b: &Chain<T>) -> bool {
     match (a, b) {
         (Some(a), Some(b)) => Arc::ptr_eq(&a.chunk, &b.chunk),
@@ -89,26 +89,26 @@ pub(super) fn push<T>(chain: Chain<T>, base: Position, first: u64, run: Run<T>) 
         None => (piece, ROOM.min(2 * count)),
         Some(place) => match place.set(piece) {
             Ok(()) => return Top { chunk, count: count + 1 },
-            // Another log goes on from here.
+            // Another log has already taken this slot.
             Err(piece) => (piece, 1),
         },
     };
     begin(chunk.base, Some(Top { chunk, count }), room, piece)
 }
 
-/// Creates a chunk with room for so many runs, and puts the first one into it.
+/// Creates a chunk with capacity for `room` runs, and stores the first run in it.
 fn begin<T>(base: Position, before: Chain<T>, room: usize, piece: Piece<T>) -> Top<T> {
     let near = jump(&before);
     let far = jump(near);
-    // Two jumps of equal length become one of twice that length and one.
+    // Two jumps of equal length n merge into one of length 2n + 1.
     let jump = if height(&before) - height(near) == height(near) - height(far) { far.clone() } else { before.clone() };
     let (first, height) = (piece.first, height(&before) + 1);
     let pieces = iter::once(OnceLock::from(piece)).chain(iter::repeat_with(OnceLock::new)).take(room).collect();
     Top { chunk: Arc::new(Chunk { base, first, before, jump, height, pieces }), count: 1 }
 }
 
-/// Returns the part of a chain that ends with the entry at `last`, or is empty. Takes logarithmic time, and copies the
-/// part of one run.
+/// Returns the prefix of a chain up to the entry at `last`, which may be empty. Takes logarithmic time, and copies part
+/// of at most one run.
 pub(super) fn cut<T: Clone>(chain: &Chain<T>, last: u64) -> Chain<T> {
     let top = chain.as_ref()?.reaching(last)?;
     let place = top.place_of(last);
@@ -133,7 +133,7 @@ pub(super) fn common<T>(mut a: &Chain<T>, mut b: &Chain<T>) -> Option<u64> {
     Some(one.last().min(other.last()))
 }
 
-/// Returns the part of a chain that has this height, which is at most its own.
+/// Returns the prefix of a chain with height `target`, which must not exceed the chain's height.
 fn descend<T>(mut chain: &Chain<T>, target: u64) -> &Chain<T> {
     while let Some(Top { chunk, .. }) = chain.as_ref().filter(|top| top.chunk.height > target) {
         chain = if height(&chunk.jump) >= target { &chunk.jump } else { &chunk.before };
@@ -156,11 +156,10 @@ impl<T> Top<T> {
         self.piece(self.count - 1).last()
     }
 
-    /// Returns the place of the run that has the entry at `index`, which is in this chunk.
+    /// Returns the slot of the run that contains the entry at `index`, which must be in this chunk.
     #[inline(always)]
     fn place_of(&self, index: u64) -> usize {
-        // Every run has at least one entry. So the place is no later one, and where entries came one by one it is this
-        // one.
+        // Every run has at least one entry, so `latest` is an upper bound. It is exact for single-entry appends.
         let latest = (self.count - 1).min((index - self.chunk.first) as usize);
         if self.piece(latest).first <= index {
             return latest;
@@ -169,8 +168,8 @@ impl<T> Top<T> {
         self.chunk.pieces[..latest].partition_point(begins_by_then) - 1
     }
 
-    /// Returns the part of the chain whose last chunk has the entry at `index`, which is not beyond the end; `None` if
-    /// the chain begins after the entry.
+    /// Returns the prefix of the chain whose last chunk contains `index`, or `None` if the chain starts after it.
+    /// `index` must not be past the end.
     pub(super) fn reaching(&self, index: u64) -> Option<&Self> {
         let mut top = self;
         while top.chunk.first > index {
@@ -188,23 +187,22 @@ impl<T> Top<T> {
         &piece.run[(index - piece.first) as usize]
     }
 
-    /// Returns the entries from `first`, which is in this chunk, to `last`, if they were appended together and without
-    /// others.
+    /// Returns the entries from `first`, which must be in this chunk, to `last`, if they form exactly one run.
     pub(super) fn whole(&self, first: u64, last: u64) -> Option<&Run<T>> {
         let piece = self.piece(self.place_of(last));
         (piece.first == first && piece.last() == last).then_some(&piece.run)
     }
 
-    /// Returns the runs from this place on.
+    /// Returns the runs from slot `place` on.
     fn pieces(&self, place: usize) -> slice::Iter<'_, OnceLock<Piece<T>>> {
         self.chunk.pieces[place..self.count].iter()
     }
 }
 
 impl<T> Drop for Chunk<T> {
-    /// Drops chunk by chunk: a chain that dropped the chunks before within its own drop would need a deep stack.
+    /// Drops the chunks iteratively, because a recursive drop of a long chain would overflow the stack.
     fn drop(&mut self) {
-        // While the chunks before are there, a jump is not the last to hold its goal.
+        // While `before` is alive, `jump` is not the last reference to its target, so this drop does not recurse.
         drop(self.jump.take());
         let mut rest = self.before.take();
         while let Some(mut chunk) = rest.and_then(|top| Arc::into_inner(top.chunk)) {
@@ -220,15 +218,14 @@ pub struct Entries<'a, T> {
     run: slice::Iter<'a, Entry<T>>,
     /// The runs after that one in the same chunk.
     pieces: slice::Iter<'a, OnceLock<Piece<T>>>,
-    /// The chunks after that one, the next one last.
+    /// The remaining chunks, in reverse order.
     above: Vec<&'a Top<T>>,
     /// The number of entries that are left, in all runs.
     left: usize,
 }
 
 impl<'a, T> Entries<'a, T> {
-    /// Creates an iterator over the entries with indices from `first` up to, not including, `end`, all of which the
-    /// chain has.
+    /// Creates an iterator over the entries in `first..end`, which must all be in the chain.
     #[inline(always)]
     pub(super) fn new(chain: &'a Chain<T>, first: u64, end: u64) -> Self {
         if first >= end {

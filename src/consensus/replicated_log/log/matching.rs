@@ -66,14 +66,14 @@ fn conflict(log: &(impl Terms + ?Sized), previous: Position) -> Option<Conflict>
     let (_, last) = log.bounds();
     match log.term(previous.index) {
         None if previous.index > last => Some(Conflict::Missing { last }),
-        // Forgotten entries are committed, and no leader's log differs there.
+        // Compacted entries are committed, so they match every leader's log.
         None => None,
         Some(term) if term == previous.term => None,
         Some(term) => Some(Conflict::Other { term, first: first_of(log, term, previous.index) }),
     }
 }
 
-/// Returns the first index with an entry of this term, which the entry at `index` has. Terms never decrease.
+/// Returns the first index with an entry of `term`, the term at `index`. Relies on terms never decreasing.
 fn first_of(log: &(impl Terms + ?Sized), term: u64, index: u64) -> u64 {
     let (mut below, mut first) = (log.bounds().0, index);
     while below + 1 < first {
@@ -89,8 +89,7 @@ impl<T> Log<T> {
         conflict(self, previous)
     }
 
-    /// Returns the last index up to `index` whose term is at most this one; that of the base, if there is none after
-    /// it.
+    /// Returns the last index up to `index` whose term is at most `term`, or the base index if there is none.
     fn last_up_to(&self, term: u64, index: u64) -> u64 {
         let (mut last, mut above) = (self.base().index, self.last().index.min(index) + 1);
         while last + 1 < above {

@@ -32,8 +32,8 @@ pub type Run<T> = Arc<[Entry<T>]>;
 
 /// A log, of which a prefix may have been compacted.
 pub struct Log<T> {
-    /// The position of the last entry. Of a log without entries, that of the last forgotten one; the position before
-    /// the first entry where none was forgotten.
+    /// The position of the last entry. In an empty log, that of the last compacted entry, or the position before the
+    /// first entry if none was compacted.
     last: Position,
     chain: Chain<T>,
 }
@@ -136,7 +136,7 @@ impl<T: Clone> Log<T> {
         }
     }
 
-    /// Returns the entries from `first` to `last`, if they were appended together and without others.
+    /// Returns the entries from `first` to `last`, if they are exactly the entries of one append.
     #[inline]
     pub(super) fn whole_run(&self, first: u64, last: u64) -> Option<&Run<T>> {
         self.chain.as_ref()?.reaching(last)?.whole(first, last)

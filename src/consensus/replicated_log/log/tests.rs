@@ -2,7 +2,7 @@ use super::*;
 use proptest::prelude::*;
 use stateright::actor::Id;
 
-/// A log as everyone would write it down.
+/// The reference model of a log: a plain vector.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Plain {
     base: Position,
@@ -11,11 +11,11 @@ struct Plain {
 
 #[derive(Clone, Debug)]
 enum Change {
-    /// Entries whose terms grow by so much each.
+    /// Appends entries, each given as a term increment and a payload.
     Append(Vec<(u64, u8)>),
-    /// Takes away so many.
+    /// Removes this many entries from the end.
     Truncate(usize),
-    /// Forgets so many.
+    /// Compacts this many entries.
     Compact(usize),
     /// Continues from an older copy, this many changes ago.
     Return(usize),
@@ -65,7 +65,7 @@ impl Plain {
     }
 }
 
-/// Both kinds of log after each change.
+/// Returns the log and its reference model after each change.
 fn histories(changes: &[Change]) -> Vec<(Log<u8>, Plain)> {
     let mut versions = vec![(Log::default(), Plain::default())];
     for change in changes {
@@ -107,10 +107,10 @@ fn a_long_log_is_dropped_without_a_deep_stack() {
     assert_eq!(copy.len(), 1_000_000);
 }
 
-/// The figure about conflicts in Rudder §2.3.2, read as terms: a follower that has other entries than the leader names
-/// the first of their term.
+/// The figure about conflicts in Rudder §2.3.2, read as terms: a follower with a conflicting entry reports the first
+/// index of that entry's term.
 #[test]
-fn a_conflict_names_the_term_that_is_there_and_where_it_begins() {
+fn a_conflict_reports_the_conflicting_term_and_its_first_index() {
     let follower = log(&[1, 2, 2, 2, 3]);
     assert_eq!(follower.conflict(position(3, 4)), Some(Conflict::Other { term: 2, first: 2 }));
     assert_eq!(follower.conflict(position(4, 7)), Some(Conflict::Missing { last: 5 }));
@@ -129,7 +129,7 @@ fn a_leader_skips_a_term_that_it_does_not_have() {
 }
 
 #[test]
-fn what_is_forgotten_agrees_with_every_leader() {
+fn compacted_entries_match_every_leader() {
     let mut follower = log(&[1, 1, 2]);
     follower.compact(2);
     assert_eq!(follower.conflict(position(1, 1)), None);
@@ -146,7 +146,7 @@ fn terms_never_decrease() {
 
 #[test]
 #[should_panic(expected = "the terms of a log never decrease")]
-fn nor_do_they_from_one_run_to_the_next() {
+fn terms_never_decrease_across_appends() {
     log(&[2]).append([Entry { term: 1, payload: 0 }].into());
 }
 
@@ -162,7 +162,7 @@ fn a_stored_log_whose_terms_decrease_is_refused() {
 }
 
 #[test]
-fn a_log_is_empty_when_all_of_it_is_forgotten() {
+fn a_fully_compacted_log_is_empty() {
     let mut some = log(&[1, 1]);
     assert!(Log::<u8>::default().is_empty() && !some.is_empty());
     some.compact(2);
@@ -181,7 +181,7 @@ fn processes_are_renamed_in_its_entries() {
 
 proptest! {
     #[test]
-    fn it_holds_what_was_appended_and_not_taken_away(changes in changes()) {
+    fn a_log_behaves_like_its_reference_model(changes in changes()) {
         for (log, plain) in histories(&changes) {
             prop_assert_eq!(log.base(), plain.base);
             prop_assert_eq!(log.len(), plain.entries.len());
@@ -199,9 +199,9 @@ proptest! {
         }
     }
 
-    /// However two logs have come about: they agree, and are ordered, by what they hold.
+    /// Equality, ordering and the common prefix depend only on the entries, not on how the logs were built.
     #[test]
-    fn logs_are_compared_by_what_they_hold(changes in changes()) {
+    fn logs_are_compared_by_content(changes in changes()) {
         let versions = histories(&changes);
         for (one, plain) in &versions {
             for (other, other_plain) in versions.iter().step_by(3) {
@@ -216,14 +216,14 @@ proptest! {
     }
 
     #[test]
-    fn what_is_written_is_read_again(changes in changes()) {
+    fn a_log_round_trips_through_serde(changes in changes()) {
         let (log, _) = histories(&changes).pop().expect("the first version");
         let written = serde_json::to_string(&log).expect("a log can be written");
         prop_assert_eq!(serde_json::from_str::<Log<u8>>(&written).expect("and read"), log);
     }
 
-    /// A leader's log and a follower's are versions of logs that match; after a merge the follower has what the leader
-    /// sent, and more only where the two agreed anyway.
+    /// Both logs satisfy log matching. After a merge the follower has the entries that the leader sent, and keeps later
+    /// ones only if it already had all those sent.
     #[test]
     fn a_merge_makes_logs_agree(ours in terms(), theirs in terms(), from in 0..8_usize, count in 0..8_usize) {
         let (mut follower, leader) = matching(&ours, &theirs);
@@ -250,9 +250,9 @@ proptest! {
         }
     }
 
-    /// A leader that heeds the hint never skips an entry on which the logs agree, and always comes nearer to it.
+    /// Following a conflict hint always makes progress, and never skips a matching entry.
     #[test]
-    fn a_hint_leads_to_where_logs_agree(ours in terms(), theirs in terms(), from in 1..8_u64) {
+    fn a_conflict_hint_moves_toward_the_common_prefix(ours in terms(), theirs in terms(), from in 1..8_u64) {
         let (follower, leader) = matching(&ours, &theirs);
         let from = from.min(leader.last().index);
         let previous = leader.position_at(from).expect("it is the leader's");
@@ -264,7 +264,7 @@ proptest! {
     }
 }
 
-/// Terms of a log, in order.
+/// Generates the non-decreasing terms of a log.
 fn terms() -> impl Strategy<Value = Vec<u64>> {
     proptest::collection::vec(1..4_u64, 0..7).prop_map(|mut terms| {
         terms.sort_unstable();
@@ -272,8 +272,8 @@ fn terms() -> impl Strategy<Value = Vec<u64>> {
     })
 }
 
-/// Two logs that match: where both have an entry of the same term at the same index, they agree up to there. (Before
-/// the last such index the second takes the first one's terms.)
+/// Returns two logs that satisfy log matching: if both have the same term at an index, they are identical up to it.
+/// (The second log takes the first one's terms up to the last such index.)
 fn matching(ours: &[u64], theirs: &[u64]) -> (Log<u8>, Log<u8>) {
     let common = (0..ours.len().min(theirs.len())).rev().find(|place| ours[*place] == theirs[*place]);
     let common = common.map_or(0, |place| place + 1);
@@ -281,9 +281,9 @@ fn matching(ours: &[u64], theirs: &[u64]) -> (Log<u8>, Log<u8>) {
     (log(ours), log(&theirs))
 }
 
-/// The base apart, since it is committed.
+/// The base is the exception, because it is committed.
 #[test]
-fn a_leader_retreats_from_what_is_rejected() {
+fn a_leader_retreats_to_before_the_rejected_index() {
     let mut leader = log(&[1, 1, 1]);
     assert_eq!(leader.retreat(2, Conflict::Missing { last: 7 }), 1);
     leader.compact(2);
@@ -291,7 +291,7 @@ fn a_leader_retreats_from_what_is_rejected() {
 }
 
 #[test]
-fn what_is_forgotten_can_be_forgotten_again() {
+fn compacting_already_compacted_entries_is_a_no_op() {
     let mut some = log(&[1, 1, 2]);
     some.compact(2);
     let before = some.clone();

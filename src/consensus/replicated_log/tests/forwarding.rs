@@ -69,7 +69,7 @@ fn a_new_leader_is_sent_the_pending_proposals_at_once() {
 }
 
 #[test]
-fn small_proposals_are_repeated_on_every_tick() {
+fn small_proposals_are_retransmitted_on_every_tick() {
     let mut follower = Follower::new(Limits::default());
     assert_eq!(follower.on(TICK), []);
     follower.add(10);

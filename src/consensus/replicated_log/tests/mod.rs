@@ -81,7 +81,7 @@ fn compacted(base: u64, count: u64) -> Durable<Command, Vec<u8>> {
 }
 
 #[test]
-fn only_refusals_that_a_delay_can_cure_are_too_early() {
+fn only_transient_refusals_are_too_early() {
     let refused = |reason| Indication::<()>::Refused { number: 1, reason };
     assert!(refused(Refusal::NoLeader).is_too_early() && refused(Refusal::Full).is_too_early());
     assert!(!refused(Refusal::NoSession).is_too_early() && !Indication::<()>::Covered { number: 1 }.is_too_early());

@@ -32,7 +32,7 @@ fn parts_that_the_receiver_already_has_are_skipped() {
 }
 
 #[test]
-fn a_reordered_acknowledgment_repeats_nothing_and_a_restart_repeats_everything() {
+fn a_reordered_acknowledgment_resends_nothing_and_a_restart_resends_everything() {
     let mut transfer = transfer(20);
     assert_eq!(advance(&mut transfer, &[4, 2, 5]), [vec![4, 5, 6], vec![], vec![7]]);
     assert_eq!(advance(&mut transfer, &[0, 1, 2]), [vec![0], vec![1], vec![2, 3]]);
@@ -48,7 +48,7 @@ fn a_request_beyond_the_end_of_a_smaller_snapshot_gets_its_first_part() {
 }
 
 #[test]
-fn only_a_small_rest_is_repeated_without_a_probe() {
+fn only_a_small_remainder_is_retransmitted_without_a_probe() {
     let mut transfer = transfer(4);
     advance(&mut transfer, &[2]);
     probe(&mut transfer);
@@ -57,7 +57,7 @@ fn only_a_small_rest_is_repeated_without_a_probe() {
 }
 
 #[test]
-fn the_parts_after_a_repeated_one_follow_when_it_is_acknowledged() {
+fn the_parts_after_a_retransmitted_one_follow_when_it_is_acknowledged() {
     let mut transfer = transfer(5);
     assert_eq!(advance(&mut transfer, &[3]), [[3, 4]]);
     let round = probe(&mut transfer);
@@ -72,7 +72,7 @@ fn the_parts_after_a_repeated_one_follow_when_it_is_acknowledged() {
 }
 
 #[test]
-fn an_echo_repeats_a_part_once_and_only_if_there_was_no_progress() {
+fn a_probe_response_retransmits_a_part_once_and_only_without_progress() {
     let mut transfer = transfer(9);
     let early = probe(&mut transfer);
     advance(&mut transfer, &[2]);
