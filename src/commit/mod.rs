@@ -53,7 +53,7 @@ pub struct Transaction {
 }
 
 impl fmt::Debug for Transaction {
-    /// Writes coordinator and number alone, because states are read by people.
+    /// Formats only the coordinator and the number, to keep states readable.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if f.sign_minus() {
             return f

@@ -152,14 +152,14 @@ impl Layer for ThreePhase {
                 record.participants = participants;
                 record.receive(from, body, out);
                 if let Body::PreCommit(_) = body {
-                    // The sender leads, so all before it have stopped, though the detector here may not know yet.
+                    // The sender is the leader, so its predecessors have crashed, even if not yet detected here.
                     let predecessors = record.succession().take_while(|process| *process != from).collect();
                     state.stopped = state.stopped.union(predecessors);
                 }
             }
             _ => {}
         }
-        // Only a crash concerns every transaction, and each process crashes once.
+        // Only a crash affects every transaction, and each process crashes at most once.
         if state.stopped != stopped {
             state.advance(me, .., out);
         } else if let Some(transaction) = concerned {
@@ -190,7 +190,7 @@ impl State {
 }
 
 impl Record {
-    /// Returns the processes in the order in which they lead.
+    /// Returns the processes in order of leader succession.
     fn succession(&self) -> impl Iterator<Item = Id> + use<> {
         [self.transaction.coordinator].into_iter().chain(self.participants.iter())
     }
@@ -214,7 +214,7 @@ impl Record {
         }
     }
 
-    /// Replaces a leader that has stopped.
+    /// Replaces a crashed leader.
     fn elect(&mut self, me: Id, stopped: ProcessSet, out: &mut Outputs<ThreePhase>) {
         let Some(leader) = self.succession().find(|process| !stopped.contains(*process)) else {
             return out.indicate_all(self.voter.withdraw(self.transaction));
@@ -227,7 +227,7 @@ impl Record {
         }
     }
 
-    /// Goes on, as the leader, when no answer is missing but those of processes that have stopped.
+    /// At the leader: ends the current phase once all live participants have replied.
     fn end_phase(&mut self, stopped: ProcessSet, out: &mut Outputs<ThreePhase>) {
         match self.awaited {
             Some(Awaited::Votes(missing)) if missing.is_empty() => {

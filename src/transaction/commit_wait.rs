@@ -44,7 +44,7 @@ use std::collections::BTreeMap;
 use std::marker::PhantomData;
 use std::time::Duration;
 
-/// The least difference between stamps.
+/// The smallest difference between two timestamps.
 const MOMENT: Duration = Duration::from_nanos(1);
 
 /// A commit-wait process, both shard and coordinator, with keys `K` and values `V`.
@@ -174,7 +174,7 @@ impl<K: Data, V: Data> CommitWait<K, V> {
         Ok(())
     }
 
-    /// Returns the answer, with the stamp that has to pass before it is sent.
+    /// Executes a part. Returns the response, and the timestamp that must pass before it is sent.
     fn execute(
         &self,
         state: &mut State<K, V>,
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reader_sees_the_versions_of_its_time_while_they_are_kept() {
+    fn a_read_sees_the_versions_at_its_timestamp_within_the_retention() {
         let mut cluster = shards();
         for time in [10, 20, 30] {
             submit(&mut cluster, 0, reading(time, time), Transaction::default().write(0, Some(time as u8)));
@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_goes_back_is_named_and_stamps_nothing() {
+    fn an_invalid_clock_reading_is_reported_and_aborts_transactions() {
         let (mut cluster, empty) = (shards(), Transaction::default);
         assert_eq!(
             submit(&mut cluster, 0, reading(5, 6), empty().read(0).write(1, None)),

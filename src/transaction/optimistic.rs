@@ -32,7 +32,7 @@ use stateright::actor::Id;
 /// Optimistic concurrency control, for [`Sharded`](crate::transaction::two_phase_locking::Sharded).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Optimistic {
-    /// The stamp of the last transaction that was admitted, where they are ordered by stamps.
+    /// The timestamp of the last admitted transaction, or `None` if admission is not in timestamp order.
     last: Option<(u64, Id)>,
 }
 

@@ -38,7 +38,7 @@ impl<K: Data, V: Data> Object for Tables<K, V> {
 mod tests {
     use super::*;
 
-    /// Returns the number of serial orders, and of all.
+    /// Returns the number of valid serial orders, and the number of all permutations.
     fn orders(batch: &[Transaction<char, u8>]) -> (usize, usize) {
         let (first, n) = (Tables(BTreeMap::from(['x', 'y', 'z'].map(|key| (key, 0)))), batch.len());
         let words =

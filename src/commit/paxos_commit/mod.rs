@@ -89,7 +89,7 @@ pub struct Record {
 }
 
 impl Record {
-    /// Returns the participants that may still need the transaction, as its coordinator sees it.
+    /// At the coordinator: returns the participants that have not reported applying the decision.
     fn busy(self) -> impl Iterator<Item = Id> {
         self.participants.unwrap_or_default().iter().filter(move |participant| !self.applied_by.contains(*participant))
     }
@@ -109,7 +109,7 @@ impl Log {
         self.over.get(&transaction.coordinator) >= Some(&transaction.number)
     }
 
-    /// Returns the transactions that a coordinator is known to have begun, in order.
+    /// Returns the transactions that `coordinator` is known to have started, in order.
     fn begun(&self, coordinator: Id) -> impl DoubleEndedIterator<Item = (&Transaction, &Record)> {
         let [first, last] = [0, u64::MAX].map(|number| Transaction { coordinator, number });
         self.records.range(first..=last).filter(|(_, record)| record.participants.is_some())
@@ -270,8 +270,7 @@ impl PaxosCommit {
                 .update(state, transaction, out, |record, out| out.indicate_all(record.voter.withdraw(transaction)));
         };
         if record.is_applied {
-            // A participant may have missed the request to prepare, or its word that it has applied the decision may be
-            // lost.
+            // A participant may have missed the prepare request, or its `Applied` message may have been lost.
             for participant in record.busy().filter(|_| me == transaction.coordinator) {
                 send(participant, Message::Prepare(transaction, participants), out);
                 out.set_timer(transaction, self.timeout.clone());
@@ -287,7 +286,7 @@ impl PaxosCommit {
         None
     }
 
-    /// Changes the record of a transaction, decides it if the votes allow that, and sets its timer.
+    /// Updates a transaction's record, decides the transaction if the votes allow it, and sets its timer.
     fn update<L: Host>(
         &self,
         state: &mut State,
@@ -323,14 +322,14 @@ fn send(to: Id, message: Message, out: &mut Outputs<impl Host>) {
     out.request(Either::First(Send { to, message }));
 }
 
-/// Forgets the transactions of a coordinator up to this one, and their consensus.
+/// Garbage-collects a coordinator's transactions up to `last`, and their consensus instances.
 fn forget(state: &mut State, last: Transaction, out: &mut Outputs<impl Host>) -> Changed {
     if state.log.is_over(last) {
         return None;
     }
     let first = Transaction { number: 0, ..last };
     state.log.over.insert(last.coordinator, last.number);
-    // An early vote on a number that the coordinator has left out still gets its abort.
+    // Keep unapplied records: an early vote on a number that the coordinator skipped must still get its abort.
     let applied = state.log.records.range(first..=last).filter(|(_, record)| record.is_applied);
     for transaction in Vec::from_iter(applied.map(|(transaction, _)| *transaction)) {
         state.log.records.remove(&transaction);
@@ -373,7 +372,7 @@ mod tests {
     fn a_coordinator_sends_nothing_for_an_old_number_or_a_decided_vote() {
         let (mut process, transaction) = (Process::new(process(2), 0, 2), named(2));
         assert_eq!(process.request(Request::Vote { transaction, vote: Vote::Yes }).sent, []);
-        // The request to prepare, and a ballot for its own early vote.
+        // The prepare request, and a ballot for the coordinator's own early vote.
         assert_eq!([2, 2, 1].map(|number| process.request(commit(number)).sent.len()), [2, 0, 0]);
         process.receive(
             1,
@@ -383,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn what_all_have_applied_leaves_no_trace_though_their_word_is_lost() {
+    fn applied_transactions_are_garbage_collected_despite_lost_acks() {
         let mut cluster = Cluster::new(vec![process(3); 3]);
         for transaction in (0..5).map(named) {
             cluster.request(0, commit(transaction.number));
@@ -414,7 +413,7 @@ mod tests {
     }
 
     #[test]
-    fn the_transactions_of_another_coordinator_are_kept_and_hold_up_nothing() {
+    fn garbage_collection_is_independent_for_each_coordinator() {
         let (mut cluster, transaction) =
             (Cluster::new(vec![process(2); 2]), Transaction { coordinator: Id::from(1), number: 1 });
         cluster.request(1, commit(1));
@@ -439,7 +438,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_on_a_number_that_was_left_out_is_answered() {
+    fn a_vote_on_a_skipped_transaction_number_gets_an_abort() {
         let (mut process, transaction) = (Process::new(process(2), 1, 2), named(1));
         process.request(Request::Vote { transaction, vote: Vote::Yes });
         process.receive(0, Either::First(Message::Over(named(2))));

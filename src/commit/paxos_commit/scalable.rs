@@ -44,7 +44,7 @@ pub struct State {
     process: super::State,
     /// The same as the log of `process`.
     saved: Log,
-    /// The timeouts that are put off until an earlier transaction is over.
+    /// The transactions whose timeout is deferred until an earlier transaction has finished.
     parked: BTreeSet<Transaction>,
 }
 
@@ -145,7 +145,7 @@ mod tests {
     use std::time::Duration;
 
     #[test]
-    fn only_the_oldest_transaction_is_repeated_and_the_others_follow_when_it_is_over() {
+    fn only_the_oldest_transaction_is_retransmitted_until_it_finishes() {
         let below = Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(3))).forgetting());
         let layer = PaxosCommit::new(3, Duration::ZERO..Duration::ZERO).scalable();
         let (mut cluster, participants) = (Cluster::new(vec![Stack::new(layer, below); 3]), ProcessSet::all(2));

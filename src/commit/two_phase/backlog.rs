@@ -4,7 +4,7 @@ use crate::quorum::ProcessSet;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 
-/// Pairs of a process and the number of a transaction.
+/// The unacknowledged decisions, as pairs of a process and a transaction number.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub(super) struct Backlog {
     open: BTreeSet<(Id, u64)>,
@@ -30,7 +30,7 @@ impl Backlog {
         self.parked.contains(&(process, number))
     }
 
-    /// Takes an acknowledgement. Returns the transaction that it releases from parking: the oldest, so that the oldest
+    /// Records an acknowledgement. Unparks and returns the oldest parked transaction of the process, so that its oldest
     /// open transaction is never parked.
     pub(super) fn acknowledge(&mut self, process: Id, number: u64) -> Option<u64> {
         self.open.take(&(process, number))?;

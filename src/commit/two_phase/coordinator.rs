@@ -95,7 +95,7 @@ impl TwoPhase {
         }
     }
 
-    /// Begins phase 2: saves the decision, then tells everyone, the coordinator's own application too.
+    /// Begins phase 2: saves the decision, then sends it to the participants and the coordinator's own application.
     pub(super) fn conclude(
         &self,
         id: Id,
@@ -111,7 +111,7 @@ impl TwoPhase {
         self.announce(id, state, transaction, out);
     }
 
-    /// Tells everyone a decision that is saved, and waits for their acknowledgements.
+    /// Broadcasts a saved decision, and waits for the acknowledgements.
     fn announce(&self, id: Id, state: &mut State, transaction: Transaction, out: &mut Out<Self>) {
         let mut waiting = state.log.begun[&transaction].participants;
         waiting.insert(id);
@@ -119,7 +119,7 @@ impl TwoPhase {
         self.tell(state, transaction, out);
     }
 
-    /// Tells the decision to the processes that have not acknowledged it, and arms the timer to tell it again.
+    /// Sends the decision to the processes that have not acknowledged it, and sets the retransmission timer.
     pub(super) fn tell(&self, state: &State, transaction: Transaction, out: &mut Out<Self>) {
         if let Some(Round::Telling { waiting }) = state.rounds.get(&transaction) {
             for participant in waiting.iter() {
@@ -129,7 +129,7 @@ impl TwoPhase {
         }
     }
 
-    /// Tells one participant the decision, if there is one.
+    /// Sends the decision to one participant, if the transaction is decided.
     pub(super) fn answer(&self, state: &State, participant: Id, transaction: Transaction, out: &mut Out<Self>) {
         // Without this: mutant answers_abort_while_undecided.
         if let Some(Begun { decision: Some(decision), .. }) = state.log.begun.get(&transaction) {
@@ -140,7 +140,7 @@ impl TwoPhase {
         }
     }
 
-    /// Counts an acknowledgement. Phase 2 ends when everyone has acknowledged: no participant will ask any more.
+    /// Records an acknowledgement. Phase 2 ends with the last one, since no participant can still be in doubt.
     pub(super) fn acknowledged(&self, state: &mut State, from: Id, transaction: Transaction, out: &mut Out<Self>) {
         let Some(Round::Telling { waiting }) = state.rounds.get_mut(&transaction) else {
             return;
@@ -155,7 +155,7 @@ impl TwoPhase {
         }
     }
 
-    /// Resumes after a crash: tells again what was decided, and aborts what was not.
+    /// Recovers after a crash: resends saved decisions, and aborts undecided transactions.
     pub(super) fn resume_as_coordinator(&self, id: Id, state: &mut State, out: &mut Out<Self>) {
         for begun in state.log.begun.values_mut() {
             begun.decision = Some(begun.decision.unwrap_or(Decision::Abort));

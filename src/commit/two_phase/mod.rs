@@ -197,7 +197,7 @@ impl Actor for TwoPhase {
     }
 }
 
-/// Returns the range of a timer that is not randomised: a process that is woken early repeats a message, and no more.
+/// Returns a timer range without jitter. None is needed: an early timeout only causes a retransmission.
 fn exactly(duration: Duration) -> std::ops::Range<Duration> {
     duration..duration
 }

@@ -17,7 +17,7 @@ pub enum Unvoted {
 }
 
 impl TwoPhase {
-    /// Answers the coordinator, which asks for the vote of this process.
+    /// Handles the coordinator's prepare request.
     pub(super) fn prepare(&self, id: Id, state: &mut State, transaction: Transaction, out: &mut Out<Self>) {
         // Without this: mutant late_prepare_reopens_transaction.
         if state.log.is_over(transaction) {
@@ -34,8 +34,8 @@ impl TwoPhase {
         }
     }
 
-    /// Takes the application's vote, whether it was asked for or not. On a transaction that this process coordinates,
-    /// the application votes only when it is asked.
+    /// Handles the application's vote, which may precede the prepare request. If this process is the coordinator, such
+    /// an early vote is ignored.
     pub(super) fn vote(&self, id: Id, state: &mut State, transaction: Transaction, vote: Vote, out: &mut Out<Self>) {
         let asked = state.unvoted.get(&transaction) == Some(&Unvoted::Asked);
         // Without this: mutants retracts_yes_vote, votes_after_aborting.
@@ -57,7 +57,7 @@ impl TwoPhase {
         out.set_timer(Timer::Unvoted(transaction), exactly(self.timeout));
     }
 
-    /// Votes yes, once that is durable. From then on the process is in doubt.
+    /// Saves and sends a yes vote. From then on the process is in doubt.
     fn promise(&self, state: &mut State, transaction: Transaction, out: &mut Out<Self>) {
         state.unvoted.remove(&transaction);
         state.log.joined.insert(transaction, Joined::InDoubt);
@@ -77,14 +77,14 @@ impl TwoPhase {
         out.wire(transaction.coordinator, Message::Vote { transaction, vote: Vote::No });
     }
 
-    /// Asks for the decision, in doubt, and arms the timer to ask again.
+    /// Asks the coordinator for the decision while in doubt, and sets the retry timer.
     pub(super) fn ask(&self, transaction: Transaction, out: &mut Out<Self>) {
         out.wire(transaction.coordinator, Message::Ask { transaction });
         out.set_timer(Timer::Doubt(transaction), exactly(self.interval));
     }
 
-    /// Takes the decision that the coordinator tells, perhaps again. A process that never voted learns of the
-    /// transaction too, and will not vote.
+    /// Handles the coordinator's decision, which may be a duplicate. A process that has not voted also records the
+    /// decision, and will never vote.
     pub(super) fn learn(
         &self,
         id: Id,
@@ -102,7 +102,7 @@ impl TwoPhase {
         out.wire(transaction.coordinator, Message::Acknowledge { transaction });
     }
 
-    /// Decides the transaction at this process, once that is durable.
+    /// Saves the decision, and reports it to the application.
     fn decide(&self, id: Id, state: &mut State, transaction: Transaction, decision: Decision, out: &mut Out<Self>) {
         state.unvoted.remove(&transaction);
         state.log.joined.insert(transaction, Joined::Decided(decision));
@@ -112,7 +112,7 @@ impl TwoPhase {
         out.indicate(id, Indication::Decided { transaction, decision });
     }
 
-    /// Forgets a transaction whose decision the application has applied.
+    /// Garbage-collects a transaction whose decision the application has applied.
     pub(super) fn forget(&self, state: &mut State, transaction: Transaction, out: &mut Out<Self>) {
         // Without this: mutant forgets_in_doubt_transaction.
         if let Some(Joined::Decided(_)) = state.log.joined.get(&transaction) {
@@ -122,8 +122,8 @@ impl TwoPhase {
         }
     }
 
-    /// Resumes after a crash: asks for the decisions that are missing, and tells the application those that it may not
-    /// have heard.
+    /// Recovers after a crash: asks for the decisions of in-doubt transactions, and reports unapplied decisions to the
+    /// application again.
     pub(super) fn resume_as_participant(&self, id: Id, state: &State, out: &mut Out<Self>) {
         for (transaction, joined) in &state.log.joined {
             match *joined {

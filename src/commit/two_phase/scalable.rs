@@ -212,7 +212,7 @@ impl State {
 }
 
 impl Log {
-    /// Takes over what a handler has saved of its view.
+    /// Merges the view that a handler has saved into the full log.
     fn take_over(&mut self, transaction: Transaction, mut view: super::Log) {
         self.begun.set(transaction, view.begun.remove(&transaction));
         self.joined.set(transaction, view.joined.remove(&transaction));

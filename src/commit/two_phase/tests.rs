@@ -1,4 +1,4 @@
-//! Long runs with an absent participant.
+//! Long runs with an unreachable participant.
 
 use super::scalable::{Scalable, WINDOW};
 use super::*;
@@ -21,7 +21,7 @@ fn named(number: u64) -> Transaction {
     Transaction { coordinator: Id::from(0), number }
 }
 
-/// Runs a transaction as far as it gets without the absent process.
+/// Runs a transaction as far as possible without the unreachable process.
 fn commit<A>(cluster: &mut Cluster<A>, number: u64, participants: &[usize])
 where
     A: Module<Request = Request, Timer = Timer>,
@@ -38,7 +38,7 @@ where
 }
 
 #[test]
-fn a_transaction_that_waits_for_an_absent_participant_pins_nothing_else() {
+fn an_unreachable_participant_does_not_block_garbage_collection_of_other_transactions() {
     let mut cluster = cluster();
     commit(&mut cluster, 0, &[1, ABSENT]);
     let mut sizes_after = |rounds: std::ops::Range<u64>| {
@@ -100,7 +100,7 @@ fn a_parked_decision_that_is_acknowledged_is_not_retransmitted() {
 }
 
 #[test]
-fn votes_have_the_timeout_and_retransmissions_the_interval() {
+fn vote_timers_use_the_timeout_and_retransmission_timers_the_interval() {
     let (timeout, interval, transaction) = (Duration::from_secs(10), Duration::from_secs(3), named(1));
     let mut cluster = Cluster::new(vec![TwoPhase::new(timeout, interval).scalable(); 2]);
     let mut sets = |id: usize, input, timer, duration| {

@@ -1,4 +1,4 @@
-//! The coordinator of a transaction. It takes part in the commit, and votes yes when it has what all shards have found.
+//! The coordinator of a transaction. It takes part in the commit, and votes yes once all shards have returned reads.
 
 use super::layer::{Host, send, vote};
 use super::{Control, Message, Name, State};
@@ -58,7 +58,7 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
         out: &mut Outputs<impl Host<K, V>>,
     ) {
         let Some(coordinated) = self.coordinated.get_mut(&name) else { return };
-        // A shard that has refused forgets that in a crash, and may be asked again. Its first answer counts.
+        // A shard's refusal is not durable, so after a crash it may respond again. Only its first response counts.
         if coordinated.parts.remove(&shard).is_none() {
             return;
         }
@@ -84,7 +84,7 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
 }
 
 impl<K: Data, V: Data> Coordinated<K, V> {
-    /// Sends the parts whose turn it is; votes when none is left.
+    /// Sends the parts that are due, in shard order if the policy requires it. Votes yes once all shards have replied.
     fn hand_out<C: Control>(&mut self, name: Name, control: &C, out: &mut Outputs<impl Host<K, V>>) {
         for (shard, part) in self.parts.iter().take(if control.visits_in_order() { 1 } else { usize::MAX }) {
             if self.ready.remove(*shard) {

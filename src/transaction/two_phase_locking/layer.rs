@@ -1,7 +1,7 @@
 //! A process as shard and as coordinator, on links and two-phase commit.
 //!
-//! A transaction runs within the vote of its commit: a shard that is asked to prepare fetches its part, reads, and
-//! votes. So it grants a part once, and whatever it keeps of a transaction ends with a decision.
+//! A transaction runs within the voting phase of its commit: a shard that is asked to prepare fetches its part, reads,
+//! and votes. It therefore grants a part only once, and the decision releases all its state for the transaction.
 
 use super::queue::Queue;
 use super::{Control, Coordinated, Name, Shard};

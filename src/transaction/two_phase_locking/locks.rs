@@ -6,7 +6,7 @@ use stateright::actor::Id;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-/// The position of a transaction in the queues of its keys: 0 if it holds them, or else its number of arrival.
+/// The position of a transaction in the queues of its keys: 0 if it holds them, or else its arrival number.
 pub(super) type Turn = (u64, Name);
 
 /// Returns the turn of a transaction that holds its keys.
@@ -14,7 +14,7 @@ pub(super) fn holder(name: Name) -> Turn {
     (0, name)
 }
 
-/// Returns a turn that precedes all others with this number of arrival.
+/// Returns a turn that precedes all others with this arrival number.
 fn before(arrival: u64) -> Turn {
     (arrival, Name { coordinator: Id::from(0), number: 0 })
 }
@@ -25,7 +25,7 @@ enum Mode {
     Exclusive,
 }
 
-/// Each operation takes time in the keys of one transaction, and in the logarithm of the table's size.
+/// The lock table. An operation is linear in the keys of one transaction, and logarithmic in the table's size.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Locks<K>(BTreeSet<(K, Mode, Turn)>);
 

@@ -4,14 +4,14 @@ use super::Name;
 use crate::shared_map::SharedMap;
 use crate::transaction::Transaction;
 
-/// The parts that have their keys.
+/// The parts that hold their locks.
 pub(super) type Prepared<K, V> = SharedMap<Name, Transaction<K, V>>;
 
 /// The parts that wait for their keys, in the order of arrival.
 pub(super) trait Queue<K: Ord, V> {
     /// The place of a part in that order.
     type Turn: Copy;
-    /// The parts that are to be judged again.
+    /// The parts that must be checked for conflicts again.
     type Woken;
 
     /// Returns the turn of a part that arrives now.
@@ -20,20 +20,20 @@ pub(super) trait Queue<K: Ord, V> {
     /// Returns whether a part conflicts with a prepared one, or with one that waits ahead of it.
     fn conflicts(&self, prepared: &Prepared<K, V>, turn: Self::Turn, part: &Transaction<K, V>) -> bool;
 
-    /// Lets a part wait.
+    /// Adds a part to the wait queue.
     fn wait(&mut self, turn: Self::Turn, name: Name, part: Transaction<K, V>);
 
-    /// Notes that a part is prepared.
+    /// Records that a part is prepared and holds its locks.
     fn hold(&mut self, name: Name, part: &Transaction<K, V>);
 
-    /// Forgets a transaction that is decided, given its part if that was prepared.
+    /// Removes a decided transaction. `held` is its part, if that was prepared.
     fn release(&mut self, name: Name, held: Option<&Transaction<K, V>>) -> Self::Woken;
 
-    /// Takes the next part that is to be judged again.
+    /// Removes and returns the next part to check again.
     fn next(&mut self, woken: &mut Self::Woken) -> Option<(Self::Turn, Name, Transaction<K, V>)>;
 }
 
-/// After each decision all parts leave the list, and those that must still wait return in their order.
+/// Each decision drains the list. Parts that must still wait are added back in the same order.
 impl<K: Ord + Clone, V: PartialEq> Queue<K, V> for Vec<(Name, Transaction<K, V>)> {
     type Turn = ();
     type Woken = std::vec::IntoIter<(Name, Transaction<K, V>)>;

@@ -86,11 +86,11 @@ impl<K: Data, V: Data, C: Control> Layer for Scalable<K, V, C> {
 struct Table<K: Ord, V> {
     /// The keys of the prepared and the waiting parts.
     locks: Locks<K>,
-    /// The waiting parts, each with its number of arrival.
+    /// The waiting parts, each with its arrival number.
     waiting: BTreeMap<Name, (u64, Transaction<K, V>)>,
-    /// The largest number of arrival since no part was waiting.
+    /// The largest arrival number since the queue was last empty.
     arrivals: u64,
-    /// The parts that the control has made wait without a conflict.
+    /// The parts that the concurrency control has deferred although they have no conflict.
     deferred: BTreeSet<Turn>,
 }
 

@@ -1,4 +1,4 @@
-//! A shard: it grants keys, reads, and writes when the transaction is committed.
+//! A shard: it grants locks, serves reads, and applies the writes of committed transactions.
 
 use super::layer::{Host, send, vote};
 use super::queue::Queue;

@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn the_status_is_true_wherever_the_coordinator_crashes() {
+    fn the_status_is_correct_whenever_the_coordinator_crashes() {
         let statuses = (0..8).map(|delivered| {
             let mut cluster = shards(10);
             cluster.request(0, write(1, 1));

@@ -23,7 +23,7 @@ fn shards() -> Shards {
 
 /// Each transaction reads or writes one key of every shard, so those three always have the same value.
 #[test]
-fn random_runs_never_show_a_part_of_a_transaction_and_leave_no_lock() {
+fn random_runs_expose_no_partial_transaction_and_leak_no_lock() {
     let (mut cluster, mut random) = (shards(), Random::new(1));
     let mut disk = cluster.processes[0].state.layer.shard.clone();
     for number in 0..20_000 {
@@ -63,7 +63,7 @@ fn random_runs_never_show_a_part_of_a_transaction_and_leave_no_lock() {
 }
 
 #[test]
-fn a_shard_takes_seven_messages_and_an_abort_names_its_reason() {
+fn each_shard_costs_seven_messages_and_an_abort_reports_its_reason() {
     let (mut cluster, empty) = (shards(), Transaction::default);
     let mut submit = |transaction| {
         cluster.request(0, Submit { number: 1, transaction });
@@ -80,7 +80,7 @@ fn a_refusal_from_before_a_crash_does_not_undo_a_grant() {
     let mut cluster = shards();
     cluster.request(0, Submit { number: 1, transaction: Transaction::default().read(2) });
     (0..3).for_each(|_| cluster.deliver(0));
-    // What the shard has found overtakes its vote.
+    // The shard's read result overtakes its vote.
     cluster.deliver(1);
     let late = Message::Found(Name { coordinator: 0.into(), number: 1 }, Err(Abort::Unexpected));
     cluster.in_flight.push_front((1, 0, Either::First(late)));
@@ -139,7 +139,7 @@ fn a_lock_table_grants_the_same_locks_in_the_same_order() {
     compare_with_a_lock_table(Locking::AtOnce);
 }
 
-/// A concurrency control that makes the given number of requests for keys wait.
+/// A concurrency control that defers the given number of lock requests.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Hesitant(u8);
 
@@ -158,7 +158,7 @@ impl Control for Hesitant {
 }
 
 #[test]
-fn a_part_that_waits_without_a_conflict_is_judged_again_after_a_decision() {
+fn a_part_that_waits_without_a_conflict_is_rechecked_after_a_decision() {
     // The first transaction waits. The second one commits, or else waits too until the first one times out.
     for (waits, expected) in [(1, [(2, true), (1, true)]), (2, [(1, false), (2, true)])] {
         let layer = Sharded::<u64, u64, _>::new(Placement::new(1, |_| 0.into()), Hesitant(waits)).scalable();

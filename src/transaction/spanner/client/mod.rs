@@ -50,7 +50,7 @@ pub struct State<K: Ord, V> {
     /// A lower bound on the true time.
     earliest: Duration,
     open: BTreeMap<u64, Transaction<K, V>>,
-    /// For each pending operation, the time for which it has waited.
+    /// The time that each pending operation has waited.
     pending: BTreeMap<u64, Duration>,
     /// The timestamps and numbers of the transactions in commit wait.
     waits: BTreeSet<(Duration, u64)>,
@@ -199,7 +199,7 @@ impl<K: Data, V: Data, W: Data> Step<'_, K, V, W> {
         self.respond(number, Indication::Failed(number, error));
     }
 
-    /// Forgets a transaction, and asks its shards to release its locks. If that message is lost, the locks expire.
+    /// Removes a transaction, and asks its shards to release its locks. If that message is lost, the locks expire.
     fn close(&mut self, number: u64) {
         match self.state.open.remove(&number) {
             Some(Transaction::ReadWrite(ReadWrite { name, shards, .. })) => {

@@ -142,7 +142,7 @@ impl<K: Data, V: Data, W: Data> Step<'_, K, V, W> {
             }
             (Some(Phase::Committing), Err(error)) => self.fail(number, error),
             (Some(phase), Err(error)) => {
-                // A shard that has forgotten the transaction does not know that no commit was requested.
+                // A shard that has discarded the transaction cannot know that no commit was requested.
                 let error = if error == Error::Unknown { Error::Expired } else { error };
                 if *phase == Phase::Idle {
                     self.close(number);

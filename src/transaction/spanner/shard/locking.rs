@@ -55,7 +55,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
 
     /// Grants all of the awaited locks or none, and returns `true` if it did.
     fn acquire(&mut self, name: Name, keys: &[K], mode: Mode) -> bool {
-        // The younger holders are wounded only then, so that waiting costs no work in the length of a queue.
+        // Wound younger holders only after this check, so that waiting takes no time linear in the queue length.
         let state = &*self.state;
         if keys.iter().any(|key| state.held.has_older(key, mode, name) || state.awaited.has_older(key, mode, name)) {
             return false;

@@ -238,7 +238,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         }
     }
 
-    /// Returns `true` if the transaction is active, as a new one now becomes. Otherwise sends its outcome to `from`.
+    /// Returns `true` if the transaction is active, activating it if it is new. Otherwise sends its outcome to `from`.
     fn admit(&mut self, from: Address, name: Name) -> bool {
         if self.state.active.contains_key(&name) {
             return true;

@@ -5,9 +5,9 @@ use super::Step;
 use crate::event::Data;
 use crate::time::clock::Reading;
 
-/// The number of transactions that expire, and of versions and outcomes that are discarded, in one tick at most.
+/// The maximum number of transactions expired, and of versions and outcomes discarded, per tick.
 const BATCH: usize = 16_384;
-/// The number of messages that are retransmitted to each shard in one tick at most.
+/// The maximum number of messages retransmitted to each shard per tick.
 const RETRANSMISSIONS: usize = 64;
 
 impl<K: Data, V: Data> Step<'_, K, V> {

@@ -1,4 +1,4 @@
-//! The check of histories, on known anomalies and against a search of all orders.
+//! Tests of the history checker, on known anomalies and against an exhaustive search of serial orders.
 
 use super::super::history::{Record, Violation, check};
 use super::ms;

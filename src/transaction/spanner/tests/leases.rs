@@ -7,7 +7,7 @@ use super::*;
 use crate::by_hand::Process;
 use crate::step::{Change, Input as Step};
 
-/// Applies its inputs at a random choice, which says whether their outputs are reported. A timeout deposes it.
+/// A log that applies its inputs on a random choice, whose value decides if outputs are reported. A timeout deposes it.
 struct Lagging(Shard<u32, String>);
 
 impl Actor for Lagging {

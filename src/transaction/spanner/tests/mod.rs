@@ -1,4 +1,4 @@
-//! Single runs on shards of one process each, and the simulation of the whole.
+//! Scripted runs on unreplicated shards, and a simulation of the whole database.
 
 mod examples;
 mod histories;

@@ -1,4 +1,4 @@
-//! A client or a server alone, and the server's storage.
+//! Tests of a client or a server in isolation, and of the server's storage.
 
 use super::super::server::{Leading, Storage};
 use super::super::{Message, Name, WRITE_LIMIT};
@@ -32,7 +32,7 @@ fn receivers(effects: Effects<Alone>) -> Vec<usize> {
 }
 
 #[test]
-fn a_client_asks_the_leader_that_it_knows_until_a_timeout() {
+fn a_client_caches_the_leader_until_a_timeout() {
     let mut client = client();
     assert_eq!(receivers(client.request(read_only(1, "k"))), [0, 1, 2]);
     assert!(!client.state.is_idle());
@@ -79,7 +79,7 @@ fn the_limit_on_keys_and_writes_is_inclusive() {
 }
 
 #[test]
-fn only_the_first_commit_wait_demands_a_reading() {
+fn only_the_earliest_commit_wait_requests_a_clock_reading() {
     let mut database = Database::new();
     for (number, demands) in [(20, 1), (30, 0), (10, 1)] {
         database.begin(number, reading(0, number), &[]);
@@ -117,7 +117,7 @@ fn replicated() -> Cluster<Role<Replica, Client<u32, String, <Group<Shard<u32, S
 }
 
 #[test]
-fn a_server_sends_to_the_leader_that_it_knows_until_its_next_reading() {
+fn a_server_caches_other_leaders_until_its_next_clock_reading() {
     let mut cluster = replicated();
     for (number, votes) in [(1, 3), (3, 1), (5, 3)] {
         let begin = Request::Begin { number, now: reading(0, 1), first_begun: None };

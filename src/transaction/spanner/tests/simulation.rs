@@ -55,9 +55,9 @@ struct World {
     numbers: u64,
     processes: Vec<Process<Node>>,
     timers: BTreeMap<(usize, <Node as Actor>::Timer), Duration>,
-    /// For each process, the time until which it is cut off.
+    /// The time until which each process is partitioned.
     isolated: [Duration; PROCESSES],
-    /// The transactions yet to start. The faults end with them.
+    /// The number of transactions yet to start. Fault injection stops when it reaches zero.
     left: usize,
     jobs: BTreeMap<(usize, u64), Job>,
     /// The transactions of clients that have crashed.
@@ -70,7 +70,7 @@ impl World {
     fn new(seed: u64, transactions: usize) -> Self {
         let config = Config::new(3, 3, |account: &usize| account % 3).unwrap();
         let config = config.expiry(20 * TICK, 50 * TICK).unwrap().timeouts(2 * TICK, None).unwrap();
-        // Frequent snapshots make replicas that were cut off skip outputs.
+        // Frequent snapshots make replicas skip outputs after a partition.
         let log = |shard, replica: usize| {
             Group::raft(shard, &Layout::new().group(3), replica.into())
                 .configure(|raft| raft.check_quorum().snapshots(2_000, 200))
