@@ -28,7 +28,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 
-/// When an oracle errs, and how long, where time is simulated.
+/// The delay before a false suspicion, and its duration, when time is simulated.
 const SOON: Range<Duration> = Duration::from_millis(1)..Duration::from_millis(50);
 
 /// A crash notification: the given process has crashed.

@@ -35,7 +35,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
 
-/// The times that a process waits, in delays.
+/// The timeouts, in units of the maximum message delay.
 mod delays {
     /// The interval between the leader's heartbeats.
     pub const LEADING: u32 = 2;
@@ -170,7 +170,7 @@ impl Actor for Bully {
 }
 
 impl Bully {
-    /// Asks all higher processes whether they are up. If there are none, the process leads.
+    /// Challenges all processes with higher IDs, or becomes leader if there are none.
     fn begin_election(&self, me: Id, state: &mut State, out: &mut Out<Self>) {
         let mut higher = processes(self.processes).filter(|process| *process > me).peekable();
         if higher.peek().is_none() {
@@ -180,14 +180,14 @@ impl Bully {
         self.take(Role::Asking, delays::ASKING, state, out);
     }
 
-    /// Tells all others that the process leads.
+    /// Becomes leader, and announces it to all other processes.
     fn lead(&self, me: Id, state: &mut State, out: &mut Out<Self>) {
         out.wire_all(others(self.processes, me), &Message::Leader);
         self.take(Role::Leading, delays::LEADING, state, out);
         self.follow(me, me, state, out);
     }
 
-    /// Tells the application who leads, if that is news.
+    /// Notifies the application if the leader has changed.
     fn follow(&self, me: Id, leader: Id, state: &mut State, out: &mut Out<Self>) {
         if state.leader != Some(leader) {
             state.leader = Some(leader);
@@ -195,7 +195,7 @@ impl Bully {
         }
     }
 
-    /// Takes a role for so many delays.
+    /// Enters `role`, and sets its timeout to `delays` message delays.
     fn take(&self, role: Role, delays: u32, state: &mut State, out: &mut Out<Self>) {
         state.role = role;
         let time = self.delay * delays;

@@ -108,7 +108,7 @@ impl Layer for Monarch {
 }
 
 impl Monarch {
-    /// Names the highest process that is not suspected, unless it leads already.
+    /// Elects the unsuspected process with the highest ID, unless it is already the leader.
     fn elect(&self, state: &mut State, out: &mut Outputs<Self>) {
         let highest = processes(self.processes).rfind(|process| !state.suspected.contains(*process));
         if let Some(highest) = highest

@@ -128,7 +128,7 @@ impl Layer for Ring {
                     self.begin_election(me, state, out);
                 }
             }
-            // A perfect detector takes nothing back.
+            // A perfect detector never withdraws a suspicion.
             Either::First(Indication::Restore(_)) => {}
             Either::Second(Deliver { message: Message::Election(up), .. }) if up.contains(me) => {
                 if let Some(leader) = up.difference(state.stopped).iter().last() {
@@ -153,7 +153,7 @@ impl Layer for Ring {
 }
 
 impl Ring {
-    /// Returns the next process that has not stopped: the process itself, if all others have.
+    /// Returns the next live process on the ring, or `me` if all others have crashed.
     fn next(&self, me: Id, state: &State) -> Id {
         let up = |process: &Id| !state.stopped.contains(*process);
         let after = processes(self.processes).filter(up).find(|process| *process > me);
@@ -168,8 +168,8 @@ impl Ring {
         self.pass_on(me, state, Message::Election(only(me)), out);
     }
 
-    /// Follows a leader, and tells the next process. Leaders stop and never come back, so a higher one than before is
-    /// old news.
+    /// Adopts `leader`, and forwards the announcement. Crashed leaders never recover, so a leader with a higher ID than
+    /// the current one is stale.
     fn elect(&self, me: Id, state: &mut State, leader: Id, told: ProcessSet, out: &mut Outputs<Self>) {
         // Without this: mutant stale_announcement_accepted.
         if state.leader.is_none_or(|before| leader < before) {

@@ -126,8 +126,8 @@ impl<V: Data + Default> Actor for OralMessages<V> {
 }
 
 impl<V: Data + Default> OralMessages<V> {
-    /// Returns what general `id` takes the last one of a path to have said: the majority of what it has heard itself,
-    /// and of what it takes each of the others to have heard.
+    /// Returns the order that general `id` attributes to the last general on `path`: the majority of the order that it
+    /// received directly and, recursively, those that it attributes to each of the other generals.
     fn believed(&self, id: Id, heard: &BTreeMap<Vec<Id>, V>, path: &[Id]) -> V {
         let mut orders = vec![heard.get(path).cloned().unwrap_or_default()];
         if path.len() <= self.traitors {
@@ -146,8 +146,8 @@ mod tests {
     use crate::random::Random;
     use crate::step::{Input, react};
 
-    /// Seven generals, of which the commander orders a 1; `forge` may alter each order that a general sends. Returns
-    /// what they obey, and the number of messages.
+    /// Runs seven generals, whose commander orders 1. `forge` may alter each order that a general sends. Returns the
+    /// obeyed orders and the number of messages.
     fn seven(mut forge: impl FnMut(usize, u8) -> u8) -> (Vec<u8>, usize) {
         let general = OralMessages::new(7, 2, Duration::from_secs(1)).unwrap();
         let (mut states, mut obeyed, mut messages) = (vec![Some(State::default()); 7], vec![u8::MAX; 7], 0);
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn seven_generals_agree_though_two_lie_at_random() {
+    fn seven_generals_agree_despite_two_traitors_sending_random_orders() {
         assert_eq!(seven(|_, order| order), (vec![1; 7], 156));
         for seed in 0..300 {
             let mut random = Random::new(seed);

@@ -151,7 +151,7 @@ impl Actor for Central {
 }
 
 impl State {
-    /// Lets in who is first in the queue, if somebody is.
+    /// Grants the lock to the process at the head of the queue, if there is one.
     fn admit_first(&mut self, out: &mut Out<Central>) {
         if let Some(first) = self.queue.front() {
             out.wire(*first, Message::Admit { number: self.entries });

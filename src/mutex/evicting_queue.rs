@@ -136,7 +136,7 @@ impl State {
         }
     }
 
-    /// Takes an entry out of the queue. An application that has not ended it hears that it is outside.
+    /// Removes a request from the queue, and notifies the local application if it was evicted.
     fn end(&mut self, me: Id, number: u64, out: &mut Outputs<EvictingQueue>) {
         let is_mine = self.line.queue.contains(&(me, number));
         self.line.queue.retain(|(_, other)| *other != number);

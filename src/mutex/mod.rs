@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_makes_no_sense_is_counted_and_changes_nothing() {
+    fn invalid_requests_are_counted_and_ignored() {
         let mut visitor = LockClient::default();
         let mut takes = |request, place, ignored| {
             let taken = visitor.takes(request);

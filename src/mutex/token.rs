@@ -76,7 +76,7 @@ impl Token {
         Token { pause, ..self }
     }
 
-    /// The process after this one.
+    /// Returns the successor of `id` on the ring.
     fn after(&self, id: Id) -> Id {
         let place = self.ring.iter().position(|process| *process == id).expect("a process outside the ring is refused");
         self.ring[(place + 1) % self.ring.len()]
@@ -155,7 +155,7 @@ impl Actor for Token {
 }
 
 impl Token {
-    /// Has the token: lets in the application if it waits, or else lets the token rest.
+    /// Handles the token: grants the lock if the application is waiting, or else holds the token for a pause.
     fn receive(&self, id: Id, state: &mut State, entries: u64, out: &mut Out<Self>) {
         if state.visitor.place == Place::Waiting {
             state.visitor.enters();
@@ -181,7 +181,7 @@ mod tests {
 
     #[test]
     #[should_panic = "a ring of 3 processes must contain each ID from 0 to 2 exactly once; missing: Some(1)"]
-    fn a_ring_that_is_none_is_refused() {
+    fn a_ring_with_a_duplicate_id_is_refused() {
         Token::in_ring([0, 2, 2].map(Id::from));
     }
 

@@ -182,7 +182,7 @@ impl<A: Module> Layer for ChandyLamport<A> {
 }
 
 impl<A: Module> ChandyLamport<A> {
-    /// Records the state of the actor, and sends a marker behind all that it has sent.
+    /// Records the actor's state, and sends a marker on every outgoing channel.
     fn record(&self, me: Id, state: &mut State<A::State, A::Wire>, snapshot: Snapshot, out: &mut Outputs<Self>) {
         let open = others(self.processes, me).collect();
         let recording = Recording { state: state.actor.clone(), open, under_way: Vec::new() };
@@ -204,7 +204,7 @@ impl<A: Module> ChandyLamport<A> {
 }
 
 impl<S: Data, W: Data> State<S, W> {
-    /// Tells the application of a snapshot if all markers have come.
+    /// Reports the snapshot to the application once all markers have arrived.
     fn end<A: Module<State = S, Wire = W>>(&mut self, snapshot: Snapshot, out: &mut Outputs<ChandyLamport<A>>) {
         // Without this: mutant completes_without_markers.
         if self.recordings.get(&snapshot).is_some_and(|recording| recording.open.is_empty())

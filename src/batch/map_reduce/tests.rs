@@ -1,4 +1,4 @@
-//! What the systems do not check: refusals, progress, timers, requests out of turn, and saves.
+//! Tests of what the model-checked systems do not cover: refusals, progress, timers, unexpected requests and saves.
 
 use super::coordinator::{Indication, Refusal, Request, TASKS_MAX, Timer};
 use super::worker::Finish;
@@ -73,7 +73,7 @@ fn only_an_ended_job_is_acknowledged_and_only_once() {
 }
 
 #[test]
-fn progress_falls_when_output_is_lost() {
+fn progress_decreases_when_map_output_is_lost() {
     let mut coordinator = coordinator();
     coordinator.request(job(2, 1));
     let done = coordinator.receive(1, idle(1, task(Phase::Map, 0), Outcome::Done(7)));
@@ -124,7 +124,7 @@ fn a_failed_task_moves_to_another_worker_and_the_failure_survives_a_restart() {
 }
 
 #[test]
-fn a_restarted_coordinator_continues_after_the_attempts_of_its_workers() {
+fn a_restarted_coordinator_resumes_attempt_numbers_from_worker_heartbeats() {
     let mut coordinator = coordinator();
     coordinator.request(job(2, 1));
     coordinator.restart();
