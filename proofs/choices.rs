@@ -10,7 +10,7 @@ use synod::quorum::ProcessSet;
 #[cfg(not(kani))]
 use kani::stand_in::{any_such as choose_such, bounded, subset};
 
-/// Any number of the range.
+/// Returns an arbitrary number in `range`.
 pub fn any_within(name: &'static str, range: RangeInclusive<usize>) -> usize {
     bounded(name, *range.start() as u64..=*range.end() as u64) as usize
 }
@@ -20,9 +20,9 @@ pub fn any_set(name: &'static str, processes: usize) -> ProcessSet {
     ProcessSet::from_bits(subset(name, processes as u32))
 }
 
-/// Anything that `choose` chooses and of which `holds` holds.
+/// Returns an arbitrary result of `choose` that satisfies `holds`.
 ///
-/// The same as to assume it afterwards, but far cheaper for the stand-in, which passes over the rest in place.
+/// Equivalent to a later `assume`, but far cheaper for the Kani substitute, which skips other values within the run.
 pub fn any_such<T>(choose: impl Fn() -> T, holds: impl Fn(&T) -> bool) -> T {
     choose_such(choose, holds)
 }

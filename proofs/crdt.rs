@@ -14,7 +14,7 @@ fn merged<T: Mergeable>(one: &Versioned<T>, other: &Versioned<T>) -> Versioned<T
     both
 }
 
-/// Three copies, after three edits, before each of which its author has merged any copy.
+/// Checks three replicas after three edits. Before each edit, its author merges an arbitrary replica.
 fn merge_is_a_join<T: Mergeable>(
     first: T,
     edit: fn(char) -> T::Edit,
@@ -120,7 +120,7 @@ fn two_operations_agree_in_both_orders() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn each_law_refuses_something() {
+fn each_law_rejects_a_mutant() {
     use kani::stand_in::assert_refuted;
     assert_refuted("states and updates give different values", || {
         merge_is_a_join(LastWriter::default(), any_put, |one, other| one.max(other).clone())

@@ -9,12 +9,12 @@ use synod::in_order::InOrder;
 #[cfg(all(test, not(kani)))]
 mod mutants;
 
-/// How many values were numbered.
+/// The number of distinct sequence numbers.
 const VALUES: usize = 4;
-/// How often one of them arrives.
+/// The number of arrivals, including duplicates.
 const ARRIVALS: usize = 6;
 
-/// A value arrives, or numbers need not be waited for: changes what is kept, and tells of each number that is taken.
+/// An operation on the buffer (an arrival or a skip), which calls back with each sequence number that it yields.
 type Change<S> = fn(&mut S, u64, &mut dyn FnMut(u64));
 
 fn insert(values: &mut InOrder<u64>, number: u64, taken: &mut dyn FnMut(u64)) {
@@ -34,8 +34,7 @@ fn take_all(values: &mut InOrder<u64>, taken: &mut dyn FnMut(u64)) {
     }
 }
 
-/// Whatever arrives, in whatever order and however often: what was taken is what has come before the first gap, each
-/// value once and in order.
+/// For any arrival order and any duplicates, the buffer yields the values before the first gap, once each and in order.
 fn each_is_taken_once_and_none_is_left_out<S: Default>(insert: Change<S>) {
     let (mut kept, mut taken) = (S::default(), 0);
     let mut has_come = [false; VALUES];
@@ -52,7 +51,7 @@ fn each_is_taken_once_and_none_is_left_out<S: Default>(insert: Change<S>) {
     }
 }
 
-/// Numbers below a bound are not waited for: after it, what has come from there on is taken, and nothing below it.
+/// After skipping to a bound, the buffer yields the consecutive values from the bound on, and none below it.
 fn what_is_passed_over_is_not_waited_for<S: Default>(insert: Change<S>, skip_to: Change<S>) {
     let mut kept = S::default();
     let mut has_come = [false; VALUES];

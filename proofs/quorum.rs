@@ -12,11 +12,11 @@ use crate::choices::{any_set, any_such, any_within};
 #[cfg(all(test, not(kani)))]
 mod mutants;
 
-/// The most processes of which all sets are enumerated.
+/// The maximum number of processes whose subsets are enumerated.
 const PROCESSES: usize = 7;
 
-/// The most processes of which all sets are enumerated where seven would be too few to show much: a square grid of
-/// three, and two liars among masking quorums.
+/// A higher limit for cases that seven processes cannot cover: a 3 × 3 grid, and masking quorums with two Byzantine
+/// processes.
 const MANY_PROCESSES: usize = 9;
 
 fn any_size() -> usize {
@@ -33,9 +33,9 @@ fn any_few_of(name: &'static str, processes: usize, most: usize) -> ProcessSet {
     any_such(|| any_set(name, processes), |set| set.len() <= most)
 }
 
-// ---- The laws of every quorum system. Sets are drawn from one process more than the system has: a stranger. ----
+// ---- The laws of every quorum system. Sets may also include one non-member, the "stranger". ----
 
-/// Who answers a read and who answers a write have a process of the system in common.
+/// Every read quorum and every write quorum share a member of the system.
 fn reads_meet_writes(system: &impl Quorums) {
     let universe = system.processes() + 1;
     let read = any_such(|| any_set("read", universe), |answered| system.is_read_quorum(*answered));
@@ -44,7 +44,7 @@ fn reads_meet_writes(system: &impl Quorums) {
     assert!(!read.intersection(written).intersection(members).is_empty(), "a read may miss a write");
 }
 
-/// Another answer never spoils a quorum.
+/// Monotonicity: a superset of a quorum is a quorum.
 fn answers_only_help(system: &impl Quorums) {
     let universe = system.processes() + 1;
     let fewer = any_set("fewer", universe);
@@ -62,7 +62,7 @@ fn strangers_do_not_count(system: &impl Quorums) {
     assert_eq!(system.is_write_quorum(answered), system.is_write_quorum(members), "a stranger voted");
 }
 
-/// When everybody answers, that is enough.
+/// The set of all members is a read quorum and a write quorum.
 fn all_together_are_a_quorum(system: &impl Quorums) {
     let members = ProcessSet::all(system.processes());
     assert!(system.is_read_quorum(members), "all together cannot read");
@@ -134,7 +134,7 @@ fn any_shape() -> (usize, usize) {
     (rows, any_within("columns (at most 9 places)", 1..=MANY_PROCESSES / rows))
 }
 
-/// What was built, where it was not refused.
+/// Unwraps a constructor's result, and prunes the run if it is an error.
 fn accepted<T, E>(built: Result<T, E>) -> T {
     kani::assume(built.is_ok());
     match built {
@@ -153,7 +153,7 @@ fn two_majorities_meet(majority: fn(usize) -> usize) {
     assert!(!one.intersection(other).is_empty(), "two majorities do not meet");
 }
 
-/// When fewer than half are silent, those who answer are a majority.
+/// If fewer than half of the processes do not respond, the others form a majority.
 fn a_minority_may_be_silent(majority: fn(usize) -> usize) {
     let processes = any_size();
     let silent = any_such(|| any_set("silent", processes), |silent| silent.len() < processes - silent.len());
@@ -161,7 +161,7 @@ fn a_minority_may_be_silent(majority: fn(usize) -> usize) {
     assert!(rest.len() >= majority(processes), "a minority keeps the others from a majority");
 }
 
-/// Whoever is outside a majority is outnumbered by it, and with one member fewer it would outnumber nobody.
+/// A majority outnumbers the remaining processes, and is the smallest set that does.
 fn a_majority_just_outnumbers_the_rest(majority: fn(usize) -> usize) {
     let processes = any_within("processes", 1..=ProcessSet::LIMIT);
     let members = majority(processes);
@@ -190,7 +190,7 @@ fn a_majority_is_least_for_every_number_of_processes() {
 
 // ---- Thresholds ----
 
-/// Thresholds said to meet: no matter who answers, somebody answers both the read and the write.
+/// If `meet` accepts the thresholds, every read quorum intersects every write quorum.
 fn sets_that_reach_the_thresholds_meet(meet: fn(usize, usize, usize) -> bool) {
     let (processes, read, write) = any_thresholds();
     kani::assume(meet(processes, read, write));
@@ -199,7 +199,7 @@ fn sets_that_reach_the_thresholds_meet(meet: fn(usize, usize, usize) -> bool) {
     assert!(!read.intersection(written).is_empty(), "a read may miss a write");
 }
 
-/// Thresholds said not to meet: the first processes may answer the read and the last ones the write.
+/// If `meet` rejects the thresholds, the first `read` and the last `write` processes are disjoint.
 fn thresholds_are_refused_for_a_reason(meet: fn(usize, usize, usize) -> bool) {
     let (processes, read, write) = any_thresholds();
     kani::assume(!meet(processes, read, write));
@@ -208,7 +208,7 @@ fn thresholds_are_refused_for_a_reason(meet: fn(usize, usize, usize) -> bool) {
     assert!(first.intersection(last).is_empty(), "thresholds were refused that always meet");
 }
 
-/// Any system, with thresholds that it can reach.
+/// Returns any number of processes, and read and write thresholds that do not exceed it.
 fn any_thresholds() -> (usize, usize, usize) {
     let processes = any_size();
     (processes, any_within("read threshold", 0..=processes), any_within("write threshold", 0..=processes))
@@ -235,8 +235,8 @@ fn any_two(first: &'static str, second: &'static str) -> [ProcessSet; 2] {
     [any_set(first, CONFIGURED), any_set(second, CONFIGURED)]
 }
 
-/// Where no pair of quorums is found disjoint, each two of different kinds meet. Where one is found, it is listed and
-/// does not meet.
+/// If no disjoint pair is reported, every read quorum intersects every write quorum. A reported pair comes from the
+/// lists, and is disjoint.
 fn a_disjoint_pair_is_found_where_there_is_one(
     disjoint_pair: fn(&[ProcessSet], &[ProcessSet]) -> Option<(ProcessSet, ProcessSet)>,
 ) {
@@ -278,21 +278,21 @@ fn a_configuration_holds_what_has_answered_entirely() {
 
 // ---- Byzantine quorums ----
 
-/// A system in which some processes lie, small enough to look at all sets: how many processes there are, how many lie,
-/// and which.
+/// Returns a system that is small enough to enumerate its subsets: the number of processes, the fault bound, and the
+/// set of Byzantine processes.
 fn any_liars(most_processes: usize, tolerates: fn(usize, usize) -> bool) -> (usize, usize, ProcessSet) {
     let (processes, faulty) = any_faulty(most_processes);
     kani::assume(tolerates(processes, faulty));
     (processes, faulty, any_few_of("liars", processes, faulty))
 }
 
-/// Any number of processes and any number of them.
+/// Returns any number of processes, and any fault bound up to that number.
 fn any_faulty(most_processes: usize) -> (usize, usize) {
     let processes = any_within("processes", 1..=most_processes);
     (processes, any_within("faulty", 0..=processes))
 }
 
-/// Whoever lies, two quorums have a process in common that does not.
+/// Any two quorums share a correct process, whichever processes are Byzantine.
 fn two_quorums_share_a_correct_process(quorum: fn(usize, usize) -> usize) {
     let (processes, faulty, liars) = any_liars(PROCESSES, tolerates_lies);
     let one = any_set_of("one", processes, quorum(processes, faulty));
@@ -300,7 +300,7 @@ fn two_quorums_share_a_correct_process(quorum: fn(usize, usize) -> usize) {
     assert!(!one.intersection(other).is_subset(liars), "two quorums share only Byzantine processes");
 }
 
-/// Whoever lies, more processes that two quorums have in common are correct than could ever lie.
+/// Any two quorums share more than `faulty` correct processes, whichever processes are Byzantine.
 fn two_quorums_outvote_the_liars(quorum: fn(usize, usize) -> usize) {
     let (processes, faulty, liars) = any_liars(MANY_PROCESSES, tolerates_unsigned_lies);
     let one = any_set_of("one", processes, quorum(processes, faulty));
@@ -308,15 +308,15 @@ fn two_quorums_outvote_the_liars(quorum: fn(usize, usize) -> usize) {
     assert!(one.intersection(other).difference(liars).len() > faulty, "Byzantine processes can win a vote");
 }
 
-/// When all liars are silent, those who answer are still a quorum.
+/// The correct processes form a quorum, even if no Byzantine process responds.
 fn the_correct_are_a_quorum(quorum: fn(usize, usize) -> usize, tolerates: fn(usize, usize) -> bool) {
     let (processes, faulty, liars) = any_liars(MANY_PROCESSES, tolerates);
     let correct = ProcessSet::all(processes).difference(liars);
     assert!(correct.len() >= quorum(processes, faulty), "the correct processes are not a quorum");
 }
 
-/// Two quorums counted together exceed the whole by what they share at least: so many processes as `least` says of the
-/// faulty ones, but not so many if each quorum had a member fewer.
+/// Two quorums share at least `least(faulty)` processes, since their sizes together exceed the total by that number.
+/// Quorums with one member fewer would not.
 fn quorums_overlap_by_just(least: fn(usize) -> usize, quorum: fn(usize, usize) -> usize) {
     let processes = any_within("processes", 1..=ProcessSet::LIMIT);
     let faulty = any_within("faulty", 0..=ProcessSet::LIMIT);
@@ -326,8 +326,8 @@ fn quorums_overlap_by_just(least: fn(usize) -> usize, quorum: fn(usize, usize) -
     assert!(fewer + fewer < processes + least(faulty), "smaller quorums would share enough");
 }
 
-/// Lies are tolerated exactly if two sets of answers are sure to share as many processes as `least` says, though nobody
-/// waits for more answers than the correct give. Those of the first and of the last processes share least.
+/// A fault bound is tolerated if and only if any two sets of `processes - faulty` responses, the most that a client can
+/// wait for, share `least(faulty)` processes. The first and the last processes have the smallest overlap.
 fn tolerance_is_exact(least: fn(usize) -> usize, tolerates: fn(usize, usize) -> bool) {
     let (processes, faulty) = any_faulty(ProcessSet::LIMIT);
     let first = ProcessSet::all(processes - faulty);
@@ -337,12 +337,12 @@ fn tolerance_is_exact(least: fn(usize) -> usize, tolerates: fn(usize, usize) -> 
     assert!(!enough || tolerates(processes, faulty), "the fault bound is too low");
 }
 
-/// How many processes two quorums share if one of them is to be correct.
+/// Returns the overlap that guarantees one correct process.
 fn one_correct(faulty: usize) -> usize {
     faulty + 1
 }
 
-/// How many processes two quorums share if the correct among them are to outnumber all liars.
+/// Returns the overlap in which the correct processes outnumber all Byzantine ones.
 fn more_correct_than_faulty(faulty: usize) -> usize {
     faulty + faulty + 1
 }
@@ -397,7 +397,7 @@ fn fewer_than_a_quarter_may_lie_unsigned() {
 
 // ---- Grids ----
 
-/// Whether, in a grid of so many rows and columns, a set of processes holds a line.
+/// Takes the numbers of rows and columns, and returns whether a set of processes contains a full row or column.
 type HoldsLine = fn(usize, usize, ProcessSet) -> bool;
 
 /// A set with a full row and a set with a full column have a process in common.
@@ -408,8 +408,8 @@ fn rows_meet_columns(holds_row: HoldsLine, holds_column: HoldsLine) {
     assert!(!read.intersection(written).is_empty(), "a row does not meet a column");
 }
 
-/// A line is held when as many of its processes have answered as it is long. `line` is given an id and the number of
-/// columns and says on which line that process stands; `length` is given the rows and the columns.
+/// A set holds a line (a row or column) if and only if it contains all its processes. `line` maps a process ID and the
+/// number of columns to the process's line; `length` maps the numbers of rows and columns to a line's length.
 fn a_line_is_held_when_it_is_full(
     holds_line: HoldsLine,
     line: fn(usize, usize) -> usize,

@@ -31,7 +31,7 @@ fn parity_brings_any_byte_back() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn the_parity_goes_round() {
+fn a_read_must_account_for_parity_rotation() {
     kani::stand_in::assert_refuted("other blocks are read", || {
         lost_blocks_come_back(|level, _, left| level.read(0, left))
     });

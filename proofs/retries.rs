@@ -8,12 +8,12 @@ use synod::crdt::{Crdt, Dot};
 use synod::received::Received;
 use synod::time::lamport::Timestamp;
 
-/// The likes of the others.
+/// The number of likes from other users.
 const OTHERS: i64 = 12_300;
 const LIKE: u64 = 0;
 const UNLIKE: u64 = 1;
 
-/// The requests up to `last` arrive, and then any two of them again.
+/// Delivers the requests up to `last`, then duplicates of any two of them.
 fn retries_change_nothing(likes_after: fn(&[u64]) -> i64, last: u64) {
     let arrivals = Vec::from_iter((LIKE..=last).chain((0..2).map(|_| any_within("again", 0..=last as usize) as u64)));
     assert!(likes_after(&arrivals) == OTHERS + i64::from(last == LIKE), "a retry has changed the likes");
@@ -57,7 +57,7 @@ fn numbers_and_timestamps_bear_those_that_come_after_a_later_update() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn a_counter_counts_twice_and_a_set_takes_a_like_back_in() {
+fn a_retried_like_is_counted_twice_by_a_counter_and_undoes_an_unlike_in_a_set() {
     assert_eq!([counted, counted_once].map(|likes_after| likes_after(&[LIKE, LIKE])), [12_302, 12_301]);
     kani::stand_in::assert_refuted("a retry has changed the likes", || retries_change_nothing(in_a_set, UNLIKE));
 }

@@ -27,7 +27,7 @@ fn a_server_that_goes_moves_only_its_own_keys() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn remainders_move_more() {
+fn modulo_hashing_moves_the_keys_of_other_servers() {
     kani::stand_in::assert_refuted("another key moves", || {
         only_its_own_keys_move(|ring, hash| {
             let all = Vec::from_iter(ring.servers(0).copied());

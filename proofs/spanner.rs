@@ -31,7 +31,7 @@ fn commit_timestamps_are_externally_consistent() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn reaching_the_timestamp_is_not_enough() {
+fn commit_wait_must_last_until_strictly_after_the_timestamp() {
     kani::stand_in::assert_refuted("a later commit has no larger timestamp", || {
         timestamps_follow_real_time(|timestamp, earliest| timestamp <= earliest)
     });

@@ -36,7 +36,7 @@ fn transactions_without_a_conflict_commute() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn to_compare_the_writes_is_not_enough() {
+fn checking_only_write_write_conflicts_is_not_enough() {
     kani::stand_in::assert_refuted("the order matters", || {
         both_orders_are_serial_alike(|one, other| one.writes.keys().any(|key| other.writes.contains_key(key)))
     });

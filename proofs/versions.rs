@@ -27,7 +27,7 @@ fn forgetting_changes_no_later_read() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn no_more_can_be_forgotten() {
+fn garbage_collection_beyond_the_horizon_changes_a_read() {
     kani::stand_in::assert_refuted("another version is seen", || {
         a_reader_sees_the_last_write(|versions, time| versions.forget_before(time + 1))
     });

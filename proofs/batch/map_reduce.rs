@@ -14,8 +14,8 @@ fn splits_tile_the_input(splits: fn(u64, NonZeroU64) -> Vec<Range<u64>>) {
     assert!(ranges.iter().all(|range| (1..=size).contains(&(range.end - range.start))), "a split is empty or too long");
 }
 
-/// Among as many consecutive hashes as there are partitions, each reduce gets exactly one. The hashes lie around 2^32,
-/// where a truncation would show, or at either end of the range.
+/// Of `partitions` consecutive hashes, each reduce task gets exactly one. The hashes lie around 2^32, to expose
+/// truncation, or at either end of the range.
 fn partitions_share_the_hashes(partition: fn(u64, NonZeroU32) -> u32) {
     let partitions = any_within("partitions", 1..=8) as u32;
     let first = [0, (1 << 32) - 8, u64::MAX - 16][any_within("region", 0..=2)] + any_within("hash", 0..=8) as u64;

@@ -11,13 +11,13 @@ use synod::time::vector::VectorClock;
 mod mutants;
 
 const PROCESSES: usize = 3;
-/// How many messages a process broadcasts at most.
+/// The maximum number of broadcasts per process.
 const MESSAGES: usize = 2;
 
 type IsReady = fn(&VectorClock, &VectorClock) -> bool;
 type IsDelivered = fn(Id, &VectorClock, &VectorClock) -> bool;
 
-/// Of each process, which of its messages are in a set that has no later one without all earlier ones.
+/// A set of messages that contains a prefix of each process's broadcasts.
 type Messages = [[bool; MESSAGES]; PROCESSES];
 
 fn any_messages(name: &'static str) -> Messages {
@@ -42,7 +42,7 @@ fn a_message_waits_for_what_happened_before_it(is_ready: IsReady) {
     assert!(is_ready || waits, "a message waits for nothing");
 }
 
-/// Of two messages, the second of which happened after the first and nothing else besides, always one can be delivered.
+/// If a message depends only on delivered messages and a second one also on the first, they do not deadlock.
 fn messages_do_not_wait_for_each_other(is_ready: IsReady) {
     let delivered = any_messages("delivered");
     let sender = any_within("sender of the first", 0..=PROCESSES - 1);
@@ -54,8 +54,7 @@ fn messages_do_not_wait_for_each_other(is_ready: IsReady) {
     assert!(is_ready(&second, &second), "a message waits for what has been delivered");
 }
 
-/// When a message that is ready has been delivered and counted, it is known as delivered, and others of which nothing
-/// was known are not.
+/// Once a ready message is delivered and counted, it is recognized as a duplicate, and its successor is not.
 fn a_message_is_delivered_once(is_delivered: IsDelivered) {
     let (before, mut delivered) = (any_messages("happened before"), clock(&any_messages("delivered")));
     let sender = Id::from(any_within("sender", 0..=PROCESSES - 1));

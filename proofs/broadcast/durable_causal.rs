@@ -5,7 +5,7 @@ use synod::broadcast::durable_causal::{Log, Update, lacking};
 use synod::stateright::actor::Id;
 use synod::time::vector::VectorClock;
 
-/// Each update has its causes as its payload.
+/// A log in which each update's payload is the vector clock of its dependencies.
 type Causes = Log<VectorClock, ()>;
 
 fn an_answer_brings_a_process_up_to_date(answer: fn(&Causes, VectorClock) -> Vec<&Update<VectorClock>>) {
@@ -33,7 +33,7 @@ fn what_is_lacking_comes_in_causal_order() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn the_order_of_the_senders_will_not_do() {
+fn ordering_updates_by_sender_violates_causal_order() {
     kani::stand_in::assert_refuted("an update comes before its causes", || {
         an_answer_brings_a_process_up_to_date(|log, has| {
             log.updates.values().filter(|update| update.number > has.get(update.sender)).collect()

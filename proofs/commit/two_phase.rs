@@ -11,7 +11,7 @@ mod mutants;
 
 const PARTICIPANTS: usize = 4;
 
-/// The votes so far, of each participant its own or none.
+/// Each participant's vote, or `None` if it has not arrived.
 type Votes = [Option<Vote>; PARTICIPANTS];
 
 fn any_votes() -> Votes {
@@ -34,7 +34,7 @@ fn count(votes: &Votes, vote: Option<Vote>) -> usize {
     count
 }
 
-/// Commit means that there are as many yeses as participants.
+/// The decision is commit if and only if every participant has voted yes.
 fn commit_takes_every_yes(outcome: fn(&[Option<Vote>]) -> Option<Decision>) {
     let votes = any_votes();
     let unanimous = count(&votes, Some(Vote::Yes)) == PARTICIPANTS;
@@ -43,7 +43,7 @@ fn commit_takes_every_yes(outcome: fn(&[Option<Vote>]) -> Option<Decision>) {
     assert!(commits || !unanimous, "all have voted yes, and it is not committed");
 }
 
-/// Nobody waits for the rest once somebody has said no, and nobody gives up while all may still say yes.
+/// The decision is abort if and only if some participant has voted no, even while other votes are missing.
 fn abort_takes_one_no(outcome: fn(&[Option<Vote>]) -> Option<Decision>) {
     let votes = any_votes();
     let refused = count(&votes, Some(Vote::No)) > 0;
@@ -52,7 +52,7 @@ fn abort_takes_one_no(outcome: fn(&[Option<Vote>]) -> Option<Decision>) {
     assert!(!aborts || refused, "it is aborted though nobody has voted no");
 }
 
-/// What is decided stays decided, whatever votes are still to come.
+/// Later votes never change a decision.
 fn later_votes_change_nothing(outcome: fn(&[Option<Vote>]) -> Option<Decision>) {
     let all = any_votes();
     let come: [bool; PARTICIPANTS] = kani::any();
@@ -66,7 +66,7 @@ fn later_votes_change_nothing(outcome: fn(&[Option<Vote>]) -> Option<Decision>) 
     assert!(decided.is_none() || outcome(&all) == decided, "a vote that came later has changed the decision");
 }
 
-/// Who has voted what does not matter, nor the order.
+/// The decision does not change when two participants' votes are swapped.
 fn participants_are_equal(outcome: fn(&[Option<Vote>]) -> Option<Decision>) {
     let votes = any_votes();
     let (one, other) = (any_within("one", 0..=PARTICIPANTS - 1), any_within("other", 0..=PARTICIPANTS - 1));

@@ -5,7 +5,7 @@ use synod::consensus::multi_paxos::{Span, Votes, source};
 
 const SLOTS: usize = 3;
 
-/// An acceptor that has voted in up to two ballots; and the ballot of each slot, kept one by one. 0 is no vote.
+/// Returns an acceptor that has voted in up to two ballots, and a reference array of each slot's ballot (0: no vote).
 fn any_acceptor() -> (Votes, [u64; SLOTS]) {
     let (mut votes, mut ballots) = (Votes::default(), [0; SLOTS]);
     for ballot in 1..=2 {
@@ -38,7 +38,7 @@ fn a_span_has_the_highest_vote_for_each_of_its_slots() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn the_longest_span_will_not_do() {
+fn choosing_the_longest_span_misses_a_higher_vote() {
     kani::stand_in::assert_refuted("a higher vote is passed over", || {
         each_slot_gets_its_highest_vote(|promises, slot| {
             (0..2)

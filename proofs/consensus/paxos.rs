@@ -11,16 +11,16 @@ mod mutants;
 
 const ACCEPTORS: usize = 3;
 const BALLOTS: usize = 3;
-/// Values that smaller ballots may have; the proposer's own is one of them or another.
+/// The number of distinct values. The proposer's own may or may not equal that of a lower ballot.
 const VALUES: u8 = 3;
 
-/// What smaller ballots have come to when a new one ends its first phase.
+/// The state of the lower ballots when a new ballot completes phase 1.
 struct Past {
     /// The value of each ballot that has one.
     values: [u8; BALLOTS],
-    /// Who voted for which ballot.
+    /// Whether each acceptor has voted in each ballot.
     voted: [[bool; BALLOTS]; ACCEPTORS],
-    /// Who is in the read quorum that answered the new ballot: nobody in it votes for a smaller ballot any more.
+    /// The read quorum that has promised the new ballot. Its members no longer vote in lower ballots.
     answered: [bool; ACCEPTORS],
 }
 
@@ -41,7 +41,7 @@ fn any_past() -> Past {
 }
 
 impl Past {
-    /// What an acceptor answers: its last vote.
+    /// Returns the acceptor's last vote, which its promise reports.
     fn answer(&self, acceptor: usize) -> Option<Vote<u8>> {
         let mut last = None;
         for number in 0..BALLOTS {
@@ -52,14 +52,14 @@ impl Past {
         last
     }
 
-    /// All of the read quorum have abstained from a ballot.
+    /// Returns whether no member of the read quorum has voted in this ballot.
     fn is_dead(&self, number: usize) -> bool {
         (0..ACCEPTORS).all(|acceptor| !self.answered[acceptor] || !self.voted[acceptor][number])
     }
 }
 
-/// The source's condition (\*\*\*): every smaller ballot is dead, or there is one with this value above which all are
-/// dead.
+/// The source's condition (\*\*\*): either all lower ballots are dead, or one of them has the chosen value and all
+/// ballots between it and the new one are dead.
 fn the_ballots_below_are_harmless(choose: fn(&u8, &[Option<Vote<u8>>]) -> u8) {
     let past = any_past();
     let own = any_value("the proposer's own");
@@ -79,7 +79,7 @@ fn the_ballots_below_are_harmless(choose: fn(&u8, &[Option<Vote<u8>>]) -> u8) {
     assert!(harmless || all_dead_above, "a smaller ballot may still succeed with another value");
 }
 
-/// Where nobody has voted, the proposer is free, and takes its own value: otherwise nothing new would ever be decided.
+/// If no acceptor has voted, the proposer chooses its own value. Otherwise no new value could ever be decided.
 fn a_free_proposer_has_its_way(choose: fn(&u8, &[Option<Vote<u8>>]) -> u8) {
     let own = any_value("the proposer's own");
     assert_eq!(choose(&own, &[None, None, None]), own, "a proposer that is free did not take its own value");
@@ -99,7 +99,7 @@ fn any_ballot(name: &'static str) -> Ballot {
     Ballot { round: any_within(name, 0..=3) as u64, owner: Id::from(any_within("owner", 0..=2)) }
 }
 
-/// Exactly one of "less", "equal", "greater" holds of two ballots, and "less" is transitive.
+/// Ballots satisfy trichotomy, and `less` is transitive.
 fn ballots_are_totally_ordered(less: fn(&Ballot, &Ballot) -> bool) {
     let (a, b, c) = (any_ballot("first round"), any_ballot("second round"), any_ballot("third round"));
     let equal = a.round == b.round && a.owner == b.owner;
@@ -108,7 +108,7 @@ fn ballots_are_totally_ordered(less: fn(&Ballot, &Ballot) -> bool) {
     assert!(!(less(&a, &b) && less(&b, &c)) || less(&a, &c), "the order of ballots is not transitive");
 }
 
-/// A ballot that a process starts is its own, and above all that it has promised.
+/// A new ballot belongs to the process that starts it, and exceeds every ballot that the process has promised.
 fn a_new_ballot_is_new(after: fn(Option<Ballot>, Id) -> Ballot) {
     let promised = if kani::any() { Some(any_ballot("promised round")) } else { None };
     let (one, other) = (Id::from(any_within("one", 0..=2)), Id::from(any_within("other", 0..=2)));

@@ -12,9 +12,9 @@ use synod::stateright::actor::Id;
 #[cfg(all(test, not(kani)))]
 mod mutants;
 
-/// Processes of which all sets are enumerated.
+/// The number of processes. All their subsets are enumerated.
 const PROCESSES: usize = 4;
-/// Entries that a log has at most.
+/// The maximum log length.
 const ENTRIES: usize = 3;
 
 fn any_voters(name: &'static str) -> ProcessSet {
@@ -29,7 +29,7 @@ fn joint(old: ProcessSet, new: ProcessSet) -> Configuration {
     simple(old).towards(simple(new)).expect("neither is joint")
 }
 
-/// Whoever decides while the voters change meets whoever decided before, whoever will afterwards, and one another.
+/// A quorum of the joint configuration intersects every quorum of the old, the new and the joint configuration.
 fn old_and_new_quorums_meet(is_quorum: fn(Configuration, ProcessSet) -> bool) {
     let (old, new) = (any_voters("old voters"), any_voters("new voters"));
     let (one, other) = (any_set("one", PROCESSES), any_set("other", PROCESSES));
@@ -42,14 +42,14 @@ fn old_and_new_quorums_meet(is_quorum: fn(Configuration, ProcessSet) -> bool) {
     assert!(is_quorum(during, old.union(new)), "all voters together decide nothing");
 }
 
-/// More than half, counted one by one.
+/// Returns whether `such` holds for more than half of the voters, by direct counting.
 fn is_most(voters: ProcessSet, such: impl Fn(usize) -> bool) -> bool {
     let voting = |process: &usize| voters.contains(Id::from(*process));
     let all = (0..PROCESSES).filter(voting).count();
     2 * (0..PROCESSES).filter(voting).filter(|process| such(*process)).count() > all
 }
 
-/// The index that is reached is one that most old and most new voters have, and of the next this is not so.
+/// `reached` returns the highest index that majorities of both the old and the new voters have.
 fn what_is_reached_is_on_a_quorum(reached: fn(Configuration, [u64; PROCESSES]) -> u64) {
     let (old, new) = (any_voters("old voters"), any_voters("new voters"));
     let mut indices = [0; PROCESSES];
@@ -62,7 +62,7 @@ fn what_is_reached_is_on_a_quorum(reached: fn(Configuration, [u64; PROCESSES]) -
     assert!(!both(index + 1), "an index does not count as reached that is on a majority of old and new voters");
 }
 
-/// Terms of a log of all its entries, in ascending order.
+/// Returns the terms of a full-length log, in non-decreasing order.
 fn any_terms(name: &'static str) -> [u64; ENTRIES] {
     let any = || std::array::from_fn(|_| any_within(name, 1..=2) as u64);
     any_such(any, |terms: &[u64; ENTRIES]| terms.is_sorted())
@@ -76,8 +76,8 @@ fn log_of(terms: &[u64]) -> Log<u8> {
 
 type Committed = fn(Configuration, &Log<u8>, u64, u64, [u64; 3]) -> u64;
 
-/// A leader of term 2 commits the last entry of its own term that most have, and nothing that only entries of an
-/// earlier term speak for; what was committed stays.
+/// A leader of term 2 commits the last entry of its own term that a majority has. It never commits by counting replicas
+/// of an earlier term's entry, and its commit index never decreases.
 fn an_entry_of_the_own_term_is_committed(committed: Committed) {
     let terms = any_terms("term");
     let matched: [u64; 3] = std::array::from_fn(|_| any_within("matched", 0..=ENTRIES) as u64);
@@ -89,7 +89,7 @@ fn an_entry_of_the_own_term_is_committed(committed: Committed) {
     assert_eq!(commit, before.max(last), "not the last entry of the own term that a majority has");
 }
 
-/// A candidate wins with the votes of most voters, each counted once, and with nobody else's.
+/// A candidate wins exactly with a majority of the voters. Duplicate votes and votes of non-voters do not count.
 fn a_vote_counts_once(has_won: fn(Configuration, [usize; 3]) -> bool) {
     let voters = any_voters("voters");
     let votes: [usize; 3] = std::array::from_fn(|_| any_within("vote", 0..=PROCESSES));
@@ -101,8 +101,7 @@ fn any_position() -> Position {
     Position { term: any_within("term", 0..=2) as u64, index: any_within("index", 0..=2) as u64 }
 }
 
-/// Of any two logs one is at least as up to date as the other, and of three the first as the last where it is as the
-/// second, and the second as the last. A later term outweighs any length.
+/// "At least as up to date" is total and transitive. A later last term wins regardless of length.
 fn up_to_date_is_a_total_preorder(is_up_to_date: fn(Position, Position) -> bool) {
     let (a, b, c) = (any_position(), any_position(), any_position());
     assert!(is_up_to_date(a, b) || is_up_to_date(b, a), "two logs cannot be compared");
@@ -114,7 +113,7 @@ fn up_to_date_is_a_total_preorder(is_up_to_date: fn(Position, Position) -> bool)
     );
 }
 
-/// Two logs that match: they are alike up to some place, and after it have no entry with the same index and term.
+/// Two logs that satisfy Log Matching: after a common prefix, no two entries have the same index and term.
 struct Matching {
     follower: Log<u8>,
     leader: Log<u8>,
@@ -177,9 +176,9 @@ fn any_matching() -> Matching {
 
 type Merge = fn(&mut Log<u8>, Position, Run<u8>) -> Result<Merged, Conflict>;
 
-/// Log matching as an inductive step: whatever of its log a leader sends, the follower's stays as it was or becomes a
-/// beginning of the leader's, which matches every log that the leader's matches. What the follower acknowledges it has,
-/// and what it had of the leader's log it keeps.
+/// The inductive step of Log Matching: whichever entries a leader sends, the follower's log stays unchanged or becomes
+/// a prefix of the leader's, and so matches every log that the leader's matches. The follower holds every entry that it
+/// acknowledges, and keeps the entries that it shared with the leader.
 fn a_merge_keeps_logs_matching(merge: Merge) {
     let Matching { mut follower, leader } = any_matching();
     let before = follower.clone();

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 
 use super::*;
 
-/// What has come, and the number whose turn it is.
+/// The received sequence numbers, and the next one to yield.
 type Kept = (BTreeSet<u64>, u64);
 
 #[test]
-fn what_comes_is_not_always_next() {
+fn values_must_not_be_yielded_on_arrival() {
     assert_refuted("a value is taken again", || {
         each_is_taken_once_and_none_is_left_out(|_: &mut (), number, taken| taken(number));
     });
@@ -23,9 +23,9 @@ fn what_comes_is_not_always_next() {
     });
 }
 
-/// Right as long as nothing comes early.
+/// This mutant is correct if no value arrives early.
 #[test]
-fn what_came_early_is_not_dropped() {
+fn an_early_value_must_not_be_dropped() {
     assert_refuted("a value waits for nothing", || {
         each_is_taken_once_and_none_is_left_out(|next: &mut u64, number, taken| {
             if number == *next {
@@ -50,7 +50,7 @@ fn one_value_may_release_several() {
 }
 
 #[test]
-fn what_was_taken_does_not_come_again() {
+fn a_duplicate_must_not_be_yielded_again() {
     assert_refuted("a value is taken again", || {
         each_is_taken_once_and_none_is_left_out(|(has_come, next): &mut Kept, number, taken| {
             if number < *next {
@@ -65,16 +65,16 @@ fn what_was_taken_does_not_come_again() {
     });
 }
 
-/// As numbers alone have it, without a bound.
+/// This mutant relies on sequence numbers alone, and ignores the bound.
 #[test]
-fn a_bound_is_heeded() {
+fn a_skip_must_not_be_ignored() {
     assert_refuted("a value waits for one that was passed over", || {
         what_is_passed_over_is_not_waited_for(insert, |_, _, _| {});
     });
 }
 
 #[test]
-fn a_bound_that_was_passed_changes_nothing() {
+fn a_skip_must_not_move_backward() {
     assert_refuted("a value is taken out of turn", || {
         what_is_passed_over_is_not_waited_for(
             |(has_come, next): &mut Kept, number, taken| {

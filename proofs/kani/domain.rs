@@ -7,7 +7,7 @@ use std::fmt::{self, Display, Formatter};
 pub(crate) enum Domain {
     /// `false` and `true`.
     Truth,
-    /// The numbers from `first` to `last`, which is not less.
+    /// The integers `first..=last`, where `first <= last`.
     Numbers { first: i64, last: i64 },
     /// The sets of numbers below `width`, as bits.
     Subsets { width: u32 },
@@ -23,7 +23,7 @@ impl Domain {
         }
     }
 
-    /// How people read the value with this number.
+    /// Formats the value with this index.
     pub(crate) fn show(self, value: u64) -> String {
         match self {
             Self::Truth => (value == 1).to_string(),

@@ -14,13 +14,13 @@ use crate::outcome::{Failure, Report};
 /// The largest domain that one choice may have.
 const DOMAIN_LIMIT: u64 = 1 << 16;
 
-/// The most runs that a harness may take, accepted or not: a matter of seconds, or of half a minute where `assume` ends
-/// every one of them.
+/// The maximum number of runs, accepted or pruned. Reaching it takes seconds, or half a minute if `assume` prunes every
+/// run.
 const RUN_LIMIT: u64 = 1 << 24;
 
 thread_local! {
-    /// The search for the harness that runs on this thread. A harness is an ordinary function that is handed nothing,
-    /// so there is no other way to it.
+    /// The search for this thread's harness. A harness takes no arguments, so it can reach the search only through a
+    /// thread-local.
     static SEARCH: RefCell<Option<Search>> = const { RefCell::new(None) };
 }
 
@@ -30,7 +30,7 @@ struct Choice {
     domain: Domain,
     /// How many values the domain has.
     size: u64,
-    /// The number of the value taken, below `size`.
+    /// The index of the chosen value, below `size`.
     taken: u64,
 }
 
@@ -68,7 +68,7 @@ pub(crate) fn explore(harness: impl Fn()) -> Result<Report, Failure> {
     }
 }
 
-/// Takes a value from a domain, and says which by its number.
+/// Chooses a value from a domain, and returns its index.
 pub(crate) fn choose(name: &'static str, domain: Domain) -> u64 {
     with_search(|search| search.choose(name, domain)).unwrap_or_else(|reason| refuse(reason))
 }
@@ -78,9 +78,9 @@ pub(crate) fn note_bound(name: &'static str, domain: Domain) {
     with_search(|search| search.note_bound(name, domain));
 }
 
-/// Takes any value that `make` can make and of which `holds` holds.
+/// Returns an arbitrary result of `make` that satisfies `holds`.
 ///
-/// The values that do not are passed over in place, which costs a hundredth of a new run.
+/// Other values are skipped within the same run, at a hundredth of the cost of a new run.
 pub(crate) fn any_such<T>(make: impl Fn() -> T, holds: impl Fn(&T) -> bool) -> T {
     let start = with_search(|search| search.position);
     loop {
@@ -97,7 +97,7 @@ pub(crate) fn any_such<T>(make: impl Fn() -> T, holds: impl Fn(&T) -> bool) -> T
     }
 }
 
-/// Ends the run without counting it.
+/// Abandons the run, which counts as pruned instead of accepted.
 pub(crate) fn prune() -> ! {
     with_search(|_| ());
     // Unlike a panic, this calls no hook, so that it prints nothing and is cheap.
@@ -114,7 +114,7 @@ fn with_search<T>(act: impl FnOnce(&mut Search) -> T) -> T {
     SEARCH.with_borrow_mut(|search| act(search.as_mut().expect("kani's functions can be called in a harness only")))
 }
 
-/// What a harness that unwound has failed of.
+/// Converts the panic payload of a harness into a failure.
 fn failure(payload: Box<dyn Any + Send>) -> Failure {
     let payload = match payload.downcast::<Refused>() {
         Ok(refused) => return Failure::Refused { reason: refused.0 },
@@ -128,7 +128,7 @@ fn failure(payload: Box<dyn Any + Send>) -> Failure {
     with_search(|search| Failure::Refuted { message, choices: search.choices(), accepted: search.accepted })
 }
 
-/// Holds the place of a search on this thread, so that it is free again however the search ends.
+/// A guard that clears this thread's search when it is dropped, however the search ends.
 struct Running;
 
 impl Running {
@@ -158,7 +158,7 @@ impl Search {
         Ok(taken)
     }
 
-    /// Takes the first value in a choice that no run has met before.
+    /// Adds a new choice to the path, and takes its first value.
     fn begin_choice(&mut self, name: &'static str, domain: Domain) -> Result<u64, String> {
         let size = u64::try_from(domain.size()).ok().filter(|size| *size <= DOMAIN_LIMIT).ok_or_else(|| {
             format!("{name} has {} values, more than the {DOMAIN_LIMIT} that are tried: bound it", domain.size())
@@ -208,7 +208,7 @@ impl Search {
         Ok(another)
     }
 
-    /// Checks that the run, which ends here, is as long as the one it replays, and not one too many.
+    /// Checks that the finished run has replayed all recorded choices, and that `RUN_LIMIT` is not exceeded.
     fn end_of_run(&self) -> Result<(), String> {
         if self.position < self.path.len() {
             return Err(format!(

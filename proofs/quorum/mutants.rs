@@ -25,7 +25,7 @@ fn half_is_no_majority() {
     assert_refuted("a majority does not outnumber the rest", || a_majority_just_outnumbers_the_rest(half));
 }
 
-/// Right for odd numbers, which is why it is met in the wild.
+/// This mutant is correct for odd numbers, which is why it occurs in practice.
 #[test]
 fn half_rounded_up_is_no_majority() {
     assert_refuted("two majorities do not meet", || two_majorities_meet(half_rounded_up));
@@ -33,7 +33,7 @@ fn half_rounded_up_is_no_majority() {
 }
 
 #[test]
-fn a_majority_does_not_wait_for_everybody() {
+fn a_majority_must_not_require_all_processes() {
     assert_refuted("a minority keeps the others from a majority", || a_minority_may_be_silent(everybody));
     assert_refuted("a smaller set is a majority already", || a_majority_just_outnumbers_the_rest(everybody));
 }
@@ -41,7 +41,7 @@ fn a_majority_does_not_wait_for_everybody() {
 // ---- Thresholds ----
 
 #[test]
-fn thresholds_that_add_up_to_all_may_miss_each_other() {
+fn thresholds_that_sum_to_the_process_count_need_not_intersect() {
     assert_refuted("a read may miss a write", || {
         sets_that_reach_the_thresholds_meet(|processes, read, write| read + write >= processes);
     });
@@ -55,7 +55,7 @@ fn one_common_process_is_enough() {
 }
 
 #[test]
-fn writes_that_meet_writes_need_not_meet_reads() {
+fn intersecting_write_quorums_need_not_intersect_read_quorums() {
     assert_refuted("a read may miss a write", || {
         sets_that_reach_the_thresholds_meet(|processes, _, write| write + write > processes);
     });
@@ -74,7 +74,7 @@ fn each_read_quorum_must_meet_every_write_quorum() {
 }
 
 #[test]
-fn a_configuration_is_not_refused_at_random() {
+fn a_reported_pair_must_be_listed_and_disjoint() {
     assert_refuted("a pair that meets was called disjoint", || {
         a_disjoint_pair_is_found_where_there_is_one(|reads, writes| Some((reads[0], writes[0])));
     });
@@ -93,7 +93,7 @@ fn one_quorum_of_the_list_is_enough() {
 }
 
 #[test]
-fn a_quorum_that_answered_in_part_does_not_count() {
+fn a_partial_quorum_does_not_count() {
     assert_refuted("the quorum test gives the wrong result", || {
         a_quorum_is_held_unless_each_misses_a_process(|quorums, answered| {
             quorums.iter().any(|quorum| !quorum.intersection(answered).is_empty())
@@ -120,7 +120,7 @@ fn all_of_them(processes: usize, _faulty: usize) -> usize {
 }
 
 #[test]
-fn half_of_all_and_the_faulty_is_one_too_few() {
+fn a_byzantine_quorum_must_exceed_half_of_n_plus_f() {
     assert_refuted("two quorums share only Byzantine processes", || {
         two_quorums_share_a_correct_process(half_of_all_and_the_faulty)
     });
@@ -130,7 +130,7 @@ fn half_of_all_and_the_faulty_is_one_too_few() {
 }
 
 #[test]
-fn half_and_the_faulty_is_one_too_few_to_mask() {
+fn a_masking_quorum_must_exceed_half_of_n_by_more_than_f() {
     assert_refuted("Byzantine processes can win a vote", || two_quorums_outvote_the_liars(half_and_the_faulty));
     assert_refuted("two quorums need not share enough", || {
         quorums_overlap_by_just(more_correct_than_faulty, half_and_the_faulty);
@@ -138,7 +138,7 @@ fn half_and_the_faulty_is_one_too_few_to_mask() {
 }
 
 #[test]
-fn majorities_may_meet_in_a_liar() {
+fn majorities_may_share_only_a_byzantine_process() {
     assert_refuted("two quorums share only Byzantine processes", || two_quorums_share_a_correct_process(mere_majority));
 }
 
@@ -156,7 +156,7 @@ fn a_masking_quorum_is_more_than_byzantine_quorums_need() {
 }
 
 #[test]
-fn liars_may_be_silent() {
+fn a_quorum_must_not_need_responses_from_byzantine_processes() {
     assert_refuted("the correct processes are not a quorum", || the_correct_are_a_quorum(all_of_them, tolerates_lies));
     assert_refuted("the correct processes are not a quorum", || {
         the_correct_are_a_quorum(all_of_them, tolerates_unsigned_lies)
@@ -164,21 +164,21 @@ fn liars_may_be_silent() {
 }
 
 #[test]
-fn a_third_of_liars_is_too_many() {
+fn one_third_byzantine_processes_are_not_tolerated() {
     let third: fn(usize, usize) -> bool = |processes, faulty| processes >= 3 * faulty;
     assert_refuted("the fault bound is too high", || tolerance_is_exact(one_correct, third));
     assert_refuted("the correct processes are not a quorum", || the_correct_are_a_quorum(byzantine_quorum, third));
 }
 
 #[test]
-fn a_quarter_of_liars_is_too_many_if_they_can_forge() {
+fn one_quarter_byzantine_processes_are_not_tolerated_without_signatures() {
     let quarter: fn(usize, usize) -> bool = |processes, faulty| processes >= 4 * faulty;
     assert_refuted("the fault bound is too high", || tolerance_is_exact(more_correct_than_faulty, quarter));
     assert_refuted("the correct processes are not a quorum", || the_correct_are_a_quorum(masking_quorum, quarter));
 }
 
 #[test]
-fn more_than_a_fifth_may_lie() {
+fn a_fault_bound_of_one_fifth_is_too_low() {
     let fifth: fn(usize, usize) -> bool = |processes, faulty| processes > 5 * faulty;
     assert_refuted("the fault bound is too low", || tolerance_is_exact(one_correct, fifth));
     assert_refuted("the fault bound is too low", || tolerance_is_exact(more_correct_than_faulty, fifth));
@@ -186,37 +186,37 @@ fn more_than_a_fifth_may_lie() {
 
 // ---- Grids ----
 
-/// A column whose members are counted as if the grid had as many columns as rows: right for square grids.
+/// A mutant that uses the number of rows as the stride, which is correct only for square grids.
 fn holds_transposed_column(rows: usize, columns: usize, answered: ProcessSet) -> bool {
     (0..columns).any(|column| (0..rows).all(|row| answered.contains((row * rows + column).into())))
 }
 
-/// A row without its last place.
+/// A mutant that ignores the last process of a row.
 fn holds_most_of_a_row(rows: usize, columns: usize, answered: ProcessSet) -> bool {
     (0..rows).any(|row| (0..columns - 1).all(|column| answered.contains((row * columns + column).into())))
 }
 
 #[test]
-fn a_column_counts_in_steps_of_a_row() {
+fn the_stride_of_a_column_is_the_row_length() {
     assert_refuted("a row does not meet a column", || rows_meet_columns(holds_row, holds_transposed_column));
     assert_refuted("the row or column test is wrong", || a_column_is_held_when_it_is_full(holds_transposed_column));
 }
 
 #[test]
-fn a_row_is_full_to_its_last_place() {
+fn a_full_row_must_include_its_last_process() {
     assert_refuted("a row does not meet a column", || rows_meet_columns(holds_most_of_a_row, holds_column));
     assert_refuted("the row or column test is wrong", || a_row_is_held_when_it_is_full(holds_most_of_a_row));
 }
 
 #[test]
-fn a_row_is_no_column() {
+fn rows_and_columns_are_not_interchangeable() {
     assert_refuted("a row does not meet a column", || rows_meet_columns(holds_row, holds_row));
     assert_refuted("a row does not meet a column", || rows_meet_columns(holds_column, holds_column));
 }
 
 // ---- Whole systems ----
 
-/// A quorum system that judges sets as it is told.
+/// A quorum system of three processes, defined by two predicates.
 #[derive(Clone, Debug)]
 struct Judged {
     read: fn(ProcessSet) -> bool,
@@ -251,7 +251,7 @@ fn a_system_that_wants_exactly_two_answers_is_refused() {
 }
 
 #[test]
-fn a_system_that_counts_strangers_is_refused() {
+fn a_system_that_counts_non_members_is_refused() {
     let two: fn(ProcessSet) -> bool = |answered| answered.len() >= 2;
     assert_refuted("a stranger voted", || strangers_do_not_count(&Judged { read: two, write: two }));
     assert_refuted("a read may miss a write", || reads_meet_writes(&Judged { read: two, write: two }));

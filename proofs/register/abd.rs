@@ -21,12 +21,12 @@ fn any_latest(name: &'static str) -> Option<Timestamp> {
     if kani::any() { Some(any_timestamp(name)) } else { None }
 }
 
-/// A version that was written at some time; its value is of no account.
+/// Returns a version with this timestamp. Its value is irrelevant.
 fn version(timestamp: Option<Timestamp>) -> Option<Version<()>> {
     timestamp.map(|timestamp| Version { timestamp, value: () })
 }
 
-/// Exactly one of "less", "equal", "greater" holds of two timestamps, and "less" is transitive.
+/// Timestamps satisfy trichotomy, and `less` is transitive.
 fn timestamps_are_totally_ordered(less: fn(&Timestamp, &Timestamp) -> bool) {
     let (a, b, c) = (any_timestamp("first"), any_timestamp("second"), any_timestamp("third"));
     let equal = a.number == b.number && a.writer == b.writer;
@@ -35,7 +35,7 @@ fn timestamps_are_totally_ordered(less: fn(&Timestamp, &Timestamp) -> bool) {
     assert!(!(less(&a, &b) && less(&b, &c)) || less(&a, &c), "the order of timestamps is not transitive");
 }
 
-/// A new timestamp is later than what the writer knows of, and nobody else's, whatever they know of.
+/// A new timestamp exceeds the latest one that its writer knows, and differs from any that another writer creates.
 fn a_new_timestamp_is_new(after: fn(Option<Timestamp>, Id) -> Timestamp) {
     let (known, others) = (any_latest("known"), any_latest("known to another"));
     let (one, other) = (Id::from(any_within("one", 0..=2)), Id::from(any_within("other", 0..=2)));
@@ -45,14 +45,14 @@ fn a_new_timestamp_is_new(after: fn(Option<Timestamp>, Id) -> Timestamp) {
     assert!(one == other || after(others, other) != timestamp, "two writers used the same timestamp");
 }
 
-/// What answers come to.
+/// The aggregated replies to a query.
 struct Found {
     latest: Option<Timestamp>,
     from: [bool; REPLICAS],
     holders: [bool; REPLICAS],
 }
 
-/// The answers of some replicas, in the order of their numbers or against it, each with what it has.
+/// Aggregates the replies of the `asked` replicas, in ascending or descending ID order.
 fn answers_of(
     asked: &[bool; REPLICAS],
     have: &[Option<Timestamp>; REPLICAS],
@@ -82,8 +82,8 @@ fn any_replicas() -> [Option<Timestamp>; REPLICAS] {
     [any_latest("first replica's"), any_latest("second replica's"), any_latest("third replica's")]
 }
 
-/// Nobody who has answered has anything later, the holders are those who have it, and nobody counts who has not
-/// answered. In whichever order the answers came.
+/// In any reply order, no reply is later than `latest`, the holders are exactly the replicas that replied with it, and
+/// only replicas that replied are counted.
 fn answers_come_to_the_latest_version(add: fn(&mut Answers<()>, Id, Option<Version<()>>)) {
     let (asked, have) = (kani::any(), any_replicas());
     let found = answers_of(&asked, &have, kani::any(), add);
@@ -95,8 +95,8 @@ fn answers_come_to_the_latest_version(add: fn(&mut Answers<()>, Id, Option<Versi
     }
 }
 
-/// What a majority holds when a write begins, the write comes after: it asks another majority, and takes the next
-/// timestamp.
+/// A write is ordered after every version that a majority holds when it begins, because it queries a majority and takes
+/// the next timestamp.
 fn a_write_comes_after_what_has_ended(
     after: fn(Option<Timestamp>, Id) -> Timestamp,
     add: fn(&mut Answers<()>, Id, Option<Version<()>>),
@@ -113,8 +113,8 @@ fn a_write_comes_after_what_has_ended(
     }
 }
 
-/// A replica that hears of two versions ends up with the later of all that it knows, whichever came first, and says
-/// each time whether it has changed.
+/// A replica that receives two versions in either order keeps the latest that it has seen, and reports each time
+/// whether it has changed.
 fn a_replica_keeps_the_latest(adopt: fn(&mut Replica<()>, Version<()>) -> bool) {
     let (first, second) = (any_timestamp("first"), any_timestamp("second"));
     let mut replica = Replica { incarnation: 1, version: version(any_latest("the replica's own")) };

@@ -4,9 +4,9 @@
 use crate::choices::any_within;
 use synod::register::masking::vouched;
 
-/// The size of a masking quorum of nine processes, of which two lie.
+/// The size of a masking quorum of nine processes, of which two are Byzantine.
 const ANSWERS: usize = 7;
-/// The last version that was written. Only liars know a later one.
+/// The last version that was written. Only Byzantine processes report a later one.
 const LAST: usize = 2;
 
 fn the_last_write_is_found(vouched: fn(&[usize], usize) -> Option<&usize>) {
@@ -25,7 +25,7 @@ fn the_vouched_version_is_the_last_write() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn neither_the_latest_nor_the_most_frequent_answer_will_do() {
+fn choosing_the_latest_or_the_most_frequent_reply_is_unsafe() {
     let wrong = "a version other than the last is accepted";
     kani::stand_in::assert_refuted(wrong, || the_last_write_is_found(|answers, _| answers.iter().max()));
     kani::stand_in::assert_refuted(wrong, || {

@@ -23,7 +23,7 @@ fn a_difference_brings_a_copy_up_to_date() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn no_write_can_be_left_out() {
+fn a_diff_must_not_omit_a_write() {
     kani::stand_in::assert_refuted("the copy is not the page", || {
         a_difference_is_undone(|page, since| page.difference(since + 1))
     });

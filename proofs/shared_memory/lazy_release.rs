@@ -47,7 +47,7 @@ fn diffs_merge_in_any_order() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn the_order_of_arrival_is_not_enough() {
+fn applying_diffs_in_arrival_order_diverges() {
     kani::stand_in::assert_refuted("the copies differ", || {
         order_does_not_matter(|replica, entry| {
             by_timestamp(replica, entry.clone());

@@ -25,7 +25,7 @@ fn a_read_finds_the_last_write_whatever_was_swapped() {
 
 #[cfg(all(test, not(kani)))]
 #[test]
-fn a_page_has_to_come_back_from_the_swap() {
+fn a_page_fault_must_load_the_page_from_swap() {
     kani::stand_in::assert_refuted("another byte is read", || {
         memory_is_flat(|memory, address| match memory.read(address) {
             (_, Path::Fault) => (0, Path::Fault),

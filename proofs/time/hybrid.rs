@@ -23,8 +23,8 @@ fn receive_any(last: Stamp, sent: Stamp, reading: u64) -> Stamp {
     receive(last, sent, reading, u64::MAX).expect("everything is tolerated")
 }
 
-/// In any run, whatever the clocks show, and even if they jump back: what happened before another event has the smaller
-/// stamp; a stamp has the time that the clock shows, or a later one that a clock had shown at the event or before it.
+/// In any run, even if physical clocks jump back, a cause has a smaller timestamp than its effect. A timestamp's time
+/// is at least the local reading, and at most the largest reading at the event or at one of its causes.
 fn stamps_keep_the_order_and_about_the_time(tick: Tick, receive: Receive) {
     let mut last = [Stamp::default(); PROCESSES];
     let (mut stamps, mut readings, mut events) = ([Stamp::default(); RUN], [0; RUN], 0);
@@ -44,7 +44,7 @@ fn stamps_keep_the_order_and_about_the_time(tick: Tick, receive: Receive) {
     }
 }
 
-/// A stamp is refused if and only if it is too far ahead.
+/// A timestamp is rejected if and only if it is ahead of the local clock by more than the tolerance.
 fn the_far_future_is_refused(is_refused: fn(Stamp, u64, u64) -> bool) {
     let any = |name| any_within(name, 0..=RUN) as u64;
     let (time, reading, tolerance) = (any("stamp"), any("reading"), any("tolerance"));

@@ -14,7 +14,7 @@ const PROCESSES: usize = 3;
 /// How many events a run has.
 const RUN: usize = 5;
 
-/// In any run: what happened before another event has the smaller time, and no two events have the same timestamp.
+/// In any run, a cause has a smaller time than its effect, and no two events have the same timestamp.
 fn causes_have_smaller_times(tick: fn(u64) -> u64, receive: fn(u64, u64) -> u64) {
     let mut clocks = [0; PROCESSES];
     let (mut stamps, mut events) = ([(0, 0); RUN], 0);
@@ -33,7 +33,7 @@ fn causes_have_smaller_times(tick: fn(u64) -> u64, receive: fn(u64, u64) -> u64)
     }
 }
 
-/// One number for time and process tells them apart as the two do.
+/// Packing time and process into one number preserves the order of timestamps.
 fn numbers_have_the_order_of_timestamps(number: fn(Timestamp, usize) -> u64) {
     let processes = any_within("processes", 1..=PROCESSES);
     let any = || (any_within("time", 0..=RUN) as u64, any_within("process", 0..=processes - 1));

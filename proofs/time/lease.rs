@@ -37,12 +37,12 @@ mod mutants {
     }
 
     #[test]
-    fn the_expiry_itself_is_too_late() {
+    fn a_lease_is_invalid_at_its_expiry_time() {
         assert_refuted(OVERLAP, || leases_do_not_overlap(|lease, now| now.latest <= lease.expires(), Lease::renewed));
     }
 
     #[test]
-    fn a_renewal_does_not_shorten() {
+    fn a_renewal_must_not_shorten_the_lease() {
         assert_refuted(OVERLAP, || leases_do_not_overlap(Lease::is_valid, |_, now, term| Lease::starting(now, term)));
     }
 }

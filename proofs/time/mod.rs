@@ -10,8 +10,8 @@ mod lease;
 mod ntp;
 mod vector;
 
-/// Any run of so many events of so many processes. `happens` is told of each event: its process, and whose message it
-/// receives, if it is a receipt.
+/// Returns an arbitrary execution. Calls `happens` for each event with its process and, for a receive event, the index
+/// of the sending event.
 fn any_run(processes: usize, events: usize, mut happens: impl FnMut(usize, Option<usize>)) -> Execution {
     let mut run = Execution::default();
     for event in 0..events {

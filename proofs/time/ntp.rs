@@ -11,11 +11,11 @@ use synod::time::ntp::{Estimate, Exchange, Impossible, estimate, intersection, s
 #[cfg(all(test, not(kani)))]
 mod mutants;
 
-/// How long a message takes, and how far the server's clock is ahead or behind, at most.
+/// The maximum message delay, and the maximum offset of the server's clock in either direction.
 const NANOSECONDS: usize = 6;
 
-/// Whatever the skew, and however long each message takes: the estimate is wrong by no more than it says, and it says
-/// no more than is possible, which is half the time that both messages take together.
+/// For any skew and message delays, the estimate is within its error bound, and the bound is tight: at most half the
+/// round-trip delay, rounded up.
 fn estimates_are_as_good_as_they_say(estimate: fn(Exchange) -> Result<Estimate, Impossible>) {
     let any = |name| any_within(name, 0..=NANOSECONDS) as u64;
     let (question, work, answer) = (any("question takes"), any("server takes"), any("answer takes"));
@@ -32,10 +32,10 @@ fn estimates_are_as_good_as_they_say(estimate: fn(Exchange) -> Result<Estimate, 
     assert!(2 * error.as_nanos() <= u128::from(question + answer) + 1, "an estimate says less than it knows");
 }
 
-/// While a clock is slewed it shows no earlier time than before; it comes closer to the right time, and not beyond.
+/// A slewed clock never runs backward, and approaches the correct time without overshooting.
 fn slewed_clocks_do_not_run_backwards(slewed: fn(i128, Duration) -> i128) {
     let skew = any_within("skew", 0..=2 * NANOSECONDS) as i128 - NANOSECONDS as i128;
-    // 500 millionths are a nanosecond in each 2,000.
+    // 500 ppm is one nanosecond in 2,000.
     let elapsed = any_within("elapsed", 0..=NANOSECONDS * 2_000) as u64;
     let at = |elapsed| slewed(skew, Duration::from_nanos(elapsed));
     assert!(at(elapsed + 1) + 1 >= at(elapsed), "a clock runs backwards");
@@ -43,7 +43,7 @@ fn slewed_clocks_do_not_run_backwards(slewed: fn(i128, Duration) -> i128) {
     assert!(elapsed < skew.unsigned_abs() as u64 * 2_000 || at(elapsed) == skew, "a clock does not get right");
 }
 
-/// The server is off by what it states, and the client's clock drifts by up to half of what it measures.
+/// The server's error is within its stated bound, and the client's clock drifts by up to half of what it measures.
 fn bounds_contain_the_true_time(bound: fn(Estimate, Duration, Duration, Duration) -> Estimate) {
     let any = |name, most| any_within(name, 0..=most) as u64;
     let nanos = Duration::from_nanos;

@@ -12,7 +12,7 @@ use synod::time::vector::{at_most, compare, merge};
 mod mutants;
 
 const PROCESSES: usize = 3;
-/// How many events of a process may be known.
+/// The maximum value of a clock entry.
 const EVENTS: usize = 2;
 /// How many events a run has.
 const RUN: usize = 5;
@@ -50,7 +50,7 @@ fn merging_adds_what_is_known(merge: Merge) {
     assert!(known || !knows(&merged, process, event), "an event is made up");
 }
 
-/// A clock is at most another if there is nothing that it alone knows.
+/// A clock is at most another if and only if the other knows every event that it knows.
 fn at_most_means_that_nothing_is_known_besides(at_most: AtMost) {
     let (left, right) = (any_clock("left"), any_clock("right"));
     let left = &left[..any_within("entries of the left", 0..=PROCESSES)];
@@ -58,7 +58,7 @@ fn at_most_means_that_nothing_is_known_besides(at_most: AtMost) {
     assert_eq!(at_most(left, right), !knows_something_else(left, right), "the clock comparison is wrong");
 }
 
-/// Who knows something else is not smaller, who knows nothing else is not larger.
+/// A comparison depends only on whether each clock knows an event that the other does not.
 fn comparing_tells_who_knows_something_else(compare: Compare) {
     let (left, right) = (any_clock("left"), any_clock("right"));
     let expected = match [knows_something_else(&left, &right), knows_something_else(&right, &left)] {
@@ -70,7 +70,7 @@ fn comparing_tells_who_knows_something_else(compare: Compare) {
     assert_eq!(compare(&left, &right), expected, "two clocks are compared wrongly");
 }
 
-/// Smaller than smaller is smaller, and who is smaller is so from both sides.
+/// Comparison is transitive, and swapping its arguments reverses the result.
 fn clocks_are_partially_ordered(compare: Compare) {
     let (a, b, c) = (any_clock("a"), any_clock("b"), any_clock("c"));
     let less = |left: &Clock, right: &Clock| compare(left, right) == Some(Ordering::Less);
@@ -82,7 +82,7 @@ fn clocks_are_partially_ordered(compare: Compare) {
     assert!(!less(&a, &b) || !less(&b, &c) || less(&a, &c), "the order of clocks is not transitive");
 }
 
-/// In any run, of two events the one with the smaller clock happened before the other, and only then.
+/// In any run, an event happened before another if and only if its clock is smaller.
 fn clocks_tell_what_happened_before(merge: Merge, compare: Compare) {
     let mut at = [[0; PROCESSES]; PROCESSES];
     let (mut clocks, mut events) = ([[0; PROCESSES]; RUN], 0);

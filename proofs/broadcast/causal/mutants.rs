@@ -7,14 +7,14 @@ use super::*;
 const TOO_EARLY: &str = "a message is delivered before one that happened before it";
 
 #[test]
-fn nothing_is_always_ready() {
+fn readiness_must_not_be_constant() {
     assert_refuted(TOO_EARLY, || a_message_waits_for_what_happened_before_it(|_, _| true));
     assert_refuted("a message waits for nothing", || a_message_waits_for_what_happened_before_it(|_, _| false));
 }
 
-/// Right when one process broadcasts.
+/// This mutant is correct if only one process broadcasts.
 #[test]
-fn one_entry_is_not_enough() {
+fn readiness_must_check_every_clock_entry() {
     assert_refuted(TOO_EARLY, || {
         a_message_waits_for_what_happened_before_it(|before, delivered| {
             before.get(Id::from(0)) <= delivered.get(Id::from(0))
@@ -26,7 +26,7 @@ fn one_entry_is_not_enough() {
 }
 
 #[test]
-fn a_message_does_not_wait_for_more_than_happened_before_it() {
+fn a_message_waits_only_for_its_causal_predecessors() {
     assert_refuted("a message waits for nothing", || {
         a_message_waits_for_what_happened_before_it(|before, delivered| before == delivered);
     });
@@ -35,9 +35,9 @@ fn a_message_does_not_wait_for_more_than_happened_before_it() {
     });
 }
 
-/// Concurrent is not before.
+/// This mutant treats a concurrent clock as an earlier one.
 #[test]
-fn not_greater_is_not_at_most() {
+fn concurrent_dependencies_are_not_ready() {
     assert_refuted(TOO_EARLY, || {
         a_message_waits_for_what_happened_before_it(|before, delivered| {
             before.compare(delivered) != Some(std::cmp::Ordering::Greater)
@@ -45,9 +45,9 @@ fn not_greater_is_not_at_most() {
     });
 }
 
-/// As the first source has it: nothing is known as delivered.
+/// The second mutant follows the first source, which never detects duplicates.
 #[test]
-fn what_was_delivered_is_known() {
+fn a_delivered_message_is_recognized_as_a_duplicate() {
     assert_refuted("a message is delivered again", || {
         a_message_is_delivered_once(|sender, message, delivered| message.get(sender) + 1 < delivered.get(sender));
     });
@@ -55,7 +55,7 @@ fn what_was_delivered_is_known() {
 }
 
 #[test]
-fn the_next_message_is_not_known_yet() {
+fn the_next_message_is_not_a_duplicate() {
     assert_refuted("a message is taken for another", || {
         a_message_is_delivered_once(|sender, message, delivered| message.get(sender) <= delivered.get(sender));
     });

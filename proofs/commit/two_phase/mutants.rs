@@ -4,7 +4,7 @@ use kani::stand_in::assert_refuted;
 
 use super::*;
 
-/// Decides on the number of yeses and noes.
+/// Decides from the counts of yes and no votes.
 fn by_count(votes: &[Option<Vote>], commit: fn(usize, usize) -> bool, abort: fn(usize) -> bool) -> Option<Decision> {
     let cast = |vote| votes.iter().filter(|one| **one == Some(vote)).count();
     let (yes, no) = (cast(Vote::Yes), cast(Vote::No));
@@ -23,14 +23,14 @@ fn a_majority_does_not_commit() {
 }
 
 #[test]
-fn who_is_silent_does_not_agree() {
+fn a_missing_vote_is_not_a_yes() {
     assert_refuted("it is committed though somebody has not voted yes", || {
         commit_takes_every_yes(|votes| by_count(votes, |_, no| no == 0, |no| no > 0));
     });
 }
 
 #[test]
-fn unanimity_is_enough() {
+fn unanimous_yes_votes_must_commit() {
     assert_refuted("all have voted yes, and it is not committed", || {
         commit_takes_every_yes(|votes| by_count(votes, |_, _| false, |no| no > 0));
     });
@@ -44,14 +44,14 @@ fn a_no_is_not_outvoted() {
 }
 
 #[test]
-fn to_wait_is_not_to_abort() {
+fn missing_votes_must_not_cause_an_abort() {
     assert_refuted("it is aborted though nobody has voted no", || {
         abort_takes_one_no(|votes| by_count(votes, |yes, _| yes == PARTICIPANTS, |_| true));
     });
 }
 
 #[test]
-fn the_votes_so_far_are_not_all_votes() {
+fn commit_must_wait_for_all_votes() {
     assert_refuted("a vote that came later has changed the decision", || {
         later_votes_change_nothing(|votes| by_count(votes, |yes, no| yes > 0 && no == 0, |no| no > 0));
     });

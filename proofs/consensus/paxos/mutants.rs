@@ -12,7 +12,7 @@ fn a_proposer_must_not_prefer_its_own_value() {
 }
 
 #[test]
-fn the_first_vote_is_not_the_one_to_take() {
+fn choosing_the_lowest_ballot_vote_is_unsafe() {
     assert_refuted("a smaller ballot may still succeed with another value", || {
         the_ballots_below_are_harmless(|own, answers| {
             let first = answers.iter().flatten().min_by_key(|vote| vote.ballot);
@@ -22,14 +22,14 @@ fn the_first_vote_is_not_the_one_to_take() {
 }
 
 #[test]
-fn the_first_answer_is_not_the_one_to_take() {
+fn choosing_the_first_reported_vote_is_unsafe() {
     assert_refuted("a smaller ballot may still succeed with another value", || {
         the_ballots_below_are_harmless(|own, answers| answers.iter().flatten().next().map_or(*own, |vote| vote.value));
     });
 }
 
 #[test]
-fn a_proposer_may_not_always_take_the_same_value() {
+fn a_proposer_must_not_choose_a_constant_value() {
     assert_refuted("a proposer that is free did not take its own value", || a_free_proposer_has_its_way(|_, _| 0));
     assert_refuted("a value came from nowhere", || nothing_is_invented(|_, _| 0));
 }
@@ -42,19 +42,19 @@ fn the_round_alone_does_not_order_ballots() {
 }
 
 #[test]
-fn less_or_equal_is_not_less() {
+fn the_ballot_order_must_be_strict() {
     assert_refuted("two ballots are not ordered, or both ways", || ballots_are_totally_ordered(|a, b| a <= b));
 }
 
 #[test]
-fn the_round_that_was_promised_is_not_free() {
+fn a_new_ballot_must_not_reuse_the_promised_round() {
     assert_refuted("a new ballot is not above what was promised", || {
         a_new_ballot_is_new(|promised, owner| promised.map_or(Ballot { round: 1, owner }, |b| Ballot { owner, ..b }));
     });
 }
 
 #[test]
-fn ballots_are_not_shared() {
+fn two_processes_must_not_start_the_same_ballot() {
     assert_refuted("two processes started the same ballot", || {
         a_new_ballot_is_new(|promised, _| Ballot::after(promised, Id::from(0)));
     });

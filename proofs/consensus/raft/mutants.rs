@@ -23,7 +23,7 @@ fn half_is_not_enough() {
 }
 
 #[test]
-fn what_most_of_all_voters_have_is_not_reached() {
+fn an_index_needs_separate_majorities_of_old_and_new_voters() {
     assert_refuted("an index counts as reached that is not on a majority of old and new voters", || {
         what_is_reached_is_on_a_quorum(|configuration, indices| {
             reached_by_majority(configuration.voters(), |process| indices[usize::from(process)])
@@ -32,7 +32,7 @@ fn what_most_of_all_voters_have_is_not_reached() {
 }
 
 #[test]
-fn what_everyone_has_is_not_all_that_is_reached() {
+fn an_index_does_not_need_every_voter() {
     assert_refuted("an index does not count as reached that is on a majority of old and new voters", || {
         what_is_reached_is_on_a_quorum(|configuration, indices| {
             configuration.voters().iter().map(|process| indices[usize::from(process)]).min().unwrap_or(0)
@@ -50,7 +50,7 @@ fn an_entry_of_an_earlier_term_is_not_committed_by_counting() {
 }
 
 #[test]
-fn a_vote_that_comes_twice_is_one_vote() {
+fn a_duplicate_vote_counts_once() {
     assert_refuted("votes were not counted one by one", || {
         a_vote_counts_once(|configuration, votes| {
             let voters = configuration.voters();
@@ -60,19 +60,19 @@ fn a_vote_that_comes_twice_is_one_vote() {
 }
 
 #[test]
-fn length_alone_does_not_tell_which_log_is_up_to_date() {
+fn length_alone_does_not_determine_which_log_is_up_to_date() {
     assert_refuted("a log that ends in an earlier term is as up to date", || {
         up_to_date_is_a_total_preorder(|a, b| a.index >= b.index);
     });
 }
 
 #[test]
-fn a_log_as_long_is_up_to_date() {
+fn an_equal_log_is_up_to_date() {
     assert_refuted("two logs cannot be compared", || up_to_date_is_a_total_preorder(|a, b| a > b));
 }
 
 #[test]
-fn what_comes_before_must_be_there() {
+fn an_append_without_its_previous_entry_must_not_be_acknowledged() {
     assert_refuted("what is acknowledged is not there", || {
         a_merge_keeps_logs_matching(|log, previous, entries| {
             let matched = previous.index + entries.len() as u64;

@@ -4,12 +4,11 @@ use crate::memory::within;
 use crate::one_line;
 use synod::runtime::Config;
 
-/// Reads a configuration. One that is accepted is written and read again as the same; of one that is not, a single line
-/// says what is wrong.
+/// Parses a configuration. An accepted one must round-trip, and a rejected one must get a one-line error.
 ///
 /// # Panics
 ///
-/// Panics if it is otherwise, or takes more memory than the text explains.
+/// Panics if either check fails, or if the memory budget is exceeded.
 pub fn read(input: &[u8]) {
     let Ok(text) = std::str::from_utf8(input) else { return };
     let written = |config: &Config| toml::to_string(config).expect("a configuration can be written");
@@ -23,7 +22,7 @@ pub fn read(input: &[u8]) {
     }
 }
 
-/// The least that can be said, and all that can be.
+/// Returns seeds: a minimal configuration, one with explicit defaults, one with optional keys, and an invalid one.
 pub fn seeds() -> Vec<Vec<u8>> {
     let least = "cluster = \"orders\"\nid = 0\naddresses = [\"a:7000\", \"[::1]:7001\", \"\"]\n";
     let all = toml::to_string(&Config::from_toml(least).expect("a configuration")).expect("it can be written");

@@ -3,11 +3,11 @@
 use std::path::Path;
 use tempfile::TempDir;
 
-/// A new directory, which goes with the value.
+/// Creates a temporary directory, which is deleted on drop.
 ///
 /// # Panics
 ///
-/// Panics if none can be made.
+/// Panics if the directory cannot be created.
 pub fn temporary() -> TempDir {
     let memory = Path::new("/dev/shm");
     let made = if memory.is_dir() { tempfile::tempdir_in(memory) } else { tempfile::tempdir() };

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use synod::runtime::transport::tcp::frame::{self, CHUNK, Frames, HEADER, Oversized};
 
-/// A message with something of everything.
+/// A message that covers a wide range of serde types.
 #[derive(Debug, Serialize, Deserialize)]
 enum Message {
     Nothing,
@@ -16,22 +16,22 @@ enum Message {
     Mixed { float: f64, long: u128, bytes: Vec<u8>, result: Result<(), i64> },
 }
 
-/// What serde reserves for the elements that a sequence announces, whether they come or not, in each of the sequences
-/// within one another.
+/// The memory that serde preallocates from declared sequence lengths, summed over the levels of nesting, whether or not
+/// the elements follow.
 const CAUTION: usize = 3 << 20;
 
-/// How much larger a message is in memory than on the wire, at most: an empty string takes one byte here and 24 there,
-/// and vectors double.
+/// The maximum ratio of a message's size in memory to its size on the wire: an empty string takes 24 bytes in memory
+/// and one on the wire, and vectors double their capacity.
 const GROWTH: usize = 100;
 
-/// Reads the stream in portions, against the same cut from the whole stream.
+/// Reads the stream in pieces, and compares the frames with those of a reference parser that sees the whole stream.
 ///
-/// Of the input, the first bytes say how long a frame may be (4 bytes), how many KiB of the last byte follow at the
-/// end, and how much arrives at once.
+/// The input begins with the frame size limit (4 bytes), the KiB of padding to append by repeating the last byte, and a
+/// byte that sets the size of each piece.
 ///
 /// # Panics
 ///
-/// Panics if frames are lost, invented, or take more memory than is promised; when a message is not what it says.
+/// Panics if a frame is lost or invented, the memory budget is exceeded, or a message does not round-trip.
 pub fn read(input: &[u8]) {
     let Some(([limit @ .., more, portion], bytes)) = input.split_first_chunk::<6>() else { return };
     let limit = u32::from_le_bytes(*limit) as usize;
@@ -50,7 +50,7 @@ pub fn read(input: &[u8]) {
             }
             Ok(None) if rest.is_empty() => break None,
             Ok(None) => {
-                // While a buffer grows there are two.
+                // A reallocation briefly holds both the old and the new buffer.
                 let room = within(2 * CHUNK.max(limit.saturating_add(HEADER)), || frames.room());
                 let free = room.capacity() - room.len();
                 let (now, later) = rest.split_at(rest.len().min(free).min(portion));
@@ -66,7 +66,7 @@ pub fn read(input: &[u8]) {
     assert_eq!((seen, ended), (expected.len(), end));
 }
 
-/// The frames of a stream, and why there are no more.
+/// The reference parser. Returns the frames of a stream, and the error that ends it, if any.
 fn cut(mut stream: &[u8], limit: usize) -> (Vec<&[u8]>, Option<Oversized>) {
     let mut frames = Vec::new();
     while let Some((header, rest)) = stream.split_first_chunk::<HEADER>() {
@@ -81,7 +81,7 @@ fn cut(mut stream: &[u8], limit: usize) -> (Vec<&[u8]>, Option<Oversized>) {
     (frames, None)
 }
 
-/// What can be read is what would be written. (A number may have been written longer than need be.)
+/// Checks that a decodable frame round-trips. The input may use overlong integers, so it is re-encoded first.
 fn decode(frame: &[u8]) {
     let Ok((number, message)) = frame::decode::<Message>(frame) else { return };
     let written = |number, message| {
@@ -94,7 +94,7 @@ fn decode(frame: &[u8]) {
     assert_eq!(written(number, &message), first);
 }
 
-/// One frame of each message, one after the other, a frame longer than allowed, and a long one.
+/// Returns seeds: a stream with a frame of each message variant, an oversized frame, and a large valid one.
 pub fn seeds() -> Vec<Vec<u8>> {
     let messages = [
         Message::Nothing,

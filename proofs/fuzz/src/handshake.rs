@@ -10,20 +10,20 @@ use synod::runtime::transport::tcp::VERSION;
 use synod::runtime::transport::tcp::handshake::{Failure, Hello, listen, present};
 use synod::stateright::actor::Id;
 
-/// The mark, the version and the length of what follows.
+/// The size of the magic bytes, the protocol version and the body length.
 const HEADER: usize = 10;
 
-/// What is read behind these, at most.
+/// The maximum size of the body.
 const LIMIT: usize = 256;
 
-/// A handshake takes what is said, its strings, and what is said in return.
+/// The memory budget: the received bytes, the decoded strings, and the reply.
 const BUDGET: usize = 4 * LIMIT;
 
-/// Hears the rest of the input as node 1, which is dialled (the first byte is even) or has dialled node 0.
+/// Runs the handshake of node 1, which accepts a connection if the first byte is even, and otherwise dials node 0.
 ///
 /// # Panics
 ///
-/// Panics if more is read than a handshake has, or somebody is taken for a peer who is none.
+/// Panics if it reads beyond the maximum size of a handshake, or accepts an invalid peer.
 pub fn read(input: &[u8]) {
     let Some((side, said)) = input.split_first() else { return };
     let me = Identity { cluster: "kitchen".into(), node: Id::from(1), incarnation: 7 };
@@ -31,7 +31,7 @@ pub fn read(input: &[u8]) {
     let failure = if side % 2 == 0 {
         match within(BUDGET, || now(listen(&mut tokio::io::join(&mut left, tokio::io::empty()), &me))) {
             Ok(Hello { cluster, from, to, .. }) => {
-                // Above the id may stand the number of its store, and after the name its origin.
+                // The high bits of the ID may hold a store number, and the cluster name may be followed by its origin.
                 assert_eq!((cluster.split('\0').next(), to as u32), (Some("kitchen"), 1));
                 assert_ne!(from, 1);
                 None
@@ -51,7 +51,7 @@ pub fn read(input: &[u8]) {
     }
 }
 
-/// Bytes in memory are there at once.
+/// Polls a future once. In-memory I/O is always ready.
 fn now<T>(future: impl Future<Output = T>) -> T {
     match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(read) => read,
@@ -59,7 +59,7 @@ fn now<T>(future: impl Future<Output = T>) -> T {
     }
 }
 
-/// What nodes say: who they are, that somebody is welcome, and why not.
+/// Returns seeds: valid and invalid hellos, a welcome and a rejection.
 pub fn seeds() -> Vec<Vec<u8>> {
     fn said(side: u8, version: u16, what: &impl Serialize) -> Vec<u8> {
         let what = postcard::to_stdvec(what).expect("it can be written");

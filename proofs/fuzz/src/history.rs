@@ -4,12 +4,12 @@ use crate::memory::within;
 use crate::one_line;
 use synod_history::{Format, History, Options};
 
-/// Reads a history in the detected format and in each given one. An accepted history is well formed, and of any other
-/// a single line says what is wrong.
+/// Parses a history in the detected format and in each explicit one. An accepted history must be well formed, and a
+/// rejected one must get a one-line error.
 ///
 /// # Panics
 ///
-/// Panics if it is otherwise, or if reading takes more memory than the input explains.
+/// Panics if either check fails, or if the memory budget is exceeded.
 pub fn read(bytes: &[u8]) {
     for format in [None, Some(Format::Edn), Some(Format::Json), Some(Format::Text), Some(Format::Log)] {
         let options = format.into_iter().fold(Options::default(), Options::format);

@@ -24,7 +24,7 @@ pub mod record;
 pub mod store;
 pub mod target;
 
-/// Bad input gets one clear line, whatever is in the input.
+/// Asserts that an error message is one non-empty line without control characters.
 fn one_line(said: &str) {
     assert!(!said.is_empty() && !said.contains(char::is_control), "{said:?}");
 }

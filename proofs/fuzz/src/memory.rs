@@ -8,12 +8,12 @@ use std::alloc::System;
 #[global_allocator]
 static ALLOCATOR: Cap<System> = Cap::new(System, usize::MAX);
 
-/// Calls a reader with a budget of bytes beyond those in use now. Where it wants more, it gets none and the
-/// program ends, with the stack of whoever wanted it.
+/// Runs `reader` with a budget of `bytes` beyond the memory now in use. An allocation above the budget fails, which
+/// aborts the program with the allocating stack.
 ///
 /// # Panics
 ///
-/// Panics if the budget is beyond all memory.
+/// Panics if the limit overflows `usize`.
 pub fn within<T>(bytes: usize, reader: impl FnOnce() -> T) -> T {
     ALLOCATOR.set_limit(ALLOCATOR.allocated() + bytes).expect("more than is in use");
     let read = reader();

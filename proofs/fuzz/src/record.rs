@@ -23,7 +23,7 @@ fn consensus(processes: usize) -> Consensus {
     Paxos::new(Majority::new(processes))
 }
 
-/// It has timers, and no bound on how many processes it is for.
+/// Returns an actor that has timers and supports any number of processes.
 fn talk(processes: usize) -> Talk {
     linked(Eager::new(processes), PerfectLinks::new())
 }
@@ -32,20 +32,20 @@ thread_local! {
     static DIRECTORY: TempDir = temporary();
 }
 
-/// Separates files in the input. No line of a record has it.
+/// Separates files in the input. It never occurs in a recording.
 const SEPARATOR: u8 = 0;
 
-/// What may be needed for each byte of the files: parsed lines, what the actor does with them, and where it was.
+/// The memory budget per input byte: parsed lines, the actor's work on them, and their locations.
 const GROWTH: usize = 500;
 
-/// What a process may say to as many others as a record is believed to be about, all within one step.
+/// The memory budget for one step that sends to the largest number of processes that a recording may declare.
 const BROADCAST: usize = 64 << 20;
 
-/// Reads the files that the input consists of. What is wrong with them is said in one line.
+/// Splits the input into recording files, then reads, replays and merges them.
 ///
 /// # Panics
 ///
-/// Panics if it is said in none or in several, or takes more memory than the files explain.
+/// Panics if an error message is not exactly one line, or if the memory budget is exceeded.
 pub fn read(input: &[u8]) {
     DIRECTORY.with(|directory| {
         let files: Vec<&[u8]> = input.split(|byte| *byte == SEPARATOR).take(10).collect();
@@ -85,12 +85,12 @@ fn replay<A: Runnable>(records: &Records, actor: impl Fn(usize) -> A) {
     }
 }
 
-/// What three nodes record that decide, one of them in two lives, and what two record that talk: together, and each
-/// alone; and what they would record among many.
+/// Returns seeds: the recordings of three Paxos nodes, one of which restarts, and of two broadcast nodes. Each set
+/// appears as a whole, file by file, and with inflated process counts.
 ///
 /// # Panics
 ///
-/// Panics if they do not.
+/// Panics if the nodes fail to run.
 pub fn seeds() -> Vec<Vec<u8>> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let (deciding, talking) = (temporary(), temporary());

@@ -17,34 +17,34 @@ use tempfile::TempDir;
 type Map = BTreeMap<u8, Vec<u8>>;
 type Maps = Disk<Map, Changes>;
 
-/// The first page, which is the store's own; the database follows.
+/// The size of the store's header page, which precedes the database.
 const HEAD: usize = 4096;
 
-/// Where the head says what was durable.
+/// The byte ranges of the witnesses: the header fields that record the last durable commit.
 const WITNESSES: [Range<usize>; 2] = [2048..2060, 3072..3084];
 
-/// Where the checksums of the head are, each over all before it (a witness has its own).
+/// The checksummed ranges of the header. Each checksum directly follows its range; each witness has its own.
 const SEALS: [Range<usize>; 4] = [0..16, 0..1020, 2048..2056, 3072..3080];
 
-/// What opening a store may take: the caches of the database, and the file a few times over.
+/// The memory budget for opening a store: the database's caches, and a few copies of the file.
 const BUDGET: usize = 24 << 20;
 
 const TABLE: TableDefinition<'_, u64, &[u8]> = TableDefinition::new("journal");
 
-/// What becomes of a store before it is opened.
+/// How the store's file is corrupted before it is opened.
 #[derive(Debug, Serialize, Deserialize)]
 enum Input {
-    /// It is changed here and there, and perhaps cut off.
+    /// Overwrites byte ranges, and optionally truncates the file.
     Damaged { was_closed: bool, changes: Vec<(u32, Vec<u8>)>, length: Option<u32> },
-    /// It is something else.
+    /// Replaces the whole file.
     Replaced(Vec<u8>),
-    /// Its head is changed, and the checksums are right again.
+    /// Overwrites bytes of the header, and recomputes its checksums.
     Rewritten { changes: Vec<(u16, Vec<u8>)> },
-    /// Its journal is another: records by their numbers, each with its kind, its incarnation and its body.
+    /// Replaces the journal. Each record has a number, a kind, an incarnation and a body.
     Journal(Vec<(u64, u8, u64, Vec<u8>)>),
 }
 
-/// What stores look like.
+/// The file contents of a new, a killed and a cleanly closed store.
 struct Stores {
     directory: TempDir,
     new: Vec<u8>,
@@ -60,7 +60,7 @@ fn owner() -> Owner {
     Owner { cluster: "kitchen".into(), node: Id::from(1), algorithm: "cooking".into() }
 }
 
-/// What was saved in the end, and before.
+/// Returns the value that is saved at `step`.
 fn value(step: u8) -> Map {
     (0..3).map(|key| (key, vec![step - (step - key) % 3; 200])).collect()
 }
@@ -141,12 +141,12 @@ fn seal(image: &mut [u8], sealed: Range<usize>) {
     image[sealed.end..sealed.end + 4].copy_from_slice(&checksum.to_le_bytes());
 }
 
-/// Opens a store. One that is refused is left as it was, and one line says why; one that opens can be used, and what
-/// was only damaged holds what was saved.
+/// Opens a corrupted store. A rejected store must be left unchanged, with a one-line error. A store that opens must be
+/// usable and, after `Input::Damaged`, must hold the saved value.
 ///
 /// # Panics
 ///
-/// Panics if it is otherwise, or takes more memory than a store of this size.
+/// Panics if any of these checks fails, or if the memory budget is exceeded.
 pub fn read(input: &[u8]) {
     let Ok((input, _)) = postcard::take_from_bytes::<Input>(input) else { return };
     STORES.with(|stores| {
@@ -171,8 +171,8 @@ pub fn read(input: &[u8]) {
     });
 }
 
-/// Whether a store that was damaged gives what was saved last. Where it was damaged in what witnesses that, too, it may
-/// be what was saved before: it looks like a commit that a crash has cut off.
+/// Asserts that a damaged store returns the last saved value. If a witness was damaged too, an earlier value is
+/// allowed, because the damage looks like a commit that a crash interrupted.
 fn is_genuine(found: Option<&Map>, changes: &[(u32, Vec<u8>)]) {
     let touches = |place: &Range<usize>| {
         let mut changed = changes.iter().map(|(at, bytes)| *at as usize..*at as usize + bytes.len());
@@ -184,7 +184,7 @@ fn is_genuine(found: Option<&Map>, changes: &[(u32, Vec<u8>)]) {
     assert!(found == Some(&last) || forgot, "{found:?}");
 }
 
-/// Stores with a damage of each kind, and journals that are almost right.
+/// Returns seeds: stores with each kind of corruption, and nearly valid journals.
 pub fn seeds() -> Vec<Vec<u8>> {
     let damaged = |was_closed, changes: &[(u32, &[u8])], length| Input::Damaged {
         was_closed,

@@ -15,7 +15,7 @@ thread_local! {
     static LAST_PANIC: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
-/// Writes the seeds, if somebody asks for them, and lets panics pass that are caught.
+/// Writes the seeds if `SYNOD_FUZZ_SEEDS` is set, and installs a panic hook that does not abort on caught panics.
 ///
 /// # Panics
 ///
@@ -30,7 +30,7 @@ pub fn begin(seeds: fn() -> Vec<Vec<u8>>) {
     set_hook(Box::new(|panic| LAST_PANIC.set(panic.to_string())));
 }
 
-/// Lets a reader read; one that panics is a finding.
+/// Runs `read` on the input, and aborts with a finding if it panics.
 pub fn run(read: fn(&[u8]), input: &[u8]) {
     if catch_unwind(AssertUnwindSafe(|| read(input))).is_err() {
         eprintln!("{}", LAST_PANIC.take());

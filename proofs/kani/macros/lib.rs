@@ -43,7 +43,7 @@ pub fn unwind(bound: TokenStream, item: TokenStream) -> TokenStream {
     }
 }
 
-/// A function without parameters and without a result, taken apart.
+/// A parsed function without parameters or return type.
 struct Harness {
     /// Attributes and visibility.
     before: Vec<TokenTree>,
@@ -72,8 +72,8 @@ impl Harness {
         }
     }
 
-    /// The same function, with its body handed to the stand-in. It is a test where tests are built; elsewhere nobody
-    /// calls it, but it is still type-checked with all that it uses.
+    /// Wraps the body in a call to the Kani substitute. The function is a test under `cfg(test)`; otherwise it is dead
+    /// code that is still type-checked.
     fn into_test(self, remark: &str) -> TokenStream {
         let Self { before, name, body } = self;
         let before = TokenStream::from_iter(before);
@@ -110,12 +110,12 @@ fn unwind_bound(token: &TokenTree) -> Option<TokenStream> {
     }
 }
 
-/// An error at compile time.
+/// Expands to a `compile_error!`.
 fn refuse(why: &str) -> TokenStream {
     tokens(&format!("::core::compile_error!({why:?});"))
 }
 
-/// Rust that this file wrote itself.
+/// Parses source text that this crate has generated.
 fn tokens(source: &str) -> TokenStream {
     source.parse().expect("the macro's own text is Rust")
 }

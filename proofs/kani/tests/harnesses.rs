@@ -4,18 +4,18 @@ use std::cell::{Cell, RefCell};
 
 use kani::stand_in::{Failure, Report, any_such, assert_refuted, bounded, examine, subset};
 
-/// The runs of a harness that must hold: accepted and pruned.
+/// Returns the numbers of accepted and pruned runs of a harness that must pass.
 fn runs(harness: impl Fn()) -> (u64, u64) {
     let Report { accepted, pruned, .. } = examine(harness).unwrap();
     (accepted, pruned)
 }
 
-/// Asks for any value and leaves it at that.
+/// Requests an arbitrary value and discards it.
 fn ask<T: kani::Arbitrary>() {
     let _ = kani::any::<T>();
 }
 
-/// Why a harness cannot be enumerated.
+/// Returns the reason why a harness cannot be enumerated.
 fn refusal(harness: impl Fn()) -> String {
     match examine(harness) {
         Err(Failure::Refused { reason }) => reason,
@@ -56,7 +56,7 @@ fn an_unbounded_harness_is_a_test_that_fails() {
 }
 
 #[test]
-fn every_value_is_met_exactly_once() {
+fn every_value_is_enumerated_exactly_once() {
     fn meets<T: kani::Arbitrary + Ord>(expected: impl IntoIterator<Item = T>) {
         let met = RefCell::new(Vec::new());
         examine(|| met.borrow_mut().push(kani::any::<T>())).unwrap();
@@ -106,7 +106,7 @@ fn pruned_runs_do_not_count() {
 }
 
 #[test]
-fn a_condition_on_a_choice_is_an_assumption_after_it() {
+fn a_filtered_choice_is_equivalent_to_any_followed_by_assume() {
     let ordered = |pair: &(u8, bool)| pair.0 < 85 || pair.1;
     let assumed = || {
         let first = kani::any();
@@ -124,7 +124,7 @@ fn a_condition_on_a_choice_is_an_assumption_after_it() {
 }
 
 #[test]
-fn a_condition_that_nothing_meets_prunes_every_run() {
+fn an_unsatisfiable_condition_prunes_every_run() {
     let harness = || {
         kani::any::<bool>();
         kani::any_where(|byte: &u8| byte.count_ones() > 8);
@@ -251,6 +251,6 @@ fn an_unbounded_law_is_not_refuted() {
 
 #[test]
 #[should_panic(expected = "refuted, but not because \"no byte is eight\"")]
-fn a_law_must_fall_for_the_expected_reason() {
+fn a_law_must_be_refuted_for_the_expected_reason() {
     assert_refuted("no byte is eight", || assert!(kani::any::<u8>() != 7, "no byte is seven"));
 }

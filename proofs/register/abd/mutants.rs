@@ -13,9 +13,9 @@ fn the_number_alone_does_not_order_timestamps() {
 }
 
 #[test]
-fn a_later_writer_does_not_make_up_for_an_earlier_number() {
+fn the_writer_id_must_not_take_precedence_over_the_number() {
     assert_refuted("the order of timestamps is not transitive", || {
-        // Writers first, but not between the first and the last number.
+        // Compares writers first, except between the lowest and the highest number.
         timestamps_are_totally_ordered(|a, b| {
             let order = (a.writer, a.number) < (b.writer, b.number);
             if a.number.abs_diff(b.number) == 2 { (a.number, a.writer) < (b.number, b.writer) } else { order }
@@ -24,14 +24,14 @@ fn a_later_writer_does_not_make_up_for_an_earlier_number() {
 }
 
 #[test]
-fn the_latest_timestamp_is_not_free() {
+fn a_new_timestamp_must_not_reuse_the_latest_number() {
     assert_refuted("a new timestamp is not later than what is known", || {
         a_new_timestamp_is_new(|latest, writer| Timestamp { number: latest.map_or(1, |known| known.number), writer });
     });
 }
 
 #[test]
-fn timestamps_are_not_shared() {
+fn two_writers_must_not_use_the_same_timestamp() {
     assert_refuted("two writers used the same timestamp", || {
         a_new_timestamp_is_new(|latest, _| Timestamp::after(latest, Id::from(0)));
     });
@@ -45,7 +45,7 @@ fn a_process_uses_only_its_own_timestamps() {
 }
 
 #[test]
-fn the_last_answer_is_not_the_one_to_take() {
+fn the_last_reply_must_not_override_a_later_version() {
     assert_refuted("somebody answered with a later version", || {
         answers_come_to_the_latest_version(|answers, process, version| {
             if answers.latest != version {
@@ -57,7 +57,7 @@ fn the_last_answer_is_not_the_one_to_take() {
 }
 
 #[test]
-fn who_had_an_older_version_does_not_hold_the_latest() {
+fn a_replica_with_an_older_version_is_not_a_holder() {
     assert_refuted("the holders are not those who answered with the latest version", || {
         answers_come_to_the_latest_version(|answers, process, version| {
             let holders = answers.holders;
@@ -68,7 +68,7 @@ fn who_had_an_older_version_does_not_hold_the_latest() {
 }
 
 #[test]
-fn who_has_the_same_version_holds_it_too() {
+fn every_replica_with_the_latest_version_is_a_holder() {
     assert_refuted("the holders are not those who answered with the latest version", || {
         answers_come_to_the_latest_version(|answers, process, version| {
             let holders = answers.holders;
@@ -81,7 +81,7 @@ fn who_has_the_same_version_holds_it_too() {
 }
 
 #[test]
-fn to_have_nothing_is_an_answer() {
+fn an_empty_reply_counts_toward_the_quorum() {
     assert_refuted("who has answered is not who is counted", || {
         answers_come_to_the_latest_version(|answers, process, version| {
             if version.is_some() {
@@ -92,7 +92,7 @@ fn to_have_nothing_is_an_answer() {
 }
 
 #[test]
-fn a_writer_must_not_go_by_itself() {
+fn a_writer_must_query_a_majority_for_its_timestamp() {
     assert_refuted("a write came before what had ended", || {
         a_write_comes_after_what_has_ended(|_, writer| Timestamp::after(None, writer), Answers::add);
     });
@@ -106,7 +106,7 @@ fn a_writer_must_not_go_by_itself() {
 }
 
 #[test]
-fn a_replica_must_not_keep_whatever_comes_last() {
+fn a_replica_must_not_adopt_an_older_version() {
     assert_refuted("a replica went back", || {
         a_replica_keeps_the_latest(|replica, version| {
             let changed = replica.timestamp() != Some(version.timestamp);
@@ -117,14 +117,14 @@ fn a_replica_must_not_keep_whatever_comes_last() {
 }
 
 #[test]
-fn a_replica_must_not_keep_what_came_first() {
+fn a_replica_must_adopt_a_newer_version() {
     assert_refuted("a replica missed a later version", || {
         a_replica_keeps_the_latest(|replica, version| replica.version.is_none() && replica.adopt(version));
     });
 }
 
 #[test]
-fn an_equal_version_is_nothing_new() {
+fn an_equal_version_is_not_reported_as_a_change() {
     assert_refuted("a replica does not know whether it has changed", || {
         a_replica_keeps_the_latest(|replica, version| {
             let newer = Some(version.timestamp) >= replica.timestamp();

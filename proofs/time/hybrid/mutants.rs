@@ -4,24 +4,24 @@ use kani::stand_in::assert_refuted;
 
 use super::*;
 
-/// As a clock that was set back would have it.
+/// This mutant follows the physical clock even when that is set back.
 #[test]
-fn the_clock_alone_does_not_decide() {
+fn the_physical_clock_alone_violates_causality() {
     assert_refuted("a cause has no smaller timestamp", || {
         stamps_keep_the_order_and_about_the_time(|_, reading| Stamp { time: reading, count: 0 }, receive_any);
     });
 }
 
 #[test]
-fn the_stamp_of_a_message_counts() {
+fn a_received_timestamp_must_be_merged() {
     assert_refuted("a cause has no smaller timestamp", || {
         stamps_keep_the_order_and_about_the_time(tick, |last, _, reading| tick(last, reading));
     });
 }
 
-/// As a Lamport clock does.
+/// This mutant increments the time itself, like a Lamport clock.
 #[test]
-fn events_of_one_time_are_counted_beside_it() {
+fn events_at_the_same_time_must_increment_the_logical_counter() {
     assert_refuted("a timestamp is ahead of all clocks", || {
         stamps_keep_the_order_and_about_the_time(
             |last, reading| Stamp { time: reading.max(last.time + 1), count: 0 },
@@ -31,7 +31,7 @@ fn events_of_one_time_are_counted_beside_it() {
 }
 
 #[test]
-fn a_clock_that_has_gone_on_is_heeded() {
+fn a_timestamp_must_keep_up_with_the_physical_clock() {
     assert_refuted("a timestamp is behind the clock", || {
         stamps_keep_the_order_and_about_the_time(|last, _| tick(last, 0), receive_any);
     });

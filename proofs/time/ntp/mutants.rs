@@ -9,7 +9,7 @@ fn nanoseconds(time: Duration) -> i128 {
 }
 
 #[test]
-fn the_way_back_takes_time_too() {
+fn the_skew_must_account_for_the_response_delay() {
     assert_refuted("an estimate is worse than it says", || {
         estimates_are_as_good_as_they_say(|exchange| {
             let skew = nanoseconds(exchange.answered) - nanoseconds(exchange.heard);
@@ -19,7 +19,7 @@ fn the_way_back_takes_time_too() {
 }
 
 #[test]
-fn half_a_nanosecond_counts() {
+fn the_error_bound_must_round_up() {
     assert_refuted("an estimate is worse than it says", || {
         estimates_are_as_good_as_they_say(|exchange| {
             let under_way = (exchange.heard - exchange.asked) - (exchange.answered - exchange.received);
@@ -29,7 +29,7 @@ fn half_a_nanosecond_counts() {
 }
 
 #[test]
-fn the_work_of_the_server_is_no_error() {
+fn the_error_bound_must_exclude_server_processing_time() {
     assert_refuted("an estimate says less than it knows", || {
         estimates_are_as_good_as_they_say(|exchange| {
             Ok(Estimate { error: exchange.heard - exchange.asked, ..estimate(exchange)? })
@@ -45,14 +45,14 @@ fn a_clock_is_not_stepped_back() {
 }
 
 #[test]
-fn slewing_ends() {
+fn slewing_must_not_overshoot() {
     assert_refuted("a clock gets worse", || {
         slewed_clocks_do_not_run_backwards(|skew, elapsed| skew.signum() * nanoseconds(elapsed) / 2_000);
     });
 }
 
 #[test]
-fn slewing_does_something() {
+fn slewing_must_reach_the_correct_time() {
     assert_refuted("a clock does not get right", || slewed_clocks_do_not_run_backwards(|_, _| 0));
 }
 

@@ -15,7 +15,7 @@ fn merging_does_not_replace() {
 }
 
 #[test]
-fn merging_does_not_add_up() {
+fn merging_must_not_sum_entries() {
     assert_refuted("an event is made up", || {
         merging_adds_what_is_known(|clock, other| {
             clock.iter_mut().zip(other).for_each(|(mine, theirs)| *mine += theirs)
@@ -24,7 +24,7 @@ fn merging_does_not_add_up() {
 }
 
 #[test]
-fn merging_does_not_take_the_smaller_one() {
+fn merging_must_not_take_the_minimum() {
     assert_refuted("an event is forgotten", || {
         merging_adds_what_is_known(|clock, other| {
             clock.iter_mut().zip(other).for_each(|(mine, theirs)| *mine = *theirs.min(mine));
@@ -32,8 +32,8 @@ fn merging_does_not_take_the_smaller_one() {
     });
 }
 
-/// As Rudder's definition 3.6 has it (*Distributed Systems*, BU CS351, 2025): of the clock that arrives, one entry
-/// counts.
+/// This mutant follows Rudder's definition 3.6 (*Distributed Systems*, BU CS351, 2025): it merges only one entry of the
+/// received clock.
 #[test]
 fn one_entry_is_not_enough_to_merge() {
     assert_refuted("an event happened before another, and its clock is not smaller", || {
@@ -42,14 +42,14 @@ fn one_entry_is_not_enough_to_merge() {
 }
 
 #[test]
-fn what_is_received_must_be_merged() {
+fn a_received_clock_must_be_merged() {
     assert_refuted("an event happened before another, and its clock is not smaller", || {
         clocks_tell_what_happened_before(|_, _| (), compare);
     });
 }
 
 #[test]
-fn the_first_entry_that_differs_does_not_decide() {
+fn comparison_must_not_be_lexicographic() {
     assert_refuted("the clock comparison is wrong", || {
         at_most_means_that_nothing_is_known_besides(|left, right| left <= right);
     });
@@ -61,9 +61,9 @@ fn the_first_entry_that_differs_does_not_decide() {
     });
 }
 
-/// As Lamport's clocks do.
+/// This mutant compares a single number, like Lamport clocks.
 #[test]
-fn the_number_of_events_does_not_decide() {
+fn comparison_must_not_use_the_sum_of_entries() {
     assert_refuted("an event has the smaller clock, and did not happen before", || {
         clocks_tell_what_happened_before(merge, |left, right| {
             Some(left.iter().sum::<u64>().cmp(&right.iter().sum::<u64>()))
@@ -72,7 +72,7 @@ fn the_number_of_events_does_not_decide() {
 }
 
 #[test]
-fn entries_that_are_left_out_count() {
+fn omitted_entries_must_compare_as_zero() {
     assert_refuted("the clock comparison is wrong", || {
         at_most_means_that_nothing_is_known_besides(|left, right| left.iter().zip(right).all(|(l, r)| l <= r));
     });
@@ -93,9 +93,9 @@ fn one_smaller_entry_is_not_enough() {
     });
 }
 
-/// As Rudder's theorem 3.4 has it: smaller is what is smaller in every entry.
+/// This mutant follows Rudder's theorem 3.4: a smaller clock must be strictly smaller in every entry.
 #[test]
-fn a_clock_may_be_smaller_and_equal_in_an_entry() {
+fn a_smaller_clock_may_have_equal_entries() {
     assert_refuted("an event happened before another, and its clock is not smaller", || {
         clocks_tell_what_happened_before(merge, |left, right| {
             left.iter().zip(right).all(|(left, right)| left < right).then_some(Ordering::Less)
@@ -104,7 +104,7 @@ fn a_clock_may_be_smaller_and_equal_in_an_entry() {
 }
 
 #[test]
-fn less_in_the_majority_of_entries_is_no_order() {
+fn comparing_by_a_majority_of_entries_is_not_transitive() {
     assert_refuted("the order of clocks is not transitive", || {
         clocks_are_partially_ordered(|left, right| {
             let smaller = left.iter().zip(right).filter(|(l, r)| l < r).count();
