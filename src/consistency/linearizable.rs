@@ -16,20 +16,20 @@ use std::collections::{BTreeMap, BTreeSet};
 /// no earlier.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Linearizable<O: Object> {
-    /// The open operations.
+    /// The pending operations.
     open: BTreeMap<Call, O::Operation>,
-    /// Every way in which the operations may have happened so far. None is left when the history has no explanation.
+    /// Every possible linearization of the history so far. Empty if the history is not linearizable.
     ways: BTreeSet<Way<O>>,
 }
 
-/// A way in which the operations may have happened so far.
+/// A partial linearization.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Way<O: Object> {
     /// The state of the object.
     object: O,
-    /// The answers of those open operations that have happened already.
+    /// The responses of the pending operations that have already taken effect.
     happened: BTreeMap<Call, O::Answer>,
-    /// The operations that a crash cut off and that have not happened yet, sorted.
+    /// The operations that a crash interrupted and that have not taken effect yet, sorted.
     adrift: Vec<O::Operation>,
 }
 
@@ -60,7 +60,7 @@ impl<O: Object> Linearizable<O> {
         Linearizable { open: BTreeMap::new(), ways: BTreeSet::from([way]) }
     }
 
-    /// Adds every way to which the present ones may lead before the next event.
+    /// Adds every linearization that can extend the current ones before the next event.
     fn let_happen(&mut self) {
         let mut new: Vec<_> = self.ways.iter().cloned().collect();
         while let Some(way) = new.pop() {
@@ -77,14 +77,14 @@ impl<O: Object> Linearizable<O> {
         }
     }
 
-    /// Replaces each way by the result of `keep`, or removes it.
+    /// Replaces each linearization by the result of `keep`, or removes it.
     fn keep(&mut self, keep: impl Fn(Way<O>) -> Option<Way<O>>) {
         self.ways = std::mem::take(&mut self.ways).into_iter().filter_map(keep).collect();
     }
 }
 
 impl<O: Object> Way<O> {
-    /// Returns the way after an open operation happens, unless it has happened already.
+    /// Extends the linearization by a pending operation, unless that has already taken effect.
     fn with(&self, call: Call, operation: &O::Operation) -> Option<Self> {
         if self.happened.contains_key(&call) {
             return None;
@@ -95,7 +95,7 @@ impl<O: Object> Way<O> {
         Some(next)
     }
 
-    /// Returns the way after an operation happens that was cut off.
+    /// Extends the linearization by an operation that a crash interrupted.
     fn with_adrift(&self, place: usize) -> Self {
         let mut next = self.clone();
         let operation = next.adrift.remove(place);

@@ -13,18 +13,18 @@ use std::collections::{BTreeMap, BTreeSet};
 /// or the value of a concurrent write. A write interrupted by a crash stays concurrent forever.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Regular<V> {
-    /// The value of the last write that was answered; `None` before the first.
+    /// The value of the last completed write; `None` before the first.
     last: Option<V>,
-    /// The open write.
+    /// The pending write.
     writing: Option<Write<V>>,
-    /// The values of writes that were cut off.
+    /// The values of writes that a crash interrupted.
     cut_off: BTreeSet<V>,
-    /// The open reads, each with the values that were the last ones since it began.
+    /// The pending reads, each with every value that `last` has had since it began.
     reading: BTreeMap<Call, BTreeSet<Option<V>>>,
     satisfied: bool,
 }
 
-/// A write that is open.
+/// A pending write.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 struct Write<V> {
     call: Call,
@@ -43,7 +43,7 @@ impl<V> Default for Regular<V> {
 }
 
 impl<V: Data> Regular<V> {
-    /// Returns whether a read may return `value` now that was open while each of `since` was the value written last.
+    /// Returns whether a read may return `value`, if `since` holds every value that `last` has had during the read.
     fn allows(&mut self, since: &BTreeSet<Option<V>>, value: &Option<V>) -> bool {
         if since.contains(value) || value.as_ref().is_some_and(|value| self.cut_off.contains(value)) {
             return true;
@@ -57,12 +57,12 @@ impl<V: Data> Regular<V> {
         }
     }
 
-    /// Returns the open reads, if a value is being written.
+    /// Returns the pending reads, if a write is pending or was interrupted by a crash.
     pub(super) fn reads_during_a_write(&self) -> impl Iterator<Item = Call> {
         self.reading.keys().copied().filter(|_| self.writing.is_some() || !self.cut_off.is_empty())
     }
 
-    /// Takes the open write out, if it is this one.
+    /// Removes and returns the pending write, if it is `call`.
     fn end_write(&mut self, call: Call) -> Option<Write<V>> {
         self.writing.take_if(|write| write.call == call)
     }

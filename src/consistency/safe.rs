@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Safe<V> {
     regular: Regular<V>,
-    /// The open reads that have overlapped a write.
+    /// The pending reads that have overlapped a write.
     excused: BTreeSet<Call>,
 }
 

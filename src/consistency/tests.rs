@@ -1,18 +1,18 @@
-//! Tests of the judges against definitions on whole histories, and against stateright's tester: on every history of a
-//! few processes, up to a number of events.
+//! Tests of the incremental checkers against whole-history definitions and stateright's tester, on every history of a
+//! few processes up to a number of events.
 
 use super::*;
 use stateright::actor::Id;
 use stateright::semantics::register::{Register as Cell, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
-/// An operation of a history. Its moments are places in the order of events.
+/// An operation of a history. Its times are indices in the sequence of events.
 #[derive(Clone, Debug)]
 struct Entry {
     call: Call,
     operation: Operation<u8>,
     called: usize,
-    /// The moment of the answer, and the answer. A call without an answer is open, or was cut off.
+    /// The response time and the response. `None` if the operation is pending, or was interrupted by a crash.
     answered: Option<(usize, Answer<u8>)>,
     cut_off: bool,
 }
@@ -62,7 +62,7 @@ impl History {
         }
     }
 
-    /// Adds an event, and tells a judge.
+    /// Adds an event, and reports it to the checker.
     fn add(
         &mut self,
         process: usize,
@@ -94,8 +94,8 @@ impl History {
         }
     }
 
-    /// Returns whether the operations, with any of those without an answer, can be ordered so that the order respects
-    /// precedence and each answer is that of a register.
+    /// Returns whether the completed operations, with any subset of the others, have an order that respects real-time
+    /// precedence and the semantics of a register.
     fn is_linearizable(&self) -> bool {
         fn goes_on(register: &Register<u8>, left: &[Entry]) -> bool {
             left.iter().all(|entry| entry.answered.is_none())
@@ -163,8 +163,8 @@ impl History {
     }
 }
 
-/// Visits every history of processes that may write `writes`, up to this number of events: as far as the judge is
-/// satisfied, and one event further. Returns the numbers of histories that have and have not an explanation.
+/// Visits every history of up to `events` events in which process `p` may write `writes[p]`, stopping at the first
+/// violation. Returns the numbers of valid and invalid histories.
 fn go_through<J: HistoryChecker<Operation = Operation<u8>, Answer = Answer<u8>>>(
     (history, judge): (History, J),
     writes: &[&[u8]],
@@ -190,7 +190,7 @@ fn go_through<J: HistoryChecker<Operation = Operation<u8>, Answer = Answer<u8>>>
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn linearizable_is_what_the_definition_says_and_what_stateright_says() {
+fn linearizability_matches_the_definition_and_stateright() {
     let start = || (History::default(), Linearizable::new(Register(None)));
     let compare = |history: &History, satisfied| {
         assert_eq!(satisfied, history.is_linearizable(), "{history:#?}");
@@ -203,7 +203,7 @@ fn linearizable_is_what_the_definition_says_and_what_stateright_says() {
 }
 
 #[test]
-fn regular_is_what_the_definition_says() {
+fn regularity_matches_the_definition() {
     let start = || (History::default(), Regular::default());
     let compare = |history: &History, satisfied| assert_eq!(satisfied, history.is_regular(), "{history:#?}");
     let [explained, unexplained] = go_through(start(), &[&[1, 2], &[]], 8, &compare);
@@ -214,9 +214,9 @@ fn call(process: usize, number: u64) -> Call {
     Call { process: Id::from(process), number }
 }
 
-/// Operations that were answered are forgotten, and so is a read that was cut off.
+/// The checker keeps no state for completed operations, or for a read that a crash interrupted.
 #[test]
-fn a_judge_remembers_what_matters_only() {
+fn the_checker_discards_finished_operations() {
     let mut judge = Linearizable::new(Register(None));
     judge.call(call(0, 1), Operation::Write(1));
     judge.call(call(1, 1), Operation::Read);
@@ -235,14 +235,14 @@ fn is_dissatisfied(judge: impl HistoryChecker<Operation = Operation<u8>, Answer 
 }
 
 #[test]
-fn an_answer_that_nobody_waits_for_has_no_explanation() {
+fn a_response_without_an_invocation_is_a_violation() {
     is_dissatisfied(Linearizable::new(Register(None)));
     is_dissatisfied(Regular::default());
 }
 
 #[test]
 #[should_panic(expected = "is already pending")]
-fn a_name_is_used_once_at_a_time() {
+fn reusing_the_id_of_a_pending_call_panics() {
     let mut judge = Linearizable::new(Register::<u8>(None));
     judge.call(call(0, 1), Operation::Read);
     judge.call(call(0, 1), Operation::Read);
@@ -250,7 +250,7 @@ fn a_name_is_used_once_at_a_time() {
 
 #[test]
 #[should_panic(expected = "or another write is")]
-fn a_regular_register_has_one_write_at_a_time() {
+fn overlapping_writes_to_a_regular_register_panic() {
     let mut judge = Regular::default();
     judge.call(call(0, 1), Operation::Write(1));
     judge.call(call(1, 1), Operation::Write(2));

@@ -195,7 +195,7 @@ impl Deliveries {
     }
 }
 
-/// Whether `some` are among `all`.
+/// Whether the multiset `all` contains the multiset `some`.
 fn contains(all: &Messages, some: &Messages) -> bool {
     some.iter().all(|(message, copies)| all.get(message) >= Some(copies))
 }

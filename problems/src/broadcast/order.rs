@@ -39,19 +39,18 @@ pub struct Order {
 }
 
 impl Order {
-    /// A process broadcasts a message, and has broadcast or delivered those that it `knows`.
+    /// Records a broadcast. `knows` yields the messages that the sender has already broadcast or delivered.
     pub(super) fn broadcast<'a>(&mut self, knows: impl Iterator<Item = &'a Message>, message: Message) {
         self.before.extend(knows.map(|earlier| (*earlier, message)));
     }
 
-    /// A process delivers a message, and has `delivered` others.
+    /// Records a delivery by a process that has already delivered the messages in `delivered`.
     pub(super) fn deliver(&mut self, delivered: &Messages, message: Message) {
         let mut before = self.before.iter().filter(|(_, later)| *later == message);
         self.is_violated |= before.any(|(earlier, _)| !delivered.contains_key(earlier));
     }
 
-    /// Forgets the pairs that matter no longer to processes that have delivered these messages, and are all that are
-    /// up.
+    /// Drops the pairs that can no longer be misordered. `delivered` yields the deliveries of each live process.
     pub(super) fn forget<'a>(&mut self, delivered: impl Iterator<Item = &'a Messages> + Clone) {
         self.before.retain(|(earlier, later)| {
             delivered.clone().any(|messages| !messages.contains_key(earlier) && !messages.contains_key(later))
@@ -82,9 +81,9 @@ impl Order {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 #[doc(alias = "TotalOrder")]
 pub struct Sequence {
-    /// What the furthest have delivered and others have not.
+    /// The suffix of the longest delivery sequence that some live process has yet to deliver.
     rest: Vec<Message>,
-    /// How much of it each process has delivered, by its id.
+    /// Each process's position in `rest`, indexed by process ID.
     #[rename(indexed)]
     progress: Vec<usize>,
     is_violated: bool,
@@ -96,7 +95,6 @@ impl Sequence {
         Sequence { rest: Vec::new(), progress: vec![0; processes], is_violated: false }
     }
 
-    /// A process delivers a message.
     pub(super) fn deliver(&mut self, process: Id, message: Message) {
         let place = &mut self.progress[usize::from(process)];
         match self.rest.get(*place) {
@@ -106,7 +104,7 @@ impl Sequence {
         *place += 1;
     }
 
-    /// Forgets what nobody is to deliver any more, given who has stopped.
+    /// Drops the prefix that every live process has delivered.
     pub(super) fn forget(&mut self, crashed: ProcessSet) {
         let up = (0..).zip(&self.progress).filter(|(process, _)| !crashed.contains(Id::from(*process as usize)));
         let all = up.map(|(_, place)| *place).min().unwrap_or(self.rest.len());

@@ -165,12 +165,12 @@ mod tests {
     use synod::stack::{Layer, Outputs, Stack};
     use synod_testkit::conformance::Report;
 
-    /// One of three processes broadcasts twice and another once, and any one stops.
+    /// Of three processes, one broadcasts twice and another once. Any one process may crash.
     fn three_messages<A: BroadcastActor>(actors: Vec<A>) -> System<A, Deliveries> {
         script(script(system(actors).crash_stop(1), 0, [1, 3]), 1, [2])
     }
 
-    /// The same, without a history.
+    /// Like `three_messages`, but without a history.
     fn unobserved<A: BroadcastActor>(actors: Vec<A>) -> System<A> {
         let requests = |payloads: &[Payload]| Script::at_any_time(payloads.iter().copied().map(Broadcast));
         System::new(actors).crash_stop(1).script(0, requests(&[1, 3])).script(1, requests(&[2]))
@@ -192,12 +192,12 @@ mod tests {
         let eager = conformance_of(DeliveryOrder::Any, three_messages(vec![Eager::new(3); 3])).explore();
         let uniform =
             conformance_of(DeliveryOrder::Any, three_messages(vec![Uniform::new(Majority::new(3)); 3])).explore();
-        // Of k messages, those of others are delivered or not: 4^k, over all that may have been broadcast so far 105.
-        // Or somebody has stopped: the one who only listens, or a sender, perhaps before it delivered what it broadcast
-        // last.
+        // With k broadcasts, each of the two other processes may have delivered each one: 4^k states, or 105 over all
+        // script prefixes. The other terms count a crash: of the process that only receives, or of a sender, possibly
+        // before it delivered its own last broadcast.
         let expected = 105 + 105 + (105 + 100) + (105 + 84);
         assert_eq!([best_effort, eager].map(counts), [(expected, 1_707); 2]);
-        // Senders wait for others.
+        // In uniform broadcast, a sender waits for acknowledgements before it delivers.
         assert_eq!(counts(uniform), (2_178, 7_809));
     }
 
@@ -213,13 +213,13 @@ mod tests {
     fn one_sender_on_fifo_channels_is_in_total_order() {
         let requests = Script::at_any_time([Broadcast(1), Broadcast(2)]);
         let system = System::new(vec![Eager::new(3); 3]).network(Network::fifo()).crash_stop(1).script(0, requests);
-        // How many of a messages the two others have delivered: (a + 1)², which makes 14. The sender may have stopped
-        // before it delivered the last.
+        // After a broadcasts, the two receivers have (a + 1)² combinations of deliveries, 14 in total. The sender may
+        // also crash before it delivers its last broadcast.
         assert_eq!(counts(conformance(DeliveryOrder::Total, system).explore()), (3 * 14 + 14 + 13, 126));
     }
 
     #[test]
-    fn an_order_that_is_not_kept_is_refused() {
+    fn an_order_violation_is_rejected() {
         let eager = || vec![Eager::new(3); 3];
         let fifo = conformance_of(DeliveryOrder::Fifo, three_messages(eager())).explore();
         assert!(fifo.is_refused("deliver", "Deliver"), "{fifo}");
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_message_that_is_delivered_again_is_refused() {
+    fn a_duplicate_delivery_is_rejected() {
         let duplicating = three_messages(vec![BestEffort::new(3); 3]).network(Network::unordered().duplication(1));
         let report = conformance_of(DeliveryOrder::Any, duplicating).explore();
         assert!(report.is_refused("deliver", "Deliver"), "{report}");
@@ -238,10 +238,10 @@ mod tests {
     }
 
     #[test]
-    fn equal_payloads_are_told_apart_by_their_numbers() {
+    fn equal_payloads_are_distinguished_by_sequence_number() {
         let system = script(system(vec![Eager::new(2); 2]).crash_stop(1), 0, [1, 1]);
-        // The receiver has none, one or two: 1 + 2 + 3. Or one of them has stopped, the sender perhaps before it
-        // delivered the last.
+        // After 0, 1 or 2 broadcasts, the receiver has 1 + 2 + 3 states. The other terms count a crash of either
+        // process; the sender may crash before it delivers its last broadcast.
         assert_eq!(counts(conformance_of(DeliveryOrder::Any, system).explore()), (6 + 6 + (6 + 5), 30));
     }
 
@@ -251,8 +251,7 @@ mod tests {
         conformance_of(DeliveryOrder::Causal, three_messages(causal()));
     }
 
-    /// Keeps what comes first from others, and delivers it with what comes next: the later message before the earlier
-    /// one.
+    /// Buffers a message from another process until the next one arrives, then delivers the two in reverse order.
     #[derive(Clone)]
     struct Backwards;
 
@@ -287,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn the_order_within_a_step_shows_when_a_process_dies_in_it() {
+    fn a_mid_step_crash_exposes_the_delivery_order_within_a_step() {
         let backwards = vec![Stack::new(Backwards, BestEffort::new(2)); 2];
         let system = script(system(backwards).network(Network::fifo()), 0, [1, 2]);
         conformance_of(DeliveryOrder::Fifo, system.clone()).explore().is_not_refused();

@@ -20,11 +20,11 @@ pub struct History(Vec<Called>);
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Called {
     process: Id,
-    /// The cell, counted from 1, and the value. A read has none.
+    /// The 1-based cell and the value written, or `None` for a read.
     write: Option<(usize, Value)>,
-    /// The places of the operations that had ended before the call, counted from 1.
+    /// The 1-based indices of the operations that completed before this invocation.
     after: Vec<usize>,
-    /// The cells that the answer shows, once it has come.
+    /// The cell values in the response, or `None` while the operation is pending.
     found: Option<Vec<Option<Value>>>,
 }
 
@@ -128,7 +128,7 @@ mod tests {
     use tla_eval::{Evaluator, Spec};
 
     /// Compares a checker with a predicate on all histories of three processes, up to a number of further events.
-    /// Returns how many both refuse.
+    /// Returns the number of histories that both reject.
     fn compare(judge: &impl RegisterChecker, holds: &dyn Fn(&History) -> bool, history: &History, events: u8) -> u64 {
         assert_eq!(judge.is_satisfied(), holds(history), "{history:?}");
         if events == 0 || !judge.is_satisfied() {
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn the_judges_agree_with_the_specification_on_all_histories_of_six_events() {
+    fn the_checkers_agree_with_the_specification_on_all_histories_of_six_events() {
         let spec = Spec::parse(SOURCE).unwrap();
         // The predicates read no constant but the number of cells.
         let constants = ["N", "Writers", "Cells", "Values", "Operations", "Promise"].map(|name| (name, number(1)));

@@ -81,7 +81,7 @@ pub fn check_eventual<O: Object>(first: &O, history: &[Recorded<O>], max_states:
         let known = Vec::from_iter(steps.iter().enumerate().map(Known::new));
         explain(&Settled(start), &known, Model::Linearizable, &mut allowance)
     };
-    // All orders are too many for a long history, so two likely kinds come first: the updates that no final read
+    // A long history has too many orders to search, so try two likely kinds first: the updates that no final read
     // observes before the others, and real-time order.
     let (unobserved, observed): (Vec<_>, Vec<_>) = updates.iter().partition(|update| {
         reads.iter().all(|(read, answer)| O::tells_of(read, answer, &update.operation) == Some(false))

@@ -292,7 +292,7 @@ fn reject_early_answers<O: Object>(history: &[Recorded<O>]) -> Result<(), Unjudg
     history.iter().position(is_early).map_or(Ok(()), |record| Err(Unjudged::AnsweredBeforeCalled { record }))
 }
 
-/// What is known of an operation at some moment.
+/// An operation as seen in a prefix of the history, where it may still be pending.
 #[derive(Debug)]
 struct Known<'a, O: Object> {
     record: usize,

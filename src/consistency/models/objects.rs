@@ -12,13 +12,13 @@ use crate::consistency::Object;
 use crate::consistency::search::{Entry, Found, Order, Specification, Step, search};
 use std::hash::Hash;
 
-/// How many reads are looked at to find one that tells of an operation.
+/// The maximum number of reads that are searched for one that observes an operation.
 const SOON: usize = 64;
 
-/// Before more operations than these, a state counts as useful: to ask each would take longer than it saves.
+/// With more operations left than this, a state is assumed to be useful: checking each would cost more than it saves.
 const ASKED: usize = 4096;
 
-/// Searches for the order of a view. `allowance` is the number of positions that may still be visited, and is used up.
+/// Searches for the order of a view. `allowance` is the remaining budget of search states, and is decremented.
 pub(super) fn find_order<O: Object>(first: &O, history: &[Known<O>], view: &View, allowance: &mut u64) -> Found {
     let entries = Vec::from_iter(history.iter().enumerate().map(|(place, known)| Entry {
         called: known.called,
@@ -45,7 +45,7 @@ struct Objects<'a, O: Object> {
     is_real_time: bool,
     /// The required read-only operations, in response order.
     reads: Vec<u32>,
-    /// For each operation the first of the reads that tells of it, if that comes soon.
+    /// For each operation, the first read that observes it, if that is among the next `SOON` reads.
     told: Vec<Option<u32>>,
 }
 
@@ -102,7 +102,7 @@ impl<O: Object> Specification for Objects<'_, O> {
 
     fn is_equivalent(&self, state: &State<O>, first: u32, second: u32) -> bool {
         let [first, second] = [first, second].map(|operation| &self.history[operation as usize]);
-        // An answered operation can stand in for a pending one only where that would get the same answer.
+        // A completed operation can replace a pending one only if that would get the same response.
         let is_answered_like = |(_, answer): (u64, &O::Answer)| match second.answered {
             Some((_, own)) => own == answer,
             None => state.object.clone().apply(second.operation) == *answer,
@@ -130,7 +130,7 @@ impl<O: Object> Specification for Objects<'_, O> {
     }
 }
 
-/// Returns the first of the next reads whose answer tells of an operation. They are given in response order.
+/// Returns the first of the next `SOON` reads that observes an operation. `reads` must be in response order.
 fn first_told<O: Object>(history: &[Known<O>], entries: &[Entry], reads: &[u32], place: usize) -> Option<u32> {
     let change = &history[place];
     let later = &reads[reads.partition_point(|read| entries[*read as usize].end() < change.called)..];

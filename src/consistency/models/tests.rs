@@ -1,4 +1,4 @@
-//! The judge on the histories of the literature, on all small ones, and beside the other judges.
+//! Tests of the checker on histories from the literature, and against each model's definition on small random ones.
 
 use super::*;
 use crate::consistency::{Answer, Operation, Register};
@@ -30,8 +30,8 @@ impl Object for Memory {
     }
 }
 
-/// Reads a history: for each operation the client, what it did, and when. `wx1` has written 1 to x, `rx0` has found
-/// nothing there.
+/// Parses a history. Each operation has a client, an action, and invocation and response times. `wx1` writes 1 to x,
+/// and `rx0` reads x as empty.
 fn history(text: &str) -> Vec<Recorded<Memory>> {
     let recorded = |operation: &str| {
         let mut parts = operation.split_whitespace();
@@ -87,7 +87,7 @@ fn is_satisfied<O: Object + Default>(history: &[Recorded<O>], model: Model) -> b
 }
 
 #[test]
-fn what_the_literature_allows_is_allowed_and_nothing_else() {
+fn verdicts_match_the_literature() {
     for (text, verdicts) in VERDICTS {
         let history = history(text);
         let found = MODELS.map(|model| if is_satisfied(&history, model) { "yes" } else { "no" });
@@ -119,9 +119,9 @@ fn random(seed: u64) -> Vec<Recorded<Memory>> {
         .collect()
 }
 
-/// An order that a model asks for, as its definition has it.
+/// An order that a model's definition requires.
 struct Wanted {
-    /// Whose answers have to be right.
+    /// Whether the order must produce each operation's response.
     is_right: Vec<bool>,
     /// Whether an operation has to come before another.
     before: Vec<Vec<bool>>,
@@ -165,7 +165,7 @@ fn wanted(history: &[Recorded<Memory>], model: Model) -> Vec<Wanted> {
     }
 }
 
-/// Whether the operations can go on from here, if these have happened. Every order is tried.
+/// Returns whether the order can be completed after the operations in the bit set `happened`. Tries every order.
 fn goes_on(history: &[Recorded<Memory>], wanted: &Wanted, memory: &Memory, happened: u32) -> bool {
     let has_happened = |place: usize| happened & 1 << place != 0;
     let all = 0..history.len();
@@ -187,7 +187,7 @@ fn is_satisfied_by_definition(history: &[Recorded<Memory>], model: Model) -> boo
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn small_histories_are_judged_as_the_definitions_say() {
+fn verdicts_match_the_definitions_on_small_histories() {
     for model in Model::ALL {
         let mut satisfied = 0;
         let count = 2000;
@@ -210,7 +210,7 @@ fn small_histories_are_judged_as_the_definitions_say() {
     }
 }
 
-/// Returns some operations as they were known at a moment.
+/// Returns the selected operations as seen at time `end`.
 fn known_until(history: &[Recorded<Memory>], places: &[usize], end: u64, model: Model) -> Vec<Recorded<Memory>> {
     let known = places.iter().map(|place| {
         let mut recorded = history[*place].clone();
@@ -244,11 +244,11 @@ fn stronger_models_allow_less() {
 }
 
 #[test]
-fn what_cannot_be_judged_is_refused() {
+fn invalid_ambiguous_and_over_budget_histories_get_no_verdict() {
     let early = history("1 wx1 3 2");
     let refused = Err(Unjudged::AnsweredBeforeCalled { record: 0 });
     assert_eq!(check_history(&Memory::default(), &early, Model::Linearizable), refused);
-    // Whose 1 has been read?
+    // The read may have observed either write of 1.
     let twice = history("1 wx1 0 1, 2 wx1 0 1, 3 rx1 2 3");
     assert_eq!(check_history(&Memory::default(), &twice, Model::Causal), Err(Unjudged::Ambiguous { record: 2 }));
     assert_eq!(check_history(&Memory::default(), &twice, Model::Linearizable), Ok(Finding::Satisfied));
@@ -258,7 +258,7 @@ fn what_cannot_be_judged_is_refused() {
 
 #[test]
 fn a_violation_is_explained_by_few_operations() {
-    // The second client reads 2, then 1, after much that has nothing to do with it.
+    // The second client reads 2, then 1, after many unrelated operations.
     let others: String = (0..20).map(|number| format!("4 wy9 {} {}, ", 4 * number, 4 * number + 1)).collect();
     let history = history(&format!("{others}1 wx1 90 91, 1 wx2 92 93, 2 rx2 94 95, 2 rx1 96 97, 2 rx2 98 99"));
     let Ok(Finding::Violated(violation)) = check_history(&Memory::default(), &history, Model::Linearizable) else {
@@ -293,7 +293,7 @@ fn a_read_that_the_model_allows_is_not_blamed() {
 }
 
 #[test]
-fn a_pending_operation_may_precede_an_equal_one_that_was_answered() {
+fn a_pending_operation_may_precede_an_equal_completed_one() {
     /// Hands out consecutive numbers.
     #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
     struct Tickets(u8);

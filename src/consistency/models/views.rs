@@ -6,7 +6,7 @@ use crate::consistency::search::Precedence;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// An order that is wanted.
+/// An order that a model requires.
 #[derive(Debug)]
 pub(super) struct View {
     counts: Counts,
@@ -14,7 +14,7 @@ pub(super) struct View {
     pub(super) precedence: Option<Rc<Precedence>>,
 }
 
-/// The answers that have to be explained. Of the other operations only the effects count.
+/// The operations whose responses the order must produce. For the others, only the effects matter.
 #[derive(Clone, Copy, Debug)]
 enum Counts {
     All,
@@ -23,7 +23,7 @@ enum Counts {
 }
 
 impl View {
-    /// Whether the answer to the operation at this place has to be explained.
+    /// Returns whether the order must produce the response of the operation at index `place`.
     pub(super) fn explains<O: Object>(&self, place: usize, known: &Known<O>) -> bool {
         known.answered.is_some()
             && match self.counts {
@@ -73,20 +73,20 @@ pub(super) fn views<O: Object>(history: &[Known<O>], model: Model) -> Result<Vec
     })
 }
 
-/// The places of operations that were answered and change nothing.
+/// Returns the indices of the completed read-only operations.
 fn reads<O: Object>(history: &[Known<O>]) -> impl Iterator<Item = usize> {
     let is_read = |known: &Known<O>| known.answered.is_some() && known.changes_nothing();
     history.iter().enumerate().filter(move |(_, known)| is_read(known)).map(|(place, _)| place)
 }
 
-/// Whether two operations were open at the same time.
+/// Returns whether two operations are concurrent.
 pub(super) fn overlap<O: Object>(first: &Known<O>, second: &Known<O>) -> bool {
     let ends_before =
         |one: &Known<O>, other: &Known<O>| one.answered.as_ref().is_some_and(|(at, _)| *at < other.called);
     !ends_before(first, second) && !ends_before(second, first)
 }
 
-/// Returns which operations each answer tells of, as pairs of cause and effect.
+/// Returns the reads-from relation, as pairs of an operation and one whose response observes it.
 fn causes<O: Object>(history: &[Known<O>]) -> Result<Vec<(usize, usize)>, Unjudged> {
     let mut causes = Vec::new();
     for (effect, known) in history.iter().enumerate() {
@@ -97,7 +97,7 @@ fn causes<O: Object>(history: &[Known<O>]) -> Result<Vec<(usize, usize)>, Unjudg
             if tells == Some(true) {
                 causes.push((cause, effect));
             }
-            // Of two equal operations, nobody knows which it was.
+            // If two operations are equal, it is ambiguous which one was observed.
             if tells.is_none() || tells == Some(true) && !told.insert(other.operation) {
                 return Err(Unjudged::Ambiguous { record: known.record });
             }
@@ -106,8 +106,8 @@ fn causes<O: Object>(history: &[Known<O>]) -> Result<Vec<(usize, usize)>, Unjudg
     Ok(causes)
 }
 
-/// Has each of some operations that `counts` come before those among them that were called after its answer. They
-/// are given in the order of their calls.
+/// Adds real-time order within `among`: each operation for which `counts` holds precedes those invoked after its
+/// response. `among` must be in invocation order.
 fn add_in_time<O: Object>(
     precedence: &mut Precedence,
     history: &[Known<O>],
@@ -125,7 +125,7 @@ fn add_in_time<O: Object>(
     for place in among {
         let called = history[*place].called;
         while let Some(next) = ended.next_if(|(end, _)| *end < called) {
-            // What came before this one comes before all that follow it.
+            // Edges from this operation's predecessors are implied by transitivity.
             last.retain(|(end, _)| *end >= history[next.1].called);
             last.push(next);
         }

@@ -43,7 +43,7 @@ fn in_words<O: Object>(recorded: &Recorded<O>) -> String {
     format!("client {client}, from {called} on: {answered:?} never answered")
 }
 
-/// Explains a violation, with so many positions allowed.
+/// Minimizes a violation, visiting at most `allowance` search states.
 pub(super) fn of<O: Object>(first: &O, history: Vec<Known<O>>, model: Model, allowance: &mut u64) -> Violation {
     let mut is_violated = |history: &[Known<O>]| match explain(first, history, model, allowance) {
         Ok(Found::None) => Some(true),
@@ -69,8 +69,8 @@ pub(super) fn of<O: Object>(first: &O, history: Vec<Known<O>>, model: Model, all
     Violation { until: last, is_shortest, concerned: concerned.into_iter().map(|known| known.record).collect() }
 }
 
-/// Returns the history as it was known right after the answers at `end`. Without real-time order, a later
-/// operation can explain an earlier response, so it stays as a pending one.
+/// Returns the history as seen right after the responses at time `end`. Without real-time order, a later operation can
+/// explain an earlier response, so it stays as a pending one.
 fn until<'a, O: Object>(history: &[Known<'a, O>], end: u64, model: Model) -> Vec<Known<'a, O>> {
     let called = history.iter().filter(|known| known.called <= end || !model.respects_real_time()).cloned();
     called
@@ -81,7 +81,7 @@ fn until<'a, O: Object>(history: &[Known<'a, O>], end: u64, model: Model) -> Vec
         .collect()
 }
 
-/// Leaves out operations of a kind as long as the others violate the model; many at once first, and old ones first.
+/// Removes operations of one kind while the rest still violates the model, largest batches and oldest first.
 fn leave_out<'a, O: Object>(
     history: &mut Vec<Known<'a, O>>,
     model: Model,
@@ -107,8 +107,8 @@ fn leave_out<'a, O: Object>(
     }
 }
 
-/// Returns the others, but for those whose answers may depend on one that is left out. So an order of all is one of
-/// these, too.
+/// Removes `some`, and the operations whose responses may depend on a removed one. A valid order of the whole history
+/// therefore yields a valid order of the result.
 fn without<'a, O: Object>(history: &[Known<'a, O>], some: &[usize], model: Model) -> Vec<Known<'a, O>> {
     let mut is_left_out = vec![false; history.len()];
     let mut next = some.to_vec();

@@ -9,17 +9,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The explanation of a violation.
 pub(super) struct Explanation {
-    /// The record whose answer ends the inconsistent prefix.
+    /// The record whose response ends the inconsistent prefix.
     pub(super) until: usize,
     /// Whether every shorter prefix is known to be consistent.
     pub(super) is_shortest: bool,
-    /// Records that are inconsistent by themselves, in the order of their calls; those without an answer in the prefix
-    /// are pending.
+    /// Records that are inconsistent by themselves, in invocation order. Those without a response in the prefix are
+    /// pending.
     pub(super) concerned: Vec<usize>,
 }
 
-/// Explains a violation. A search has found that the records are inconsistent, and that they are not so before the
-/// answer at `place`.
+/// Explains a violation. The records must be inconsistent, and consistent before the response at time `place`.
 pub(super) fn explain(records: &[Numbered], place: u64, allowance: &mut u64) -> Explanation {
     let mut ends: Vec<(u64, usize)> =
         records.iter().filter_map(|record| Some((record.answered.as_ref()?.0, record.key))).collect();
@@ -41,7 +40,7 @@ pub(super) fn explain(records: &[Numbered], place: u64, allowance: &mut u64) -> 
     Explanation { until, is_shortest, concerned: concerned.into_iter().map(|record| record.key).collect() }
 }
 
-/// Returns the records as they were known right after the answer at `end`.
+/// Returns the records as seen right after the response at time `end`.
 fn prefix(records: &[Numbered], end: u64) -> Vec<Numbered> {
     let called = records.iter().filter(|record| record.called < end).cloned();
     called
@@ -52,9 +51,9 @@ fn prefix(records: &[Numbered], end: u64) -> Vec<Numbered> {
         .collect()
 }
 
-/// Leaves out records as long as the others are inconsistent. Leaving out creates no inconsistency: the parts left out
-/// at a time either change nothing, or are all that concerns some values, so an explanation of all records contains one
-/// of the rest.
+/// Removes records while the rest stays inconsistent. A removal cannot create an inconsistency: each removed part is
+/// either read-only or holds all records that involve certain values, so a linearization of all records contains one of
+/// the rest.
 fn shrink(records: Vec<Numbered>, allowance: &mut u64) -> Vec<Numbered> {
     let (silent, others): (Vec<_>, Vec<_>) = records.into_iter().partition(changes_nothing);
     let kept = shrink_parts(silent.into_iter().map(|record| vec![record]).collect(), &others, allowance);
@@ -64,7 +63,7 @@ fn shrink(records: Vec<Numbered>, allowance: &mut u64) -> Vec<Numbered> {
     if records.iter().any(is_mismatch) {
         return records;
     }
-    // Often a compare-and-set can be taken for a write, which can be explained wherever the compare-and-set can.
+    // A compare-and-set can often be relaxed to a write, which is valid wherever the compare-and-set is.
     let relaxed: Vec<Numbered> = records.iter().cloned().map(relax).collect();
     let is_enough = matches!(linearize(&Problem::new(&relaxed), allowance), Result::Unexplained(_));
     let records = if is_enough { relaxed } else { records };
@@ -82,7 +81,7 @@ fn relax(mut record: Numbered) -> Numbered {
     record
 }
 
-/// Leaves out parts as long as the rest, with `others`, is inconsistent; many at once first, and old ones first.
+/// Removes parts while the rest, with `others`, stays inconsistent, largest batches and oldest first.
 fn shrink_parts(mut parts: Vec<Vec<Numbered>>, others: &[Numbered], allowance: &mut u64) -> Vec<Numbered> {
     let mut size = parts.len();
     while size > 0 {
@@ -108,7 +107,7 @@ fn changes_nothing(record: &Numbered) -> bool {
     record.access == Access::Read || matches!(record.answered, Some((_, Outcome::Mismatch)))
 }
 
-/// A topic that an operation may concern.
+/// A value, a version or the absence of the key, as involved in an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Topic {
     Nothing,
@@ -116,8 +115,8 @@ enum Topic {
     Version(u32),
 }
 
-/// Divides records into parts that do not concern one another. That is impossible when no record tells which value an
-/// expected version belongs to.
+/// Partitions records into parts that share no topic. Returns `None` if no record links an expected version to its
+/// value.
 fn parts(records: &[Numbered]) -> Option<Vec<Vec<Numbered>>> {
     let is_named = |topics: &Vec<Topic>| topics.iter().any(|topic| matches!(topic, Topic::Version(_)));
     let expected: BTreeSet<Topic> = records.iter().filter_map(expected_version).collect();

@@ -5,14 +5,12 @@ use super::{Access, Expected, Outcome, Record};
 use std::collections::HashMap;
 use std::hash::Hash;
 
-/// A record whose key is its place among all records, whose values and versions are numbers, and whose moments are
-/// places.
+/// A record whose key is its index among all records, whose values and versions are IDs, and whose times are ranks.
 pub(super) type Numbered = Record<usize, u32, u32>;
 
-/// Returns the records of one key in numbers, in the order of their calls. They come with their places among all
-/// records.
+/// Encodes the records of one key, in invocation order. Each input record is paired with its index among all records.
 pub(super) fn numbered<K, V: Eq + Hash, T: Eq + Hash>(records: &[(usize, &Record<K, V, T>)]) -> Vec<Numbered> {
-    // Of equal moments calls come first, so that events at the same moment are concurrent.
+    // Invocations sort before responses with the same timestamp, so that those operations are concurrent.
     let mut events = Vec::with_capacity(2 * records.len());
     for (place, (_, record)) in records.iter().enumerate() {
         events.push((record.called, false, place));
@@ -36,7 +34,7 @@ pub(super) fn numbered<K, V: Eq + Hash, T: Eq + Hash>(records: &[(usize, &Record
     numbered
 }
 
-/// Numbers for things, in the order in which they appear.
+/// Assigns consecutive IDs to distinct values, in order of first appearance.
 struct Numbers<'a, X>(HashMap<&'a X, u32>);
 
 impl<X> Default for Numbers<'_, X> {

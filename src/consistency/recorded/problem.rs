@@ -18,19 +18,19 @@ enum Pattern {
     Both(u32, u32),
 }
 
-/// The state for which no operation asks.
+/// The state that matches no pattern, and so is never observed.
 pub(super) const UNSEEN: u32 = 0;
 
 /// The common properties of some operations.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Class {
-    /// The pattern that an operation needs to happen.
+    /// The pattern that must hold when an operation takes effect.
     pub(super) needs: Option<u32>,
     /// The pattern that must not hold when an operation happens.
     pub(super) refutes: Option<u32>,
-    /// The effects among which an operation has one; none if it changes nothing.
+    /// The possible effects, of which an operation has exactly one. Empty if it is read-only.
     pub(super) effects: Vec<Effect>,
-    /// The patterns that its effects may leave behind, each once.
+    /// The distinct patterns that may hold after its effects.
     pub(super) leaves: Vec<u32>,
 }
 
@@ -42,7 +42,7 @@ pub(super) struct Effect {
     pub(super) takes: Option<u32>,
 }
 
-/// The problem of explaining the records of one key.
+/// The linearization problem for the records of one key.
 #[derive(Debug, Default)]
 pub(super) struct Problem {
     /// The operations that matter, in invocation order, and the class of each.
@@ -60,7 +60,7 @@ pub(super) struct Problem {
 }
 
 impl Problem {
-    /// Creates the problem of explaining these records, which are in the order of their calls.
+    /// Creates the problem for these records, which must be in invocation order.
     pub(super) fn new(records: &[Numbered]) -> Self {
         let mut names = Names::new(records);
         let mut problem = Problem::default();
@@ -88,12 +88,12 @@ impl Problem {
     }
 }
 
-/// Numbers for all that answers can distinguish.
+/// The IDs of the patterns and states that responses can distinguish.
 struct Names {
     patterns: HashMap<Pattern, u32>,
     /// The versions whose writers are not known, by the value that was read with them; `None` if none was.
     unclaimed: BTreeMap<Option<u32>, BTreeSet<u32>>,
-    /// The number of answered operations that were given each version.
+    /// The number of completed operations that were given each version.
     claims: HashMap<u32, u32>,
     states: Vec<Vec<u32>>,
     state_numbers: HashMap<Vec<u32>, u32>,
@@ -190,8 +190,8 @@ impl Names {
         self.state(&[Pattern::Value(value), Pattern::Version(version), Pattern::Both(value, version)])
     }
 
-    /// Returns the classes of pending operations that explain nothing, since no operation asks for their effects. Where
-    /// a pattern is refuted, any other effect may be the explanation.
+    /// Returns the classes of pending operations that can be omitted, because no operation observes their effects. If
+    /// an operation requires a pattern not to hold, any other effect may be needed for that.
     fn futile(&self, records: &[Numbered], classes: &[u32]) -> BTreeSet<u32> {
         let is_pending = |record: &&Numbered| record.answered.is_none();
         let pending: BTreeSet<u32> =

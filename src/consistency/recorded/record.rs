@@ -108,7 +108,7 @@ impl fmt::Display for BadRecord {
 impl std::error::Error for BadRecord {}
 
 impl<K, V, T> Record<K, V, T> {
-    /// Checks that the record, which has this number, is possible.
+    /// Checks that the record is well-formed. `record` is its index, for the error.
     pub(super) fn verify(&self, record: usize) -> Result<(), BadRecord> {
         let Some((answered, outcome)) = &self.answered else { return Ok(()) };
         if *answered < self.called {

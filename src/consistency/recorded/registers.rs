@@ -19,13 +19,13 @@ use std::hash::Hash;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Result {
     Explained,
-    /// There is no linearization, but the history has one until the answer at this place.
+    /// There is no linearization, but the prefix before the response at this time has one.
     Unexplained(u64),
-    /// There were more positions than allowed.
+    /// The search has exceeded its budget.
     Exceeded,
 }
 
-/// Searches for a linearization. `allowance` is the number of positions that may still be visited, and is used up.
+/// Searches for a linearization. `allowance` is the remaining budget of search states, and is decremented.
 pub(super) fn linearize(problem: &Problem, allowance: &mut u64) -> Result {
     Register::new(problem, false).linearize(allowance)
 }
@@ -47,11 +47,11 @@ struct Register<'a> {
 /// The numbers of operations that concern a pattern.
 #[derive(Clone, Copy, Default)]
 struct Demand {
-    /// Answered operations that need it.
+    /// Completed operations that need it.
     needed: i32,
     /// Operations that need or refute it.
     wanted: i32,
-    /// Operations that may leave it behind.
+    /// Operations after which it may hold.
     sources: i32,
 }
 
@@ -100,13 +100,13 @@ impl<'a> Register<'a> {
         patterns.iter().any(|pattern| self.demand(*pattern).wanted > 0)
     }
 
-    /// Returns whether an operation of this class may happen now, and be answered as it was.
+    /// Returns whether an operation of this class can take effect in `state` with its recorded response.
     fn holds(&self, state: &State, class: &Class) -> bool {
         let matches = |pattern| self.patterns(state.number).contains(&pattern);
         class.needs.is_none_or(matches) && !class.refutes.is_some_and(matches)
     }
 
-    /// Returns whether an operation may happen at any time, and no operation will ask for its effect.
+    /// Returns whether an operation has no precondition, and no remaining operation observes its effect.
     fn is_lost(&self, operation: u32) -> bool {
         let class = self.class(operation);
         class.needs.is_none()
@@ -114,7 +114,7 @@ impl<'a> Register<'a> {
             && !self.is_wanted(&class.leaves)
     }
 
-    /// Returns whether an operation may happen at any time, and all that ask for its effect are reads that are ready.
+    /// Returns whether an operation has no precondition, and only reads that are ready observe its effect.
     fn is_self_contained(&self, operation: u32, order: &Order) -> bool {
         let Class { needs: None, effects, leaves, .. } = self.class(operation) else { return false };
         let readers = |pattern: u32| {

@@ -80,7 +80,7 @@ pub fn strictly_serializable<K: Ord, V: Ord>(transactions: &[Transaction<K, V>])
     let written: BTreeMap<usize, u64> = versions.iter().map(|(version, place)| (*place, *version)).collect();
     let mut order: Vec<usize> = (0..transactions.len()).collect();
     order.sort_by_key(|place| transactions[*place].called);
-    // The answered transactions, each with a version that the store had reached by then.
+    // The response time of each completed transaction, with a version that the store had reached by then.
     let mut answered: BTreeSet<(u64, u64)> = BTreeSet::new();
     let mut reached = 0;
     for place in order {
@@ -109,7 +109,7 @@ pub fn strictly_serializable<K: Ord, V: Ord>(transactions: &[Transaction<K, V>])
     Ok(())
 }
 
-/// The transaction behind each version: one that was answered with it, or a pending one whose writes others have read.
+/// Returns the writer of each version: a transaction that reported it, or a pending one whose writes others have read.
 fn versions<K: Ord, V: Ord>(transactions: &[Transaction<K, V>]) -> Result<Versions, Inexplicable> {
     let mut versions = Versions::new();
     let mut pending: BTreeMap<(&K, &V), usize> = BTreeMap::new();
@@ -139,7 +139,7 @@ fn versions<K: Ord, V: Ord>(transactions: &[Transaction<K, V>]) -> Result<Versio
     Ok(versions)
 }
 
-/// The first and the last version of the store at which all these values were there.
+/// Returns the first and the last version of the store at which all these values were current.
 fn moment<K: Ord, V: Ord>(
     keys: &BTreeMap<&K, BTreeMap<u64, &V>>,
     found: &[(K, Option<(u64, V)>)],
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_explained_is_named() {
+    fn each_kind_of_violation_is_reported_with_its_reason() {
         let first = || told((1, 2), &[], Some(5), &[('a', 1), ('b', 1)]);
         let second = || told((3, 4), &[('a', Some((5, 1)))], Some(6), &[('a', 2), ('b', 2)]);
         let half = [('a', Some((6, 2))), ('b', Some((5, 1)))];
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_was_told_of_is_carried_out_whole_or_not_at_all() {
+    fn a_pending_transaction_takes_effect_atomically_or_not_at_all() {
         let write = || pending(1, &[('a', 1), ('b', 1)]);
         let read = |at, a, b| told((at, at + 1), &[('a', a), ('b', b)], None, &[]);
         let held = Some((3, 1));
@@ -218,13 +218,13 @@ mod tests {
         assert!(strictly_serializable(&[write(), read(2, held, held), read(4, Some((4, 1)), held)]).is_err(), "twice");
     }
 
-    /// Transactions on a store that carries out each at one moment.
+    /// Simulates transactions on a store that executes each one atomically.
     fn simulate(random: &mut Random) -> Vec<Of> {
         let (mut store, mut version) = (BTreeMap::new(), 0);
         let some = |random: &mut Random| -> Vec<char> {
             ['a', 'b', 'c'].into_iter().filter(|_| random.below(2) > 0).collect()
         };
-        // Each is carried out at its place times 10.
+        // Transactions take effect 10 time units apart.
         let one = |place: u64| {
             let found: Vec<_> = some(random).into_iter().map(|key| (key, store.get(&key).copied())).collect();
             let writes: Vec<_> = some(random).into_iter().map(|key| (key, place)).collect();
@@ -243,13 +243,13 @@ mod tests {
     }
 
     #[test]
-    fn what_an_atomic_store_does_can_be_explained_and_old_answers_cannot() {
+    fn histories_of_an_atomic_store_pass_and_stale_reads_fail() {
         let mut objections = 0;
         for seed in 0..300 {
             let mut random = Random::new(seed);
             let mut transactions = simulate(&mut random);
             assert_eq!(strictly_serializable(&transactions), Ok(()), "{transactions:#?}");
-            // The last one is told what an earlier one was.
+            // Give the last transaction the read results of an earlier one.
             let found = transactions
                 .iter()
                 .find_map(|one| Some(one.answered.as_ref()?.found.clone()).filter(|found| found.len() > 1));

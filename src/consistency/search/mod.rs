@@ -25,7 +25,7 @@ use std::hash::Hash;
 use std::vec;
 use visited::Visited;
 
-/// The positions per operation in the first attempt on a history with pending operations.
+/// The budget of search states per operation in the first attempt on a history with pending operations.
 const ATTEMPT: u64 = 4;
 
 /// The result of a search.
@@ -35,7 +35,7 @@ pub(super) enum Found {
     Order,
     /// There is none.
     None,
-    /// There were more positions than allowed.
+    /// The search has exceeded its budget.
     Exceeded,
 }
 
@@ -59,7 +59,7 @@ pub(super) trait Specification {
     /// Returns the state after a step, or `None` if the step contradicts the history.
     fn apply(&self, state: &Self::State, step: Step) -> Option<Self::State>;
 
-    /// Returns whether `first` can take the place of `second`, which is answered later or never.
+    /// Returns whether `first` can take the place of `second`, which completes later or never.
     fn is_equivalent(&self, state: &Self::State, first: u32, second: u32) -> bool;
 
     /// Updates a state that has just been reached. Returns `false` if it is certainly a dead end.
@@ -92,7 +92,7 @@ pub(super) trait Specification {
     }
 }
 
-/// A position, with the steps from there that have not been tried.
+/// A search state, with the steps from there that have not been tried.
 struct Fork<State> {
     state: State,
     steps: vec::IntoIter<Step>,
@@ -102,7 +102,7 @@ struct Fork<State> {
     is_idle: bool,
 }
 
-/// Completes `order`. `allowance` is the number of positions that may still be visited, and is used up.
+/// Completes `order`. `allowance` is the remaining budget of search states, and is decremented.
 pub(super) fn search<S: Specification>(
     specification: S,
     first: S::State,
@@ -225,7 +225,7 @@ impl<S: Specification> Search<'_, '_, S> {
             };
             let Some(read) = self.order.ready_from(from).find(can_read) else { return self.order.len() > applied };
             self.push(read);
-            // An operation that had to wait for this one was answered later.
+            // An operation that had to wait for this one has a later response.
             from = if self.order.is_real_time { self.order.entry(read).end() } else { 0 };
         }
     }

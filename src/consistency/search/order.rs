@@ -60,7 +60,7 @@ pub(crate) struct Order<'a> {
     rest: Rest,
     /// The number of required operations that are left.
     required: usize,
-    /// Under real-time order, some order has contained all operations that were answered before this time.
+    /// Under real-time order, some order has contained all operations that completed before this time.
     pub(crate) furthest: u64,
 }
 

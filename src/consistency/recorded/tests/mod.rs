@@ -1,5 +1,5 @@
-//! Tests of the judge of recorded histories against the definition, against stateright's tester, and on histories whose
-//! verdict is known from their origin.
+//! Tests of the checker of recorded histories against the definition, against stateright's tester, and on histories
+//! whose verdict is known by construction.
 
 mod definition;
 mod simulator;
@@ -13,7 +13,7 @@ use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
 type Records = Vec<Record<u64, u64>>;
 
-/// Clients of a register, few enough for the definition.
+/// A register workload that is small enough for the brute-force definition.
 const FEW: Clients = Clients {
     clients: 3,
     keys: 1,
@@ -26,7 +26,7 @@ const FEW: Clients = Clients {
     versions: false,
 };
 
-/// Clients as in the tests of services.
+/// A workload like those in the tests of services.
 const MANY: Clients = Clients {
     clients: 32,
     keys: 16,
@@ -50,7 +50,7 @@ fn violation(records: &Records) -> Violation<u64> {
     }
 }
 
-/// Replaces an answer by another one of the same kind.
+/// Replaces a response by another one of the same kind.
 fn swap_answers(records: &mut Records, random: &mut Random) {
     let is_read = |record: &Record<u64, u64>| record.access == Access::Read;
     let is_compare = |record: &Record<u64, u64>| matches!(record.access, Access::CompareAndSet { .. });
@@ -65,7 +65,7 @@ fn swap_answers(records: &mut Records, random: &mut Random) {
     }
 }
 
-/// Returns the records as they were known right after the answer of one of them.
+/// Returns the records as seen right after the response of `record`.
 fn until(records: &Records, record: usize) -> Records {
     let end = records[record].answered.as_ref().expect("an answer").0;
     let mut known = records.clone();
@@ -76,7 +76,7 @@ fn until(records: &Records, record: usize) -> Records {
     known
 }
 
-/// Asserts that the judge agrees with the definition, and that it explains a violation. Returns the verdict.
+/// Asserts that the checker agrees with the definition, and that it explains a violation. Returns the verdict.
 fn compare(records: &Records) -> bool {
     let expected = is_linearizable(records);
     if expected {
@@ -103,8 +103,8 @@ fn compare(records: &Records) -> bool {
     false
 }
 
-/// Compares the records of clients, unchanged and with answers swapped. Returns how many of the swapped ones were not
-/// linearizable, and how many were.
+/// Compares verdicts on simulated histories, unchanged and with responses swapped. Returns how many of the swapped ones
+/// were not linearizable, and how many were.
 fn compare_many(clients: Clients, seeds: u64) -> [u64; 2] {
     let mut counts = [0, 0];
     for seed in 0..seeds {
@@ -118,7 +118,7 @@ fn compare_many(clients: Clients, seeds: u64) -> [u64; 2] {
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn the_judge_says_what_the_definition_says() {
+fn verdicts_match_the_definition_on_simulated_histories() {
     for values in [Some(2), Some(3), None] {
         for lost in [0, 300] {
             for (deletes, compares, versions) in [
@@ -136,7 +136,7 @@ fn the_judge_says_what_the_definition_says() {
     }
 }
 
-/// Returns random records that no store has answered: any moments, also equal ones, any answers, and some versions.
+/// Returns random records that come from no store: arbitrary times, including ties, any responses, and some versions.
 fn make_up(random: &mut Random) -> Records {
     let operations = 2 + random.below(5);
     let versions = random.below(3);
@@ -170,7 +170,7 @@ fn make_up(random: &mut Random) -> Records {
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn the_judge_says_what_the_definition_says_of_what_was_made_up() {
+fn verdicts_match_the_definition_on_arbitrary_histories() {
     let mut random = Random::new(5);
     let mut counts = [0, 0];
     for _ in 0..20_000 {
@@ -214,10 +214,10 @@ fn a_violation_is_found_among_many_pending_writes_of_few_values() {
     assert_eq!(super::is_linearizable(&records, 300_000), Ok(Some(false)));
 }
 
-/// The mismatch can be explained only by the pending write. It is not what is wrong here, so the explanation has to
-/// keep that write.
+/// Only the pending write can explain the mismatch. The violation lies elsewhere, so the minimized history must keep
+/// that write.
 #[test]
-fn what_may_explain_a_mismatch_is_not_left_out() {
+fn minimization_keeps_a_write_that_may_explain_a_mismatch() {
     let mut recorder: Recorder<u64, u64> = Recorder::default();
     let done = Outcome::Done { version: None };
     let first = recorder.call(1, 0, Access::Write(1));
@@ -263,7 +263,7 @@ fn is_linearizable_for_stateright(records: &Records) -> bool {
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn the_judge_says_what_stateright_says() {
+fn verdicts_match_stateright() {
     let mut counts = [0, 0];
     for seed in 0..3_000 {
         let mut random = Random::new(seed);
@@ -312,14 +312,14 @@ fn one_stale_read_in_a_long_history_is_found_and_explained_by_a_few_operations()
 }
 
 #[test]
-fn what_exceeds_the_limit_is_undecided() {
+fn a_search_that_exceeds_the_limit_is_undecided() {
     let records = simulate(Clients { operations: 1_000, ..MANY }, 1);
     let judgement = linearizable_within(&records, 10);
     assert_eq!(judgement, Ok(Judgement::Undecided { key: 0, configurations: 10 }));
 }
 
 #[test]
-fn a_violation_that_is_certain_outweighs_what_is_undecided() {
+fn a_violation_takes_precedence_over_an_undecided_key() {
     let mut records = simulate(Clients { operations: 1_000, ..MANY }, 1);
     let never_written = Outcome::Found { value: 1, version: None };
     let answered = Some((2, never_written));
@@ -329,7 +329,7 @@ fn a_violation_that_is_certain_outweighs_what_is_undecided() {
 }
 
 #[test]
-fn a_record_that_cannot_be_one_is_refused() {
+fn a_malformed_record_is_rejected() {
     let record = |access, answered, outcome| Record {
         client: 1,
         key: 1,
@@ -352,7 +352,7 @@ fn a_record_that_cannot_be_one_is_refused() {
 }
 
 #[test]
-fn a_refused_operation_is_no_record() {
+fn a_refused_operation_is_not_recorded() {
     let mut recorder: Recorder<u64, u64> = Recorder::default();
     let refused = recorder.call(1, 1, Access::Write(1));
     recorder.refuse(refused);

@@ -35,7 +35,7 @@ struct Simulator {
     store: Vec<Option<(u64, u64)>>,
     /// The last version, and the last value if each is written once.
     last: u64,
-    /// The operations that were lost on their way, and may arrive at any time.
+    /// The operations that timed out in transit, and may still arrive at any time.
     adrift: Vec<(u64, Access<u64>)>,
 }
 
@@ -88,7 +88,7 @@ impl Simulator {
         self.clients.values.map_or(self.last, |values| self.random.below(values.into()) as u64)
     }
 
-    /// Goes on with an operation: it is lost, takes effect, or is answered.
+    /// Advances an operation by one step: it is lost, takes effect, or gets its response.
     fn go_on(&mut self, (key, ticket, access, outcome): (u64, Ticket, Access<u64>, Option<Outcome<u64>>)) -> Client {
         let is_lost = self.random.below(2000) < self.clients.lost;
         match outcome {
