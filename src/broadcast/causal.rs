@@ -151,7 +151,7 @@ impl<P: Data> Layer for Causal<P> {
 }
 
 impl<P: Data> State<P> {
-    /// Takes a message from the buffer for which everything before it has been delivered, if there is one.
+    /// Removes and returns a buffered message whose dependencies have all been delivered, if there is one.
     fn take_ready(&mut self) -> Option<Deliver<Clocked<P>>> {
         let mut message = self.buffer.first()?.clone();
         // Without this: mutants buffers_duplicates, checks_fifo_order_only.

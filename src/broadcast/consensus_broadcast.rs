@@ -214,7 +214,7 @@ mod tests {
         for number in 0..40 {
             (1..3).for_each(|id| cluster.request(id, Broadcast(payload(number))));
         }
-        // The arbiter would propose each message as it arrives, so it hears of them only in proposals.
+        // The arbiter would propose each message as it arrives, so let it receive them only in proposals.
         while let Some((_, to, message)) = cluster.in_flight.front() {
             match message {
                 Either::First(_) if *to == 0 => _ = cluster.in_flight.pop_front(),

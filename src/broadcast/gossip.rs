@@ -112,7 +112,7 @@ impl<P: Data> Actor for Gossip<P> {
 }
 
 impl<P: Data> Gossip<P> {
-    /// Delivers a message and begins to tell others, unless it was delivered before.
+    /// Delivers a message and starts forwarding it, unless it was delivered before.
     fn receive(&self, id: Id, state: &mut State<P>, message: Message<P>, out: &mut Out<Self>) {
         let Message { sender, sequence, payload } = message.clone();
         if state.delivered.entry(sender).or_default().insert(sequence) {
@@ -121,7 +121,7 @@ impl<P: Data> Gossip<P> {
         }
     }
 
-    /// Chooses one of those who were not told yet, unless enough were.
+    /// Chooses a random peer that is not in `told`, unless the fanout has been reached.
     fn tell_another(&self, id: Id, state: &mut State<P>, message: Message<P>, told: BTreeSet<Id>, out: &mut Out<Self>) {
         // Without this: mutant fanout_off_by_one.
         if told.len() < self.listeners {

@@ -123,7 +123,7 @@ impl<P: Data> Actor for Stamped<P> {
             }
             Event::Indication(_) => {}
         }
-        // What comes from now on was sent later than the last message from each process.
+        // Every future message from a process has a later timestamp than the last one received from it.
         let State { heard, waiting, .. } = state;
         let complete = others(self.processes, id).map(|other| heard[usize::from(other)]).min().unwrap_or(u64::MAX);
         // Without this: mutant delivers_on_arrival.

@@ -78,7 +78,7 @@ use std::time::Duration;
 #[derive(Clone, Debug)]
 pub struct Agreed<P, I = Deliver<P>> {
     raft: Raft<Order<P>>,
-    /// What is told of so many missed messages, where any may be.
+    /// Builds the indication for a number of missed messages. `None` if messages cannot be missed.
     missed: Option<fn(u64) -> I>,
 }
 
@@ -149,7 +149,7 @@ impl<P: Data> Agreed<P, Indication<P>> {
     }
 }
 
-/// Raft, which takes any number of messages and sends so many at a time.
+/// Returns a Raft server with no limit on pending requests, which sends entries in batches of up to `BATCH`.
 fn raft<P: Data>(processes: usize) -> Raft<Order<P>> {
     let configuration = Configuration::new(ProcessSet::all(processes)).expect("processes must be at least 1");
     Raft::new(configuration, Order { committed: 0, news: Vec::new() })
@@ -243,7 +243,7 @@ impl<P: Data, I: Data + From<Deliver<P>>> Agreed<P, I> {
     }
 }
 
-/// Passes on what Raft does, but for its answers to proposals: the broadcast has none.
+/// Forwards Raft's commands, except its responses to proposals, which a broadcast does not have.
 fn pass_on<P: Data, I: Data + From<Deliver<P>>>(commands: Out<Raft<Order<P>>>, out: &mut Out<Agreed<P, I>>) {
     for command in commands {
         match command {

@@ -99,8 +99,8 @@ impl<P: Data, Q: Quorums> Actor for Uniform<P, Q> {
 }
 
 impl<P: Data, Q: Quorums> Uniform<P, Q> {
-    /// Relays a message that is new, and delivers it when enough processes have acknowledged it. To relay a message is
-    /// to acknowledge it, so `from` has.
+    /// Relays a new message, and delivers it once a quorum has acknowledged it. A relay counts as an acknowledgement,
+    /// so `from` has acknowledged it.
     fn receive(&self, id: Id, state: &mut State<P>, from: Id, message: Message<P>, out: &mut Out<Self>) {
         let Message { sender, sequence, .. } = message;
         let delivered = state.delivered.entry(sender).or_default();

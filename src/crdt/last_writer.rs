@@ -137,9 +137,9 @@ impl<K: Data + Serialize + DeserializeOwned, V: Data + Serialize + DeserializeOw
 mod tests {
     use super::*;
 
-    /// Slide 92: one copy has x and the other has not, for two reasons.
+    /// Slide 92: one replica has x and the other does not, because it has either removed x or missed its addition.
     #[test]
-    fn a_tombstone_tells_a_lost_removal_from_a_lost_addition() {
+    fn a_tombstone_distinguishes_a_lost_removal_from_a_lost_addition() {
         let [mut removed, mut unaware] = [(); 2].map(|()| Versioned::new(LastWriter::default()));
         removed.edit(0.into(), Put { key: 'x', value: Some(()) }).unwrap();
         let added = removed.clone();
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_leads_to_the_edited_map() {
+    fn applying_a_change_reproduces_the_edited_map() {
         let mut copy = Versioned::new(LastWriter::default());
         let [mut patched, mut follower] = [copy.value.clone(), copy.value.clone()];
         copy.edit(0.into(), Put { key: 'x', value: Some(1) }).unwrap();

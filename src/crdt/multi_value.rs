@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_leads_to_the_edited_map() {
+    fn applying_a_change_reproduces_the_edited_map() {
         let mut copy = Versioned::new(MultiValue::default());
         let [mut patched, mut follower] = [copy.value.clone(), copy.value.clone()];
         copy.edit(0.into(), Put { key: 'x', value: Some(1) }).unwrap();

@@ -182,7 +182,7 @@ impl<T: Mergeable> Layer for Replica<T, OnLog> {
                 }));
             }
             durable_causal::Indication::Lacking(updates) => out.indicate(Indication::Lacking(updates)),
-            // The log answers a broadcast within the step, so an error meanwhile is about that.
+            // The log responds to a broadcast within the same step, so an error during an edit belongs to that edit.
             durable_causal::Indication::Error(error) => {
                 out.indicate(match state.editing.take() {
                     Some(number) => Indication::Refused(number, Refusal::Log(error)),

@@ -270,7 +270,7 @@ mod tests {
     use crate::random::Random;
 
     #[test]
-    fn it_behaves_as_a_vector() {
+    fn it_behaves_like_a_vec() {
         let (mut sequence, mut plain, mut random, mut next) = (Sequence::default(), Vec::new(), Random::new(1), 0);
         let mut heights = BTreeSet::new();
         for _ in 0..300 {

@@ -1,4 +1,4 @@
-//! Long random runs of each way to replicate a text, and the errors of the log as a replica tells them.
+//! Long random runs of each way to replicate a text, and the log errors that a replica reports.
 
 use super::last_writer::LastWriter;
 use super::multi_value::MultiValue;
@@ -44,7 +44,7 @@ where
             }
         }
         cluster.settle();
-        // An answer that another peer's has made needless is followed up only after the next interval.
+        // After a response that another peer's has made redundant, catch-up resumes only at the next interval.
         for id in (0..3).cycle().take(6) {
             timer.iter().for_each(|timer| cluster.timeout(id, timer.clone()));
             cluster.settle();
@@ -74,7 +74,7 @@ fn the_changes_of_each_process_add_up_to_the_same_text() {
 }
 
 #[test]
-fn what_the_log_refuses_changes_no_copy() {
+fn an_update_that_the_log_rejects_changes_no_replica() {
     let weight = |update: &text::Update| update.inserted.as_ref().map_or(1, |run| run.text.len() as u64);
     let replica =
         |format| Stack::new(Replica::on_log(Text::default()), Logged::new(2).format(format).weighing(weight, 3));

@@ -100,9 +100,9 @@ pub struct Transformed {
     me: Id,
     text: Sequence<char>,
     delivered: u64,
-    /// The own updates that are in the text, and not yet delivered.
+    /// The local updates that are applied to the text, but not yet delivered.
     pending: VecDeque<Update>,
-    /// For each process, the delivered updates of others that it may not have seen, as they follow its own.
+    /// For each process, the delivered updates of others that it may not have seen, transformed to follow its own.
     unseen: Vec<VecDeque<Update>>,
 }
 

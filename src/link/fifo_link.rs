@@ -133,7 +133,7 @@ impl<M: Data> Actor for OrderedLinks<M> {
 }
 
 impl<M: Data> State<M> {
-    /// Lets links without order handle an event that concerns sending, which is the same there.
+    /// Delegates a sender-side event to the unordered perfect links, whose sender is identical.
     fn without_order(
         &mut self,
         out: &mut Out<OrderedLinks<M>>,
@@ -155,8 +155,8 @@ mod tests {
 
     const PEER: usize = 1;
 
-    /// What process 0 puts out when these messages of its peer arrive one after the other: the numbers that it
-    /// acknowledges, and what it delivers.
+    /// Delivers these messages from the peer to process 0 in turn. Returns, for each, the sequence numbers that the
+    /// process acknowledges and the messages that it delivers.
     fn hear(links: PerfectLinks<char>, messages: &[(u64, u64, u64, char)]) -> Vec<(Vec<u64>, String)> {
         let links = OrderedLinks::new(links);
         let (mut state, _) = start(&links, 0.into(), 2, &None).expect("no misuse");
@@ -181,25 +181,25 @@ mod tests {
     }
 
     #[test]
-    fn what_comes_early_is_acknowledged_when_it_is_delivered() {
+    fn an_early_message_is_acknowledged_only_on_delivery() {
         let heard = hear(PerfectLinks::new(), &[(0, 0, 1, 'b'), (0, 0, 0, 'a'), (0, 0, 1, 'b')]);
         assert_eq!(heard, [told(&[], ""), told(&[0, 1], "ab"), told(&[1], "")]);
     }
 
     #[test]
-    fn what_was_acknowledged_before_is_not_waited_for() {
+    fn messages_below_the_window_base_are_not_awaited() {
         let heard = hear(PerfectLinks::new(), &[(0, 0, 5, 'f'), (0, 5, 6, 'g')]);
         assert_eq!(heard, [told(&[], ""), told(&[5, 6], "fg")]);
     }
 
     #[test]
-    fn what_waits_is_forgotten_when_the_next_incarnation_speaks() {
+    fn buffered_messages_are_dropped_when_the_sender_restarts() {
         let heard = hear(PerfectLinks::new(), &[(0, 0, 1, 'b'), (1, 0, 0, 'x'), (0, 0, 0, 'a'), (1, 0, 1, 'y')]);
         assert_eq!(heard, [told(&[], ""), told(&[0], "x"), told(&[], ""), told(&[1], "y")]);
     }
 
     #[test]
-    fn what_is_beyond_the_window_is_not_kept() {
+    fn a_message_beyond_the_window_is_dropped() {
         let messages = [(0, 0, 2, 'c'), (0, 0, 1, 'b'), (0, 0, 0, 'a')];
         assert_eq!(hear(PerfectLinks::new().max_inflight_messages(2), &messages)[2], told(&[0, 1], "ab"));
         assert_eq!(hear(PerfectLinks::new().max_inflight_messages(u64::MAX), &messages)[2], told(&[0, 1, 2], "abc"));

@@ -44,13 +44,13 @@ impl SharedKeys {
         SharedKeys { me: process, keys: crate::event::processes(processes).map(key).collect() }
     }
 
-    /// The key that the process shares with the other of these two.
+    /// Returns the key that this process shares with its peer, which is either `from` or `to`.
     fn key(&self, from: Id, to: Id) -> Option<&Key> {
         self.keys.get(usize::from(if from == self.me { to } else { from }))
     }
 }
 
-/// What is authenticated: the message and its way, so that nobody can send it back, or on to another.
+/// Returns the authenticated data. It includes sender and recipient, so a message cannot be reflected or redirected.
 fn content<M: Serialize>(from: Id, to: Id, message: &M) -> impl Serialize {
     (usize::from(from), usize::from(to), message)
 }

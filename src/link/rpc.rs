@@ -325,7 +325,7 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
 }
 
 impl<S: Data, C: Data, O: Data> Calls<S, C, O> {
-    /// Makes an open call, for the first time or again.
+    /// Sends or retransmits a pending call.
     fn call(&self, state: &State<S, C, O>, key: u64, out: &mut Out<Self>) {
         if let Some(Call { to, command, .. }) = state.open.get(&key) {
             let oldest = state.open.range(keys(*to)).next().map_or(key, |(oldest, _)| *oldest);
@@ -336,7 +336,7 @@ impl<S: Data, C: Data, O: Data> Calls<S, C, O> {
         }
     }
 
-    /// Makes the call that has moved into the window, now that an earlier one to this process is over.
+    /// Sends the call that has entered the window now that an earlier call to `to` has ended.
     fn call_next(&self, state: &State<S, C, O>, to: Id, out: &mut Out<Self>) {
         if let Some(key) = self.last_in_window(state, to) {
             self.call(state, key, out);
@@ -417,7 +417,7 @@ impl<O> Caller<O> {
         Caller { incarnation, base, answers: BTreeMap::new() }
     }
 
-    /// Hears of a call, and forgets the answers that the caller has. Returns whether the call can still be open.
+    /// Notes an incoming call, and evicts the replies that the caller has. Returns whether the call may be pending.
     fn expects(&mut self, incarnation: u64, base: u64, sequence: u64) -> bool {
         // Without this: mutant new_incarnation_not_detected.
         if incarnation > self.incarnation {
@@ -438,9 +438,9 @@ mod tests {
     use crate::by_hand::Cluster;
     use crate::step::{Input, react, start};
 
-    /// The caller has called others before, and so begins here with a later number.
+    /// The caller has already called other processes, so its first sequence number here is not 0.
     #[test]
-    fn who_is_called_for_the_first_time_answers_any_number() {
+    fn the_first_call_to_a_server_may_have_any_sequence_number() {
         let (process, id) = (Calls::exactly_once(0, |sum: &mut u8, by: &u8| *sum + by), Id::from(0));
         let (state, _) = start(&process, id, 2, &None).expect("it starts");
         let message = Message::Call { incarnation: 0, base: 5, sequence: 5, command: 7 };
@@ -475,7 +475,7 @@ mod tests {
     }
 
     #[test]
-    fn a_call_that_is_given_up_makes_room_for_the_next() {
+    fn an_abandoned_call_frees_its_slot_in_the_window() {
         let mut cluster = Cluster::new(vec![
             Calls::at_most_once(0, |sum: &mut u64, by: &u64| add(sum, *by))
                 .max_inflight_calls(1);
@@ -489,7 +489,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_has_only_the_new_answers_and_leads_to_the_new_value() {
+    fn a_change_has_only_the_new_replies_and_reproduces_the_new_state() {
         let saved = |incarnation, base, answers: &[(u64, char)]| {
             let caller = Caller { incarnation, base, answers: answers.iter().copied().collect() };
             Saved { incarnation, machine: base, callers: [(Id::from(1), caller)].into() }
@@ -518,7 +518,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timeout_repeats_its_own_call_whichever_process_it_is_to() {
+    fn a_timeout_retransmits_only_its_own_call() {
         let mut cluster = Cluster::new(vec![Calls::exactly_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 3]);
         (1..3).for_each(|to| cluster.request(0, Call { to: Id::from(to), number: to as u64, command: 1 }));
         cluster.in_flight.clear();
@@ -536,7 +536,7 @@ mod tests {
     }
 
     #[test]
-    fn answers_that_the_caller_has_are_forgotten() {
+    fn replies_that_the_caller_has_received_are_evicted() {
         let mut caller = Caller::of(1, 0);
         caller.answers.extend([(0, 'a'), (1, 'b'), (2, 'c')]);
         assert!(!caller.expects(0, 9, 9), "a late call of an earlier incarnation");

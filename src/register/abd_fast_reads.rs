@@ -105,7 +105,7 @@ impl<V: Data, Q: Quorums> Actor for Announcing<V, Q> {
             (None, Some(Operation { request, phase: Phase::Storing { version, .. } }))
                 if Some(version.timestamp) <= *complete =>
             {
-                // The commands would begin phase 2, whose aim is reached already.
+                // Skip the commands that begin phase 2: this version or a later one is already complete.
                 out.indicate(id, request.answer(Some(version.value.clone())));
                 register.operation = None;
                 return;

@@ -216,7 +216,7 @@ impl<K: Data, V: Data> Actor for Ownership<K, V> {
 impl<K: Data, V: Data> Instance for Ownership<K, V> {}
 
 impl<K: Data, V: Data> Ownership<K, V> {
-    /// Makes the accesses that wait, up to the next fault.
+    /// Executes the queued accesses, up to the next page fault.
     fn access(&self, id: Id, state: &mut State<K, V>, out: &mut Out<Self>) {
         while let Some(Keyed { key, what: request }) = state.accesses.front() {
             let needs = if let Request::Read { .. } = request { Right::Read } else { Right::Write };
@@ -235,7 +235,7 @@ impl<K: Data, V: Data> Ownership<K, V> {
 }
 
 impl<K: Data, V: Data> State<K, V> {
-    /// Returns the readers that are in the way of the first fault.
+    /// Returns the readers that must be invalidated before the first fault can be served.
     fn in_the_way(&self) -> impl Iterator<Item = Id> {
         let write = self.faults.front().filter(|fault| fault.needs == Right::Write);
         self.holders
@@ -262,7 +262,7 @@ mod tests {
     use crate::by_hand::Cluster;
 
     #[test]
-    fn only_faults_take_messages_and_only_differences_travel() {
+    fn only_page_faults_send_messages_and_only_diffs_are_transferred() {
         let mut cluster = Cluster::new(vec![Ownership::new(4, 3.into()); 4]);
         let (read, write) = (Request::Read { number: 1 }, Request::Write { number: 2, value: 7 });
         let accesses = [

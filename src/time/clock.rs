@@ -104,7 +104,7 @@ impl<R, I> Clock<R, I> {
 }
 
 impl<R: Data + From<Reading>, I: Data> Clock<R, I> {
-    /// Gives the reading after `passed` periods, and begins the next one, which may take longer by `lag`.
+    /// Emits the reading after `passed` periods, and begins the next period, which may take longer by `lag`.
     fn read(&self, passed: u32, lag: Duration, out: &mut Outputs<Self>) {
         let mut reading = Reading { earliest: self.period.start * passed, latest: Duration::MAX };
         if passed < self.periods {

@@ -31,9 +31,9 @@ use stateright::actor::Id;
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Execution {
-    /// Where each event happened.
+    /// The process of each event.
     places: Vec<Id>,
-    /// For each event, whether each of the earlier numbers happened before it.
+    /// For each event, whether each event with a lower index happened before it.
     before: Vec<Vec<bool>>,
 }
 

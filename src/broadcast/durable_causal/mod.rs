@@ -70,7 +70,7 @@ pub const PERIOD: u64 = 16_384;
 pub const BATCH: u64 = 256;
 /// The maximum size of an update of [`Logged::bytes`], and the intended size of a snapshot part: 1 MiB.
 pub const BYTES: usize = 1 << 20;
-/// The least weight of an update of [`Logged::bytes`], which stands for its numbers.
+/// The minimum weight of an update under [`Logged::bytes`], which accounts for its metadata.
 const OVERHEAD: usize = 32;
 /// The bytes of one unit of the default weight.
 const UNIT: u64 = BYTES as u64 / BATCH;

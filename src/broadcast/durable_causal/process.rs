@@ -1,4 +1,4 @@
-//! The handlers of updates: a new one is sent to everyone, and a process that has missed some asks for them.
+//! The handlers of updates: a new one is sent to all peers, and a process that has missed some requests them.
 
 use super::{Body, Error, Indication, Log, Logged, Message, Request, Snapshot, Update, lacking};
 use crate::broadcast::Deliver;
@@ -97,8 +97,8 @@ impl<P: Data, S: Data> Process<'_, P, S> {
             Body::Part { of, number: probe @ PROBE.., .. } => return self.on_offer(from, of, probe - PROBE),
             Body::Part { of, number, count, part } => self.on_part(from, of, number, count, part),
         }
-        // One question is in flight: the first when the process falls behind, the next when an answer has brought it
-        // further.
+        // Keep one request in flight: send the first when the process falls behind, and the next when a response has
+        // advanced its version.
         let is_behind = !self.state.peers[&from].version.at_most(&self.state.log.version);
         if is_behind && (!was_behind || self.state.log.version.events() > before) {
             self.ask(from);
@@ -141,7 +141,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         }
     }
 
-    /// Saves and delivers those of some updates that are new. The process has their causes.
+    /// Saves and delivers the updates that are new. Their dependencies must already be in the log.
     fn append(&mut self, mut updates: Vec<Update<P>>) {
         updates.retain(|update| self.state.log.append(update));
         if !updates.is_empty() {

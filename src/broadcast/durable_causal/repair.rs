@@ -1,8 +1,8 @@
-//! Questions and their repetition. A timeout cannot tell a lost answer from a slow one, but a probe can: its reply, an
-//! offer, travels behind the answer. If the offered data have not arrived before the offer, they were lost.
-//! A small answer is sent at once instead of an offer, because repeating it costs little.
+//! Catch-up requests and their retries. A timeout cannot distinguish a lost response from a slow one, but a probe can:
+//! its reply, an offer, queues behind the response. If the offered data has not arrived before the offer, it was lost.
+//! A small response is sent at once instead of an offer, because repeating it costs little.
 //!
-//! Earlier releases take a probe for a question, and never get an offer because they send no probe.
+//! Earlier releases treat a probe as a request, and never get an offer because they send no probe.
 
 use super::process::{PROBE, Process};
 use super::{Body, Peer, Snapshot, lacking};
@@ -13,14 +13,14 @@ use stateright::actor::Id;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The bytes up to which a probe is answered like a question.
+/// The maximum size in bytes of a response that a probe gets directly, instead of an offer.
 pub(super) const SMALL: u64 = 1 << 10;
-/// The bytes from which an answer is too large to fetch from several peers at once.
+/// The size in bytes from which a response is too large to fetch from several peers at once.
 pub(super) const LARGE: u64 = 64 << 10;
-/// The bytes of an answer that extend the interval by a millisecond: 2 s for a full one.
+/// The bytes of a response that extend the interval by a millisecond: 2 s for a full one.
 const BYTES_PER_MILLISECOND: u64 = 512;
-/// The last entry in the version of [`Peer::arriving`] while an offer is accepted. A new field of `Peer` would break
-/// programs.
+/// The last entry in the version of [`Peer::arriving`] while an offer is accepted. A new field of `Peer` would be a
+/// breaking change.
 const MARK: u64 = u64::MAX;
 
 fn is_marked<S>(snapshot: &Snapshot<S>) -> bool {
@@ -28,7 +28,7 @@ fn is_marked<S>(snapshot: &Snapshot<S>) -> bool {
 }
 
 impl<S> Peer<S> {
-    /// Returns the snapshot that is arriving, and lets the next offer count again.
+    /// Clears the mark, so that the next offer can be accepted, and returns the incoming snapshot.
     pub(super) fn unmarked(&mut self) -> &mut Option<Snapshot<S>> {
         self.arriving.take_if(|snapshot| snapshot.parts.is_empty());
         if let Some(Snapshot { version, .. }) = self.arriving.as_mut().filter(|snapshot| is_marked(snapshot)) {
@@ -57,7 +57,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         arriving.as_ref().map(|snapshot| (snapshot.version.clone(), snapshot.parts.len()))
     }
 
-    /// Sends a peer all that it lacks if that is little, and otherwise offers the first update.
+    /// Sends a peer all updates that it lacks if they fit into `SMALL` bytes, and otherwise offers the first.
     pub(super) fn on_probe(&mut self, from: Id, mut has: VectorClock, probe: usize) {
         let log = &self.state.log;
         let Some(first) = lacking(log, has.clone()).next() else { return };
@@ -73,9 +73,9 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         self.send(from, Body::Part { of: has, number: probe, count: 0, part: None });
     }
 
-    /// Asks for what is offered, unless something has arrived since the probe, when `parts` had.
+    /// Requests the offered data, unless some has arrived since the probe. `parts` is the part count at the probe.
     ///
-    /// Probes pile up behind a slow answer or while a peer is unreachable, so only one offer counts in each interval.
+    /// Probes pile up behind a slow response or while a peer is unreachable, so only one offer counts in each interval.
     pub(super) fn on_offer(&mut self, from: Id, of: VectorClock, parts: usize) {
         let arriving = self.state.peers[&from].arriving.as_ref();
         let is_current =
@@ -87,7 +87,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         }
     }
 
-    /// Postpones the probes while large answers arrive. Otherwise every other peer would offer the same data.
+    /// Postpones the probes while large responses arrive. Otherwise every other peer would offer the same data.
     pub(super) fn make_time_for(&mut self, body: &Body<P, S>) {
         if !matches!(body, Body::New(_))
             && let bytes @ LARGE.. = size::of(body)

@@ -20,7 +20,7 @@ fn message(version: &[u64], body: Body<u8, u8>) -> Message<u8, u8> {
     Message { format: 0, version: version.to_vec().into(), body }
 }
 
-/// An application whose state is its version. An update is that of its sender, and a snapshot has a part for each
+/// An application whose state is its version. An update carries its sender's version, and a snapshot has one part per
 /// entry.
 fn apply(cluster: &mut Cluster<Logged<VectorClock, u64>>, id: usize, has: &mut VectorClock) {
     for told in std::mem::take(&mut cluster.told[id]) {
@@ -90,7 +90,7 @@ fn random_runs_keep_causal_order_and_a_short_log_and_end_in_agreement() {
 }
 
 #[test]
-fn one_question_is_in_flight_and_answers_are_full() {
+fn one_catch_up_request_is_in_flight_and_responses_are_full_batches() {
     let mut cluster = Cluster::new(vec![Logged::<u8>::new(2).weighing(|_| 1, 3); 2]);
     assert_eq!(cluster.told[0], []);
     (0..6).for_each(|update| cluster.request(0, Request::Broadcast(update)));
@@ -122,7 +122,7 @@ fn a_snapshot_of_any_number_of_parts_arrives_without_waiting() {
 }
 
 #[test]
-fn snapshots_are_wanted_after_a_period_or_their_own_weight() {
+fn a_snapshot_is_requested_after_a_period_or_the_weight_of_the_last_one() {
     let mut process = Process::new(Logged::<u8>::new(1).period(2).weighing(|_| 1, 3), 0, 1);
     let until_wanted = |process: &mut Process<Logged<u8>>| {
         (1..20).find(|_| process.request(Request::Broadcast(0)).indications.len() == 2)
@@ -134,7 +134,7 @@ fn snapshots_are_wanted_after_a_period_or_their_own_weight() {
 }
 
 #[test]
-fn an_update_whose_causes_never_come_is_counted_and_not_kept() {
+fn an_update_with_missing_dependencies_is_counted_but_not_stored() {
     let mut process = Process::new(Logged::new(3), 0, 3);
     process.request(Request::Broadcast(0));
     assert_eq!(process.receive(1, message(&[0, 1, 5], Body::New(7))).indications, []);
@@ -143,7 +143,7 @@ fn an_update_whose_causes_never_come_is_counted_and_not_kept() {
 }
 
 #[test]
-fn bad_input_is_named_and_changes_nothing() {
+fn invalid_input_is_reported_and_changes_nothing() {
     let said = |effects: Effects<Logged<Bytes>>| match (&effects.indications[..], effects.saved) {
         ([Indication::Error(error)], None) if effects.sent.is_empty() => error.to_string(),
         other => panic!("{other:?}"),
@@ -244,7 +244,7 @@ fn catching_up_takes_little_more_than_the_link_needs() {
 }
 
 #[test]
-fn probes_that_have_piled_up_bring_one_answer() {
+fn queued_probes_cause_only_one_response() {
     let mut cluster = one_behind(1, 64_000, 0);
     cluster.timeout(0, ());
     assert!(cluster.in_flight.iter().all(|(_, _, message)| size::of(message) < 100));

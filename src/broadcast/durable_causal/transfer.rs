@@ -1,4 +1,4 @@
-//! The handlers of snapshots: they let the log forget, and go in parts to a process that lacks what is forgotten.
+//! Snapshots: they allow log compaction, and are sent in parts to a process that lacks compacted updates.
 
 use super::process::{PROBE, Process};
 use super::repair::{LARGE, SMALL};
@@ -13,7 +13,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
     /// Asks for a snapshot when the period is over.
     pub(super) fn count_towards_snapshot(&mut self, weight: u64) {
         self.state.uncovered += weight;
-        // A large state is asked for seldom, so that snapshots cost no more than updates do.
+        // A large state is snapshotted less often, so that snapshots cost no more than updates do.
         let full_parts: usize = self.state.log.snapshots.iter().map(|kept| kept.parts.len().saturating_sub(1)).sum();
         if self.state.uncovered >= self.logged.period.max(self.logged.batch.saturating_mul(full_parts as u64)) {
             self.want_snapshot();
@@ -44,8 +44,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         }
     }
 
-    /// Sends the part after those that have arrived. It keeps to one snapshot, or a slow peer would never get to the
-    /// end.
+    /// Sends the next part that the peer lacks. A transfer stays on one snapshot, or a slow peer would never finish.
     pub(super) fn send_part(&mut self, to: Id, arrived: Option<(VectorClock, usize)>) {
         let has = &self.state.peers[&to].version;
         let needed = self.state.log.snapshots.iter().find(|snapshot| !snapshot.version.at_most(has)).cloned();
@@ -53,7 +52,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         let Snapshot { version: of, parts } = self.peer(to).leaving.get_or_insert(needed).clone();
         let (begun, asked) = arrived.unwrap_or_default();
         let next = if begun == of { asked % PROBE } else { 0 };
-        // The number of a probe is beyond the last part, which makes the answer an offer.
+        // The number of a probe is beyond the last part, which makes the response an offer.
         let number = if asked >= PROBE && size::of(&parts.get(next)) > SMALL { asked } else { next };
         self.send(to, Body::Part { of, number, count: parts.len(), part: parts.get(number).cloned() });
     }
@@ -120,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn a_question_about_a_replaced_snapshot_gets_the_first_part_of_the_new_one() {
+    fn a_request_for_a_replaced_snapshot_gets_the_first_part_of_the_new_one() {
         let mut process = Peer::new(Logged::new(2), 0, 2);
         for updates in 1..=2 {
             process.request(Request::Broadcast(vec![]));
@@ -156,7 +155,7 @@ mod tests {
     #[test]
     fn a_large_transfer_waits_only_for_one_that_another_peer_has_begun() {
         let mut process = Peer::new(Logged::new(3), 0, 3);
-        // Both peers are known to be ahead, so that only a part or an offer causes a question.
+        // Both peers are known to be ahead, so that only a part or an offer triggers a request.
         (1..3).for_each(|from| _ = receive(&mut process, from, &[0, 9], Body::Ask(None)));
         let mut next = |from, body| receive(&mut process, from, &[0, 9], body);
         assert_eq!(next(2, part(&[0, 5], PROBE, 3, None)), [Body::Ask(None)]);

@@ -199,7 +199,7 @@ mod tests {
     use crate::step::Input;
 
     #[test]
-    fn what_changes_nothing_is_neither_saved_nor_sent() {
+    fn an_input_that_changes_nothing_causes_no_save_or_message() {
         let mut process = Process::new(Merged::new(2, Text::from("a"), Duration::ZERO), 0, 2);
         let refused = process.request(Request::Edit { number: 1, edit: Splice::delete(1, 1) });
         assert_eq!(refused.indications, [Indication::Refused(1, Refusal::BeyondTheEnd(1))]);

@@ -116,7 +116,7 @@ impl Text {
         self.characters.partition_point(|(other, _)| self.anchors.compare(other, position).is_lt())
     }
 
-    /// Deletes what is left of a run, into which others may have typed.
+    /// Deletes the remaining characters of a run, which concurrent insertions may have split.
     fn delete(&mut self, run: &Run, changes: &mut Vec<Splice>) {
         let mut gone = run.characters().peekable();
         while let Some((position, _)) = gone.peek() {

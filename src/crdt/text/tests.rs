@@ -94,7 +94,7 @@ fn a_position_with_an_unknown_anchor_is_still_inserted() {
 }
 
 #[test]
-fn successive_characters_travel_together() {
+fn consecutive_characters_are_encoded_as_one_run() {
     let mut copy = Versioned::new(Text::from(&*"a".repeat(RUN + 10)));
     let (update, changes) = copy.edit(0.into(), Splice::delete(2, 3)).unwrap();
     assert_eq!((update.deleted.len(), changes), (1, vec![Splice::delete(2, 3)]));
@@ -120,7 +120,7 @@ fn only_a_deleted_anchor_leaves_a_tombstone() {
 }
 
 #[test]
-fn an_insertion_within_a_run_is_unmarked_and_is_all_of_the_change() {
+fn an_insertion_within_a_run_is_unmarked_and_is_the_only_saved_change() {
     let mut copy = Versioned::new(Text::from("abcdef"));
     let mut before = copy.value.clone();
     let (update, _) = copy.edit(0.into(), Splice::insert(3, "x")).unwrap();

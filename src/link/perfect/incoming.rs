@@ -19,7 +19,7 @@ pub(super) enum Arrival {
     New,
     /// The message was received before.
     Again,
-    /// The message leaves no trace: its incarnation is over, or it does not fit into the window.
+    /// The message is dropped: it is from an earlier incarnation, or beyond the window.
     Untimely,
 }
 

@@ -227,7 +227,7 @@ impl<M: Data> Actor for PerfectLinks<M> {
 
 impl<M: Data> PerfectLinks<M> {
     fn send(&self, state: &mut State<M>, to: Id, message: M, out: &mut Out<Self>) {
-        // A timer that runs already must not start anew: a busy sender would never send again.
+        // A running timer must not be reset, or a busy sender would never retransmit.
         // Without this: mutants timer_never_armed, timer_reset_on_every_send.
         if state.is_idle() {
             out.set_timer(Retransmit, self.interval.clone());

@@ -1,4 +1,4 @@
-//! What no closed system tells: how long timers run, what a step puts out, and numbers near their limits.
+//! Tests of what model checking does not cover: timer durations, the outputs of a step, and numbers near their limits.
 
 use super::*;
 use crate::by_hand::Cluster;
@@ -10,7 +10,7 @@ type Links = PerfectLinks<u8>;
 const ME: usize = 0;
 const PEER: usize = 1;
 
-/// A process that has just started, and what its steps put out.
+/// A single process, driven step by step.
 struct Node {
     links: Links,
     state: State<u8>,
@@ -48,7 +48,7 @@ fn data(base: u64, sequence: u64, message: u8) -> Frame<u8> {
 }
 
 #[test]
-fn a_timer_that_runs_does_not_start_anew() {
+fn a_running_timer_is_not_reset() {
     let interval = Duration::from_secs(3)..Duration::from_secs(4);
     let mut node = Node::new(Links::new().interval(interval.clone()));
     let armed = || vec![Change::SetTimer(Retransmit, interval.clone())];
@@ -61,7 +61,7 @@ fn a_timer_that_runs_does_not_start_anew() {
 }
 
 #[test]
-fn where_nothing_is_lost_a_message_costs_two() {
+fn without_loss_a_message_costs_one_frame_and_one_ack() {
     let mut sender = Node::new(Links::new());
     assert_eq!(sender.send(PEER, 7).sent, [(PEER.into(), data(0, 0, 7))]);
     assert_eq!(sender.is_acknowledged(0).sent, []);
@@ -72,7 +72,7 @@ fn where_nothing_is_lost_a_message_costs_two() {
 }
 
 #[test]
-fn only_what_is_on_the_way_and_not_acknowledged_is_sent_again() {
+fn only_unacknowledged_messages_in_the_window_are_retransmitted() {
     let mut node = Node::new(Links::new().max_inflight_messages(3));
     for message in 0..5 {
         node.send(PEER, message);
@@ -83,7 +83,7 @@ fn only_what_is_on_the_way_and_not_acknowledged_is_sent_again() {
 }
 
 #[test]
-fn what_a_process_sends_to_itself_needs_no_link() {
+fn a_message_to_self_is_delivered_locally() {
     let mut node = Node::new(Links::new());
     let before = node.state.clone();
     let effects = node.send(ME, 7);
@@ -92,7 +92,7 @@ fn what_a_process_sends_to_itself_needs_no_link() {
 }
 
 #[test]
-fn a_window_without_bound_is_one() {
+fn an_unbounded_window_does_not_overflow() {
     let mut sender = Node::new(Links::new().max_inflight_messages(u64::MAX));
     sender.send(PEER, 7);
     sender.is_acknowledged(0);
@@ -102,7 +102,7 @@ fn a_window_without_bound_is_one() {
 }
 
 #[test]
-fn unless_said_otherwise() {
+fn the_default_interval_and_window_apply() {
     let mut node = Node::new(Links::default());
     assert_eq!(node.send(PEER, 0).changes, [Change::SetTimer(Retransmit, INTERVAL)]);
     let on_the_way = |node: &mut Node| node.send(PEER, 0).sent.len() as u64;
@@ -111,7 +111,7 @@ fn unless_said_otherwise() {
 
 #[test]
 #[should_panic = "the window must be at least 1 message"]
-fn a_window_of_none_is_refused() {
+fn an_empty_window_is_rejected() {
     let _ = Links::new().max_inflight_messages(0);
 }
 

@@ -92,7 +92,7 @@ pub struct Abd<V, Q> {
 enum Reads {
     /// A read returns the latest version that it finds.
     Regular,
-    /// A read also sends that version to those that may lack it, and does not wait for them.
+    /// A read also sends that version to the replicas that may lack it, without waiting for them (read repair).
     Repairing,
     /// A read also makes sure that no later read finds an earlier version.
     Atomic,
@@ -135,7 +135,7 @@ impl<V, Q: Quorums> Abd<V, Q> {
         Self::new(quorums, Some(writer), Reads::Repairing)
     }
 
-    /// Creates a process. All processes of a register are made alike.
+    /// Creates a process. All processes of a register must have the same configuration.
     fn new(quorums: Q, writer: Option<Id>, reads: Reads) -> Self {
         let known = writer.is_none_or(|writer| usize::from(writer) < quorums.processes());
         assert!(known, "the writer's ID must be less than the number of processes ({})", quorums.processes());
@@ -244,19 +244,19 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
         }
     }
 
-    /// Begins phase 1: asks everyone for the latest version.
+    /// Begins phase 1: queries all replicas for the latest version.
     fn ask(&self, state: &mut State<V>, request: Request<V>, out: &mut Out<Self>) {
         state.queries += 1;
         state.operation = Some(Operation { request, phase: Phase::Asking { answers: Answers::default() } });
         out.wire_all(self.everyone(), &Message::Ask { query: state.query() });
     }
 
-    /// Answers a query, as a replica in phase 1, with its version, which is saved.
+    /// Phase 1 at a replica: replies to a query with its saved version.
     fn answer(&self, state: &State<V>, from: Id, query: Query, out: &mut Out<Self>) {
         out.wire(from, Message::Answer { query, version: state.replica.version.clone() });
     }
 
-    /// Counts an answer. With those of a read quorum phase 1 ends: the latest version is known.
+    /// Counts a reply. Phase 1 ends once a read quorum has replied, which determines the latest version.
     fn collect(
         &self,
         id: Id,
@@ -303,9 +303,9 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
 
     /// Begins phase 2: sends a version to all processes but those that are known to hold it.
     ///
-    /// A process that writes is among those told, and keeps the new version, durably, before any other process hears of
-    /// it. So a crash cannot make it use a timestamp again: it writes after the timestamp of its own replica, which,
-    /// where it asks first, is among the answers.
+    /// A writer is among the recipients, and saves the new version durably before any other process receives it. So a
+    /// crash cannot make it reuse a timestamp: the next one exceeds that of its own replica, which is also among the
+    /// replies if it queries first.
     fn spread(
         &self,
         state: &mut State<V>,
@@ -319,7 +319,7 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
         state.operation = Some(Operation { request, phase: Phase::Storing { version, holders } });
     }
 
-    /// Keeps a version, as a replica in phase 2, if it is newer, and acknowledges it in any case.
+    /// Phase 2 at a replica: stores a version if it is newer, and always acknowledges it.
     fn store(&self, state: &mut State<V>, from: Id, version: Version<V>, out: &mut Out<Self>) {
         let timestamp = version.timestamp;
         // Without this: mutant version_not_saved.
@@ -346,7 +346,7 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
         }
     }
 
-    /// Ends the operation, and tells the application.
+    /// Completes the operation, and indicates its result.
     fn end(&self, id: Id, state: &mut State<V>, request: Request<V>, found: Option<Version<V>>, out: &mut Out<Self>) {
         state.operation = None;
         let value = found.map(|version| version.value);
@@ -360,7 +360,7 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
     }
 }
 
-/// Returns the version that `writer` creates, knowing of `latest`.
+/// Returns a version by `writer` with a timestamp after `latest`.
 fn next_version<V>(latest: Option<Timestamp>, writer: Id, value: V) -> Version<V> {
     Version { timestamp: Timestamp::after(latest, writer), value }
 }

@@ -1,4 +1,4 @@
-//! What the systems do not show: who is refused, and what is counted.
+//! Tests of what model checking does not cover: rejected requests, and the numbers of saves and messages.
 
 use super::*;
 use crate::by_hand;
@@ -7,7 +7,7 @@ use crate::step::{Input, react, start};
 
 type Process = Abd<u8, Majority>;
 
-/// A process of three, and what it tells its application when it is asked for these things, one after the other.
+/// Submits the requests in order to one of three processes, and returns its indications.
 fn told(process: &Process, id: usize, requests: &[Request<u8>]) -> Vec<Indication<u8>> {
     let id = Id::from(id);
     let (mut state, _) = start(process, id, 3, &None).expect("it starts");
@@ -21,7 +21,7 @@ fn told(process: &Process, id: usize, requests: &[Request<u8>]) -> Vec<Indicatio
 }
 
 #[test]
-fn one_operation_at_a_time() {
+fn a_request_is_refused_while_another_is_pending() {
     let requests = [Request::Read { number: 1 }, Request::Write { number: 2, value: 7 }, Request::Read { number: 3 }];
     let busy = |number| Indication::Refused { number, reason: Refusal::Busy };
     assert_eq!(told(&Abd::many_writers(Majority::new(3)), 0, &requests), [busy(2), busy(3)]);
@@ -29,11 +29,11 @@ fn one_operation_at_a_time() {
 }
 
 #[test]
-fn one_writer() {
+fn only_the_writer_may_write() {
     let requests = [Request::Write { number: 1, value: 7 }, Request::Read { number: 2 }];
     let refused = [Indication::Refused { number: 1, reason: Refusal::NotTheWriter }];
     for process in [Abd::one_writer(Majority::new(3), Id::from(0)), Abd::regular(Majority::new(3), Id::from(0))] {
-        // Afterwards it is free to read.
+        // The refused write does not block the read.
         assert_eq!(told(&process, 1, &requests), refused);
     }
 }
@@ -44,9 +44,9 @@ fn the_writer_is_one_of_the_processes() {
     Process::one_writer(Majority::new(3), Id::from(3));
 }
 
-/// No two starts of a process number their queries alike, even when nothing else was ever saved.
+/// No two incarnations use the same query IDs, even if the process has never stored a version.
 #[test]
-fn each_start_is_another_incarnation() {
+fn each_start_increments_the_incarnation() {
     let process = Process::many_writers(Majority::new(3));
     let mut stored = None;
     for incarnation in 1..=3 {

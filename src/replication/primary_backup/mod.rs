@@ -106,7 +106,7 @@ impl<M: StateMachine> Primary<M> {
         self.release(member);
     }
 
-    /// Gives the answers that no change of view can take back.
+    /// Sends the held responses that no view change can undo.
     fn release(&mut self, member: &mut Member<'_, M, Self>) {
         let everywhere = self.acknowledged.values().copied().fold(Some(self.commands), Option::min);
         let count = self.held.partition_point(|(commands, ..)| Some(*commands) <= everywhere);

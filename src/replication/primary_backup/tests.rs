@@ -53,7 +53,7 @@ fn ask(cluster: &mut Three, id: usize, request: Request<u64>) -> Vec<Indication<
 }
 
 #[test]
-fn a_restarted_member_gets_its_copy_back_and_no_call_is_taken_for_another() {
+fn a_restarted_member_recovers_its_replica_and_new_calls_are_not_mistaken_for_old_ones() {
     let mut cluster = three();
     for number in 1..=3 {
         cluster.restart(2);
@@ -83,7 +83,7 @@ fn a_window_of_commands_is_applied_once_though_the_view_changes() {
 }
 
 #[test]
-fn a_view_that_cannot_work_is_named() {
+fn an_invalid_view_is_reported_with_its_reason() {
     let mut cluster = three();
     let mut give =
         |id, number, members: &[usize]| ask(&mut cluster, id, Request::View(View::new(number, members.to_vec())));
@@ -98,9 +98,9 @@ fn a_view_that_cannot_work_is_named() {
     assert!(PrimaryBackup::new(1, View::new(0, [1]), List::default()).is_err());
 }
 
-/// That is for the tail of a chain.
+/// This case arises at the tail of a chain.
 #[test]
-fn a_read_that_comes_before_the_copy_waits_for_it() {
+fn a_read_that_arrives_before_the_state_transfer_waits_for_it() {
     let (joiner, view, turn) = (&mut three().processes[2], View::new(1, [0, 2]), Turn { incarnation: 0, serial: 0 });
     let call = Call { client: 1.into(), turn, oldest: turn, command: 0 };
     assert_eq!(joiner.receive(1, Message(view.clone(), Body::Read(call))).sent, []);

@@ -76,7 +76,7 @@ pub struct RequestQueue<C> {
 /// The operations on one key.
 #[derive(Clone, Debug)]
 struct Line<C> {
-    /// The number of the request that is under way.
+    /// The number of the request in flight.
     under_way: u64,
     /// The entry that the request writes, if it is a write.
     written: Option<Entry>,
@@ -160,7 +160,7 @@ impl<C> RequestQueue<C> {
         }
     }
 
-    /// Begins one operation for all of these.
+    /// Starts one register request that serves all these operations.
     fn begin(&mut self, key: Key, served: Vec<Waiting<C>>) -> Request {
         self.requests += 1;
         let number = self.requests;

@@ -91,7 +91,7 @@ pub enum Output {
 }
 
 impl Condition {
-    /// Returns whether a key meets the condition that holds a value of this version, or nothing.
+    /// Returns whether the condition holds for a key with this version; `None` stands for an absent key.
     pub(super) fn is_met(self, version: Option<u64>) -> bool {
         match self {
             Condition::Always => true,
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn a_condition_decides_whether_anything_is_done() {
+    fn a_command_takes_effect_only_if_its_condition_holds() {
         let mut store = KeyValue::default();
         let differs = |version| Output::Differs { version };
         assert_eq!(store.apply(&put("a", b"1", Condition::Present)), differs(None));
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_read_says_what_a_command_would_and_changes_nothing() {
+    fn a_read_returns_the_output_of_the_command_without_applying_it() {
         let mut store = KeyValue::default();
         store.apply(&put("a", b"1", Condition::Always));
         let before = store.clone();
@@ -290,7 +290,7 @@ mod tests {
     proptest! {
         /// The store behaves like a plain map, and is the same after a snapshot.
         #[test]
-        fn it_is_a_map(commands in commands()) {
+        fn it_behaves_like_a_map(commands in commands()) {
             let (mut store, mut map) = (KeyValue::default(), BTreeMap::new());
             for command in commands {
                 let output = store.apply(&command);

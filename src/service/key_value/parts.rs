@@ -14,7 +14,7 @@ use std::ops::Bound;
 /// The maximum size of a snapshot part, in bytes. A part with a single key may be larger.
 pub const PART: u64 = 1 << 20;
 
-/// In a part that is more than half full, one in this number of keys is the last.
+/// Once a part is more than half full, each key ends it with a probability of 1 in `LAST`.
 const LAST: u64 = 16;
 
 /// One part of a snapshot: a range of keys with their values, of at most about [`PART`] bytes.
@@ -70,8 +70,8 @@ impl Iterator for Parts {
     }
 }
 
-/// Returns whether a part that is long enough ends with this key. Another version may choose other keys: then fewer
-/// parts stay the same.
+/// Returns whether this key ends a part that is long enough. Another release may choose other keys, which only reduces
+/// the number of unchanged parts.
 fn is_last(key: &Key) -> bool {
     let mut hasher = DefaultHasher::new();
     key.hash(&mut hasher);
@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_store_remembers_its_writes() {
+    fn an_empty_store_keeps_its_write_count_across_a_snapshot() {
         let mut store = KeyValue::default();
         put(&mut store, "a", 1);
         store.apply(&Command::Delete { key: "a".into(), condition: Condition::Always });
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn where_little_was_written_most_parts_are_the_same() {
+    fn few_writes_leave_most_parts_unchanged() {
         let mut store = KeyValue::default();
         for number in 0..6000 {
             put(&mut store, &format!("key-{number:05}"), 2000 + number % 1000);
@@ -132,9 +132,9 @@ mod tests {
         assert_eq!(restored(&after), store);
     }
 
-    /// Each part of an earlier version says how many writes there were.
+    /// Earlier releases store the write count in every part.
     #[test]
-    fn the_parts_of_an_earlier_version_are_understood() {
+    fn the_parts_of_an_earlier_release_are_restored() {
         let mut store = KeyValue::default();
         for key in ["a", "b"] {
             put(&mut store, key, PART as usize);

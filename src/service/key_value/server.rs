@@ -19,7 +19,7 @@ pub type KeyspaceServer = Raft<Keyspace>;
 /// The actor that replicates a [`Keyspace`] with Multi-Paxos.
 pub type PaxosServer = MultiPaxos<Keyspace, Majority>;
 
-/// The time that a server waits for a sign of a leader: a leader must survive a sync that takes half a second.
+/// Long enough for a leader to survive a disk sync that takes half a second.
 const ELECTION_TIMEOUT: Range<Duration> = Duration::from_millis(1000)..Duration::from_millis(2000);
 
 /// The time between two heartbeats of a leader.
@@ -28,13 +28,13 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 /// The limit on the bytes of commands in a message, unless it has a single one: the same as for a part of a snapshot.
 const MESSAGE: u64 = PART;
 
-/// The largest number of messages with commands that are on the way to a follower.
+/// The maximum number of messages with commands in flight to a follower.
 const FLIGHT: usize = 8;
 
 /// The least number of bytes of commands between two snapshots.
 const LOG: u64 = 16 << 20;
 
-/// The number of bytes of commands that are kept after a snapshot: twice what may be on the way to a follower.
+/// The bytes of commands that are kept after a snapshot: twice what may be in flight to a follower.
 const KEPT: u64 = 2 * FLIGHT as u64 * MESSAGE;
 
 /// Creates a Raft server for a key-value store replicated on `count` servers.

@@ -7,7 +7,7 @@ use stateright::actor::Id;
 
 /// The larger the state machine, the more commands are applied before the next snapshot.
 #[test]
-fn a_large_machine_is_spared_snapshots() {
+fn a_large_state_machine_is_snapshotted_less_often() {
     let voters = Configuration::new([Id::from(0)].into_iter().collect()).expect("there is a voter");
     let server = Raft::new(voters, KeyValue::default()).snapshots(1000, 0);
     let (state, _) = start(&server, Id::from(0), 1, &None).expect("it keeps to the contract");
@@ -24,6 +24,6 @@ fn a_large_machine_is_spared_snapshots() {
             snapshots.push(number);
         }
     }
-    // The first write is more than 1000. After that, 11 small ones weigh half as much as both keys.
+    // The first write exceeds the threshold of 1000. After that, 11 small ones weigh half as much as both keys.
     assert_eq!(snapshots, [1, 12, 23]);
 }

@@ -44,7 +44,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
 
-/// A process asks so often per term that one lost request does not interrupt its lease.
+/// The number of requests per lease term: enough that one lost request does not interrupt the lease.
 const REQUESTS_PER_TERM: u32 = 3;
 
 /// A process of a lock service with one lease. Every process, the grantor included, may hold it.

@@ -158,11 +158,11 @@ mod tests {
 
     const MILLISECOND: i128 = 1_000_000;
 
-    /// Exercise 7: the error is half the round trip at most, and is that where one way takes no time.
+    /// Exercise 7: the error is at most half the round trip, and reaches that bound if one direction has no delay.
     #[test]
     fn the_error_is_half_the_round_trip_if_one_way_takes_no_time() {
         let [asked, heard] = [5_000, 5_080].map(Duration::from_millis);
-        // The server's clock is ahead by 300 ms. The question takes 80 ms, or the answer does.
+        // The server's clock is ahead by 300 ms. Either the request or the response takes 80 ms.
         for (server, skew) in [(5_380, 340), (5_300, 260)] {
             let server = Duration::from_millis(server);
             let found = estimate(Exchange { asked, received: server, answered: server, heard });
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_have_happened_is_refused() {
+    fn an_impossible_exchange_is_rejected() {
         let exchange = |readings: [u64; 4]| {
             let [asked, received, answered, heard] = readings.map(Duration::from_nanos);
             estimate(Exchange { asked, received, answered, heard })

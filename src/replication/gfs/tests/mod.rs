@@ -140,7 +140,7 @@ fn six_appends_fill_three_chunks_in_the_order_of_arrival() {
 
 /// Figures 2.56 and 2.57 of the source: once the location is cached, the master takes no part.
 #[test]
-fn cached_operations_cost_what_the_header_says() {
+fn cached_operations_send_the_documented_number_of_messages() {
     let mut cell = Cell::new(Settings { replicas: 3, ..settings() });
     cell.write(0).and(cell.run(4, Operation::Read(1, 0))).unwrap();
     cell.client(4, client::Request::Start(1, Operation::Read(1, 0)));

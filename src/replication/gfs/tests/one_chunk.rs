@@ -175,7 +175,7 @@ fn a_suspected_primary_is_replaced_only_after_its_lease() {
 }
 
 #[test]
-fn a_chunk_that_lacks_replicas_is_unavailable_and_is_not_copied_from_nowhere() {
+fn a_chunk_that_lacks_replicas_is_unavailable_and_no_copy_starts() {
     let mut master = Rounds::leased(settings(), &[1, 2, 3]);
     master.fill(3);
     assert_eq!(master.suspect(1), []);

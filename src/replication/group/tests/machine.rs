@@ -23,13 +23,13 @@ fn the_format_of_snapshots_is_stable() {
 
 #[test]
 #[should_panic(expected = "the snapshot does not match the actor's state type (1 bytes are left over)")]
-fn the_snapshot_of_another_actor() {
+fn restoring_the_snapshot_of_another_actor_panics() {
     machine().restore(machine().snapshot().iter().chain([&Bytes::from("x")]));
 }
 
 #[test]
 #[should_panic(expected = "the snapshot has an unknown format")]
-fn the_snapshot_of_a_later_version() {
+fn restoring_a_snapshot_in_an_unknown_format_panics() {
     machine().restore([Bytes::from("group 2")].iter());
 }
 

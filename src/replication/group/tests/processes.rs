@@ -48,7 +48,7 @@ fn a_learner_takes_requests_and_applies_the_log_but_never_leads() {
 }
 
 #[test]
-fn the_first_leader_sends_the_messages_of_the_start() {
+fn only_the_first_leader_sends_the_startup_messages() {
     let actors = [Archive { greets: Some(1) }, Archive { greets: Some(1) }];
     let mut nodes = Cluster::new(Layout::new().group(3).single().replicate(actors, Group::raft));
     assert_eq!(nodes.told[2], [Indication::Replicated { number: 0, indication: 0 }]);

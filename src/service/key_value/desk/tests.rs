@@ -1,4 +1,4 @@
-//! Tests of the queue with a few clients, whose requests are answered by hand.
+//! Tests of the request queue with a few clients, and scripted responses from the register.
 
 use super::*;
 use register::Indication as Told;
@@ -25,7 +25,7 @@ fn outcomes(answers: Vec<Answer<&'static str>>) -> Vec<(&'static str, Outcome)> 
 }
 
 #[test]
-fn who_comes_while_an_operation_is_under_way_waits_for_the_next_which_serves_all() {
+fn operations_that_arrive_during_a_request_are_batched_into_the_next() {
     let mut desk = desk();
     let (_, first) = desk.submit("milk".into(), Operation::Read, "Ann");
     assert_eq!(first.map(|request| request.what), Some(Asked::Read { number: 1 }));
@@ -60,7 +60,7 @@ fn keys_do_not_wait_for_one_another() {
 }
 
 #[test]
-fn who_leaves_knows_what_became_of_it() {
+fn withdrawing_an_operation_reports_whether_it_may_take_effect() {
     let mut desk = desk();
     let (under_way, _) = desk.submit("milk".into(), write("1"), "Ann");
     let (waiting, _) = desk.submit("milk".into(), write("2"), "Bob");
@@ -80,7 +80,7 @@ fn who_leaves_knows_what_became_of_it() {
 }
 
 #[test]
-fn what_answers_nothing_that_is_under_way_is_disregarded() {
+fn a_response_to_an_unknown_request_is_ignored() {
     let mut desk = desk();
     desk.submit("milk".into(), Operation::Read, "Ann");
     let (answers, next) = desk.take(told(Told::Value { number: 9, value: None }));
@@ -88,7 +88,7 @@ fn what_answers_nothing_that_is_under_way_is_disregarded() {
 }
 
 #[test]
-fn a_process_that_refuses_leaves_nobody_in_line() {
+fn a_refused_request_clears_the_queue_of_its_key() {
     let mut desk = desk();
     let (under_way, _) = desk.submit("milk".into(), write("1"), "Ann");
     desk.submit("milk".into(), Operation::Read, "Bob");

@@ -16,9 +16,9 @@ pub const ANSWERS: usize = 10_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Answers {
     given: OrdMap<Arc<str>, Answer>,
-    /// The names of the requests, in the order of their replies.
+    /// The idempotency keys, in the order of their replies.
     names: OrdMap<u64, Arc<str>>,
-    /// The latest version at which a reply was given that is forgotten by now.
+    /// The highest store version of any evicted reply.
     forgotten: Option<u64>,
 }
 

@@ -215,7 +215,7 @@ impl Keyspace {
         Reply::Transacted(done)
     }
 
-    /// The result of a transaction before its changes, and the branch that is to be executed.
+    /// Evaluates a transaction without applying it. Returns its result so far, and the branch to execute.
     fn decide<'t>(&self, transaction: &'t Transaction) -> (Transacted, &'t Branch) {
         let Transaction { conditions, then, otherwise, .. } = transaction;
         let unmet = conditions.iter().zip(0..).find_map(|((key, requirement), place)| {
@@ -251,7 +251,7 @@ impl Keyspace {
         }
     }
 
-    /// The state beside the keys, in parts of a snapshot.
+    /// Returns the snapshot parts for all state other than the keys.
     fn beside(&self) -> Vec<Beside> {
         if !self.is_extended {
             return Vec::new();
@@ -268,7 +268,7 @@ impl Keyspace {
         beside
     }
 
-    /// Takes over a part of a snapshot that has no keys.
+    /// Restores a snapshot part that has no keys.
     fn take_up(&mut self, beside: &Beside) {
         self.is_extended = true;
         match beside {

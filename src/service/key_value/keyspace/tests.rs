@@ -29,7 +29,7 @@ fn value(store: &Keyspace, key: &str) -> Option<String> {
 }
 
 #[test]
-fn a_request_that_comes_again_is_answered_as_before() {
+fn a_retried_request_gets_the_cached_reply() {
     let mut store = Keyspace::default();
     let absent = vec![("a".into(), Requirement::OneOf(vec![None]))];
     let first = named("first", Transaction { conditions: absent, ..put("a", "1") });
@@ -43,7 +43,7 @@ fn a_request_that_comes_again_is_answered_as_before() {
 }
 
 #[test]
-fn who_says_since_when_it_asks_is_refused_once_it_may_be_forgotten() {
+fn a_retry_with_a_since_version_is_rejected_once_its_reply_may_be_evicted() {
     let mut store = Keyspace::default();
     let ask = |name: &str, since| {
         let identity = Some(Identity { name: name.into(), checksum: 0, since });
@@ -99,7 +99,7 @@ fn leases_and_their_keys_are_bounded() {
 
 /// A client that follows the changes must learn that some are missing.
 #[test]
-fn the_memory_of_changes_is_bounded_and_says_where_it_begins() {
+fn the_change_history_is_bounded_and_reports_its_oldest_version() {
     let mut store = Keyspace::default();
     let large = "x".repeat(HISTORY as usize / 4);
     for key in ["a", "b", "c", "d"] {
@@ -212,7 +212,7 @@ proptest! {
     /// The store behaves like plain maps, knows its state and its changes at each version, and is the same after a
     /// snapshot.
     #[test]
-    fn it_is_a_map_that_changes_at_moments(actions in proptest::collection::vec(action(), 0..30)) {
+    fn it_behaves_like_a_versioned_map(actions in proptest::collection::vec(action(), 0..30)) {
         let mut store = Keyspace::default();
         let mut past = vec![(0, Plain::new())];
         for action in &actions {
@@ -257,7 +257,7 @@ proptest! {
 
     /// Commands and replies of earlier versions have the same effects.
     #[test]
-    fn it_does_what_a_store_of_single_keys_does(
+    fn single_key_commands_behave_as_in_key_value(
         commands in proptest::collection::vec((key(), proptest::option::of("[xy]"), 0..6_u64), 0..20),
     ) {
         let (mut store, mut earlier) = (Keyspace::default(), KeyValue::default());
@@ -305,10 +305,9 @@ mod written {
         assert_eq!(store.map.version(), 4);
     }
 
-    /// Without this, a cluster could not be upgraded one node after the other, and no store be opened that an earlier
-    /// version has written.
+    /// Required for rolling upgrades, and for opening a store that an earlier release has written.
     #[test]
-    fn what_earlier_versions_know_is_written_as_they_do() {
+    fn the_encoding_of_existing_commands_and_parts_is_unchanged() {
         let (key, value): (Key, Bytes) = ("a".into(), "1".into());
         let mut store = KeyValue::default();
         for command in [
@@ -330,7 +329,7 @@ mod written {
     }
 
     #[test]
-    fn what_they_do_not_know_they_refuse_and_take_for_nothing_else() {
+    fn earlier_releases_reject_new_snapshot_parts_instead_of_misreading_them() {
         let mut store = Keyspace::default();
         store.apply(&Action::Grant { identity: None, ttl: 5 });
         store.apply(&named("first", put("a", "1")));
