@@ -1,4 +1,4 @@
-//! A budget of memory ends a search before the kernel does. (In a process of its own: what is bounded is the process.)
+//! The memory limit stops a search before the OOM killer does. The limit is per process, hence the separate binary.
 
 use synod::check::{Limit, Verdict, check, resident_memory};
 use synod::system::System;
@@ -22,7 +22,7 @@ fn a_search_stays_within_its_memory() {
     for threads in [2, 1] {
         let report = check(&huge()).threads(threads).max_memory(budget).run();
         assert_eq!((report.verdict, report.limit), (Verdict::Incomplete, Some(Limit::Memory)), "{report}");
-        // It used what it was given: with 60 bytes for a state it finds millions of them.
+        // The budget was used: at 60 bytes per state, it holds millions of states.
         assert!(report.unique > 1_000_000, "{report}");
         if let Some(peak) = peak_of_resident_memory() {
             assert!(peak < budget + budget / 10, "{peak} bytes with {threads} threads");
@@ -34,7 +34,7 @@ fn a_search_stays_within_its_memory() {
     assert!(message.starts_with("expected verified, but incomplete (memory limit)"), "{message}");
 }
 
-/// The most bytes that this process has ever had in use, where the system tells.
+/// Returns the peak resident memory of this process in bytes, if the OS reports it.
 fn peak_of_resident_memory() -> Option<u64> {
     resident_memory()?;
     let status = std::fs::read_to_string("/proc/self/status").ok()?;

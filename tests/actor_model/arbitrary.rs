@@ -1,5 +1,5 @@
-//! Models whose handlers do arbitrary things, held against an exact recount: stateright's own steps, and states that
-//! are equal when they are equal.
+//! Models with random handlers, compared with an exact count that uses stateright's steps and compares states by
+//! equality.
 
 use crate::puppet::{NETWORKS, Puppet, Puppets, Turn};
 use stateright::Model;
@@ -9,17 +9,17 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use synod::check::check;
 use synod::random::Random;
 
-/// More than that would take too long; such models are left out.
+/// Larger models take too long and are skipped.
 const STATES_MAX: usize = 1000;
 
-/// The states and the steps of a model, counted as stateright takes them, without its hash.
+/// Counts the unique and generated states with stateright's steps, without trusting its hash.
 fn exact(model: &Puppets<u8>) -> Option<(u64, u64)> {
     let mut found: HashMap<u64, Vec<_>> = HashMap::new();
     let mut waiting = VecDeque::from(model.init_states());
     waiting.retain(|state| model.within_boundary(state));
     let (mut unique, mut generated) = (0, waiting.len() as u64);
     while let Some(state) = waiting.pop_front() {
-        // The hash finds, equality decides.
+        // The hash selects a bucket; equality decides.
         let alike = found.entry(BuildHasherDefault::<DefaultHasher>::default().hash_one(&state)).or_default();
         if alike.contains(&state) {
             continue;
@@ -40,7 +40,7 @@ fn exact(model: &Puppets<u8>) -> Option<(u64, u64)> {
     Some((unique as u64, generated))
 }
 
-/// A number that depends on all of these in no way that anybody sees.
+/// Mixes `parts` into a pseudorandom number.
 fn scrambled(parts: impl IntoIterator<Item = u64>) -> u64 {
     parts.into_iter().fold(0x243F_6A88_85A3_08D3, |number, part| {
         let mixed = (number ^ part).wrapping_mul(0x9E37_79B9_7F4A_7C15);
@@ -61,10 +61,10 @@ impl Dice {
     }
 }
 
-/// Does what the dice say: nothing, one thing or several.
+/// Performs zero or more random actions.
 fn act(it: &mut Turn<'_>, mut dice: Dice) {
     if !dice.one_in(3) {
-        // Perhaps to what it was.
+        // The new state may equal the old one.
         *it.state.to_mut() = vec![dice.below(3) as u8];
     }
     if dice.one_in(2) {
@@ -88,7 +88,7 @@ fn act(it: &mut Turn<'_>, mut dice: Dice) {
     }
 }
 
-/// An actor that always does the same in the same state for the same reason, and nobody knows what.
+/// Returns an actor whose handlers are pseudorandom but deterministic functions of its state and input.
 fn arbitrary_actor(seed: u64, me: u64) -> Puppet {
     let act_on = move |it: &mut Turn<'_>, why: u64, what: u64| {
         let state = it.state.first().map_or(9, |state| u64::from(*state));
@@ -101,7 +101,7 @@ fn arbitrary_actor(seed: u64, me: u64) -> Puppet {
         .on_choice(move |it, value| act_on(it, 3, value.into()))
 }
 
-/// A model of two such actors; the third of whom they may speak does not exist.
+/// Returns a model of two such actors. They may also send to a third that does not exist.
 fn arbitrary_model(seed: u64) -> Puppets<u8> {
     let mut dice = Dice(Random::new(scrambled([seed, 77])));
     let network = NETWORKS[dice.below(3) as usize];
@@ -121,13 +121,13 @@ fn arbitrary_model(seed: u64) -> Puppets<u8> {
 }
 
 #[test]
-fn the_engine_counts_what_an_exact_recount_counts() {
+fn state_counts_match_an_exact_count() {
     let (mut compared, mut large) = (0, 0);
     for seed in 0..300 {
         let model = arbitrary_model(seed);
         let Some((unique, generated)) = exact(&model) else { continue };
         if unique == 0 {
-            // The first state is beyond the boundary.
+            // The initial state is outside the boundary.
             continue;
         }
         let report = check(&model).threads(1 + seed as usize % 2).run();

@@ -1,4 +1,4 @@
-//! Boundaries: states beyond them do not exist.
+//! Boundaries: states outside them are not explored.
 
 use crate::puppet::{NETWORKS, Puppet, Puppets, counted, model};
 use synod::check::check;
@@ -10,7 +10,7 @@ fn endless(network: usize) -> Puppets {
 }
 
 #[test]
-fn what_is_beyond_the_boundary_is_neither_kept_nor_counted() {
+fn states_outside_the_boundary_are_neither_kept_nor_counted() {
     // Messages 0 to 4, one at a time.
     let bounded = || endless(0).within_boundary(|(), state| state.network.iter_deliverable().all(|it| *it.msg < 5));
     let report = counted(bounded, 5, 5);
@@ -18,13 +18,13 @@ fn what_is_beyond_the_boundary_is_neither_kept_nor_counted() {
 }
 
 #[test]
-fn a_model_without_a_boundary_is_not_asked_for_it() {
+fn a_model_without_a_boundary_reports_none() {
     let report = check(&model([Puppet::sending(&[(0, 0)])], NETWORKS[0](vec![]))).verified();
     assert!(report.assumptions.iter().all(|line| !line.contains("boundary")), "{report}");
 }
 
 #[test]
-fn a_boundary_that_panics_is_a_finding() {
+fn a_panic_in_the_boundary_is_a_violation() {
     let bounded = endless(0).within_boundary(|(), state| {
         assert!(state.network.iter_deliverable().all(|it| *it.msg < 3), "too far");
         true
@@ -35,6 +35,6 @@ fn a_boundary_that_panics_is_a_finding() {
 
 #[test]
 #[should_panic(expected = "excludes the initial state")]
-fn a_boundary_that_leaves_out_the_first_state_is_refused() {
+fn a_boundary_that_excludes_the_initial_state_is_refused() {
     check(&endless(0).within_boundary(|(), _| false)).run();
 }

@@ -1,19 +1,19 @@
-//! Crashes and recoveries: how many at once, what is lost and what stays.
+//! Crashes and recoveries: the limit on concurrent crashes, and which state survives.
 
 use crate::puppet::{NETWORKS, Puppet, counted, model, same};
 use stateright::actor::LossyNetwork;
 
 #[test]
-fn so_many_are_down_at_once_and_any_number_in_total() {
-    // Of three that do nothing at most one is down: 1 + 3 states, each crash has its recovery.
+fn max_crashes_limits_concurrent_crashes_not_the_total() {
+    // At most one of three idle actors is down: 1 + 3 states, and a recovery for each crash.
     counted(|| model([Puppet::new(), Puppet::new(), Puppet::new()], NETWORKS[0](vec![])).max_crashes(1), 4, 7);
     // Subsets of at most two: 1 + 3 + 3; steps up 3 + 3 x 2, and as many down.
     counted(|| model([Puppet::new(), Puppet::new(), Puppet::new()], NETWORKS[0](vec![])).max_crashes(2), 7, 19);
-    // More than there are.
+    // The limit exceeds the number of actors.
     counted(|| model([Puppet::new(), Puppet::new()], NETWORKS[0](vec![])).max_crashes(1000), 4, 9);
 }
 
-/// Counts in its state and, where it saves, in its storage; what was stored it takes up again.
+/// Appends messages to its state and, if `saves` is set, to its storage, which it restores on restart.
 fn counter(saves: bool) -> Puppet {
     Puppet::new().on_start(|it, stored| it.state.to_mut().extend(stored)).on_message(move |it, _, message| {
         it.keep(message);
@@ -25,7 +25,7 @@ fn counter(saves: bool) -> Puppet {
 }
 
 #[test]
-fn storage_survives_and_the_dead_state_stays_in_the_state() {
+fn storage_survives_a_crash_and_a_crashed_actor_keeps_its_last_state() {
     for network in NETWORKS {
         for saves in [false, true] {
             for lossy in [LossyNetwork::No, LossyNetwork::Yes] {
@@ -39,9 +39,9 @@ fn storage_survives_and_the_dead_state_stays_in_the_state() {
             }
         }
     }
-    // The message is in flight or has arrived; in either case up or down, and after it also recovered: the volatile
-    // state is empty again, so the state before the message but without it, up or down. The sender does not crash here:
-    // of it there is no telling, since it would send again.
+    // The message is in flight or delivered, and the actor is up or down. Recovery after delivery clears the volatile
+    // state, which gives the initial state without the message, again up or down. There is no sender, because it would
+    // resend after a crash.
     let volatile = || {
         model([counter(false)], NETWORKS[0](vec![stateright::actor::Envelope { src: 0.into(), dst: 0.into(), msg: 1 }]))
             .max_crashes(1)
@@ -52,7 +52,7 @@ fn storage_survives_and_the_dead_state_stays_in_the_state() {
 }
 
 #[test]
-fn who_is_down_hears_nothing_and_has_no_timers_and_choices() {
+fn a_crashed_actor_gets_no_messages_timeouts_or_choices() {
     let busy = || {
         let busy = Puppet::new()
             .on_start(|it, _| {

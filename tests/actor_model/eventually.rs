@@ -1,11 +1,11 @@
-//! What happens some day: judged on all runs, also on those that go round for ever.
+//! `eventually` properties are checked on all runs, including infinite ones.
 
 use crate::puppet::{NETWORKS, Puppet, Puppets, model, same};
 use stateright::actor::{Envelope, LossyNetwork};
 use stateright::{Checker, Expectation, Model};
 use synod::check::{Verdict, check};
 
-/// Whether stateright finds a run in which it never comes to pass.
+/// Returns `true` if stateright finds a counterexample.
 fn stateright_finds(model: Puppets) -> bool {
     model.checker().spawn_bfs().join().discovery("some day").is_some()
 }
@@ -31,11 +31,11 @@ fn a_message_arrives_unless_it_is_lost() {
         // One is lost, and the other arrives or is lost as well.
         check(&sent(LossyNetwork::Yes)()).threads(threads).violates("some day", 2);
     }
-    // Nothing is left out and nothing added for its sake.
+    // The state counts still match stateright's.
     same(move || model([Puppet::sending(&[(1, 1), (1, 2)]), Puppet::keeping()], NETWORKS[0](vec![])));
 }
 
-/// Two that throw a ball to each other for ever, and a timer that, when it fires, leaves something to be heard.
+/// Two actors bounce a message forever. A timer sends the message that satisfies the property.
 fn playing() -> Puppets {
     let player = || {
         Puppet::new().on_message(|it, from, message| match message {
@@ -53,8 +53,8 @@ fn playing() -> Puppets {
 }
 
 #[test]
-fn a_cycle_is_a_run() {
-    // The ball goes to and fro, and the timer never fires. stateright takes no notice of that.
+fn a_cycle_is_a_counterexample() {
+    // The message bounces forever and the timer never fires. stateright misses this run.
     assert!(!stateright_finds(playing()));
     for threads in [1, 2, 4] {
         let report = check(&playing()).threads(threads).violates("some day", 2);
@@ -65,9 +65,9 @@ fn a_cycle_is_a_run() {
 }
 
 #[test]
-fn a_join_is_no_end() {
-    // Two timers fire in either order. Whoever hears of the second one first has seen it come to pass; the other run
-    // comes to the same state, in which both have fired, and only the order is forgotten.
+fn a_run_that_joins_another_is_still_checked() {
+    // Two timers fire in either order. The run that fires timer 2 first satisfies the property. The other run does not,
+    // but both end in the same state, which does not record the order.
     let joined = || {
         let forgetful = Puppet::new()
             .on_start(|it, _| {
@@ -81,20 +81,20 @@ fn a_join_is_no_end() {
         model([forgetful], NETWORKS[0](vec![]))
             .property(Expectation::Eventually, "some day", |_, state| *state.actor_states[0] == [2])
     };
-    // The run with timer 3 first ends without it.
+    // The run that fires timer 3 first is the counterexample.
     check(&joined()).violates("some day", 2);
 }
 
 #[test]
-fn what_nobody_sent_and_nobody_gets_is_no_obstacle() {
+fn unknown_senders_and_receivers_do_not_block_progress() {
     let envelope = |src: usize, dst: usize| Envelope { src: src.into(), dst: dst.into(), msg: 1 };
     let strange = heard(model([Puppet::new(), Puppet::keeping()], NETWORKS[0](vec![envelope(7, 1), envelope(0, 8)])));
     check(&strange).verified();
 }
 
 #[test]
-fn what_a_crashed_actor_sent_arrives_unless_it_crashes_and_recovers_for_ever() {
-    // It sends when it hears something, not when it starts, so that the states are few.
+fn an_endless_crash_recovery_cycle_can_prevent_delivery() {
+    // The relay sends on receipt rather than on start, to keep the state space small.
     let relay = || Puppet::new().on_message(|it, _, message| it.send(1, message));
     let first = vec![Envelope { src: 9.into(), dst: 0.into(), msg: 1 }];
     let relayed = |crashes| heard(model([relay(), Puppet::keeping()], NETWORKS[0](first.clone())).max_crashes(crashes));
@@ -105,7 +105,7 @@ fn what_a_crashed_actor_sent_arrives_unless_it_crashes_and_recovers_for_ever() {
 }
 
 #[test]
-fn beyond_a_boundary_it_may_come_to_pass() {
+fn eventually_is_undecided_if_runs_leave_the_boundary() {
     let counter = Puppet::sending(&[(0, 0)]).on_message(|it, me, message| it.send(me, message + 1));
     let bounded = heard(model([counter, Puppet::new()], NETWORKS[0](vec![])))
         .within_boundary(|(), state| state.network.iter_deliverable().all(|it| *it.msg < 5));

@@ -1,10 +1,10 @@
-//! Where stateright's hash takes different states for equal ones, the engine does not.
+//! The engine distinguishes states that stateright's hash conflates.
 
 use crate::puppet::{NETWORKS, Puppet, Puppets, model, with_stateright};
 use stateright::Expectation;
 use synod::check::check;
 
-/// A message is sent to either of two actors; it arms a timer, and when that fires the actor keeps it.
+/// Sends a message to one of two actors. The receiver arms a timer and records when it fires.
 fn armed() -> Puppets {
     let timed = || Puppet::new().on_message(|it, _, _| it.arm(1)).on_timeout(|it, timer| it.keep(timer));
     let sender = Puppet::new()
@@ -14,13 +14,12 @@ fn armed() -> Puppets {
 }
 
 #[test]
-fn which_of_two_actors_has_its_timer_armed_makes_two_states() {
-    // The choice is pending; the message is under way, the timer is armed, it has fired: the last three for either
-    // actor.
+fn the_same_timer_on_different_actors_gives_different_states() {
+    // The choice is pending; then, for either actor: the message is in flight, the timer is armed, it has fired.
     check(&armed()).unique_states(7).generated_states(7).verified();
-    // stateright sees one armed timer where there are two, and goes on from one of them.
+    // stateright merges the two states with an armed timer, and explores only one of them.
     assert_eq!(with_stateright(armed).0, 5);
-    // So it takes one of these two claims for true. Both are wrong.
+    // So it accepts one of these two properties, although both are false.
     let first = armed().property(Expectation::Always, "the first is idle", |_, state| state.actor_states[1].is_empty());
     check(&first).violates("the first is idle", 3);
     let second =

@@ -7,7 +7,7 @@ use synod::check::check;
 type Log = Vec<(bool, usize, usize, u8)>;
 
 fn noted(log: &Log, arrives: bool, envelope: Envelope<&u8>) -> Option<Log> {
-    // Messages of 5 and more are nobody's business.
+    // Messages of 5 and above are not recorded.
     (*envelope.msg < 5).then(|| {
         let mut log = log.clone();
         log.push((arrives, envelope.src.into(), envelope.dst.into(), *envelope.msg));
@@ -15,7 +15,7 @@ fn noted(log: &Log, arrives: bool, envelope: Envelope<&u8>) -> Option<Log> {
     })
 }
 
-/// Three actors of which the first two say something to the third, which passes it on twice; all of it is recorded.
+/// Two actors send to a third, which forwards each message twice. The history records sends and deliveries.
 fn logged(network: usize) -> Puppets<Log> {
     let relay = Puppet::new().on_message(|it, from, message| {
         if message < 3 && it.state.len() < 2 {
@@ -32,7 +32,7 @@ fn logged(network: usize) -> Puppets<Log> {
 }
 
 #[test]
-fn hooks_see_what_arrives_and_then_what_is_sent() {
+fn hooks_see_the_delivery_before_the_sends() {
     for network in [0, 1, 2] {
         let report = same(|| logged(network));
         assert!(report.cells[2] > 5, "many histories: {report}");
@@ -48,8 +48,8 @@ fn each_hook_works_alone() {
 }
 
 #[test]
-fn what_is_ignored_is_recorded_where_it_is_consumed() {
-    // On channels the delivery is a step, and the hook sees it.
+fn an_ignored_message_is_recorded_if_it_is_consumed() {
+    // On an ordered network the delivery is a step, so the hook sees it.
     let report = same(|| {
         ActorModel::new((), 0)
             .actors([Puppet::sending(&[(1, 1), (1, 2)]), Puppet::new()])
@@ -60,7 +60,7 @@ fn what_is_ignored_is_recorded_where_it_is_consumed() {
 }
 
 #[test]
-fn a_hook_that_panics_is_a_finding() {
+fn a_panic_in_a_hook_is_a_violation() {
     let model = ActorModel::new((), 0)
         .actors([Puppet::sending(&[(1, 1)]), Puppet::keeping()])
         .init_network(NETWORKS[0](vec![]))

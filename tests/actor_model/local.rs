@@ -18,13 +18,13 @@ fn a_timer_fires_once() {
 }
 
 #[test]
-fn a_timer_that_only_renews_itself_takes_no_step_and_one_that_ends_does() {
+fn a_timeout_is_a_step_unless_it_only_rearms_its_timer() {
     let renewing =
         || model([Puppet::new().on_start(|it, _| it.arm(1)).on_timeout(|it, _| it.arm(1))], NETWORKS[0](vec![]));
     counted(renewing, 1, 1);
     let ending = || model([Puppet::new().on_start(|it, _| it.arm(1))], NETWORKS[0](vec![]));
     counted(ending, 2, 2);
-    // To arm it twice is more than to renew it.
+    // Arming it twice does not count as only rearming it.
     let twice = || {
         let arms = |it: &mut crate::puppet::Turn<'_>| {
             it.arm(1);
@@ -57,7 +57,7 @@ fn timers_are_armed_and_cancelled_in_the_order_of_the_commands() {
 }
 
 #[test]
-fn every_value_of_a_choice_is_a_step_and_one_listed_twice_is_two() {
+fn every_value_of_a_choice_is_a_step_including_duplicates() {
     let choosing = || {
         let puppet = Puppet::new()
             .on_start(|it, _| {
@@ -74,7 +74,7 @@ fn every_value_of_a_choice_is_a_step_and_one_listed_twice_is_two() {
 }
 
 #[test]
-fn a_choice_that_changes_nothing_is_a_step_and_one_may_follow_another() {
+fn a_choice_is_a_step_even_without_effect_and_can_be_repeated() {
     let again = || {
         let puppet = Puppet::new().on_start(|it, _| it.out.choose_random("a", vec![0, 1])).on_choice(|it, value| {
             if value == 1 {

@@ -1,4 +1,4 @@
-//! stateright's own models in the engine: the same states, the same steps, and the truth where stateright's hash errs.
+//! stateright models in the engine: the same states and steps, except where stateright's hash conflates states.
 
 mod arbitrary;
 mod boundary;

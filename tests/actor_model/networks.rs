@@ -1,9 +1,9 @@
-//! The three networks: what is in flight, what arrives, what stays, what is lost.
+//! Delivery, duplication and loss on stateright's three networks.
 
 use crate::puppet::{NETWORKS, Puppet, counted, model, same};
 use stateright::actor::{Envelope, Id, LossyNetwork, Network};
 
-/// Two say the same three things to a third, twice one of them; it answers one, ignores one, and keeps the third.
+/// Two actors send 1, 2 and 3 to a third, one of them 3 twice. The receiver answers 1, ignores 2 and records 3.
 fn talkers() -> [Puppet; 3] {
     let listener = Puppet::new().on_message(|it, from, message| match message {
         1 => it.send(from, 9),
@@ -14,10 +14,10 @@ fn talkers() -> [Puppet; 3] {
 }
 
 #[test]
-fn on_every_network_the_steps_are_stateright_s_with_loss_and_without() {
+fn steps_match_stateright_on_every_network_with_and_without_loss() {
     for network in NETWORKS {
         for lossy in [LossyNetwork::No, LossyNetwork::Yes] {
-            // On a duplicating network what is kept would grow for ever.
+            // On a duplicating network the receiver's state would grow without bound.
             let bounded = || {
                 model(talkers(), network(vec![]))
                     .lossy_network(lossy)
@@ -30,14 +30,14 @@ fn on_every_network_the_steps_are_stateright_s_with_loss_and_without() {
 }
 
 #[test]
-fn equal_messages_are_one_step_and_two_copies() {
+fn equal_messages_are_separate_copies_with_one_delivery_step() {
     // 2, 1 or 0 copies in flight.
     let twice = || model([Puppet::sending(&[(1, 7), (1, 7)]), Puppet::keeping()], NETWORKS[0](vec![]));
     counted(twice, 3, 3);
 }
 
 #[test]
-fn a_loss_is_a_step_of_its_own() {
+fn a_loss_is_a_separate_step() {
     // The message is in flight, has arrived, or is lost.
     let lossy =
         || model([Puppet::sending(&[(1, 7)]), Puppet::keeping()], NETWORKS[0](vec![])).lossy_network(LossyNetwork::Yes);
@@ -46,8 +46,8 @@ fn a_loss_is_a_step_of_its_own() {
 
 #[test]
 fn a_duplicating_network_remembers_what_it_delivered_last() {
-    // The receiver answers, so each delivery is a step; nothing has been delivered, or 1, or 2, or its answer, of which
-    // there is one in the network after that. Nothing else changes: the sender ignores the answer.
+    // The receiver replies, so each delivery is a step. The last delivered message is none, 1 or 2. The network then
+    // holds one copy of the reply, which the sender ignores.
     let echo = || {
         model(
             [Puppet::sending(&[(1, 1), (1, 2)]), Puppet::new().on_message(|it, from, _| it.send(from, 9))],
@@ -59,8 +59,8 @@ fn a_duplicating_network_remembers_what_it_delivered_last() {
 }
 
 #[test]
-fn channels_are_emptied_from_their_heads_and_what_is_ignored_is_consumed() {
-    // Two channels of two messages each, ignored all: 3 x 3 states, and of either 2 x 3 deliveries.
+fn ordered_channels_deliver_from_the_head_and_consume_ignored_messages() {
+    // Two channels with two ignored messages each: 3 x 3 states, and 2 x 3 deliveries per channel.
     let idle = || {
         model(
             [Puppet::sending(&[(2, 1), (2, 2)]), Puppet::sending(&[(2, 1), (2, 1)]), Puppet::new()],
@@ -71,14 +71,14 @@ fn channels_are_emptied_from_their_heads_and_what_is_ignored_is_consumed() {
 }
 
 #[test]
-fn what_is_ignored_on_an_unordered_network_stays() {
+fn an_ignored_message_stays_in_an_unordered_network() {
     for network in &NETWORKS[..2] {
         let idle = || model([Puppet::sending(&[(1, 1)]), Puppet::new()], network(vec![]));
         counted(idle, 1, 1);
     }
 }
 
-/// An actor whose state stays as it is, but stateright cannot tell.
+/// Borrows its state mutably without changing it, which stateright counts as a change.
 fn toucher() -> Puppet {
     Puppet::new().on_message(|it, _, _| {
         it.state.to_mut();
@@ -93,7 +93,7 @@ fn a_handler_that_touches_its_state_takes_a_step() {
 }
 
 #[test]
-fn messages_to_oneself_travel() {
+fn messages_to_self_go_through_the_network() {
     let alone = || {
         let starter = Puppet::sending(&[(0, 1)]).on_message(|it, me, message| {
             it.keep(message);
@@ -107,7 +107,7 @@ fn messages_to_oneself_travel() {
 }
 
 #[test]
-fn what_is_sent_to_nobody_stays_and_can_be_lost() {
+fn a_message_to_an_unknown_actor_stays_in_flight_and_can_be_lost() {
     for network in NETWORKS {
         let lost = |lossy| {
             move || {
@@ -129,7 +129,7 @@ fn what_is_sent_to_nobody_stays_and_can_be_lost() {
 fn messages_may_be_in_flight_from_the_start() {
     let envelope = |src: usize, dst: usize, msg| Envelope { src: Id::from(src), dst: Id::from(dst), msg };
     for network in NETWORKS {
-        // One of them comes from nobody, one goes to nobody, and one is there twice.
+        // One has an unknown sender, one has an unknown receiver, and one is duplicated.
         let first = move || network(vec![envelope(9, 0, 1), envelope(1, 0, 2), envelope(1, 0, 2), envelope(0, 9, 3)]);
         for lossy in [LossyNetwork::No, LossyNetwork::Yes] {
             same(move || {

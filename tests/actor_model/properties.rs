@@ -1,4 +1,4 @@
-//! What properties claim, what they read, and what a wrong declaration leads to.
+//! Properties, their `reads` declarations, and wrong declarations.
 
 use crate::puppet::{NETWORKS, Puppet, Puppets, model};
 use stateright::Expectation;
@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use synod::check::{Report, Verdict, Walks, check};
 use synod::system::{Kind, Reads};
 
-/// Two senders and a receiver that keeps what it hears; the history counts what has arrived.
+/// Two senders and a receiver that records messages. The history counts deliveries.
 fn heard() -> Puppets<u8> {
     ActorModel::new((), 0)
         .actors([Puppet::sending(&[(2, 1), (2, 2)]), Puppet::sending(&[(2, 3)]), Puppet::keeping()])
@@ -16,7 +16,7 @@ fn heard() -> Puppets<u8> {
 }
 
 #[test]
-fn always_and_sometimes_are_judged_in_every_state() {
+fn always_and_sometimes_are_checked_in_every_state() {
     let model = heard()
         .property(Expectation::Always, "counted", |_, state| {
             usize::from(state.history) == state.actor_states[2].len()
@@ -38,14 +38,14 @@ fn always_and_sometimes_are_judged_in_every_state() {
 }
 
 #[test]
-fn what_is_never_reached_is_a_violation() {
+fn an_unreached_sometimes_is_a_violation() {
     let model = heard().property(Expectation::Sometimes, "four", |_, state| state.history == 4);
     assert_eq!(check(&model).run().property("four").verdict, Verdict::Violated);
 }
 
 #[test]
 fn random_walks_prove_nothing_and_find_violations() {
-    // What was heard is a word without repetition: 1 + 3 + 6 + 6.
+    // The receiver's state is a sequence without repetition: 1 + 3 + 6 + 6.
     let walks = Walks { seed: 1, count: 200, steps: 10 };
     let report = check(&heard()).unique_states(16).walk(walks);
     assert_eq!((report.verdict, report.walked.expect("it walked").share), (Verdict::Incomplete, Some(1.0)));
@@ -77,7 +77,7 @@ fn a_property_is_evaluated_once_for_each_value_of_what_it_reads() {
     assert_eq!(EVALUATIONS.swap(0, Ordering::Relaxed), everything.unique);
     let declared = check(&many()).threads(1).reads("few", Reads::History).verified();
     assert_eq!(declared.unique, everything.unique);
-    // Once for each count, and then to validate the declaration: the first thousand times, and seldom after that.
+    // Once per count, plus validation of the declaration: the first thousand times, and rarely after that.
     let evaluations = EVALUATIONS.load(Ordering::Relaxed);
     assert!(everything.unique > 10_000 && (13..1100).contains(&evaluations), "{evaluations} in {}", everything.unique);
 }
@@ -102,7 +102,7 @@ fn each_part_may_be_declared() {
 
 #[test]
 #[should_panic(expected = "\"sly\" reads more of a state than declared (History)")]
-fn a_property_that_reads_more_than_it_declares_is_found_out() {
+fn a_property_that_reads_more_than_it_declares_is_detected() {
     let model = heard().property(Expectation::Always, "sly", |_, state| *state.actor_states[2] != [3]);
     check(&model).threads(1).reads("sly", Reads::History).run();
 }
@@ -148,8 +148,8 @@ fn only_properties_that_exist_can_be_declared() {
 }
 
 #[test]
-fn random_walks_are_the_same_each_time() {
-    // The messages are there from the start, and timers are armed: stateright keeps both in sets without an order.
+fn random_walks_are_reproducible() {
+    // stateright keeps the initial messages and the armed timers in unordered sets.
     let walked = || {
         let envelope = |msg| stateright::actor::Envelope { src: 0.into(), dst: 0.into(), msg };
         let keeper = Puppet::keeping()
@@ -168,7 +168,7 @@ fn random_walks_are_the_same_each_time() {
 }
 
 #[test]
-fn a_property_that_panics_is_a_finding() {
+fn a_panic_in_a_property_is_a_violation() {
     let model = heard().property(Expectation::Always, "brittle", |_, state| {
         assert!(state.history < 2, "brittle indeed");
         true
@@ -178,8 +178,8 @@ fn a_property_that_panics_is_a_finding() {
 }
 
 #[test]
-fn a_handler_that_panics_is_a_finding_and_such_states_are_not_judged() {
-    // When the receiver has panicked the network is empty; but that is no state of stateright's.
+fn a_handler_panic_is_a_violation_and_its_state_is_not_checked() {
+    // The network is empty after the panic, but stateright has no such state.
     let panicking = || {
         let receiver = Puppet::new().on_message(|_, _, _| panic!("no message for me"));
         model([Puppet::sending(&[(1, 1)]), receiver], NETWORKS[0](vec![]))
@@ -193,7 +193,7 @@ fn a_handler_that_panics_is_a_finding_and_such_states_are_not_judged() {
 }
 
 #[test]
-fn an_actor_that_panics_when_it_starts_is_a_finding() {
+fn a_panic_on_start_is_a_violation() {
     let model = model([Puppet::new().on_start(|_, _| panic!("not today"))], NETWORKS[0](vec![]));
     let report = check(&model).threads(1).violates("no panic", 0);
     assert!(report.to_string().contains("not today"), "{report}");

@@ -1,4 +1,4 @@
-//! A tiny actor of stateright's whose handlers a test writes where it uses them, and how its models are counted.
+//! A stateright actor whose handlers are closures, and helpers that count the states of its models.
 
 use stateright::actor::{Actor, ActorModel, Envelope, Id, Network, Out, model_timeout};
 use stateright::{Checker, Expectation, Model};
@@ -8,8 +8,8 @@ use synod::check::{History, Report, check};
 
 type Handler<T> = Box<dyn Fn(&mut Turn<'_>, T) + Send + Sync>;
 
-/// An actor that does what its test says. Messages, timers and choices are small numbers; its state and its storage are
-/// lists of them. Without handlers it does nothing at all.
+/// An actor whose handlers the test supplies; by default they do nothing. Messages, timers and choices are small
+/// numbers, and state and storage are lists of them.
 pub struct Puppet {
     start: Handler<Vec<u8>>,
     message: Handler<(usize, u8)>,
@@ -17,12 +17,11 @@ pub struct Puppet {
     choice: Handler<u8>,
 }
 
-/// The state of a puppet.
 type State = Vec<u8>;
 
-/// A puppet in one of its handlers.
+/// The context of a handler call.
 pub struct Turn<'a> {
-    /// Not touched unless a handler touches it: stateright counts a step that does not as none.
+    /// Borrowed until a handler mutates it, which is how stateright detects a no-op.
     pub state: Cow<'a, State>,
     pub out: &'a mut Out<Puppet>,
 }
@@ -52,17 +51,17 @@ impl Puppet {
         }
     }
 
-    /// An actor that keeps what it hears, in order.
+    /// An actor that records received messages in order.
     pub fn keeping() -> Self {
         Puppet::new().on_message(|it, _, message| it.keep(message))
     }
 
-    /// An actor that sends these messages when it starts: to whom, and what.
+    /// An actor that sends these `(receiver, message)` pairs on start.
     pub fn sending(letters: &'static [(usize, u8)]) -> Self {
         Puppet::new().on_start(move |it, _| letters.iter().for_each(|(to, message)| it.send(*to, *message)))
     }
 
-    /// It starts in an empty state, with what it had saved.
+    /// Sets the start handler, which gets an empty state and the saved storage.
     pub fn on_start(self, handler: impl Fn(&mut Turn<'_>, Vec<u8>) + Send + Sync + 'static) -> Self {
         Puppet { start: Box::new(handler), ..self }
     }
@@ -80,7 +79,7 @@ impl Puppet {
     }
 }
 
-/// Runs a handler on a state; gives the new one, if the handler touched it.
+/// Runs a handler, and replaces `state` only if the handler mutated it.
 fn turn<T>(handler: &Handler<T>, state: &mut Cow<'_, State>, out: &mut Out<Puppet>, input: T) {
     let mut turn = Turn { state: Cow::Borrowed(&**state), out };
     handler(&mut turn, input);
@@ -115,10 +114,9 @@ impl Actor for Puppet {
     }
 }
 
-/// A model of puppets.
 pub type Puppets<H = ()> = ActorModel<Puppet, (), H>;
 
-/// A model of these puppets on a network without messages yet.
+/// Returns a model of `puppets` on `network`.
 pub fn model(puppets: impl IntoIterator<Item = Puppet>, network: Network<u8>) -> Puppets {
     ActorModel::new((), ()).actors(puppets).init_network(network)
 }
@@ -130,9 +128,9 @@ pub const NETWORKS: [fn(Vec<Envelope<u8>>) -> Network<u8>; 3] = [
     |messages| Network::new_ordered(messages),
 ];
 
-/// The states that stateright finds and generates, breadth first; depth first it has to find the same.
+/// Returns stateright's counts of unique and generated states. Asserts that BFS and DFS agree.
 pub fn with_stateright<H: History + 'static>(model: impl Fn() -> Puppets<H>) -> (u64, u64) {
-    // It explores while a property is undecided; this one always is.
+    // stateright explores only while a property is undecided; this one always is.
     let endless = || model().property(Expectation::Always, "endless", |_, _| true).checker();
     let (bfs, dfs) = (endless().spawn_bfs().join(), endless().spawn_dfs().join());
     let counts = (bfs.unique_state_count() as u64, bfs.state_count() as u64);
@@ -140,7 +138,7 @@ pub fn with_stateright<H: History + 'static>(model: impl Fn() -> Puppets<H>) -> 
     counts
 }
 
-/// Explores a model whose states are all as wanted, with one thread, two and four: the counts are stateright's.
+/// Verifies a model with one, two and four threads, and asserts that the counts match stateright's.
 #[track_caller]
 pub fn same<H: History + Debug + 'static>(model: impl Fn() -> Puppets<H>) -> Report {
     let (unique, generated) = with_stateright(&model);
@@ -151,7 +149,7 @@ pub fn same<H: History + Debug + 'static>(model: impl Fn() -> Puppets<H>) -> Rep
     check(&model).threads(1).unique_states(unique).generated_states(generated).verified()
 }
 
-/// As [`same`]; the states, and the steps plus one, were also counted by hand.
+/// Like [`same`], but also asserts the expected counts. `generated` is the number of steps plus one.
 #[track_caller]
 pub fn counted<H: History + Debug + 'static>(model: impl Fn() -> Puppets<H>, unique: u64, generated: u64) -> Report {
     let report = same(model);

@@ -1,4 +1,4 @@
-//! Counterexamples: shortest, and in stateright's own words.
+//! Counterexamples are minimal and use stateright's notation.
 
 use crate::puppet::{NETWORKS, Puppet, Puppets, model};
 use stateright::Expectation;
@@ -6,7 +6,7 @@ use stateright::actor::{LossyNetwork, Network};
 use synod::check::check;
 use synod::system::{InFlight, Mark, svg};
 
-/// Everything that can happen, does.
+/// A model with every kind of step.
 fn eventful() -> Puppets {
     let busy = Puppet::new()
         .on_start(|it, _| {
@@ -35,7 +35,7 @@ fn a_violation_comes_with_a_shortest_run() {
         let report = check(&model).threads(threads).violates("never all three", 4);
         let trace = report.property("never all three").trace.clone().expect("a run");
         let told: Vec<_> = trace.steps.iter().map(|step| (step.kind, step.process, step.text.as_str())).collect();
-        // Of several shortest runs the least: a loss comes after deliveries, as in stateright's order of actions.
+        // Ties between shortest runs follow stateright's order of actions, where a loss comes after deliveries.
         let expected = [
             ("deliver", Some(1), "Id(0) → 1 → Id(1)"),
             ("drop", None, "Drop(Envelope { src: Id(0), dst: Id(1), msg: 2 })"),
@@ -56,7 +56,7 @@ fn crashes_and_recoveries_are_drawn() {
     let report = check(&model).violates("nobody is down", 1);
     let trace = report.property("nobody is down").trace.as_ref().expect("a run");
     assert_eq!(trace.steps[0].marks, [Mark::Crash]);
-    // Who recovers sends again.
+    // A recovered actor sends its messages again.
     let model = eventful().property(Expectation::Always, "no message twice", |_, state| {
         let Network::UnorderedNonDuplicating(messages) = &state.network else { unreachable!("as built") };
         messages.values().all(|count| *count == 1)
@@ -69,7 +69,7 @@ fn crashes_and_recoveries_are_drawn() {
 }
 
 #[test]
-fn a_message_from_nobody_is_a_mark_at_its_receiver() {
+fn a_message_from_an_unknown_sender_is_drawn_at_its_receiver() {
     let stranger = stateright::actor::Envelope { src: 7.into(), dst: 0.into(), msg: 1 };
     let model = model([Puppet::keeping()], NETWORKS[0](vec![stranger])).property(
         Expectation::Always,

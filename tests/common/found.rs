@@ -1,11 +1,11 @@
-//! What must not depend on how a system is explored: by how many threads, in which order, hashed how.
+//! The results that must not depend on thread count, exploration order or hashing.
 
-#![allow(missing_docs)] // Each part is called as in the report.
+#![allow(missing_docs)] // The fields are named as in the report.
 
 use synod::check::{Report, Verdict};
 use synod::system::{Kind, Probability, Trace};
 
-/// All of a report that must not.
+/// The deterministic part of a report.
 #[derive(Debug, PartialEq)]
 pub struct Found {
     pub verdict: Verdict,
@@ -18,7 +18,7 @@ pub struct Found {
     pub properties: Vec<FoundOfProperty>,
 }
 
-/// All of the report of a property.
+/// The deterministic part of a property's report.
 #[derive(Debug, PartialEq)]
 pub struct FoundOfProperty {
     pub name: &'static str,

@@ -1,5 +1,4 @@
-//! What the library's tests share: a tiny actor whose handlers a test writes where it uses them, and how its systems
-//! are counted.
+//! Shared test helpers: an actor whose handlers are closures, and functions that count the states of its systems.
 
 pub mod found;
 pub mod sample;
@@ -17,8 +16,8 @@ use synod::system::{self, Messages, NO_PANIC, Predicate, Processes, System, View
 
 type Handler<T> = Box<dyn Fn(&mut Turn<'_>, T) + Send + Sync>;
 
-/// A process that does what its test says. Requests, indications, messages, timers and choices are small numbers; its
-/// state and its storage are lists of them. Without handlers it does nothing at all.
+/// A process whose handlers the test supplies; by default they do nothing. Requests, indications, messages, timers and
+/// choices are small numbers, and state and storage are lists of them.
 pub struct Toy {
     start: Handler<Option<Vec<u8>>>,
     request: Handler<u8>,
@@ -27,18 +26,17 @@ pub struct Toy {
     choice: Handler<u8>,
 }
 
-/// A toy in one of its handlers.
+/// The context of a handler call.
 pub struct Turn<'a> {
-    /// Its id.
+    /// The process ID.
     pub me: usize,
-    /// Its state.
+    /// The process state.
     pub state: &'a mut Vec<u8>,
-    /// What it has put out so far.
+    /// The outputs so far.
     pub out: &'a mut Out<Toy>,
 }
 
 impl Default for Toy {
-    /// A process that does nothing.
     fn default() -> Self {
         Toy {
             start: Box::new(|_, _| {}),
@@ -56,24 +54,23 @@ impl Toy {
         Toy::default()
     }
 
-    /// A process that keeps the messages it receives, in order.
+    /// A process that records received messages in order.
     pub fn keeping() -> Self {
         Toy::new().on_message(|it, _, message| it.state.push(message))
     }
 
-    /// A process that keeps which messages it has received, and ignores the others.
+    /// A process that records the set of received messages, ignoring duplicates.
     pub fn keeping_each_once() -> Self {
         Toy::new().on_message(|it, _, message| it.keep_once(message))
     }
 
-    /// A process that sends these messages when it starts: to whom, and what.
+    /// A process that sends these `(receiver, message)` pairs on start.
     pub fn sending(letters: impl IntoIterator<Item = (usize, u8)>) -> Self {
         let letters: Vec<_> = letters.into_iter().collect();
         Toy::new().on_start(move |it, _| letters.iter().for_each(|(to, message)| it.send(*to, *message)))
     }
 
-    /// A process that arms these timers when it starts, each to fire after so many seconds, and keeps which have fired,
-    /// in order.
+    /// A process that arms these `(timer, seconds)` pairs on start, and records the order in which they fire.
     pub fn with_timers(timers: impl IntoIterator<Item = (u8, Range<u64>)>) -> Self {
         let timers: Vec<_> = timers.into_iter().collect();
         Toy::new()
@@ -81,27 +78,27 @@ impl Toy {
             .on_timeout(|it, timer| it.state.push(timer))
     }
 
-    /// It starts, or restarts with what it had saved. Its state is what this makes of an empty list.
+    /// Sets the start handler, which gets an empty state and, on restart, the saved storage.
     pub fn on_start(self, handler: impl Fn(&mut Turn<'_>, Option<Vec<u8>>) + Send + Sync + 'static) -> Self {
         Toy { start: Box::new(handler), ..self }
     }
 
-    /// Its application asks for something.
+    /// Sets the request handler.
     pub fn on_request(self, handler: impl Fn(&mut Turn<'_>, u8) + Send + Sync + 'static) -> Self {
         Toy { request: Box::new(handler), ..self }
     }
 
-    /// A message arrives: from whom, and what.
+    /// Sets the message handler, which gets the sender and the message.
     pub fn on_message(self, handler: impl Fn(&mut Turn<'_>, usize, u8) + Send + Sync + 'static) -> Self {
         Toy { message: Box::new(move |it, (from, message)| handler(it, from, message)), ..self }
     }
 
-    /// A timer fires.
+    /// Sets the timeout handler.
     pub fn on_timeout(self, handler: impl Fn(&mut Turn<'_>, u8) + Send + Sync + 'static) -> Self {
         Toy { timeout: Box::new(handler), ..self }
     }
 
-    /// A choice has fallen.
+    /// Sets the handler for the outcome of a random choice.
     pub fn on_choice(self, handler: impl Fn(&mut Turn<'_>, u8) + Send + Sync + 'static) -> Self {
         Toy { choice: Box::new(handler), ..self }
     }
@@ -113,22 +110,22 @@ impl Turn<'_> {
         self.out.wire(Id::from(to), message);
     }
 
-    /// Tells its application.
+    /// Emits an indication to the application.
     pub fn indicate(&mut self, indication: u8) {
         self.out.indicate(Id::from(self.me), indication);
     }
 
-    /// Saves this, in place of what it had saved.
+    /// Replaces the saved storage.
     pub fn save(&mut self, storage: &[u8]) {
         self.out.save(storage.to_vec());
     }
 
-    /// Arms a timer, to fire after so many seconds.
+    /// Arms a timer to fire within the range `seconds`.
     pub fn arm(&mut self, timer: u8, seconds: Range<u64>) {
         self.out.set_timer(timer, Duration::from_secs(seconds.start)..Duration::from_secs(seconds.end));
     }
 
-    /// Keeps a number in its state, unless it is there.
+    /// Inserts a number into the sorted state, unless it is present.
     pub fn keep_once(&mut self, number: u8) {
         if let Err(place) = self.state.binary_search(&number) {
             self.state.insert(place, number);
@@ -149,7 +146,7 @@ impl Actor for Toy {
         state
     }
 
-    // The state is always written back, whether it has changed or not: what counts must be its value.
+    // The state is always marked as mutated, so the engine must compare its value.
     fn on_msg(&self, id: Id, state: &mut Cow<Vec<u8>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         let mut turn = Turn { me: id.into(), state: state.to_mut(), out };
         match event {
@@ -168,17 +165,17 @@ impl Actor for Toy {
     }
 }
 
-/// A predicate on the processes. (As [`system::processes`], but known to be about toys, so that nobody has to say it.)
+/// [`system::processes`] for [`Toy`], so that callers need no type annotations.
 pub fn processes<H>(test: impl Fn(Processes<'_, Toy>) -> bool + Send + Sync + 'static) -> Predicate<Toy, H> {
     system::processes(test)
 }
 
-/// A predicate on the messages in flight, likewise.
+/// [`system::messages`] for [`Toy`].
 pub fn messages<H>(test: impl Fn(Messages<'_, Toy>) -> bool + Send + Sync + 'static) -> Predicate<Toy, H> {
     system::messages(test)
 }
 
-/// A predicate on the whole state, likewise.
+/// [`system::everything`] for [`Toy`].
 pub fn everything<H>(test: impl Fn(View<'_, Toy, H>) -> bool + Send + Sync + 'static) -> Predicate<Toy, H> {
     system::everything(test)
 }
@@ -189,8 +186,8 @@ pub fn is_in<H>(id: usize, state: impl Into<Vec<u8>>) -> Predicate<Toy, H> {
     processes(move |p| p.get(Id::from(id)).state() == Some(&state))
 }
 
-/// Verifies a system whose states, and whose steps plus one, were counted by hand. The engine has to agree with one
-/// thread and with three, and so has stateright's breadth-first checker.
+/// Verifies a system and asserts its counts with one thread, three threads and stateright's breadth-first checker.
+/// `generated` is the number of steps plus one.
 #[track_caller]
 pub fn counted<A: Module, H: Data>(system: &System<A, H>, unique: u64, generated: u64) -> Report {
     let stateright = with_stateright(system);
@@ -203,7 +200,7 @@ pub fn counted<A: Module, H: Data>(system: &System<A, H>, unique: u64, generated
     check(system).threads(1).unique_states(unique).generated_states(generated).verified()
 }
 
-/// The states that stateright's breadth-first checker finds and generates.
+/// Returns the counts of unique and generated states from stateright's breadth-first checker.
 pub fn with_stateright<A: Module, H: Data>(system: &System<A, H>) -> (u64, u64) {
     // It stops as soon as every property is decided; this one never is.
     let endless = system.clone().sometimes("never").that(system::everything(|_| false));
@@ -211,7 +208,7 @@ pub fn with_stateright<A: Module, H: Data>(system: &System<A, H>) -> (u64, u64) 
     (checker.unique_state_count() as u64, checker.state_count() as u64)
 }
 
-/// The run that violates "no panic" ends in a state that tells `what`.
+/// Asserts that the final state of the "no panic" counterexample contains `what`.
 #[track_caller]
 pub fn ends_with(report: &Report, what: &str) {
     let trace = report.property(NO_PANIC).trace.as_ref().expect("the run that violates it");
@@ -219,7 +216,7 @@ pub fn ends_with(report: &Report, what: &str) {
     assert!(words.join(" ").contains(what), "{}", trace.state);
 }
 
-/// Keeps all that is hashed: equal records, equal hashes, whatever the hasher.
+/// Records the hashed bytes. Equal records give equal hashes with any hasher.
 #[derive(Default)]
 struct Record(Vec<u8>);
 
@@ -233,7 +230,7 @@ impl Hasher for Record {
     }
 }
 
-/// All that a hasher is told of a value.
+/// Returns the bytes that `value` feeds to a hasher.
 pub fn record(value: &impl Hash) -> Vec<u8> {
     let mut record = Record::default();
     value.hash(&mut record);

@@ -1,4 +1,4 @@
-//! Systems that several tests look at.
+//! Systems shared by several tests.
 
 use crate::{Toy, Turn};
 use stateright::actor::Id;
@@ -12,7 +12,7 @@ use synod::event::Module;
 use synod::quorum::Majority;
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System, Timing};
 
-/// What was delivered, by whom and from whom.
+/// Deliveries as `(receiver, sender, payload)`.
 pub type Delivered = BTreeSet<(Id, Id, u8)>;
 
 /// Two broadcasts among three processes, two of which may stop.
@@ -31,7 +31,7 @@ pub fn eager() -> System<Eager<u8>, Delivered> {
 /// The values that were decided.
 pub type Decided = BTreeSet<u8>;
 
-/// Keeps what was decided.
+/// Returns a system whose history is the set of decided values.
 pub fn deciding<A>(actors: impl IntoIterator<Item = A>) -> System<A, Decided>
 where
     A: Module<Request = Propose<u8>, Indication = Decide<u8>>,
@@ -48,7 +48,7 @@ pub fn acceptors() -> Vec<Paxos<u8, Majority>> {
     vec![Paxos::new(Majority::new(3)); 3]
 }
 
-/// Ballots of two of three processes; any network, and so many crash-recoveries.
+/// Processes 0 and 1 propose on a lossy, duplicating network, with up to `crashes` crash-recoveries.
 pub fn ballots<A>(actors: Vec<A>, first: &[u8], second: &[u8], crashes: u8) -> System<A, Decided>
 where
     A: Module<Request = Propose<u8>, Indication = Decide<u8>>,
@@ -60,7 +60,7 @@ where
         .script(1, Script::at_any_time(second.iter().copied().map(Propose)))
 }
 
-/// A process that uses all that an actor has: storage, timers, choices, messages, indications.
+/// A process that uses every actor feature: storage, timers, choices, messages and indications.
 fn busy() -> Toy {
     Toy::new()
         .on_start(|it, stored| {
@@ -91,7 +91,7 @@ fn tell_others(it: &mut Turn<'_>, message: u8) {
     (0..2).filter(|other| *other != it.me).collect::<Vec<_>>().into_iter().for_each(|other| it.send(other, message));
 }
 
-/// Two busy processes, whose indications are kept in the order in which they first occur.
+/// Two busy processes. The history lists their indications in order of first occurrence.
 fn two_busy() -> System<Toy, Vec<u8>> {
     System::new([busy(), busy()]).script(0, Script::at_any_time([1, 2])).observing(
         Vec::new(),
@@ -105,10 +105,10 @@ fn two_busy() -> System<Toy, Vec<u8>> {
     )
 }
 
-/// The one of [`of_every_kind`] that never comes to rest: each duplicate of a message causes another random choice.
+/// The system in [`of_every_kind`] that livelocks: each duplicate of a message causes another random choice.
 pub const WITH_LIVELOCK: &str = "a set";
 
-/// Small systems that have, together, every choice there is.
+/// Small systems that together cover every system option.
 pub fn of_every_kind() -> Vec<(&'static str, System<Toy, Vec<u8>>)> {
     let unit = Duration::from_secs(1);
     let lies = |liar: Id| vec![(Id::from(1 - usize::from(liar)), 1), (Id::from(1 - usize::from(liar)), 8)];

@@ -36,7 +36,7 @@ fn a_dropped_message_must_stay_dead() {
 
 #[test]
 fn a_dropped_message_must_stay_ignored() {
-    // Kind 0 is ignored in phase 0, to which nobody returns. It stays declared dead in phase 1, which reacts to it.
+    // Kind 0 is ignored in phase 0, which is never re-entered. It stays declared dead in phase 1, which handles it.
     let table = [[None, Some((1, None))], [Some((2, None)), None], [None; 2]];
     let system = Epochs::new(2, table).system(0).script(0, synod::system::Script::at_any_time([()]));
     let system = system.dead_messages(|state, sent| state.epoch == 1 && sent.message.1 == 0);

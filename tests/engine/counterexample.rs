@@ -1,22 +1,22 @@
-//! A counterexample is as short as can be, and of all that are as short the least in the order of steps.
+//! A counterexample is a shortest run. Ties go to the run that is first in the order of steps.
 
 use synod::check::{Report, Verdict, check};
 use synod::system::{Script, System};
 use synod_tests::{Toy, counted, is_in, processes};
 
-/// Process 0 sends these messages to process 1, which keeps them in order.
+/// Process 0 sends `messages` to process 1, which records them in order.
 fn messages(messages: &'static [u8]) -> System<Toy> {
     System::new([Toy::sending(messages.iter().map(|message| (1, *message))), Toy::keeping()])
 }
 
-/// What the steps of the run to `property` say.
+/// Returns the step descriptions of the trace of `property`.
 fn run(report: &Report, property: &str) -> Vec<String> {
     let trace = report.property(property).trace.as_ref().expect("the run that decides it");
     trace.steps.iter().map(|step| step.text.clone()).collect()
 }
 
 #[test]
-fn it_is_as_short_as_can_be() {
+fn a_counterexample_is_a_shortest_run() {
     // The 3 can come first, though runs in which it comes later are found as well.
     let system = messages(&[1, 2, 3]).always("no 3").processes(|p| p.states().all(|(_, kept)| !kept.contains(&3)));
     assert_eq!(run(&check(&system).violates("no 3", 1), "no 3"), ["p0 → p1  3"]);
@@ -26,8 +26,8 @@ fn it_is_as_short_as_can_be() {
 }
 
 #[test]
-fn it_is_the_least_whatever_the_order_of_sending() {
-    // Any two that are neighbours in value: 1 2, 2 1, 2 3, 3 2, 3 4, 4 3.
+fn the_counterexample_does_not_depend_on_send_order() {
+    // Any two consecutive values: 1 2, 2 1, 2 3, 3 2, 3 4, 4 3.
     let neighbours = |kept: &[u8]| kept.len() == 2 && kept[0].abs_diff(kept[1]) == 1;
     for order in [&[1, 2, 3, 4], &[4, 3, 2, 1], &[3, 1, 4, 2]] {
         let system = messages(order).always("none").processes(move |p| p.states().all(|(_, kept)| !neighbours(kept)));
@@ -36,14 +36,14 @@ fn it_is_the_least_whatever_the_order_of_sending() {
             assert_eq!(run(&report, "none"), ["p0 → p1  1", "p0 → p1  2"]);
         }
     }
-    // An earlier step counts for more than a later one: 1 4 comes before 2 3.
+    // The order is lexicographic: 1 4 comes before 2 3.
     let five = |kept: &[u8]| kept.len() == 2 && kept.iter().sum::<u8>() == 5;
     let system = messages(&[2, 3, 4, 1]).always("not five").processes(move |p| p.states().all(|(_, kept)| !five(kept)));
     assert_eq!(run(&check(&system).violates("not five", 2), "not five"), ["p0 → p1  1", "p0 → p1  4"]);
 }
 
 #[test]
-fn kinds_of_steps_have_an_order_too() {
+fn ties_are_broken_by_step_kind() {
     // A delivery comes before a request, a request before a timeout, both before a crash.
     let receiver = || Toy::with_timers([(1, 1..1)]).on_request(|it, request| it.state.push(request));
     let empty = || processes(|p| p.get(1.into()).state().is_some_and(Vec::is_empty));
@@ -61,8 +61,8 @@ fn kinds_of_steps_have_an_order_too() {
 
 #[test]
 fn a_violated_search_finishes_its_level() {
-    // Of three messages: 1 + 3 + 6 + 6 states. A violation by one message ends the search when all states with one
-    // message are expanded: those with three are not found.
+    // Three messages give 1 + 3 + 6 + 6 states. A violation at depth one ends the search once that level is expanded,
+    // so the states with three deliveries are not found.
     let system = messages(&[1, 2, 3]);
     counted(&system, 16, 16);
     let system = system.always("empty").that(is_in(1, []));
@@ -73,7 +73,7 @@ fn a_violated_search_finishes_its_level() {
 }
 
 #[test]
-fn the_first_violation_is_the_shortest_and_of_several_the_first_stated() {
+fn the_first_violation_is_the_shortest_then_the_first_declared() {
     let system = messages(&[1, 2])
         .always("not both")
         .processes(|p| p.states().all(|(_, kept)| kept.len() < 2))
@@ -93,7 +93,7 @@ fn the_first_violation_is_the_shortest_and_of_several_the_first_stated() {
     };
     assert_eq!(outcome("no 2"), (Verdict::Violated, Some(1), true));
     assert_eq!(outcome("no 1"), (Verdict::Violated, Some(1), false));
-    // What the search left open is open.
+    // Properties that the search did not decide are incomplete.
     assert_eq!(outcome("not both"), (Verdict::Incomplete, None, false));
     assert_eq!(outcome("in order"), (Verdict::Incomplete, None, false));
     assert_eq!(outcome("nothing yet"), (Verdict::Verified, Some(0), false));
@@ -102,7 +102,7 @@ fn the_first_violation_is_the_shortest_and_of_several_the_first_stated() {
 }
 
 #[test]
-fn the_run_to_what_sometimes_holds_is_given_where_it_is_wanted() {
+fn a_sometimes_property_has_a_trace_only_on_request() {
     let system =
         messages(&[1, 2]).sometimes("overtaken").that(is_in(1, [2, 1])).sometimes("in order").that(is_in(1, [1, 2]));
     let report = check(&system).trace("overtaken").verified();

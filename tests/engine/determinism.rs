@@ -19,7 +19,7 @@ fn asked(toy: Toy) -> System<Toy> {
 }
 
 #[test]
-fn the_order_of_a_hash_set_in_a_single_late_step() {
+fn hash_set_order_in_a_single_late_step_is_detected() {
     let system = asked(Toy::new().on_request(|it, request| {
         *it.state = vec![request];
         it.state.extend(HashSet::from([1, 2]).into_iter().filter(|_| request == 150));
@@ -40,7 +40,7 @@ fn a_hash_set_whose_order_does_not_matter_is_accepted() {
 }
 
 #[test]
-fn a_counter_outside_the_state() {
+fn a_counter_outside_the_state_is_detected() {
     let counter = || {
         let count = AtomicU8::new(0);
         move || count.fetch_add(1, Ordering::Relaxed)
@@ -55,7 +55,7 @@ fn a_counter_outside_the_state() {
 }
 
 #[test]
-fn a_constraint_that_changes_its_result_between_passes() {
+fn a_constraint_that_changes_its_result_between_passes_is_refused() {
     let calls = AtomicU8::new(0);
     let system = asked(Toy::new().on_request(|it, request| it.state.push(request)))
         .explore_while("early")
@@ -67,6 +67,6 @@ fn a_constraint_that_changes_its_result_between_passes() {
 }
 
 #[test]
-fn a_normal_form_that_panics() {
+fn a_normal_form_that_panics_is_refused() {
     refused(&asked(Toy::new()).normalize("broken", |_| panic!("no form")), "no form");
 }

@@ -1,4 +1,4 @@
-//! How seldom the engine runs handlers, observers and properties.
+//! The engine memoizes handlers, observers and properties.
 
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -12,7 +12,7 @@ use synod::system::{Messages, Observation, ObservationOf, System, messages};
 use synod_tests::counted;
 use synod_tests::sample::{self, Decided};
 
-/// Counts how often it is asked.
+/// A shared call counter.
 #[derive(Clone, Default)]
 struct Count(Arc<AtomicU64>);
 
@@ -43,7 +43,7 @@ struct Counted<A> {
 }
 
 impl<A: Actor> Counted<A> {
-    /// Lets the actor's own handler put out what it likes.
+    /// Counts the call and forwards the outputs of the inner actor's handler.
     fn forward<T>(&self, out: &mut Out<Self>, handle: impl FnOnce(&A, &mut Out<A>) -> T) -> T {
         self.calls.one_more();
         let mut inner = Out::new();
@@ -81,14 +81,14 @@ fn on_paxos_a_handler_runs_less_than_once_in_twenty_generated_states() {
             .history(|decided: &Decided| !decided.is_empty());
         let report = check(&system).threads(threads).verified();
         assert!(report.handler_calls * 20 < report.generated, "{} calls: {report}", report.handler_calls);
-        // The real calls, those for messages to oneself included.
+        // `calls` also counts messages to self.
         assert!(calls.get() >= report.handler_calls);
         assert!(calls.get() * 20 < report.generated, "{} calls: {report}", calls.get());
     }
 }
 
 #[test]
-fn a_property_is_evaluated_as_often_as_what_it_reads_changes() {
+fn a_property_is_evaluated_once_per_value_of_what_it_reads() {
     let system = || sample::ballots(sample::acceptors(), &[1], &[2], 1);
     for threads in [1, 3] {
         let counts = <[Count; 4]>::default();
@@ -98,13 +98,13 @@ fn a_property_is_evaluated_as_often_as_what_it_reads_changes() {
         let system =
             system.always("m").that(messages(move |_: Messages<'_, _>| m())).always("e").everything(move |_| e());
         let report = check(&system).threads(threads).verified();
-        // Nothing, 1 or 2 is decided; each thread evaluates for itself.
+        // Nothing, 1 or 2 is decided. Each thread evaluates separately.
         assert_eq!(report.cells[2], 3);
         let (one, all) = (3, 3 * threads as u64);
         assert!((one..=all).contains(&histories.get()), "{}", histories.get());
         assert_eq!(states.get(), report.unique);
         if threads == 1 {
-            // The three parts are fewer than the states, and more than one.
+            // Each of the three parts has more than one value, but fewer than there are states.
             assert!(histories.get() < networks.get() && networks.get() < process_lists.get());
             assert!(process_lists.get() < report.unique);
         }
@@ -112,9 +112,9 @@ fn a_property_is_evaluated_as_often_as_what_it_reads_changes() {
 }
 
 #[test]
-fn what_is_decided_is_not_evaluated_again() {
-    // Once a thread has found a state that satisfies it, `sometimes` is evaluated to the end of that level. Here the
-    // first state will do.
+fn a_decided_property_is_not_evaluated_again() {
+    // Once a state satisfies a `sometimes`, it is evaluated only to the end of that level. Here the initial state
+    // satisfies it.
     let count = Count::default();
     let counter = count.counter();
     let system =
@@ -124,8 +124,8 @@ fn what_is_decided_is_not_evaluated_again() {
 }
 
 #[test]
-fn what_holds_finally_is_evaluated_in_quiescent_states_alone() {
-    // On lossless links two processes broadcast to one another: not asked, sent, received, for each. One end.
+fn finally_is_evaluated_only_in_quiescent_states() {
+    // Two broadcasts on lossless links, each not yet requested, sent or received. One state is quiescent.
     use synod::broadcast::{Broadcast, best_effort::BestEffort};
     let count = Count::default();
     let counter = count.counter();
@@ -142,7 +142,7 @@ fn what_holds_finally_is_evaluated_in_quiescent_states_alone() {
 }
 
 #[test]
-fn an_observer_runs_twice_for_what_it_sees_in_a_history() {
+fn an_observer_runs_twice_per_observation_and_history() {
     let count = Count::default();
     let counter = count.clone();
     let observer = move |decided: &mut Decided, seen: &ObservationOf<Paxos<u8, Majority>>| {
@@ -154,7 +154,7 @@ fn an_observer_runs_twice_for_what_it_sees_in_a_history() {
     let system = System::new(sample::acceptors()).observing(Decided::new(), observer);
     let system = two_proposers(system);
     let report = check(&system).threads(1).verified();
-    // Two requests and three times two decisions can be seen, in three histories. The second call tests determinism.
+    // Two requests and 3 * 2 decisions can be observed, in three histories. The second call tests determinism.
     assert!(count.get() <= 2 * 3 * (2 + 6), "{}", count.get());
     assert!(report.generated > 1000, "{report}");
 }

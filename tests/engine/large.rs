@@ -1,4 +1,4 @@
-//! Numbers beyond a word: more than 2^16 different states of a process, messages and histories.
+//! IDs wider than 16 bits: more than 2^16 distinct process states, messages and histories.
 
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -9,7 +9,7 @@ use synod::system::{Limit, Network, Observation, ObservationOf, System};
 
 const MANY: u32 = 70_000;
 
-/// Two players: each answers a number with the next one, up to a limit, and tells it to its application.
+/// Answers each number with the next, up to a limit, and indicates the number that it received.
 struct Volley;
 
 impl Actor for Volley {
@@ -61,7 +61,7 @@ impl Actor for Clock {
 }
 
 #[test]
-fn of_messages_processes_and_histories() {
+fn messages_processes_and_histories_can_exceed_16_bits() {
     let system = System::new(vec![Volley, Volley])
         .observing(0, |last: &mut u32, seen: &ObservationOf<Volley>| {
             if let Observation::Indication { indication, .. } = seen {
@@ -72,14 +72,14 @@ fn of_messages_processes_and_histories() {
         .history(|last| *last == MANY)
         .sometimes("a number beyond a word")
         .history(|last| *last > 1 << 16);
-    // The first number on its way, and one state after each arrival.
+    // The initial state, and one state after each delivery.
     for threads in [1, 2] {
         check(&system).threads(threads).unique_states(u64::from(MANY) + 1).verified();
     }
 }
 
 #[test]
-fn of_processes_where_messages_are_a_set() {
+fn processes_can_exceed_16_bits_on_a_duplicating_network() {
     let system = System::new(vec![Clock])
         .network(Network::unordered().duplication(Limit::Unlimited))
         .finally("the clock stops")

@@ -1,4 +1,4 @@
-//! Equality, order and hash of states and steps agree with one another, and are all that tells states apart.
+//! `Eq`, `Ord` and `Hash` of states and steps are consistent, and nothing else distinguishes states.
 
 use stateright::Model;
 use std::cmp::Ordering;
@@ -10,7 +10,7 @@ use synod_tests::{Toy, record};
 
 type ToyState = State<Toy, Vec<u8>>;
 
-/// All states of a system, told apart by equality alone, and all steps between them.
+/// Returns all states and steps of a system, deduplicated by equality alone.
 fn explore(system: &System<Toy, Vec<u8>>) -> (Vec<ToyState>, Vec<Action<Toy>>) {
     let mut states = system.init_states();
     let mut steps: Vec<Action<Toy>> = Vec::new();
@@ -33,7 +33,7 @@ fn explore(system: &System<Toy, Vec<u8>>) -> (Vec<ToyState>, Vec<Action<Toy>>) {
 }
 
 #[test]
-fn states_are_told_apart_exactly() {
+fn states_are_distinguished_exactly() {
     for (name, system) in sample::of_every_kind() {
         let (states, _) = explore(&system);
         // The engine finds as many: neither hashing nor interning merges or splits any.
@@ -47,7 +47,7 @@ fn states_are_told_apart_exactly() {
     }
 }
 
-/// The laws of equality, order and hash, on all pairs and, for transitivity, on the sorted whole.
+/// Checks the `Eq`, `Ord` and `Hash` laws on all pairs, and transitivity on the sorted list.
 fn lawful<T: Ord + Hash>(values: &[T]) {
     let records: Vec<_> = values.iter().map(record).collect();
     for (one, of_one) in values.iter().zip(&records) {
@@ -67,7 +67,7 @@ fn lawful<T: Ord + Hash>(values: &[T]) {
 }
 
 #[test]
-fn the_parts_of_states_and_the_steps_obey_the_laws() {
+fn processes_and_steps_obey_the_eq_ord_and_hash_laws() {
     for (_, system) in sample::of_every_kind() {
         let (states, mut steps) = explore(&system);
         steps.extend(steps.first().cloned());

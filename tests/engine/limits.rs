@@ -1,4 +1,4 @@
-//! A search that a limit cuts short proves nothing, and passes nothing.
+//! A search that hits a limit is incomplete and never passes.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use synod::check::{Limit, Options, Progress, Report, Verdict, check};
 use synod::system::System;
 use synod_tests::{Toy, is_in};
 
-/// Counts its firings up to so many.
+/// Counts its timeouts up to `most`.
 fn counter(most: usize) -> Toy {
     Toy::with_timers([(1, 1..1)]).on_timeout(move |it, timer| {
         it.state.push(timer);
@@ -18,7 +18,7 @@ fn counter(most: usize) -> Toy {
     })
 }
 
-/// 10^6 states: six processes count to nine. All that is claimed holds.
+/// 10^6 states: six processes count to nine. Every property holds.
 fn large() -> System<Toy> {
     System::new((0..6).map(|_| counter(9)))
         .always("at most nine")
@@ -31,7 +31,7 @@ fn large() -> System<Toy> {
         .processes(|p| p.states().all(|(_, fired)| fired.len() == 9))
 }
 
-/// The search ends at this limit, says so, and passes nothing.
+/// Asserts that the search stops at `limit`, reports it, and fails `verified`.
 #[track_caller]
 fn ends_at(limit: Limit, system: &System<Toy>, options: &Options) -> Report {
     let report = check(system).options(options.clone()).run();
@@ -48,13 +48,13 @@ fn threads(threads: usize) -> Options {
 }
 
 #[test]
-fn the_number_of_states() {
+fn the_state_limit_stops_the_search() {
     for count in 1..=3 {
         let report = ends_at(Limit::States, &large(), &Options { max_states: Some(20_000), ..threads(count) });
         assert!(report.unique > 20_000 && report.unique < 500_000, "{report}");
         let words = format!("this proves nothing: the search stopped early at depth {}", report.depth);
         assert!(report.to_string().contains(&words), "{report}");
-        // What was reached was reached; everything else is open.
+        // A reached `sometimes` is verified; all other properties are incomplete.
         assert_eq!(report.property("one").verdict, Verdict::Verified);
         for open in ["at most nine", "all nine", "nobody stops before", "no panic"] {
             assert_eq!(report.property(open).verdict, Verdict::Incomplete);
@@ -63,7 +63,7 @@ fn the_number_of_states() {
 }
 
 #[test]
-fn as_many_states_as_there_are_are_enough() {
+fn a_state_limit_equal_to_the_state_count_suffices() {
     let six = System::new([counter(5)]).finally("five").that(is_in(0, [1; 5]));
     for count in 1..=3 {
         check(&six).threads(count).max_states(6).unique_states(6).verified();
@@ -72,29 +72,29 @@ fn as_many_states_as_there_are_are_enough() {
 }
 
 #[test]
-fn the_depth() {
+fn the_step_limit_stops_the_search() {
     let six = || System::new([counter(5)]).sometimes("five").that(is_in(0, [1; 5]));
     for count in 1..=3 {
         check(&six()).threads(count).max_steps(5).unique_states(6).verified();
         for (steps, within) in [(4, "4 steps"), (1, "1 step"), (0, "0 steps")] {
             let report = ends_at(Limit::Depth, &six(), &threads(count).max_steps(steps));
-            // The initial state is one more.
+            // The depth includes the initial state.
             assert_eq!(report.depth, steps + 1);
             let words = format!("this proves nothing: the states within {within} were checked, and there are more");
             assert!(report.to_string().contains(&words), "{report}");
         }
     }
-    // What is violated in 4 steps is found with 4.
+    // A limit of 4 steps finds a violation of 4 steps.
     let fewer = six().always("fewer").processes(|p| p.states().all(|(_, fired)| fired.len() < 4));
     check(&fewer).max_steps(4).violates("fewer", 4);
     ends_at(Limit::Depth, &fewer, &Options::default().max_steps(3));
-    // The former names count a state more.
+    // The older `max_depth` counts states, so it is one higher.
     check(&fewer).max_depth(5).violates("fewer", 4);
     ends_at(Limit::Depth, &fewer, &Options { max_depth: Some(4), ..Options::default() });
 }
 
 #[test]
-fn the_time() {
+fn the_time_limit_stops_the_search() {
     let report = ends_at(Limit::Time, &large(), &Options { max_time: Some(Duration::ZERO), ..Options::default() });
     assert!(report.unique < 1_000_000);
     check(&System::new([counter(5)]))
@@ -103,7 +103,7 @@ fn the_time() {
 }
 
 #[test]
-fn an_interrupt() {
+fn an_interrupt_stops_the_search() {
     let set = Options { interrupt: Some(Arc::new(AtomicBool::new(true))), ..Options::default() };
     ends_at(Limit::Interrupt, &large(), &set);
     let unset = Options { interrupt: Some(Arc::new(AtomicBool::new(false))), ..Options::default() };
@@ -111,7 +111,7 @@ fn an_interrupt() {
 }
 
 #[test]
-fn an_interrupt_on_the_way() {
+fn an_interrupt_stops_a_running_search() {
     // The thousandth evaluation of a property interrupts the search.
     let interrupt = Arc::new(AtomicBool::new(false));
     let (flag, evaluations) = (interrupt.clone(), AtomicUsize::new(0));
@@ -151,7 +151,7 @@ fn a_violation_before_a_limit_is_a_violation() {
 }
 
 #[test]
-fn progress_is_told() {
+fn progress_is_reported() {
     let progress = Arc::new(Progress::default());
     let options = Options { progress: Some(progress.clone()), ..threads(1) };
     let report = check(&System::new([counter(200)])).options(options).verified();

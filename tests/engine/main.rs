@@ -1,4 +1,4 @@
-//! The engine: its counts, its verdicts, its counterexamples, and how little it runs.
+//! The engine: counts, verdicts, counterexamples and memoization.
 
 mod counterexample;
 mod determinism;

@@ -1,4 +1,4 @@
-//! An `always` with a premise speaks of the states that satisfy it, and of nothing where there are none.
+//! An `always` with a premise applies only to states that satisfy it, and is vacuous if there are none.
 
 use synod::check::{Options, Verdict, check};
 use synod::stateright::{Checker, Model};
@@ -10,18 +10,17 @@ fn two_messages() -> System<Toy> {
     System::new([Toy::sending([(1, 1), (1, 2)]), Toy::keeping()])
 }
 
-/// The second process keeps so many messages.
+/// Process 1 has received `count` messages.
 fn keeps(count: usize) -> Predicate<Toy, ()> {
     processes(move |p| p.get(1.into()).state().is_some_and(|kept| kept.len() == count))
 }
 
 #[test]
-fn it_speaks_of_the_states_that_satisfy_the_premise() {
+fn only_states_that_satisfy_the_premise_are_checked() {
     let first_is_one = || processes(|p| p.get(1.into()).state().is_some_and(|kept| kept.first() == Some(&1)));
     let system = two_messages().always("1 comes first").given(is_in(1, [1, 2])).that(first_is_one());
     check(&system).unique_states(5).generated_states(5).verified();
-    // The shortest run leads to a state that satisfies the premise, and not to the first in which the conclusion does
-    // not hold.
+    // The counterexample ends in a state that satisfies the premise, not in the first that fails the conclusion.
     let system = two_messages().always("1 comes first").given(keeps(2)).that(first_is_one());
     check(&system).unique_states(5).generated_states(5).violates("1 comes first", 2);
 }
@@ -39,7 +38,7 @@ fn premise_and_conclusion_may_read_different_parts() {
 }
 
 #[test]
-fn a_premise_that_never_holds_makes_it_vacuous() {
+fn a_premise_that_never_holds_makes_the_property_vacuous() {
     for threads in [1, 2, 4] {
         let system = two_messages().always("vacuous").given(keeps(3)).that(keeps(0));
         let report = check(&system).threads(threads).unique_states(5).run();
@@ -53,7 +52,7 @@ fn a_premise_that_never_holds_makes_it_vacuous() {
 }
 
 #[test]
-fn a_search_that_is_cut_short_does_not_tell() {
+fn an_incomplete_search_does_not_report_vacuity() {
     let system = two_messages().always("later").given(keeps(2)).that(keeps(2));
     let report = check(&system).options(Options { max_states: Some(1), ..Options::default() }).run();
     assert_eq!(report.property("later").verdict, Verdict::Incomplete);
@@ -63,7 +62,7 @@ fn a_search_that_is_cut_short_does_not_tell() {
 }
 
 #[test]
-fn stateright_judges_the_states_alike() {
+fn stateright_treats_premises_the_same_way() {
     let discovered = |conclusion| {
         let system = two_messages().always("given two").given(keeps(2)).that(conclusion);
         system.checker().spawn_bfs().join().discovery("given two").is_some()
@@ -74,6 +73,6 @@ fn stateright_judges_the_states_alike() {
 
 #[test]
 #[should_panic(expected = "`explore_while` does not accept a premise")]
-fn a_cut_has_no_premise() {
+fn a_state_constraint_rejects_a_premise() {
     let _ = two_messages().explore_while("few").given(keeps(1)).that(keeps(1));
 }

@@ -1,4 +1,4 @@
-//! However many threads explore, and in whatever order, they find the same.
+//! Results do not depend on the thread count or the exploration order.
 
 use stateright::actor::Id;
 use std::num::NonZeroUsize;
@@ -9,8 +9,7 @@ use synod_tests::found::Found;
 use synod_tests::sample::{self, Decided, Delivered};
 use synod_tests::with_stateright;
 
-/// Checks with one to four threads, shuffled or not, asking for the run of each property in turn; gives what one thread
-/// found.
+/// Asserts equal results and traces for one to four threads, shuffled or not. Returns the single-threaded result.
 #[track_caller]
 fn the_same<A: Module, H: Data>(system: &System<A, H>) -> Found {
     let find = |threads, property: &str, shuffle| {
@@ -43,7 +42,7 @@ fn systems_of_every_kind_have_the_same_states() {
 }
 
 #[test]
-fn eager_broadcast_is_verified_or_violated_alike() {
+fn eager_broadcast_results_do_not_depend_on_threads() {
     let agreement = |view: View<'_, _, Delivered>| {
         let up: Vec<Id> = view.processes.states().map(|(id, _)| id).collect();
         let by_one_is_up = view.history.iter().filter(|(by, ..)| up.contains(by));
@@ -61,12 +60,12 @@ fn eager_broadcast_is_verified_or_violated_alike() {
     };
     let found = the_same(&sample::eager().finally("uniform agreement").everything(uniform));
     assert_eq!(found.verdict, Verdict::Violated);
-    // A process broadcasts, so it delivers to itself, and stops; so does the other one that could have broadcast.
+    // A process broadcasts, delivers to itself and crashes; the other process with a pending broadcast also crashes.
     assert_eq!(found.properties[0].steps, Some(3));
 }
 
 #[test]
-fn paxos_is_verified_or_violated_alike() {
+fn paxos_results_do_not_depend_on_threads() {
     let agreement = || history(|decided: &Decided| decided.len() <= 1);
     let system = sample::ballots(sample::acceptors(), &[1], &[2], 1)
         .always("agreement")

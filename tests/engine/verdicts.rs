@@ -1,4 +1,4 @@
-//! Stateright's checkers judge a system as the engine does.
+//! stateright's checkers give the same verdicts as the engine.
 
 use stateright::{Checker, Model};
 use synod::check::{Verdict, check};
@@ -12,7 +12,7 @@ fn history(test: impl Fn(&Told) -> bool + Send + Sync + 'static) -> Predicate<To
     system::history(test)
 }
 
-/// Claims of every kind, on every part of a state; some hold in all systems, some in none, most in some.
+/// Properties of every kind on every part of a state. Some hold in all systems, some in none, most in some.
 fn claims() -> Vec<Property<Toy, Told>> {
     let claim = Property::new;
     vec![
@@ -37,13 +37,13 @@ fn claims() -> Vec<Property<Toy, Told>> {
     ]
 }
 
-/// Whether a run to a state that violates (or, for `sometimes`, satisfies) the property is found by stateright.
+/// Returns `true` if stateright finds a state that violates the property or, for `sometimes`, satisfies it.
 fn decided_by_stateright<H: synod::event::Data>(system: &System<Toy, H>, name: &'static str) -> bool {
     system.clone().checker().spawn_bfs().join().discovery(name).is_some()
 }
 
 #[test]
-fn each_claim_is_judged_alike() {
+fn every_verdict_matches_stateright() {
     let mut verdicts = Vec::new();
     for (name, system) in sample::of_every_kind() {
         for claim in claims() {
@@ -58,15 +58,15 @@ fn each_claim_is_judged_alike() {
             verdicts.push((kind, verdict));
         }
     }
-    // Each kind of claim was verified somewhere, and violated somewhere.
+    // Each kind of property was verified at least once and violated at least once.
     for kind in [Kind::Always, Kind::Sometimes, Kind::Finally] {
         assert!(verdicts.contains(&(kind, Verdict::Verified)) && verdicts.contains(&(kind, Verdict::Violated)));
     }
 }
 
 #[test]
-fn claims_keep_their_places() {
-    // Each of many claims is decided by its own predicate: the nth that at most n - 1 messages arrive, of six.
+fn each_property_keeps_its_own_predicate() {
+    // Property `n` asserts that at most `n` of the six messages arrive.
     const NAMES: [&str; 12] = ["0", "1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11"];
     let mut system = System::new([Toy::sending((0..6).map(|message| (1, message))), Toy::keeping_each_once()]);
     for (most, name) in NAMES.into_iter().enumerate() {

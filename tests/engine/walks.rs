@@ -1,4 +1,4 @@
-//! Random walks find violations, prove nothing, and are the same for the same seed.
+//! Random walks find violations, prove nothing, and are reproducible from the seed.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -10,13 +10,13 @@ use synod::system::{NO_PANIC, Script, System};
 use synod_tests::sample;
 use synod_tests::{Toy, is_in};
 
-/// A process that counts how often it is asked, up to five times, and then has nothing left to do.
+/// A process that counts five requests and then terminates.
 fn line() -> System<Toy> {
     let counter = Toy::new().on_request(|it, _| it.state.push(1));
     System::new([counter]).script(0, Script::at_any_time([1; 5]))
 }
 
-/// Ten thousand states: four processes are asked nine times each.
+/// 10,000 states: four processes get nine requests each.
 fn grid() -> System<Toy> {
     let counters = (0..4).map(|_| Toy::new().on_request(|it, _| it.state.push(1)));
     (0..4).fold(System::new(counters), |system, id| system.script(id, Script::at_any_time([1; 9])))
@@ -36,12 +36,12 @@ fn even_walks_that_see_everything_prove_nothing() {
     let system = system.sometimes("five").that(is_in(0, [1; 5])).finally("five in the end").that(is_in(0, [1; 5]));
     let report = check(&system).unique_states(6).walk(walks(1, 3, 100));
     assert_eq!((report.verdict, report.limit, report.unique), (Verdict::Incomplete, Some(Limit::Walks), 6));
-    // Five steps each time, and the initial state; each walk came to an end.
+    // Five steps per walk, plus the initial state. Every walk terminated.
     assert_eq!((report.generated, report.depth, report.threads), (16, 6, 1));
     assert!(report.quiescent);
     let expected = Walked { walks: walks(1, 3, 100), begun: 3, ended: 3, longest: 5, share: Some(1.0) };
     assert_eq!(walked(&report), expected);
-    // What was reached was reached; everything else is open.
+    // A reached `sometimes` is verified; all other properties are incomplete.
     assert_eq!((report.property("five").verdict, report.property("five").steps), (Verdict::Verified, Some(5)));
     for open in ["at most five", "five in the end", NO_PANIC] {
         assert_eq!(report.property(open).verdict, Verdict::Incomplete);
@@ -56,7 +56,7 @@ fn even_walks_that_see_everything_prove_nothing() {
 }
 
 #[test]
-fn a_walk_is_as_long_as_it_may_be() {
+fn a_walk_stops_at_its_step_limit() {
     let system = line().sometimes("two").that(is_in(0, [1; 2])).sometimes("three").that(is_in(0, [1; 3]));
     let report = check(&system).unique_states(6).walk(walks(1, 4, 2));
     assert_eq!((report.unique, report.generated, report.depth), (3, 9, 3));
@@ -85,13 +85,13 @@ fn the_same_seed_makes_the_same_walks() {
     assert_eq!(seen(7), seen(7));
     let different: std::collections::BTreeSet<_> = (0..10).map(|seed| seen(seed * 100).0).collect();
     assert!(different.len() > 1, "{different:?}");
-    // The walk of the next number is the second one.
+    // Each further walk uses the next seed, which wraps around.
     let one = |seed| check(&line()).walk(walks(seed, 1, 3)).unique;
     assert_eq!((one(1), one(u64::MAX)), (4, 4));
     assert_eq!(check(&line()).walk(walks(u64::MAX, 2, 3)).unique, 4);
 }
 
-/// So several machines can make them.
+/// This lets several machines share the walks.
 #[test]
 fn a_walk_does_not_depend_on_those_before_it() {
     sample::of_every_kind().iter().for_each(|(name, system)| assert_walks_are_independent(name, system));
@@ -114,8 +114,8 @@ fn a_violation_ends_the_walks_and_its_run_is_short() {
             .always("never two of the first")
             .processes(|p| p.get(0.into()).state().is_some_and(|kept| kept.len() < 2))
     };
-    // A walk of 36 steps ends with nine of each, so the first walk sees a violation, mostly after more than two steps;
-    // but not always among the states seen is the shortest run.
+    // A walk ends after 36 steps with all counts at nine, so the first walk finds a violation, usually after more than
+    // two steps. The visited states need not include the shortest run.
     let report = check(&apart(grid())).walk(walks(3, 50, 40));
     assert_eq!((report.verdict, walked(&report).begun), (Verdict::Violated, 1));
     let property = report.property("never two of the first");
@@ -149,8 +149,8 @@ fn every_kind_of_violation_is_found() {
 }
 
 #[test]
-fn walks_obey_what_a_system_says() {
-    // A cut is not walked into; what leads there alone is no way to go.
+fn walks_respect_state_constraints() {
+    // Walks never enter an excluded state, and end where every step leads to one.
     let system = line().explore_while("at most three").processes(|p| p.states().all(|(_, kept)| kept.len() <= 3));
     let report = check(&system).walk(walks(1, 5, 20));
     assert_eq!((report.unique, walked(&report).ended), (4, 5));
@@ -160,7 +160,7 @@ fn walks_obey_what_a_system_says() {
 }
 
 #[test]
-fn what_needs_all_states_stays_open() {
+fn walks_leave_liveness_undecided() {
     let system = line().eventually("five").that(is_in(0, [1; 5])).always_possibly("six").that(is_in(0, [1; 6]));
     check(&system).violates("six", 0);
     let report = check(&system).walk(walks(1, 3, 100));
@@ -169,17 +169,17 @@ fn what_needs_all_states_stays_open() {
 }
 
 #[test]
-fn walks_go_through_classes() {
-    // Four counts from nought to nine, whoever has which: 13 over 4.
+fn walks_use_symmetry_reduction() {
+    // Multisets of four counts from 0 to 9: 13 choose 4.
     let classes = || grid().interchangeable(0..4);
     let report = check(&classes()).unique_states(715).walk(walks(1, 2000, 40));
     assert!(walked(&report).share > Some(0.5), "{report}");
-    // The run is one of the system as it is.
+    // The trace is a run of the unreduced system.
     let nine = classes().always("not nine").processes(|p| p.states().all(|(_, kept)| kept.len() < 9));
     let report = check(&nine).walk(walks(1, 2000, 40));
     let trace = report.property("not nine").trace.as_ref().expect("the run that violates it");
     assert_eq!(Some(trace.steps.len()), report.property("not nine").steps);
-    // Processes that are not alike are not taken for one another.
+    // A false symmetry declaration is refused, as in an exhaustive check.
     let differing = System::new([Toy::with_timers([(1, 1..1)]), Toy::new()]).interchangeable(0..2);
     let walk = || check(&differing).walk(walks(1, 1, 10));
     let message = catch_unwind(AssertUnwindSafe(walk)).expect_err("it passed").downcast::<String>().expect("a message");
@@ -188,7 +188,7 @@ fn walks_go_through_classes() {
 }
 
 #[test]
-fn many_walks_see_the_states_of_every_kind_of_system_and_no_others() {
+fn walks_visit_only_reachable_states_in_every_kind_of_system() {
     for (name, system) in sample::of_every_kind() {
         let all = check(&system).verified();
         let report = check(&system).unique_states(all.unique).walk(walks(1, 3000, 40));
@@ -198,14 +198,14 @@ fn many_walks_see_the_states_of_every_kind_of_system_and_no_others() {
 }
 
 #[test]
-fn more_states_than_there_are_said_to_be_are_an_error() {
+fn visiting_more_states_than_declared_is_an_error() {
     let walk = || check(&line()).unique_states(5).walk(walks(1, 1, 10));
     let message = catch_unwind(AssertUnwindSafe(walk)).expect_err("it passed").downcast::<String>().expect("a message");
     assert!(message.starts_with("expected 5 states in all, but incomplete (random walks): 6 states"), "{message}");
 }
 
 #[test]
-fn the_limits_hold() {
+fn walks_respect_limits() {
     let ends_at = |limit, options: Options| {
         let report = check(&grid()).options(options).walk(walks(1, u64::MAX, 50));
         assert_eq!((report.verdict, report.limit), (Verdict::Incomplete, Some(limit)), "{report}");

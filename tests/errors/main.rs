@@ -1,8 +1,7 @@
-//! What the compiler says to a crate that leaves something out: it names the cause.
+//! Compiler errors for common mistakes name their cause.
 //!
-//! Each program beside this file is compiled as far as its types, against the library that the test was built with. So
-//! nothing is built for it, as `trybuild` would; and of the compiler's words no more is expected than what names the
-//! cause.
+//! Each program in this directory is type-checked against the library that this test was built with. Unlike with
+//! `trybuild`, nothing is rebuilt, and only the part of the error that names the cause is asserted.
 
 use std::env;
 use std::ffi::OsStr;
@@ -10,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The library, and the directory with what it depends on.
+/// Returns the paths of the library and of its dependency directory.
 fn library() -> (PathBuf, PathBuf) {
     let test = env::current_exe().expect("this program");
     let directory = test.parent().expect("it stands beside its dependencies");
@@ -19,12 +18,12 @@ fn library() -> (PathBuf, PathBuf) {
         let name = file.file_name().and_then(OsStr::to_str).unwrap_or_default();
         name.starts_with("libsynod-") && name.ends_with(".rlib")
     };
-    // Other builds may have left theirs.
+    // Earlier builds may have left stale copies.
     let built = |file: &PathBuf| fs::metadata(file).and_then(|file| file.modified()).expect("a time");
     (files.filter(is_library).max_by_key(built).expect("the library is built"), directory.into())
 }
 
-/// What the compiler says to a program.
+/// Returns the compiler's error output for `program`.
 fn said_to(program: &str) -> String {
     let (library, dependencies) = library();
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("errors").join(program);
@@ -44,25 +43,24 @@ fn said_to(program: &str) -> String {
 }
 
 #[test]
-fn data_without_an_order_are_named_and_nothing_else() {
+fn a_missing_ord_is_the_only_error_reported() {
     let said = said_to("forgotten_ord.rs");
     assert!(said.lines().next().is_some_and(|first| first.contains("`Word: Ord`")), "{said}");
     assert!(!said.contains("`Module` must be implemented") && !said.contains("Emit"), "{said}");
 }
 
 #[test]
-fn messages_that_are_no_events_are_named() {
+fn a_message_type_that_is_not_an_event_is_reported() {
     let said = said_to("no_event.rs");
     assert!(said.lines().next().is_some_and(|first| first.contains("Event<")), "{said}");
 }
 
 #[test]
-fn a_layer_for_any_payload_is_told_what_the_payload_must_be() {
+fn a_generic_layer_error_names_the_missing_payload_bound() {
     let said = said_to("generic_layer.rs");
     let first = said.split("\n\n").next().unwrap_or_default();
     assert!(first.contains("is not plain data") && first.contains("`impl<M: synod::event::Data> …`"), "{said}");
-    // One for each type with the payload in it, and some of the compiler's own: not one for each trait that each type
-    // lacks.
+    // One error per type that contains the payload, plus a few from the compiler; not one per missing trait and type.
     let errors = said.lines().filter(|line| line.starts_with("error[")).count();
     assert!(errors < 20, "{errors} errors: {said}");
 }

@@ -1,4 +1,4 @@
-//! One row of the tables: a system, what was counted by hand, and what has to become of each claim.
+//! A litmus case: a system, its expected state counts, and the expected verdict of each property.
 
 use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
@@ -8,28 +8,27 @@ use synod::system::{NO_PANIC, Probability, System};
 use synod_tests::found::Found;
 use synod_tests::{Toy, with_stateright};
 
-/// How the search is shuffled, besides not at all.
+/// Seeds for shuffling the search order. The unshuffled order is checked too.
 const SEEDS: [u64; 4] = [1, 2, 0x5eed_5eed_5eed_5eed, u64::MAX];
 
-/// One row.
 pub struct Case {
     name: &'static str,
     unique: u64,
     generated: u64,
-    /// What becomes of each claim, and the length of the run that decides it.
+    /// The verdict of each property, and the length of its trace.
     claims: Vec<(&'static str, Verdict, Option<usize>)>,
     check: Box<dyn Fn(Options) -> Report>,
-    /// What stateright counts, where it explores the same states.
+    /// Returns stateright's counts, if it explores the same states.
     stateright: Option<Box<dyn Fn() -> (u64, u64)>>,
     /// Whether a violation ends the search before all states are found.
     cut_short: bool,
-    /// The steps of the run that decides the last claim, where the row tells them.
+    /// The expected trace of the last property, if the case specifies one.
     run: Option<&'static [&'static str]>,
-    /// The probability that is found for the last claim.
+    /// The expected probability of the last property.
     odds: Option<Probability>,
 }
 
-/// A system that has so many states, and one step less than are generated; the methods say what becomes of its claims.
+/// Returns a case with these counts; `generated` is the number of steps plus one. The methods add expected verdicts.
 pub fn case<H: Data>(name: &'static str, system: System<Toy, H>, unique: u64, generated: u64) -> Case {
     let same = system.clone();
     Case {
@@ -56,47 +55,47 @@ impl Case {
         self.claim(name, Verdict::Verified, None)
     }
 
-    /// A `sometimes` is reached in so many steps.
+    /// A `sometimes` is reached in `steps` steps.
     pub fn reached(self, name: &'static str, steps: usize) -> Self {
         self.claim(name, Verdict::Verified, Some(steps))
     }
 
-    /// An `always` or a `finally` is violated in so many steps. That cuts the search short.
+    /// An `always` or a `finally` is violated in `steps` steps, which ends the search early.
     pub fn violated(self, name: &'static str, steps: usize) -> Self {
         Case { cut_short: true, ..self }.claim(name, Verdict::Violated, Some(steps))
     }
 
-    /// A liveness claim is violated, by a run that has so many steps up to where it repeats itself.
+    /// A liveness property is violated by a run that repeats after `steps` steps.
     pub fn lasso(self, name: &'static str, steps: usize) -> Self {
         self.claim(name, Verdict::Violated, Some(steps))
     }
 
-    /// No state satisfies a `sometimes` or a premise, or none is quiescent where a `finally` speaks of such states.
+    /// No state satisfies a `sometimes` or a premise, or a `finally` has no quiescent state.
     pub fn nowhere(self, name: &'static str) -> Self {
         self.claim(name, Verdict::Violated, None)
     }
 
-    /// The steps of the run that decides the claim before.
+    /// Sets the expected trace of the previous property.
     pub fn by(self, steps: &'static [&'static str]) -> Self {
         Case { run: Some(steps), ..self }
     }
 
-    /// The probability that is found for the claim before.
+    /// Sets the expected probability of the previous property.
     pub fn odds(self, numerator: u64, denominator: u64) -> Self {
         Case { odds: Some((numerator, denominator).into()), ..self }
     }
 
-    /// What was left out left it open.
+    /// The property is undecided.
     pub fn open(self, name: &'static str) -> Self {
         self.claim(name, Verdict::Incomplete, None)
     }
 
-    /// States are taken for one another, of which stateright's checkers know nothing.
+    /// The system uses a reduction that stateright lacks, so their counts are not compared.
     pub fn reduced(self) -> Self {
         Case { stateright: None, ..self }
     }
 
-    /// The claims of the row, and that nothing panics, unless the row says otherwise.
+    /// Returns the expected verdicts. "no panic" is added unless the case lists it.
     fn expected(&self) -> Vec<(&'static str, Verdict, Option<usize>)> {
         let mut claims = self.claims.clone();
         if !claims.iter().any(|(name, ..)| *name == NO_PANIC) {
@@ -111,7 +110,7 @@ impl Case {
         (self.check)(Options { threads: NonZeroUsize::new(threads), shuffle, trace, ..Options::default() }).into()
     }
 
-    /// However the system is explored, it is as the row says.
+    /// Asserts the expected results for every thread count and search order.
     fn hold(&self) {
         let name = self.name;
         let alone = self.find(1, None);
@@ -138,7 +137,7 @@ impl Case {
     }
 }
 
-/// Every row holds, and none stands twice.
+/// Checks every case, and that their names are unique.
 pub fn hold_all(cases: Vec<Case>) {
     let names: BTreeSet<_> = cases.iter().map(|case| case.name).collect();
     assert_eq!(names.len(), cases.len(), "each row has a name of its own");

@@ -1,10 +1,10 @@
-//! Each kind of claim, held and violated, and every place in which something may panic.
+//! Each kind of property, both satisfied and violated, and every place that can panic.
 
 use crate::case::{Case, case};
 use synod::system::{NO_PANIC, Script, System};
 use synod_tests::{Toy, is_in};
 
-/// A process that is asked so many times and counts; each state but the last leads to the next.
+/// A process that counts `most` requests. Its states form a chain.
 fn counting(most: usize) -> System<Toy> {
     let counter = Toy::new().on_request(|it, _| it.state.push(1));
     System::new([counter]).script(0, Script::at_any_time(vec![1; most]))
@@ -34,7 +34,7 @@ fn kinds() -> Vec<Case> {
         case("nothing is claimed", counting(2), 3, 3),
         case("nothing happens", System::new([Toy::new()]).always("true").everything(|_| true), 1, 1).holds("true"),
         case("always", counting(2).always("few").processes(|p| !at(3)(p)), 3, 3).holds("few"),
-        // A violation ends the search with its level: the state after it is found, the one after that is not.
+        // A violation ends the search after its level: its successor is found, but no later state.
         case("always, violated at once", counting(4).always("some").processes(|p| !at(0)(p)), 2, 2).violated("some", 0),
         case("always, violated on the way", counting(4).always("not two").processes(|p| !at(2)(p)), 4, 4)
             .violated("not two", 2),
@@ -48,7 +48,7 @@ fn kinds() -> Vec<Case> {
         case("finally, violated at once", System::new([Toy::new()]).finally("false").everything(|_| false), 1, 1)
             .violated("false", 0),
         case("finally, without rest", restless().finally("true").everything(|_| true), 2, 3).nowhere("true"),
-        // Two ways to come to rest, of which one is wrong.
+        // Two quiescent states, one of which violates the property.
         case(
             "finally, in one of two ends",
             {
@@ -64,7 +64,7 @@ fn kinds() -> Vec<Case> {
 
 fn several() -> Vec<Case> {
     vec![
-        // The search ends with level 1; what is not decided by then is open.
+        // The search ends after level 1, and leaves the remaining properties undecided.
         case(
             "several claims, the shortest run first",
             {
@@ -88,8 +88,8 @@ fn several() -> Vec<Case> {
         .reached("none", 0)
         .open("three")
         .open("four"),
-        // Any two of three messages are too many: six runs, of which the least is shown. All 1 + 3 + 6 are found, and
-        // what comes of these: the last message arrives.
+        // Any two of three messages violate the property: six runs, of which the first in step order is shown. The
+        // search finds 1 + 3 + 6 states, and their 6 successors.
         case(
             "of several shortest runs the least",
             System::new([Toy::sending([(1, 3), (1, 1), (1, 2)]), Toy::keeping()])
@@ -100,7 +100,7 @@ fn several() -> Vec<Case> {
         )
         .violated("one at most", 2)
         .by(&["p0 → p1  1", "p0 → p1  2"]),
-        // A claim that is reached nowhere is known to be at the end only, and cuts nothing short.
+        // An unreached `sometimes` is known only at the end, so it does not stop the search.
         case(
             "several claims, one of them reached nowhere",
             {
@@ -121,7 +121,7 @@ fn several() -> Vec<Case> {
     ]
 }
 
-/// The same claim, by each part of a state that shows it: that message 2 does not arrive first.
+/// One property, that message 2 does not arrive first, stated on each part of the state.
 fn readings() -> Vec<Case> {
     let system = || {
         let telling = Toy::keeping().on_message(|it, _, message| {
@@ -134,7 +134,7 @@ fn readings() -> Vec<Case> {
             }
         })
     };
-    // Neither, either, both in either order; violated one step away, when all are found.
+    // Neither, either, or both in either order. The violation is at depth one, so all are found.
     vec![
         case("reading the history", system().always("1 first").history(|told| told.first() != Some(&2)), 5, 5)
             .violated("1 first", 1),
@@ -196,7 +196,7 @@ fn panics() -> Vec<Case> {
             5,
         )
         .violated(NO_PANIC, 3),
-        // A claim that panics is not decided by it; the search ends with that level.
+        // A property that panics stays undecided; the search ends after that level.
         case("an always panics", counting(4).always("fails").processes(fails), 4, 4)
             .open("fails")
             .violated(NO_PANIC, 2),

@@ -1,21 +1,21 @@
-//! What the applications ask for, what falls by chance, what is kept of a run, and what is left out.
+//! Request scripts, random choices, histories and state constraints.
 
 use crate::case::{Case, case};
 use std::collections::BTreeSet;
 use synod::system::{Observation, ObservationOf, Script, System};
 use synod_tests::{Toy, is_in};
 
-/// It keeps what it is asked for.
+/// Records its requests.
 fn listening() -> Toy {
     Toy::new().on_request(|it, request| it.state.push(request))
 }
 
-/// It answers each request some time later: when the timer of that name fires.
+/// Answers each request later, when the timer with the same number fires.
 fn answering() -> Toy {
     Toy::new().on_request(|it, request| it.arm(request, 1..1)).on_timeout(|it, timer| it.indicate(timer))
 }
 
-/// Each answers at once.
+/// Two processes that each answer one request immediately.
 fn two_at_once() -> System<Toy> {
     let told = || Toy::new().on_request(|it, request| it.indicate(request));
     System::new([told(), told()]).script(0, Script::at_any_time([1])).script(1, Script::at_any_time([2]))
@@ -27,7 +27,7 @@ pub fn cases() -> Vec<Case> {
 
 fn scripts() -> Vec<Case> {
     vec![
-        // 3 * 2 states; each of the first two of process 0 can be made in 2, the one of process 1 in 3.
+        // 3 * 2 states. Each request of process 0 is enabled in 2 of them, the request of process 1 in 3.
         case(
             "two scripts",
             {
@@ -41,7 +41,7 @@ fn scripts() -> Vec<Case> {
             8,
         )
         .holds("all is asked"),
-        // Asked, answered, asked, answered.
+        // Request, response, request, response.
         case(
             "in turn",
             {
@@ -55,8 +55,8 @@ fn scripts() -> Vec<Case> {
             5,
         )
         .holds("one at a time"),
-        // Nothing asked; one, answered or not; two, each answered or not. Steps: 1; 2 (answered, or asked the second)
-        // and 1; 2, 1, 1.
+        // No request; one, answered or not; two, each answered or not. Steps: 1; 2 (the response, or the second
+        // request) and 1; 2, 1, 1.
         case(
             "at any time",
             {
@@ -69,7 +69,7 @@ fn scripts() -> Vec<Case> {
             9,
         )
         .reached("two at a time", 2),
-        // The answer to another request is none: the second is never made.
+        // The indication does not match the request, so the second request is never made.
         case(
             "in turn, without an answer",
             {
@@ -99,8 +99,8 @@ fn scripts() -> Vec<Case> {
         )
         .reached("1, 3", 2)
         .reached("2, 3", 2),
-        // Which of the two was asked is known to who waits for the answer: 1 or 2 asked; answered (the same for both);
-        // 3 asked; answered.
+        // The waiting script remembers its request: 1 or 2 requested; answered (one state for both); 3 requested;
+        // answered.
         case(
             "choosing, each after the answer to the one before",
             {
@@ -111,7 +111,7 @@ fn scripts() -> Vec<Case> {
             6,
             7,
         ),
-        // What a process says to itself belongs to the step in which it says it.
+        // A message to self is handled within the step that sends it.
         case(
             "a message to oneself",
             {
@@ -131,7 +131,7 @@ fn scripts() -> Vec<Case> {
 fn choices() -> Vec<Case> {
     let falling = || Toy::new().on_choice(|it, value| it.keep_once(value));
     vec![
-        // Open, 4, 5.
+        // Pending, 4, 5.
         case(
             "a choice",
             {
@@ -144,7 +144,7 @@ fn choices() -> Vec<Case> {
             3,
         )
         .holds("fallen"),
-        // Each is open or has fallen in one of two ways: 3 * 3. Each of the two values can fall in 3 states: 2 * 2 * 3.
+        // Each choice is pending or has one of two outcomes: 3 * 3. Each outcome is enabled in 3 states: 2 * 2 * 3.
         case(
             "two choices",
             {
@@ -157,7 +157,7 @@ fn choices() -> Vec<Case> {
             9,
             13,
         ),
-        // The second takes the place of the first; an empty one takes it away.
+        // A second choice with the same key replaces the first; an empty one cancels it.
         case(
             "a choice that is replaced, and one that is withdrawn",
             {
@@ -205,7 +205,7 @@ fn histories() -> Vec<Case> {
             5,
         )
         .reached("2 first", 2),
-        // An observer sees the request before what comes of it, and everything that happens to a process.
+        // An observer sees a request before its effects, and every event of a process.
         case(
             "all that an observer sees",
             {
@@ -241,7 +241,7 @@ fn cuts() -> Vec<Case> {
     vec![
         // 0 to 3. The step beyond is not taken.
         case("a cut", counting().sometimes("three").that(is_in(0, [1; 3])), 4, 4).reached("three", 3),
-        // Where something was left out nothing comes to rest.
+        // A state whose steps are cut off is not quiescent.
         case("a cut is no rest", counting().finally("rest").everything(|_| true), 4, 4).nowhere("rest"),
         // Of 3 * 3 states those whose sum is at most 2. Steps: 2; 2 + 2.
         case(

@@ -1,4 +1,4 @@
-//! What may go wrong with processes.
+//! Process faults.
 
 use crate::case::{Case, case};
 use stateright::actor::Id;
@@ -11,12 +11,12 @@ pub fn cases() -> Vec<Case> {
     tables.into_iter().flatten().collect()
 }
 
-/// So many processes that do nothing.
+/// Returns `count` processes that do nothing.
 fn idle(count: usize) -> System<Toy> {
     System::new((0..count).map(|_| Toy::new()))
 }
 
-/// They do nothing, but can crash and recover.
+/// Returns `count` idle processes that can crash and recover.
 fn mortal(count: usize, faults: Faults) -> System<Toy> {
     idle(count).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(faults)
 }
@@ -26,19 +26,19 @@ fn stops() -> Vec<Case> {
         system.always("few").processes(move |p| p.iter().filter(|(_, process)| !process.is_up()).count() <= count)
     };
     vec![
-        // Nobody, or one of them.
+        // Neither has stopped, or one has.
         case("one stop", dead(idle(2).crash_stop(1), 1), 3, 3).holds("few"),
-        // Nobody, one of three, two of three; either of two may be the first: 1 + 3 + 3 states, 3 + 6 steps.
+        // None, one or two of three have stopped, in either order: 1 + 3 + 3 states, 3 + 6 steps.
         case("two stops", dead(idle(3).crash_stop(2), 2), 7, 10).holds("few"),
-        // Who stopped stays so: one at the same time is one in all.
+        // A stop is permanent, so one at a time means one in total.
         case("two stops, one at the same time", dead(idle(3).crash_stop(Faults::at_most(2).at_once(1)), 1), 4, 4)
             .holds("few"),
         case("stops of one process alone", dead(idle(3).crash_stop(Faults::at_most(2).among([1])), 1), 2, 2)
             .holds("few"),
-        // Stops are not counted: all subsets, each process of each can stop that has not: 3 * 4.
+        // Stops are not counted: all 8 subsets. Each process can stop in the 4 in which it is up: 3 * 4 steps.
         case("any number of stops", dead(idle(3).crash_stop(Faults::unlimited()), 3), 8, 13).holds("few"),
-        // In flight or arrived, with both up; the sender stopped, in either state; the receiver stopped: the message is
-        // gone and what it kept is forgotten: 5. (Both up: 3 and 2 steps; the sender stopped: 1.)
+        // In flight or delivered, with both up or with the sender stopped; or the receiver stopped, which drops the
+        // message and its state: 5. Steps: 3 and 2 with both up; 1 with the sender stopped.
         case(
             "what a stopped process has sent may arrive, and what is sent to it is gone",
             {
@@ -91,9 +91,9 @@ fn crashes_in_a_step() -> Vec<Case> {
         })
     };
     vec![
-        // Not asked: up, down, up again. Asked: up and it knows, down (it died before the step was durable, or after
-        // it, which is the same for who saves nothing), up again and has forgotten; or asked only now. Steps: asked,
-        // asked and dead, crash; crash; recovery, twice; asked.
+        // Before the request: up, down, recovered. After it: up with the request recorded; down (a crash during or
+        // after the step, which is the same without storage); recovered without it; or requested after recovery. Steps:
+        // request, request with crash, crash; crash; two recoveries; request.
         case(
             "a request that a crash takes away",
             {
@@ -105,7 +105,7 @@ fn crashes_in_a_step() -> Vec<Case> {
             8,
         )
         .reached("forgotten", 2),
-        // Down is two states now: with what was saved, and without.
+        // There are now two down states: with and without the saved data.
         case(
             "a crash before the save, and one after it",
             {
@@ -124,8 +124,7 @@ fn crashes_in_a_step() -> Vec<Case> {
         )
         .reached("forgotten", 2)
         .reached("remembered", 3),
-        // Before; told; stopped, and the application was told or not. A stop before the step and one in it are the
-        // same.
+        // Initial; indicated; stopped, with or without the indication. Stopping before or during the step is the same.
         case(
             "a last indication that is lost",
             {
@@ -146,8 +145,8 @@ fn crashes_in_a_step() -> Vec<Case> {
     ]
 }
 
-/// A process saves what it is asked for, and tells another. It may crash, and messages may leave before the save if
-/// that is declared.
+/// A process saves its request and sends it to another. It may crash, and `sending_early` lets the message leave before
+/// the save.
 fn messages_before_the_save() -> Vec<Case> {
     let system = || {
         let telling = Toy::new().on_request(|it, request| {
@@ -164,9 +163,9 @@ fn messages_before_the_save() -> Vec<Case> {
         })
     };
     vec![
-        // Not asked: up, down, up again. Asked, with the message in flight or there: never crashed; with the save, down
-        // and up again; without it, down and up again: 3 + 2 * 5. Steps before it is asked: asked, asked and dead,
-        // crash; recovery; asked. The message arrives: 5. Crash: 2; recovery: 2 * 2.
+        // Before the request: up, down, recovered. After it, with the message in flight or delivered: never crashed;
+        // down or recovered with the save; down or recovered without it: 3 + 2 * 5. Steps before the request: request,
+        // request with crash, crash; recovery; request. Deliveries: 5. Crashes: 2; recoveries: 2 * 2.
         case(
             "a message that leaves before the save",
             system().sending_early(|_, _| true).sometimes("only the other knows").that(only_the_other_knows(true)),
@@ -174,8 +173,8 @@ fn messages_before_the_save() -> Vec<Case> {
             17,
         )
         .reached("only the other knows", 2),
-        // The first save must come first: dead without it, nothing is in flight. So without it, down and up again are 2
-        // states, and no message arrives there.
+        // The first save must precede the send, so a crash without it leaves nothing in flight. Down and recovered
+        // without the save are then 2 states, with no delivery.
         case(
             "a message that needs an earlier save",
             system()
@@ -199,8 +198,8 @@ fn indications() -> Vec<Case> {
     });
     let system = System::new([telling_twice]).crash_stop(1).script(0, Script::at_any_time([1]));
     vec![
-        // Before; told both; stopped, and told none, one, both. Steps: told both, none or one; a stop before; a stop
-        // after.
+        // Initial; both indicated; stopped after none, one or both. Steps: indicate both, none or one; stop before;
+        // stop after.
         case(
             "some of the last indications are lost",
             system.observing(0, count).sometimes("one").history(|told| *told == 1),
@@ -217,13 +216,13 @@ fn omissions() -> Vec<Case> {
         System::new(actors).omission(faults).finally("both").that(is_in(1, [1, 2]))
     };
     vec![
-        // As one loss, up to the first level in which nothing is due: one omitted, one arrived. (Both in flight: 4
-        // steps; one arrived: 2 each; one omitted: 1 each.)
+        // Like one loss, up to the first level with a quiescent state: one omitted, one delivered. Steps: 4 with both
+        // in flight; 2 each with one delivered; 1 each with one omitted.
         case("an omission to send", two(Faults::at_most(1).among([0])), 8, 11).violated("both", 2),
         case("an omission to receive", two(Faults::at_most(1).among([1])), 8, 11).violated("both", 2),
-        // The faulty process has nothing to do with the messages: each arrives.
+        // The faulty process neither sends nor receives, so both messages arrive.
         case("an omission by somebody else", two(Faults::at_most(1).among([2])), 4, 5).holds("both"),
-        // No steps, but nobody may count on a message of a process that may omit them all.
+        // Unlimited omissions are not steps, but no message of such a process is guaranteed to arrive.
         case("any number of omissions", two(Faults::unlimited().among([0])), 3, 3).violated("both", 0),
     ]
 }
@@ -232,8 +231,8 @@ fn liars() -> Vec<Case> {
     let lies = |liar: Id| vec![(Id::from(1 - usize::from(liar)), 8)];
     let pair = || System::new([Toy::sending([(1, 1)]), Toy::keeping_each_once()]);
     vec![
-        // Honest: the 1 is in flight or has come. Byzantine: so too, and the lie was told or not. Honest: 2 + 1 steps;
-        // Byzantine: delivery and lie; lie; delivery; none.
+        // Correct: the 1 is in flight or delivered. Byzantine: the same, with the lie delivered or not. Steps: 2 + 1
+        // while correct; then delivery and lie; lie; delivery; none.
         case(
             "a liar",
             pair().byzantine(Faults::at_most(1).among([0]), lies).sometimes("misled").that(is_in(1, [8])),
@@ -241,7 +240,7 @@ fn liars() -> Vec<Case> {
             8,
         )
         .reached("misled", 2),
-        // What a liar has sent need not arrive. The search ends with the states one step away.
+        // A Byzantine sender's message need not arrive. The search ends after depth one.
         case(
             "nobody owes what a liar has sent",
             {
@@ -254,7 +253,7 @@ fn liars() -> Vec<Case> {
             6,
         )
         .violated("the 1 arrives", 1),
-        // On a channel the lie takes the place of what was sent before: in flight, arrived; the same of a liar, the lie
+        // On a FIFO channel the lie replaces earlier messages: in flight, delivered; the same when Byzantine, the lie
         // alone, the lie after the 1. Steps: 2 and 1; 2 and 1.
         case(
             "a lie overtakes nothing on a channel",
@@ -266,7 +265,7 @@ fn liars() -> Vec<Case> {
             7,
         )
         .reached("the lie alone", 2),
-        // In flight, arrived, and then the receiver is Byzantine: what is sent to a liar is gone.
+        // In flight, delivered, or the receiver is Byzantine, which drops messages to it.
         case(
             "a liar hears nothing",
             {
@@ -277,8 +276,8 @@ fn liars() -> Vec<Case> {
             4,
         )
         .holds("nothing is in flight"),
-        // Honest, Byzantine, and the lie was told; not cut yet, cut, healed. While the network is cut no lie comes
-        // through: 5 steps of an honest process, 2 + 1 + 1 of a liar, 2 when the lie was told.
+        // Correct, Byzantine, or lie delivered; before, during or after the partition, which blocks the lie. Steps: 5
+        // while correct, 2 + 1 + 1 while Byzantine, 2 after the lie.
         case(
             "a lie does not cross a cut",
             {
@@ -289,7 +288,7 @@ fn liars() -> Vec<Case> {
             9,
             12,
         ),
-        // Nobody, either, or both of two that do nothing; both orders.
+        // Neither, either or both of two idle processes, in both orders.
         case("two that do not even lie", idle(2).byzantine(2, |_| Vec::new()), 4, 5),
         case("two, one at the same time", idle(2).byzantine(Faults::at_most(2).at_once(1), |_| Vec::new()), 3, 3),
     ]

@@ -1,5 +1,5 @@
-//! The laws of equality, order and hash, on arbitrary values of every type of which states and steps are made. What is
-//! printed of a value for the purpose of finding errors shows all that it has, so it bears witness to what is equal.
+//! Property tests of the `Eq`, `Ord` and `Hash` laws for every type in states and steps. `Debug` output shows every
+//! field, so it is the oracle for equality.
 
 use proptest::collection::{btree_map, vec};
 use proptest::prelude::*;
@@ -18,7 +18,7 @@ type ToyCell = Cell<Vec<u8>, Vec<u8>, u8, u8>;
 type ToyLocal = Local<u8, u8, u8>;
 type ToyStep = Step<Envelope<u8>, ToyLocal>;
 
-/// Equality, order and hash of three values agree with one another and with what is printed.
+/// Checks that `Eq`, `Ord` and `Hash` agree with each other and with `Debug` on three values.
 fn lawful<T: Ord + Hash + Clone + Debug>([one, other, third]: &[T; 3]) -> Result<(), TestCaseError> {
     let order = one.cmp(other);
     prop_assert_eq!(one == other, format!("{one:?}") == format!("{other:?}"));
@@ -33,8 +33,7 @@ fn lawful<T: Ord + Hash + Clone + Debug>([one, other, third]: &[T; 3]) -> Result
     Ok(())
 }
 
-/// Whether a field decides between equal and unequal, for each field: the list has to be complete, or it does not
-/// compile.
+/// Checks that every field affects equality. Fails to compile if the list of fields is incomplete.
 macro_rules! each_field_counts {
     ($type:ident { $($field:ident),* } of $one:expr, $other:expr) => {{
         let $type { $($field: _),* } = $one;
@@ -163,7 +162,7 @@ fn step() -> impl Strategy<Value = ToyStep> + Clone {
     ]
 }
 
-/// A state of the system with this number, at the end of a run that takes the steps of these numbers.
+/// Returns sample system `number` and its state after taking the steps that `run` indexes.
 fn state_after(number: usize, run: &[u8]) -> (System<Toy, Vec<u8>>, State<Toy, Vec<u8>>) {
     let (_, system) = sample::of_every_kind().swap_remove(number);
     let mut state = system.init_states().remove(0);
@@ -179,7 +178,7 @@ fn state_after(number: usize, run: &[u8]) -> (System<Toy, Vec<u8>>, State<Toy, V
     (system, state)
 }
 
-/// All that properties see of a state.
+/// Returns the parts of a state that properties can see.
 fn parts(view: View<'_, Toy, Vec<u8>>) -> impl PartialEq + use<> {
     let processes: Vec<ToyCell> = view.processes.iter().map(|(_, process)| process.clone()).collect();
     let messages: Vec<Envelope<u8>> = view.messages.iter().cloned().collect();
@@ -201,36 +200,36 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 1000, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn of_crashes(crashes in [crash(), crash(), crash()], deaths in [death(), death(), death()]) {
+    fn crashes_obey_the_laws(crashes in [crash(), crash(), crash()], deaths in [death(), death(), death()]) {
         lawful(&crashes)?;
         lawful(&deaths)?;
     }
 
     #[test]
-    fn of_due_times(values in [due(), due(), due()]) {
+    fn due_times_obey_the_laws(values in [due(), due(), due()]) {
         lawful(&values)?;
         each_field_counts!(Due { earliest, latest } of &values[0], &values[1]);
     }
 
     #[test]
-    fn of_envelopes(values in [envelope(), envelope(), envelope()]) {
+    fn envelopes_obey_the_laws(values in [envelope(), envelope(), envelope()]) {
         lawful(&values)?;
         each_field_counts!(Envelope { from, to, message } of &values[0], &values[1]);
     }
 
     #[test]
-    fn of_lives(values in [life(), life(), life()]) {
+    fn process_statuses_obey_the_laws(values in [life(), life(), life()]) {
         lawful(&values)?;
     }
 
     #[test]
-    fn of_processes(values in [cell(), cell(), cell()]) {
+    fn processes_obey_the_laws(values in [cell(), cell(), cell()]) {
         lawful(&values)?;
         each_field_counts!(Cell { life, storage, timers, fired, choices, asked, waiting } of &values[0], &values[1]);
     }
 
     #[test]
-    fn of_what_was_spent(values in [spent(), spent(), spent()]) {
+    fn spent_budgets_obey_the_laws(values in [spent(), spent(), spent()]) {
         lawful(&values)?;
         each_field_counts!(
             Spent { stops, crashes, omissions, corruptions, losses, duplications, cuts, cut, stable, observer_panicked }
@@ -239,22 +238,22 @@ proptest! {
     }
 
     #[test]
-    fn of_local_events(values in [local(), local(), local()]) {
+    fn local_events_obey_the_laws(values in [local(), local(), local()]) {
         lawful(&values)?;
     }
 
     #[test]
-    fn of_observations(values in [observation(), observation(), observation()]) {
+    fn observations_obey_the_laws(values in [observation(), observation(), observation()]) {
         lawful(&values)?;
     }
 
     #[test]
-    fn of_steps(values in [step(), step(), step()]) {
+    fn steps_obey_the_laws(values in [step(), step(), step()]) {
         lawful(&values)?;
     }
 
     #[test]
-    fn of_states(number in 0..sample::of_every_kind().len(), one in vec(0..4_u8, 0..6), other in vec(0..4_u8, 0..6)) {
+    fn state_laws(number in 0..sample::of_every_kind().len(), one in vec(0..4_u8, 0..6), other in vec(0..4_u8, 0..6)) {
         let (system, one) = state_after(number, &one);
         let (_, other) = state_after(number, &other);
         // Only the printed form shows which messages are due before the next tick.

@@ -1,12 +1,11 @@
-//! Each kind of liveness claim, held and violated, and what each kind of fairness promises. (Where TLC has a say:
-//! `tlc`.)
+//! Each kind of liveness property, satisfied and violated, and each kind of fairness. `tlc` compares with TLC.
 
 use crate::case::{Case, case};
 use std::time::Duration;
 use synod::system::{Fair, Fairness, Limit, Network, Predicate, Script, System, Timing};
 use synod_tests::{Toy, is_in, processes};
 
-/// A process that is asked for these, one after the other, and keeps them.
+/// A process that gets `requests` in order and records them.
 fn asked(requests: &'static [u8]) -> System<Toy> {
     let process = Toy::new().on_request(|it, request| it.state.push(request));
     System::new([process]).script(0, Script::at_any_time(requests.iter().copied()))
@@ -24,7 +23,7 @@ fn nothing() -> Predicate<Toy, ()> {
     is_in(0, [])
 }
 
-/// Process 0 has kept this, among others.
+/// Process 0 has recorded `number`.
 fn keeps(number: u8) -> Predicate<Toy, ()> {
     processes(move |p| p.get(0.into()).state().is_some_and(|kept| kept.contains(&number)))
 }
@@ -35,11 +34,11 @@ pub fn cases() -> Vec<Case> {
 
 fn kinds() -> Vec<Case> {
     vec![
-        // Asked for 1, then for 2, and then nothing is left to do.
+        // Requests 1 and 2, and then the run terminates.
         case("eventually", asked(&[1, 2]).eventually("2").that(keeps(2)), 3, 3).holds("2"),
         case("eventually, once", asked(&[1, 2]).eventually("none").that(nothing()), 3, 3).holds("none"),
         case("eventually, violated at rest", asked(&[1, 2]).eventually("3").that(keeps(3)), 3, 3).lasso("3", 2),
-        // To and fro: two states, two steps.
+        // A cycle of two states and two steps.
         case("eventually, violated by a circle", restless().eventually("3").that(keeps(3)), 2, 3).lasso("3", 2),
         case("leads to", asked(&[1, 2]).leads_to("1 to 2", keeps(1), keeps(2)), 3, 3).holds("1 to 2"),
         case("leads to, without the premise", asked(&[1, 2]).leads_to("3 to 4", keeps(3), keeps(4)), 3, 3)
@@ -49,7 +48,7 @@ fn kinds() -> Vec<Case> {
             .holds("1 to none"),
         case("eventually always", asked(&[1, 2]).eventually_always("2").that(keeps(2)), 3, 3).holds("2"),
         case("eventually always, not for ever", restless().eventually_always("1").that(keeps(1)), 2, 3).lasso("1", 2),
-        // It is out of reach when the other request was made.
+        // The goal is unreachable after the other request.
         case("always possibly", restless().always_possibly("1").that(keeps(1)), 2, 3).holds("1"),
         case(
             "always possibly, out of reach",
@@ -64,7 +63,7 @@ fn kinds() -> Vec<Case> {
     ]
 }
 
-/// Without a promise nothing has to happen: the run may end at once.
+/// Without fairness no step is required, so the run may stop at once.
 fn promises() -> Vec<Case> {
     let idle = |what: Fair, system: System<Toy>| system.fairness(what, Fairness::None);
     let sent = || System::new([Toy::keeping(), Toy::sending([(0, 7)])]).eventually("7").that(keeps(7));
@@ -80,7 +79,7 @@ fn promises() -> Vec<Case> {
         system.eventually_always("up").processes(|p| p.get(0.into()).is_up())
     };
     vec![
-        // Each before and after the one step that there is; a recovery after the crash before it.
+        // The states before and after the only step; for recovery, also the state before the crash.
         case("a delivery is promised", sent(), 2, 2).holds("7"),
         case("a delivery is not promised", idle(Fair::Deliveries, sent()), 2, 2).lasso("7", 0),
         case("a timer is promised", timer(), 2, 2).holds("7"),
@@ -94,7 +93,7 @@ fn promises() -> Vec<Case> {
         case("a recovery is promised in other words", crash().fairness(Fair::Recovery, Fairness::Weak), 3, 3)
             .holds("up"),
         case("a recovery is not promised", crash(), 3, 3).lasso("up", 1),
-        // The crash is a fault: it does not have to happen. A stop is no better.
+        // A fault is never required to happen, be it a crash or a stop.
         case(
             "a fault is never promised",
             System::new([Toy::new()]).crash_stop(1).eventually("down").processes(|p| !p.get(0.into()).is_up()),
@@ -112,14 +111,14 @@ fn network_and_time() -> Vec<Case> {
     let heals = || Network::unordered().partition([0], [1]);
     let unit = Duration::from_secs(1);
     vec![
-        // Not cut yet, cut, healed; in flight or arrived.
+        // Before, during or after the partition; in flight or delivered.
         case("a partition heals some day", cut(heals()), 6, 7).holds("7"),
         case("a partition may last for ever", cut(heals().lasting()), 6, 7).lasso("7", 1),
         // In flight, arrived, lost.
         case("a loss for which nobody makes up", cut(Network::unordered().loss(1)), 3, 3).lasso("7", 1),
-        // In flight; arrived; arrived and still in flight (which is not promised, and does no harm); twice.
+        // In flight; delivered; delivered and still in flight (optional and harmless); delivered twice.
         case("a duplication", cut(Network::unordered().duplication(1)), 4, 4).holds("7"),
-        // Before the system is in step and after, the timer has not fired or has.
+        // Before or after stabilization, the timer has fired or not.
         case(
             "a system is in step some day",
             {
@@ -151,7 +150,7 @@ fn network_and_time() -> Vec<Case> {
 
 fn with_others() -> Vec<Case> {
     vec![
-        // A violation of another kind ends the search, and leaves open what needs all states.
+        // A safety violation ends the search, so properties that need all states stay undecided.
         case(
             "a violation leaves liveness open",
             {
@@ -166,7 +165,7 @@ fn with_others() -> Vec<Case> {
         )
         .violated("no 1", 1)
         .open("4"),
-        // Three messages in any order, and then rest: of six runs the least is shown.
+        // Three messages in any order, then quiescence. The first of the six runs in step order is shown.
         case(
             "of several runs to rest the least",
             System::new([Toy::keeping(), Toy::sending([(0, 3), (0, 1), (0, 2)])]).eventually("4").that(keeps(4)),
@@ -175,7 +174,7 @@ fn with_others() -> Vec<Case> {
         )
         .lasso("4", 3)
         .by(&["p1 → p0  1", "p1 → p0  2", "p1 → p0  3"]),
-        // Both are judged in the same states, and neither hides the other.
+        // Both are checked on the same states, and neither hides the other.
         case(
             "a lasso leaves the others as they are",
             {
@@ -190,7 +189,7 @@ fn with_others() -> Vec<Case> {
         )
         .holds("few")
         .lasso("3", 2),
-        // What a cut leaves out might be where it goes wrong.
+        // The violation could be in the states that the constraint excludes.
         case(
             "a cut leaves liveness open",
             {

@@ -1,6 +1,6 @@
-//! The litmus suite of the checker: tiny systems whose states, steps and verdicts were counted by hand, for every
-//! feature of a system and every kind of claim. Each is checked with one, two and four threads, and shuffled by several
-//! seeds; every report has to say the same, and what the row of the table says.
+//! Litmus tests of the checker: tiny systems, for every system feature and kind of property, whose counts and verdicts
+//! are derived independently. Each is checked with one, two and four threads and several shuffle seeds. Every report
+//! must match the expected results.
 
 mod case;
 mod claims;
@@ -20,7 +20,7 @@ macro_rules! tables {
     ($($table:ident)*) => { $(
         mod $table {
             #[test]
-            fn every_row_is_as_counted_however_it_is_explored() {
+            fn every_case_matches_in_every_exploration_order() {
                 crate::case::hold_all(super::super::$table::cases());
             }
         }

@@ -1,4 +1,4 @@
-//! What the network may do.
+//! Network faults.
 
 use crate::case::{Case, case};
 use std::time::Duration;
@@ -6,12 +6,12 @@ use synod::check::check;
 use synod::system::{Limit, Network, System, Timing};
 use synod_tests::{Toy, is_in};
 
-/// Process 0 sends these messages to process 1, which keeps them in their order.
+/// Process 0 sends `messages` to process 1, which records them in order of arrival.
 fn sent(messages: &'static [u8], network: Network) -> System<Toy> {
     System::new([Toy::sending(messages.iter().map(|message| (1, *message))), Toy::keeping()]).network(network)
 }
 
-/// The same, but process 1 keeps which messages have come.
+/// Like `sent`, but process 1 records the set of received messages.
 fn sent_as_a_set(messages: &'static [u8], network: Network) -> System<Toy> {
     System::new([Toy::sending(messages.iter().map(|message| (1, *message))), Toy::keeping_each_once()]).network(network)
 }
@@ -32,7 +32,7 @@ pub fn cases() -> Vec<Case> {
 fn order() -> Vec<Case> {
     let two_senders = [Toy::sending([(2, 1), (2, 2)]), Toy::sending([(2, 3), (2, 4)]), Toy::keeping()];
     vec![
-        // What has come is a word without repetition: 1 + 3 + 6 + 6. Each but the first comes of one other.
+        // The receiver's state is a sequence without repetition: 1 + 3 + 6 + 6. Each but the first has one predecessor.
         case(
             "unordered",
             sent(&[1, 2, 3], Network::unordered())
@@ -47,7 +47,7 @@ fn order() -> Vec<Case> {
         .holds("all three"),
         case("FIFO", sent(&[1, 2, 3], Network::fifo()).finally("in order").that(is_in(1, [1, 2, 3])), 4, 4)
             .holds("in order"),
-        // 1 before 2 and 3 before 4: 1, 2, 4 (12, 13, 31, 34), 6 and 6 words.
+        // 1 before 2 and 3 before 4: 1, 2, 4 (12, 13, 31, 34), 6 and 6 sequences.
         case(
             "FIFO is for each pair of processes",
             System::new(two_senders).network(Network::fifo()).sometimes("alternating").that(is_in(2, [1, 3, 2, 4])),
@@ -55,7 +55,7 @@ fn order() -> Vec<Case> {
             19,
         )
         .reached("alternating", 4),
-        // Two, one and none in flight: which one arrives is no choice.
+        // Two, one or none in flight. Equal messages are indistinguishable.
         case(
             "equal messages are counted, not told apart",
             sent(&[5, 5], Network::unordered()).finally("twice").that(is_in(1, [5, 5])),
@@ -79,18 +79,18 @@ fn loss() -> Vec<Case> {
         system.finally("one of them").processes(|p| p.get(1.into()).state().is_some_and(|kept| !kept.is_empty()))
     };
     vec![
-        // Each message is in flight, has come, or was lost, but not both lost: 9 - 1. Both in flight: 4 steps; one has
-        // come: 2 each; one is lost: 1 each.
+        // Each message is in flight, delivered or lost, but not both lost: 9 - 1. Steps: 4 with both in flight; 2 each
+        // with one delivered; 1 each with one lost.
         case("one loss", some(sent_as_a_set(&[1, 2], Network::unordered().loss(1))), 8, 11).holds("one of them"),
-        // With both lost, 9; one is lost: 2 each. Both may be: deliver nothing.
+        // Both can be lost: 9 states, and 2 steps each with one lost. Then nothing is delivered.
         case("two losses", some(sent_as_a_set(&[1, 2], Network::unordered().loss(2))), 9, 13)
             .violated("one of them", 2),
         // 12 in flight: [1] with 2, or [] with 2; then 1 2, 1, or 2.
         case("FIFO, one loss: of the head", some(sent(&[1, 2], Network::fifo().loss(1))), 6, 6).holds("one of them"),
-        // No loss is counted, so it can be said that there are: 12 in flight, 2 (1 has come or not), none (4 ways).
+        // Losses are not counted. In flight: 1 and 2; only 2 (1 delivered or not); none (4 ways).
         case("FIFO, any number of losses", sent(&[1, 2], Network::fifo().loss(Limit::Unlimited)), 7, 7),
-        // A lost message stays in flight, for ever if need be: two messages that have come or not. (The search ends
-        // with the first level, which is quiescent at once.)
+        // A lost message just stays in flight, so each of the two is delivered or not. With `finally`, the search ends
+        // after the first level, because the initial state is quiescent.
         case("any number of losses", sent_as_a_set(&[1, 2], Network::unordered().loss(Limit::Unlimited)), 4, 5),
         case(
             "nobody may count on what can be lost",
@@ -101,7 +101,7 @@ fn loss() -> Vec<Case> {
         .violated("one of them", 0),
         // In flight or not, arrived or not. Steps: send; send (the surplus is lost) and deliver; send; send.
         case("fair loss brings what is repeated", repeated(Network::unordered().fair_loss()), 4, 6).holds("arrives"),
-        // Sent, and never delivered: nothing that is due changes that. The level is finished with the delivery.
+        // The message is sent, and no required step delivers it. Finishing that level adds the delivery.
         case("loss need not be fair", repeated(Network::unordered().loss(Limit::Unlimited)), 3, 4)
             .violated("arrives", 1),
     ]
@@ -110,7 +110,7 @@ fn loss() -> Vec<Case> {
 fn duplication() -> Vec<Case> {
     let set = || Network::unordered().duplication(Limit::Unlimited);
     vec![
-        // In flight; has come; has come and is in flight still; has come twice.
+        // In flight; delivered; delivered and still in flight; delivered twice.
         case(
             "one duplication",
             sent(&[1], Network::unordered().duplication(1)).sometimes("twice").that(is_in(1, [1, 1])),
@@ -118,9 +118,9 @@ fn duplication() -> Vec<Case> {
             4,
         )
         .reached("twice", 2),
-        // Both stay in the set. What is there already is ignored, which is no step: 2 + 1 + 1.
+        // Both stay in the network. A duplicate is ignored, which is not a step: 2 + 1 + 1.
         case("a set", sent_as_a_set(&[1, 2], set()).finally("both").that(is_in(1, [1, 2])), 4, 5).holds("both"),
-        // In the set or lost, has come or not. What was not delivered in time is gone.
+        // In the network or lost, and delivered or not. A lost message can no longer be delivered.
         case(
             "a loss from a set",
             sent_as_a_set(&[1], set().loss(1))
@@ -130,7 +130,7 @@ fn duplication() -> Vec<Case> {
             4,
         )
         .reached("come, then lost", 2),
-        // The message comes again and again, and nothing comes to rest.
+        // The message is redelivered forever, so no state is quiescent.
         case(
             "a set of one that is kept by parity",
             {
@@ -155,19 +155,19 @@ fn partitions() -> Vec<Case> {
     };
     let one = || Network::unordered().partition([0], [1]);
     vec![
-        // Not cut yet, cut, healed; the message is in flight or has come. It does not come while the network is cut.
+        // Before, during or after the partition; in flight or delivered. There is no delivery during the partition.
         case("a partition heals", cut(one()).finally("arrives").that(is_in(1, [1])), 6, 7)
             .reached("cut in time", 1)
             .holds("arrives"),
-        // The search ends with the states one step away: come, or cut; from these, come and cut, or healed.
+        // The search ends after depth one: delivered, or partitioned; their successors are both, or healed.
         case("a partition that may last", cut(one().lasting()).finally("arrives").that(is_in(1, [1])), 5, 5)
             .reached("cut in time", 1)
             .violated("arrives", 1),
-        // Each of the two has been cut 0 to 2 times, and is cut or not: 5. (In flight: cut, heal, cut, heal, and a
-        // delivery in each of the 3 that are not cut; arrived: 4.)
+        // In flight or delivered, each in 5 phases: before, during and after two partitions. Steps in flight: cut,
+        // heal, cut, heal, and a delivery in each of the 3 connected phases; delivered: 4.
         case("two cuts", cut(one().max_partitions(2)), 10, 12).reached("cut in time", 1),
-        // Before, healed, and either cut: 4. The second partition does not concern the message: it comes in 3 of them.
-        // Cut in two ways and healed after either, with the message and without: 8.
+        // Before, healed, or in either partition: 4. The second does not block the message, so it can arrive in 3 of
+        // them. Two cuts and two heals, with and without the message: 8.
         case(
             "either of two partitions",
             {

@@ -1,4 +1,4 @@
-//! Claims with a probability: what the coins decide, and what the scheduler makes of it.
+//! Probabilistic properties: random choices against an adversarial scheduler.
 
 use crate::case::{Case, case};
 use synod::system::{Fair, Fairness, Predicate, Script, System};
@@ -7,7 +7,7 @@ use synod_tests::{Toy, is_in, processes};
 const HEADS: u8 = 1;
 const TAILS: u8 = 2;
 
-/// A process that makes this choice when it starts, and keeps how it fell.
+/// A process that chooses among `values` on start and records the outcome.
 fn choosing(values: &'static [u8]) -> Toy {
     Toy::new()
         .on_start(|it, _| it.out.choose_random("coin", values.to_vec()))
@@ -18,12 +18,12 @@ fn coins(count: usize) -> System<Toy> {
     System::new((0..count).map(|_| choosing(&[HEADS, TAILS])))
 }
 
-/// So many processes have kept heads.
+/// At least `count` processes have recorded heads.
 fn heads(count: usize) -> Predicate<Toy, ()> {
     processes(move |p| p.states().filter(|(_, kept)| kept.contains(&HEADS)).count() >= count)
 }
 
-/// The first two processes have kept the same.
+/// The first two processes have recorded the same value.
 fn alike() -> Predicate<Toy, ()> {
     processes(|p| {
         let kept = |id: usize| p.get(id.into()).state().and_then(|kept| kept.first());
@@ -31,12 +31,12 @@ fn alike() -> Predicate<Toy, ()> {
     })
 }
 
-/// Process 0 has a coin, and the application above process 1 guesses how it falls.
+/// Process 0 has a coin, and the application of process 1 guesses the outcome.
 fn guessing(coin: Toy, guess: Toy) -> System<Toy> {
     System::new([coin, guess]).script(1, Script::choosing([[HEADS, TAILS]]))
 }
 
-/// It is tossed when the guess has come.
+/// The coin is tossed after the guess arrives.
 fn tossed_afterwards() -> System<Toy> {
     let coin = choosing(&[]).on_message(|it, _, _| it.out.choose_random("coin", vec![HEADS, TAILS]));
     let guess = Toy::new().on_request(|it, guess| {
@@ -46,7 +46,7 @@ fn tossed_afterwards() -> System<Toy> {
     guessing(coin, guess)
 }
 
-/// A coin that is tossed until it shows heads, three times at most. The process keeps all that it saw.
+/// A coin that is tossed until it shows heads, at most three times. The process records every outcome.
 fn up_to_three() -> System<Toy> {
     System::new([choosing(&[HEADS, TAILS]).on_choice(|it, fell| {
         it.state.push(fell);
@@ -64,7 +64,7 @@ fn for_ever() -> System<Toy> {
     })])
 }
 
-/// Two coins whose applications are told how they fall; one process may stop.
+/// Two processes that toss a coin and indicate the outcome. One may stop.
 fn stopping() -> System<Toy> {
     let coin = || {
         choosing(&[HEADS, TAILS]).on_choice(|it, fell| {
@@ -99,7 +99,7 @@ fn tosses() -> Vec<Case> {
         case("never on its edge", coins(1).with_probability("edge", (1, 100)).that(is_in(0, [3])), 3, 3)
             .lasso("edge", 1)
             .odds(0, 1),
-        // What is given twice is twice as likely, and two steps lead there.
+        // A value listed twice is twice as likely, and has two steps.
         case("a loaded coin", loaded().with_probability("heads", (2, 3)).that(heads(1)), 3, 4)
             .holds("heads")
             .odds(2, 3),
@@ -118,11 +118,10 @@ fn tosses() -> Vec<Case> {
     ]
 }
 
-/// The scheduler sees how coins have fallen, and not how they will.
+/// The scheduler sees past outcomes but not future ones.
 fn schedulers() -> Vec<Case> {
     vec![
-        // The application says what the coin does not show. Each has three states, and each step is one of two: 2 * 2 *
-        // 3.
+        // The scheduler picks the wrong guess. Each process has three states and two possible steps: 2 * 2 * 3.
         case(
             "a guess at any time",
             guessing(choosing(&[HEADS, TAILS]), Toy::new().on_request(|it, guess| it.state.push(guess)))
@@ -133,23 +132,23 @@ fn schedulers() -> Vec<Case> {
         )
         .lasso("guessed", 2)
         .odds(0, 1),
-        // No guess; for each: on its way, pending, heads, tails.
+        // No guess; then for each guess: in flight, pending, heads, tails.
         case("a guess before the toss", tossed_afterwards().with_probability("guessed", (1, 2)).that(alike()), 9, 9)
             .holds("guessed")
             .odds(1, 2),
         // The same question, but the scheduler makes the choices.
         case("a guess, eventually", tossed_afterwards().eventually("guessed").that(alike()), 9, 9).lasso("guessed", 3),
-        // One process may stop in the step in which its coin falls on heads, before anybody hears of it. If the first
-        // does, the other coin decides: 1/2 of 1/2. If the first shows tails, the other stops. States: 3², and 2 * 3
-        // with one stopped. Steps: 2 * 2 * 3 tosses, as many with a stop, 2 * 9 stops between steps, and 2 * 2 tosses
-        // while the other is stopped.
+        // One process may stop in the step in which its coin shows heads, before that is observed. If the first does,
+        // the other coin decides: 1/2 of 1/2. If the first shows tails, the other stops. States: 3², and 2 * 3 with one
+        // stopped. Steps: 2 * 2 * 3 tosses, as many with a stop, 2 * 9 stops between steps, and 2 * 2 tosses while the
+        // other is stopped.
         case("stopped by the result", stopping().with_probability("heads", (1, 4)).that(heads(1)), 15, 47)
             .holds("heads")
             .odds(1, 4),
     ]
 }
 
-/// Where nothing has to happen, and where there is no answer.
+/// Cases without fairness, and undecided cases.
 fn ends() -> Vec<Case> {
     let idle = coins(1).fairness(Fair::Choices, Fairness::None);
     let short = up_to_three().explore_while("short").processes(|p| p.states().all(|(_, kept)| kept.len() < 2));
@@ -157,7 +156,7 @@ fn ends() -> Vec<Case> {
         case("nobody has to toss", idle.with_probability("heads", (1, 2)).that(heads(1)), 3, 3)
             .lasso("heads", 0)
             .odds(0, 1),
-        // The second toss is the first again.
+        // Tails leads back to the initial state.
         case("tossed for ever", for_ever().with_probability("heads", (1, 2)).that(heads(1)), 2, 3).open("heads"),
         // Tossed, heads, tails and tossed again.
         case("a cut before the end", short.with_probability("heads", (1, 2)).that(heads(1)), 3, 3).open("heads"),

@@ -1,10 +1,10 @@
-//! States that are taken for one another.
+//! Symmetry reduction and normal forms.
 
 use crate::case::{Case, case};
 use synod::system::{Life, Processes, Script, System};
 use synod_tests::Toy;
 
-/// Processes that are asked once each.
+/// Returns `count` processes that get one request each.
 fn asked(count: usize) -> System<Toy> {
     let process = || Toy::new().on_request(|it, request| it.state.push(request));
     (0..count)
@@ -17,7 +17,7 @@ fn number_of_asked(p: Processes<'_, Toy>) -> usize {
 
 pub fn cases() -> Vec<Case> {
     vec![
-        // How many of three were asked, instead of which. Steps: of 3, 2 and 1 who were not.
+        // Only the number of requests made matters. Steps: the 3, 2 and 1 remaining requests.
         case(
             "interchangeable processes",
             asked(3).interchangeable(0..3).finally("all").processes(|p| number_of_asked(p) == 3),
@@ -34,9 +34,9 @@ pub fn cases() -> Vec<Case> {
         )
         .reduced()
         .violated("few", 2),
-        // Of process 0 whether it was asked, of the others how many: 2 * 3. Steps: 3 * 1; 2 * (2 + 1).
+        // Whether process 0 had its request, and how many of the others did: 2 * 3. Steps: 3 * 1; 2 * (2 + 1).
         case("two of three are interchangeable", asked(3).interchangeable([1, 2]), 6, 10).reduced(),
-        // Nothing counted, and something, however much: to count on leads back to it.
+        // The count is zero or positive. Further increments normalize to the same state.
         case(
             "a normal form",
             {

@@ -9,13 +9,13 @@ use synod_tests::{Toy, is_in};
 const UNIT: Duration = Duration::from_secs(1);
 const TICKS: Timing = Timing::Ticks { unit: UNIT };
 
-/// Process 0 sends 7 to process 1, which keeps messages and its timer's firing (1) in order.
+/// Process 0 sends 7 to process 1, which records messages and its timeout (1) in order.
 fn message_and_timer(timer: Range<u64>) -> System<Toy> {
     let waiting = Toy::with_timers([(1, timer)]).on_message(|it, _, message| it.state.push(message));
     System::new([Toy::sending([(1, 7)]), waiting])
 }
 
-/// Process 0 asks process 1, which answers 8, and waits for so long.
+/// Process 0 sends a question to process 1, which answers 8. It times out after `waits` units.
 fn question(waits: u64) -> System<Toy> {
     let asking = Toy::with_timers([(1, waits..waits)]).on_message(|it, _, message| it.state.push(message));
     let asking = asking.on_start(move |it, _| {
@@ -51,8 +51,8 @@ pub fn cases() -> Vec<Case> {
             7,
         )
         .holds("message, then timer"),
-        // The 6 states from before, while the sender is up and when it has stopped; then the message may also be gone,
-        // the timer with no time left, or fired. Steps: 6, 6 stops; 2, 1, 2, 1, 1, 0; 1, 0.
+        // The 6 states above, with the sender up or stopped. If it stopped, the message may also be dropped, with the
+        // timer due or fired. Steps: 6, 6 stops; 2, 1, 2, 1, 1, 0; 1, 0.
         case(
             "a message of the dead does not come late",
             {
@@ -72,8 +72,8 @@ pub fn cases() -> Vec<Case> {
             .reached("too late", 5),
         // 3q, 3a, 2q', 3-, 2a', 2a, 2-, 1a', 1-, 0-, fired. Steps: 2, 2, 1, 1, 1, 2, 1, 1, 1, 1, 0.
         case("three units are enough", question(3).finally("in time").that(is_in(0, [8, 1])), 11, 14).holds("in time"),
-        // Not yet in step, the timer has 2, 1 or no unit left or has fired: in flight, arrived; and arrived after it
-        // fired: 9. In step, in flight since then: 4; since before the last tick, with 1, 0, fired: 3; arrived: 5.
+        // Before stabilization, the timer has 2, 1 or 0 units left or has fired: in flight, arrived; and arrived after
+        // it fired: 9. After it, in flight since then: 4; since before the last tick, with 1, 0, fired: 3; arrived: 5.
         // Steps: 3, 3, 3, 2; 2, 2, 2, 1, 1; 2, 2, 2, 1; 1, 2, 1; 1, 1, 1, 0, 0.
         case(
             "a message takes any time at first",
@@ -85,8 +85,8 @@ pub fn cases() -> Vec<Case> {
             34,
         )
         .reached("late", 4),
-        // Two processes send a message to and fro. 1 unit left, none left, and fired: to either process, and in the
-        // last two also since before the tick. Steps: 4; 8; 4.
+        // Two processes bounce a message. The timer has 1 or 0 units left or has fired. The message goes to either
+        // process, and in the last two cases may predate the tick. Steps: 4; 8; 4.
         case(
             "time does not stand still",
             {

@@ -1,4 +1,4 @@
-//! What timers mean.
+//! Timer semantics under each timing model.
 
 use crate::case::{Case, case};
 use std::ops::Range;
@@ -8,13 +8,13 @@ use synod_tests::{Toy, is_in};
 
 const UNIT: Duration = Duration::from_secs(1);
 
-/// One process with these timers, which keeps the order in which they fire; 1 fires before 2, or not.
+/// One process that records the order in which `timers` fire. The property is that 1 fires first.
 fn timers(timers: [(u8, Range<u64>); 2], timing: Timing) -> System<Toy> {
     let system = System::new([Toy::with_timers(timers)]).timing(timing);
     system.always("1 first").processes(|p| p.get(0.into()).state().is_some_and(|fired| fired.first() != Some(&2)))
 }
 
-/// A timer that goes on for ever and changes nothing.
+/// A periodic timer that changes nothing.
 fn forever() -> System<Toy> {
     System::new([Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| it.arm(timer, 1..1))])
 }
@@ -23,8 +23,7 @@ pub fn cases() -> Vec<Case> {
     let synchronous = Timing::Synchronous { unit: UNIT };
     let partially = Timing::PartiallySynchronous { unit: UNIT };
     vec![
-        // None, either, both in either order. (The search ends with the states one step away, whose successors are
-        // all.)
+        // None, either, or both in either order. The search ends after depth one, whose successors are all the rest.
         case("asynchronous", timers([(1, 1..1), (2, 5..5)], Timing::Asynchronous), 5, 5).violated("1 first", 1),
         // None, the first, both.
         case("synchronous: the earlier fires first", timers([(1, 1..1), (2, 5..5)], synchronous), 3, 3)
@@ -61,24 +60,23 @@ pub fn cases() -> Vec<Case> {
         )
         .reached("gone", 2)
         .holds("not late"),
-        // The search ends with the states one step away: a timer has fired, or the system is in step. How much of a
-        // timer's time has passed by then is unknown, so either may still be first. 1 + 3 states, and 4 more a step
-        // further: both timers have fired, in either order, or one has, in step. 3 + 2 + 2 + 2 steps.
+        // The search ends after depth one: a timer has fired, or the system has stabilized. The time elapsed by then is
+        // unknown, so either timer may still be first. 1 + 3 states, and 4 successors: both timers have fired, in
+        // either order, or one has, after stabilization. 3 + 2 + 2 + 2 steps.
         case("partially synchronous", timers([(1, 1..1), (2, 5..5)], partially), 8, 10).violated("1 first", 1),
         case(
-            // The five states of the asynchronous system, each before the moment and after it: 4 steps twice, and 5
-            // moments.
+            // The five asynchronous states, before and after stabilization: 2 * 4 timeouts, and 5 stabilizations.
             "partially synchronous: all of it",
             System::new([Toy::with_timers([(1, 1..1), (2, 5..5)])]).timing(partially),
             10,
             14,
         ),
-        // It fires and is as before: one state, in which it is quiescent, for nothing changes.
+        // The timeout changes nothing, so the only state is quiescent.
         case("a timer that fires for ever", forever().finally("rest").everything(|_| true), 1, 2).holds("rest"),
         // It has fired never, once, twice.
         case("two firings", forever().firings(2).finally("rest").everything(|_| true), 3, 3).holds("rest"),
         case("no firing", forever().firings(0).finally("rest").everything(|_| true), 1, 1).holds("rest"),
-        // Each timer has a budget of its own: 2 * 2.
+        // Each timer has its own budget: 2 * 2.
         case(
             "a firing of each of two timers",
             {
@@ -88,7 +86,7 @@ pub fn cases() -> Vec<Case> {
             4,
             5,
         ),
-        // It is armed and cancelled in turn by the other: armed or not, and fired while it was.
+        // Timer 1 cancels timer 2: both armed; 1 fired; 2 fired; 2 and then 1 fired.
         case(
             "a timer that is cancelled",
             {

@@ -1,12 +1,12 @@
-//! The traps of checking liveness, as in `tla/system/Litmus.tla`: the same systems, made of actors. The verdict of each
-//! is TLC's, and so is the number of its states: both are read from the manifest there.
+//! The liveness pitfalls of `tla/system/Litmus.tla`, built from actors. The expected verdicts and state counts are
+//! TLC's, read from the manifest in that directory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use synod::check::{Options, Report, Verdict, check};
 use synod::system::{Fair, Fairness, Faults, Limit, Network, Predicate, Script, System};
 use synod_tests::{Toy, is_in, processes};
 
-/// What TLC finds in a run: how it ends, and how many states there are where it ends well.
+/// The result of a TLC run: whether it passes and, if so, its state count.
 struct Pinned {
     ends_well: bool,
     distinct: Option<u64>,
@@ -24,7 +24,7 @@ fn pinned() -> BTreeMap<String, Pinned> {
     named.collect()
 }
 
-/// Process 1 has kept message `number`.
+/// Process 1 has recorded message `number`.
 fn arrived(number: u8) -> Predicate<Toy, ()> {
     processes(move |p| p.get(1.into()).state().is_some_and(|kept| kept.contains(&number)))
 }
@@ -33,8 +33,7 @@ fn arrives(system: System<Toy>) -> System<Toy> {
     system.eventually("Arrives").that(arrived(7))
 }
 
-/// A process that sends these messages to process 1 and arms these timers when it starts; what it does when a timer
-/// fires is still to be said.
+/// A process that sends `messages` to process 1 and arms `timers` on start. The caller adds the timeout handler.
 fn starting(messages: &'static [u8], timers: &'static [u8]) -> Toy {
     Toy::new().on_start(|it, _| {
         messages.iter().for_each(|message| it.send(1, *message));
@@ -42,7 +41,7 @@ fn starting(messages: &'static [u8], timers: &'static [u8]) -> Toy {
     })
 }
 
-/// When timer 1 fires, it changes from 0 to 1 or back, for ever. (A process in state 0 has kept nothing.)
+/// Toggles between 0 and 1 whenever timer 1 fires, forever. State 0 is the empty list.
 fn flipping(messages: &'static [u8]) -> Toy {
     starting(messages, &[1]).on_timeout(|it, timer| {
         flip(it.state);
@@ -107,7 +106,7 @@ fn repeats() -> System<Toy> {
     arrives(System::new([process, Toy::keeping_each_once()]).network(network))
 }
 
-/// With timer 2, which leads into the trap, or without.
+/// Timer 2, if it is in `timers`, leads into the trap.
 fn trap(timers: &'static [u8]) -> System<Toy> {
     let process = starting(&[], timers).on_timeout(|it, timer| {
         if timer == 2 {
@@ -153,7 +152,7 @@ fn ignored_early() -> System<Toy> {
     System::new([starting(&[7], &[]), receiver]).fairness(Fair::Deliveries, Fairness::Strong)
 }
 
-/// Each system, by the run of the same name.
+/// Returns each system with the name of its TLC run.
 fn systems() -> Vec<(&'static str, System<Toy>)> {
     let unfair = |system: System<Toy>| system.fairness(Fair::Deliveries, Fairness::None);
     let anything = || processes(|_| true);
@@ -200,7 +199,7 @@ fn systems() -> Vec<(&'static str, System<Toy>)> {
     ]
 }
 
-/// However it is explored, the check says what TLC says.
+/// Asserts that the check agrees with TLC for every thread count and search order.
 fn hold(name: &str, system: &System<Toy>, pinned: &Pinned) {
     let alone = check(system).threads(1).run();
     let expected = if pinned.ends_well { Verdict::Verified } else { Verdict::Violated };
@@ -225,7 +224,7 @@ fn hold(name: &str, system: &System<Toy>, pinned: &Pinned) {
 }
 
 #[test]
-fn the_traps_are_judged_as_tlc_judges_them() {
+fn liveness_verdicts_match_tlc() {
     let (systems, pinned) = (systems(), pinned());
     let names: BTreeSet<_> = systems.iter().map(|(name, _)| name.to_string()).collect();
     assert_eq!(names, pinned.keys().cloned().collect(), "the manifest's runs of Litmus (right) are all here");

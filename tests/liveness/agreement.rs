@@ -1,4 +1,4 @@
-//! Where runs come to an end and what has been told stays told, `eventually` and `finally` say the same.
+//! `eventually` and `finally` agree if runs terminate and the predicate is stable.
 
 use synod::check::{Verdict, check};
 use synod::system::{Kind, Predicate, Property, System, history};
@@ -6,10 +6,10 @@ use synod_tests::sample;
 
 type Told = Vec<u8>;
 
-/// What is told in the end is the same whether or not deliveries that change nothing are steps: all systems but one
-/// have budgets for everything, so every fair run comes to rest, and it does so where `finally` looks.
+/// The final history is the same whether or not no-op deliveries are steps. All systems but one have finite budgets, so
+/// every fair run reaches a quiescent state, where `finally` is checked.
 #[test]
-fn what_holds_eventually_holds_finally() {
+fn eventually_agrees_with_finally() {
     let mut verdicts = Vec::new();
     for (name, system) in sample::of_every_kind() {
         for (claim, told) in [("two", vec![1, 2]), ("seven", vec![7]), ("nothing", vec![]), ("nine", vec![9])] {
@@ -18,7 +18,7 @@ fn what_holds_eventually_holds_finally() {
                 history(move |all: &Told| told.iter().all(|one| all.contains(one)))
             };
             let verdict = |kind| {
-                // A claim that holds anyway makes both systems live, so that they have the same states.
+                // A trivial liveness property gives all variants the same state space.
                 let live = |system: System<_, Told>| system.always_possibly("anything").history(|_| true);
                 let system = live(system.clone()).property(Property::new("told", kind, told()));
                 check(&system).run().property("told").verdict
@@ -26,7 +26,7 @@ fn what_holds_eventually_holds_finally() {
             let [eventually, always, finally] = [Kind::Eventually, Kind::EventuallyAlways, Kind::Finally].map(verdict);
             let at_rest = if name == sample::WITH_LIVELOCK { Verdict::Violated } else { eventually };
             assert_eq!((always, finally), (eventually, at_rest), "{name}: {claim}");
-            // Without liveness the states are fewer, and the end is the same.
+            // Without liveness there are fewer states, but the verdict is the same.
             let plain = system.clone().finally("told").that(told());
             assert_eq!(check(&plain).run().property("told").verdict, finally, "{name}: {claim}");
             verdicts.push(finally);
@@ -37,7 +37,7 @@ fn what_holds_eventually_holds_finally() {
     }
 }
 
-/// A run to a lasso is judged by the same steps that stateright sees.
+/// The liveness check uses the same steps that stateright sees.
 #[test]
 fn systems_of_every_kind_have_the_same_states_for_stateright() {
     for (name, system) in sample::of_every_kind() {

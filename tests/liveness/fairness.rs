@@ -1,9 +1,9 @@
-//! What a system says of its fairness.
+//! The fairness assumptions that a system reports.
 
 use synod::system::{Fair, Fairness, Limit, Network, System};
 use synod_tests::{Toy, is_in};
 
-/// What the system says of its fairness in its assumptions.
+/// Returns the fairness line of the system's assumptions.
 fn said(system: System<Toy>) -> String {
     let system = system.eventually("anything").processes(|_| true);
     let line = system.assumptions().into_iter().find_map(|line| line.strip_prefix("fairness: ").map(str::to_string));
@@ -11,7 +11,7 @@ fn said(system: System<Toy>) -> String {
 }
 
 #[test]
-fn it_is_as_finally_counts_on_it_unless_said_otherwise() {
+fn default_fairness_matches_finally_and_can_be_overridden() {
     let system = || System::new([Toy::new()]);
     let others = "timers weak, requests weak, choices weak, recovery none";
     assert_eq!(said(system()), format!("deliveries weak, {others}"));
@@ -30,7 +30,7 @@ fn it_is_as_finally_counts_on_it_unless_said_otherwise() {
 }
 
 #[test]
-fn without_a_liveness_property_it_says_nothing() {
+fn fairness_is_not_reported_without_a_liveness_property() {
     let system = System::new([Toy::new()]).finally("anything").that(is_in(0, []));
     assert!(!system.assumptions().iter().any(|line| line.contains("fairness")));
 }

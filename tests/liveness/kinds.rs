@@ -1,4 +1,4 @@
-//! The kinds of liveness: what each says, and where they differ.
+//! The kinds of liveness property and how they differ.
 
 use crate::{AT_REST, fails, holds, judged, keeps};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -17,7 +17,7 @@ fn flips() -> System<Toy> {
 }
 
 #[test]
-fn what_flips_for_ever_holds_again_and_again_but_not_always() {
+fn a_toggling_predicate_recurs_but_is_not_eventually_always() {
     let report = fails(
         flips().eventually_always("stays").that(is_in(0, [1])),
         "stays",
@@ -37,8 +37,8 @@ fn what_flips_for_ever_holds_again_and_again_but_not_always() {
 }
 
 #[test]
-fn what_flips_may_stop_where_nothing_is_fair() {
-    // It may stay with [], which is not the goal; or it may stay with [1], and then it is.
+fn toggling_may_stop_without_fairness() {
+    // The run may stay in [] or in [1]; each violates one of the properties.
     let unfair = flips().fairness(Fair::Timers, Fairness::None);
     fails(unfair.eventually_always("stays").that(is_in(0, [1])), "stays", &[], AT_REST);
     let unfair = flips().fairness(Fair::Timers, Fairness::None);
@@ -46,8 +46,8 @@ fn what_flips_may_stop_where_nothing_is_fair() {
 }
 
 #[test]
-fn it_stays_what_it_is_in_the_end() {
-    // Counts to three and stops: some day it is 3 and stays so. Before that it was 1, but not for ever.
+fn eventually_always_depends_on_the_final_state() {
+    // Counts to three and stops. The count ends at 3, and is 1 only temporarily.
     let counting = || {
         let process = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| {
             it.state.push(1);
@@ -63,7 +63,7 @@ fn it_stays_what_it_is_in_the_end() {
     holds(counting().eventually("one").that(is_in(0, [1])));
 }
 
-/// To and fro; but when its application asks for 9 it ends there.
+/// Toggles until request 9 stops it.
 fn trap() -> System<Toy> {
     let process = Toy::new()
         .on_start(|it, _| it.arm(1, 1..1))
@@ -79,13 +79,13 @@ fn trap() -> System<Toy> {
 }
 
 #[test]
-fn what_can_always_come_to_pass_needs_no_fairness_and_no_trap() {
+fn always_possibly_needs_no_fairness_but_fails_in_a_trap() {
     let unfair = || flips().fairness(Fair::Timers, Fairness::None);
     holds(unfair().always_possibly("1").that(is_in(0, [1])).always_possibly("nothing").that(is_in(0, [])));
     let report = check(&trap().always_possibly("1").that(is_in(0, [1]))).unique_states(3).violates("1", 1);
     let trace = report.property("1").trace.as_ref().expect("the run into the trap");
     assert_eq!((trace.steps[0].text.as_str(), trace.continuation()), ("p0 is asked to 9", None));
-    // The trap itself can always be reached, and under fairness it is; what is impossible is out of reach at once.
+    // The trap is always reachable, and fairness forces it. An impossible goal fails in the initial state.
     holds(trap().always_possibly("9").that(is_in(0, [9])).eventually_always("9 stays").that(is_in(0, [9])));
     assert_eq!(judged(&trap().always_possibly("7").that(is_in(0, [7]))).property("7").steps, Some(0));
 }
@@ -94,7 +94,7 @@ fn what_can_always_come_to_pass_needs_no_fairness_and_no_trap() {
 fn a_premise_must_hold_somewhere() {
     let report = judged(&flips().leads_to("vacuous", is_in(0, [7]), is_in(0, [8])));
     assert_eq!((report.verdict, report.property("vacuous").vacuity()), (Verdict::Violated, Some(Vacuity::Premise)));
-    // A premise that holds together with its conclusion leads there at once.
+    // `leads_to` is satisfied at once if the premise and the conclusion hold together.
     holds(flips().leads_to("at once", is_in(0, [1]), is_in(0, [1])));
     fails(
         flips().leads_to("nowhere", is_in(0, [1]), is_in(0, [8])),
@@ -105,7 +105,7 @@ fn a_premise_must_hold_somewhere() {
 }
 
 #[test]
-fn what_comes_before_the_premise_does_not_count() {
+fn a_conclusion_before_the_premise_does_not_count() {
     // The conclusion holds at first and never again after the premise.
     let stop = || {
         let process = Toy::new().on_request(|it, request| *it.state = vec![request]);
@@ -116,7 +116,7 @@ fn what_comes_before_the_premise_does_not_count() {
 }
 
 #[test]
-fn who_crashes_recovers_where_that_is_fair() {
+fn a_crashed_process_recovers_under_fair_recovery() {
     let system = || {
         let network = Network::unordered().loss(Limit::Unlimited);
         let down = processes(|p| p.states().count() == 0);
@@ -127,14 +127,14 @@ fn who_crashes_recovers_where_that_is_fair() {
     holds(system().fair_recovery());
     holds(system().fairness(Fair::Recovery, Fairness::Strong));
     fails(system(), "recovers", &["p0 crashes"], AT_REST);
-    // It may crash for ever, or never: no crash has to happen, and none is the last.
+    // Crashes are never required, but they may recur forever.
     let stays_up = |system: System<Toy>| system.eventually_always("up").processes(|p| p.states().count() == 1);
     let crashing = stays_up(system().fair_recovery());
     fails(crashing, "up", &["p0 crashes", "p0 recovers"], "the run repeats forever from step 1");
 }
 
 #[test]
-fn a_system_becomes_synchronous_some_day() {
+fn a_partially_synchronous_system_eventually_stabilizes() {
     let timing = Timing::PartiallySynchronous { unit: Duration::from_secs(1) };
     let system = System::new([Toy::with_timers([(1, 1..1)])]).timing(timing);
     holds(
@@ -147,10 +147,10 @@ fn a_system_becomes_synchronous_some_day() {
 }
 
 #[test]
-fn a_choice_falls_but_on_what_is_not_promised() {
+fn fairness_forces_a_choice_but_not_its_outcome() {
     let choosing = || {
         let start = Toy::new().on_start(|it, _| it.out.choose_random("way", vec![1, 2]));
-        // Whoever chooses 2 chooses again.
+        // Outcome 2 repeats the choice.
         let process = start.on_choice(|it, value| match value {
             1 => it.keep_once(1),
             _ => it.out.choose_random("way", vec![1, 2]),
@@ -166,7 +166,7 @@ fn a_choice_falls_but_on_what_is_not_promised() {
 }
 
 #[test]
-fn only_always_and_what_leads_to_something_have_a_premise() {
+fn only_always_and_leads_to_take_a_premise() {
     let property = |kind, premise| Property { name: "p", kind, predicate: processes(|_| true), premise };
     let refused = [
         property(Kind::Eventually, Some(processes(|_| true))),
@@ -181,7 +181,7 @@ fn only_always_and_what_leads_to_something_have_a_premise() {
 }
 
 #[test]
-fn a_predicate_that_panics_violates_what_every_system_has() {
+fn a_panicking_predicate_violates_no_panic() {
     let picky = |kept: &Vec<u8>| assert!(kept.is_empty(), "a flip");
     let picky = move || processes(move |p| p.states().map(|(_, kept)| picky(kept)).count() == 0);
     let systems = [

@@ -1,10 +1,10 @@
-//! A lasso is printed and drawn as such.
+//! How lassos are printed and drawn.
 
 use synod::check::check;
 use synod::system::{System, svg};
 use synod_tests::{Toy, is_in};
 
-/// The timer counts to three and then goes to and fro between two and three.
+/// The timer counts to three and then alternates between two and three.
 fn system() -> System<Toy> {
     let process = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| {
         match it.state.len() {
@@ -17,8 +17,8 @@ fn system() -> System<Toy> {
 }
 
 #[test]
-fn it_says_where_it_goes_back_to() {
-    // Two steps lead to the circle; the third and the fourth are taken for ever.
+fn a_lasso_shows_where_its_cycle_starts() {
+    // Two steps lead to the cycle; the third and fourth repeat forever.
     let report = check(&system().eventually("four").that(is_in(0, [1; 4]))).violates("four", 4);
     let text = report.to_string();
     for line in [
@@ -36,7 +36,7 @@ fn it_says_where_it_goes_back_to() {
 }
 
 #[test]
-fn it_says_that_nothing_has_to_happen() {
+fn a_stuttering_run_is_shown_as_staying_forever() {
     let idle = System::new([Toy::with_timers([(1, 1..1)])]).eventually("two").that(is_in(0, [2]));
     let report = check(&idle).violates("two", 1);
     let text = report.to_string();
@@ -45,14 +45,14 @@ fn it_says_that_nothing_has_to_happen() {
     let trace = report.property("two").trace.as_ref().expect("the run");
     assert_eq!(trace.loop_start, Some(2));
     assert!(svg(trace).contains("the run can stay in this state forever"));
-    // Also where nothing happens from the start.
+    // The same holds if the initial state has no steps.
     let report = check(&System::new([Toy::new()]).eventually("two").that(is_in(0, [2]))).violates("two", 0);
     let trace = report.property("two").trace.as_ref().expect("the run");
     assert!(trace.steps.is_empty() && trace.continuation().is_some() && svg(trace).contains("stay in this state"));
 }
 
 #[test]
-fn of_several_properties_the_shortest_run_is_shown() {
+fn the_shortest_violation_of_several_properties_is_shown() {
     let system = system()
         .eventually("four")
         .that(is_in(0, [1; 4]))

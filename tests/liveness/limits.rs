@@ -1,4 +1,4 @@
-//! Where not all runs are known, liveness is not judged, or only what was found counts.
+//! In an incomplete state space, liveness is undecided unless a counterexample is found.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -16,7 +16,7 @@ fn counting() -> System<Toy> {
 }
 
 #[test]
-fn a_question_that_depends_on_what_is_cut_off_is_open() {
+fn a_state_constraint_leaves_liveness_undecided() {
     let cut = || counting().explore_while("at most five").processes(|p| p.states().all(|(_, it)| it.len() <= 5));
     let system = cut()
         .eventually("six")
@@ -37,17 +37,16 @@ fn a_question_that_depends_on_what_is_cut_off_is_open() {
     assert!(text.contains("this proves nothing: the search finished, but a liveness property is undecided"), "{text}");
     assert!(text.contains("six: incomplete, because a state constraint truncates runs"), "{text}");
     assert_eq!(verdict("at most six"), Verdict::Verified);
-    // That it comes to three is known; but not to whoever asks no further than whether something was left out.
+    // Every run reaches three, but the checker considers only whether any state was excluded.
     assert_eq!(verdict("three"), Verdict::Incomplete);
-    // A cut that leaves nothing out leaves no question open.
+    // A constraint that excludes nothing leaves nothing undecided.
     let wide = counting().firings(2).explore_while("at most five").processes(|_| true);
     check(&wide.eventually("two").that(is_in(0, [1; 2]))).verified();
 }
 
 #[test]
-fn a_lasso_beside_what_is_cut_off_is_a_run() {
-    // Whatever the timer counts, process 1 never has anything to do: but the timer leads out of what is explored, and
-    // no circle is left. When the timer may rest, there is one.
+fn a_lasso_within_a_state_constraint_is_a_violation() {
+    // A fair timer leads out of the explored states, so no cycle remains. Without fairness, the run can stutter.
     use synod::system::{Fair, Fairness};
     let two = || {
         let cut = counting().explore_while("at most five");
@@ -58,20 +57,20 @@ fn a_lasso_beside_what_is_cut_off_is_a_run() {
 }
 
 #[test]
-fn a_search_that_is_cut_short_judges_no_liveness() {
+fn an_incomplete_search_leaves_liveness_undecided() {
     let system = counting().eventually("three").that(is_in(0, [1; 3])).eventually("never").processes(|_| false);
     let report = check(&system).max_depth(10).run();
     assert_eq!((report.verdict, report.limit), (Verdict::Incomplete, Some(Limit::Depth)));
     assert!(report.properties.iter().all(|property| property.verdict == Verdict::Incomplete));
     assert!(report.properties.iter().all(|property| property.undecided.is_none()), "the limit is the reason");
-    // So does a violation that ends it.
+    // So does a safety violation that ends the search.
     let violated = system.always("fewer").processes(|p| p.states().all(|(_, it)| it.len() < 5));
     let report = check(&violated).violates("fewer", 5);
     assert_eq!(report.property("three").verdict, Verdict::Incomplete);
 }
 
 #[test]
-fn an_interrupt_while_liveness_is_judged() {
+fn an_interrupt_stops_the_liveness_check() {
     // The search evaluates the property once in each of its 1000 states; the second time is when the graph is built.
     let process = || {
         let start = Toy::new().on_start(|it, _| it.arm(1, 1..1));
@@ -99,6 +98,6 @@ fn an_interrupt_while_liveness_is_judged() {
     let report = check(&interrupted_by(interrupt)).options(options).run();
     assert_eq!((report.verdict, report.limit, report.unique), (Verdict::Incomplete, Some(Limit::Interrupt), 1000));
     assert_eq!(report.property("all nine").verdict, Verdict::Incomplete);
-    // What the search has found stands.
+    // The verdicts of the search itself are kept.
     assert_eq!(report.property("one").verdict, Verdict::Verified);
 }

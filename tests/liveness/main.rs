@@ -1,4 +1,4 @@
-//! Liveness under fairness: the classic traps as tiny systems, each with the reason for its verdict.
+//! Liveness under fairness: the classic pitfalls as tiny systems, each with the reason for its verdict.
 
 mod agreement;
 mod fairness;
@@ -16,8 +16,8 @@ use synod::event::Data;
 use synod::system::{Predicate, System};
 use synod_tests::{Toy, processes, with_stateright};
 
-/// Judges a system with one, two and four threads, which have to find the same, down to the steps of every lasso; and
-/// as many states and steps as stateright's breadth-first checker.
+/// Checks a system with one, two and four threads. The results must be equal, including every lasso, and the counts
+/// must match stateright's breadth-first checker.
 #[track_caller]
 fn judged<H: Data>(system: &System<Toy, H>) -> Report {
     let alone = check(system).threads(1).run();
@@ -37,7 +37,7 @@ fn judged<H: Data>(system: &System<Toy, H>) -> Report {
     alone
 }
 
-/// The system satisfies all that is claimed of it.
+/// Asserts that every property holds.
 #[track_caller]
 fn holds<H: Data>(system: System<Toy, H>) -> Report {
     let report = judged(&system);
@@ -45,7 +45,7 @@ fn holds<H: Data>(system: System<Toy, H>) -> Report {
     report
 }
 
-/// The system violates the property, by this run: the sentences of its steps, and how it goes on for ever.
+/// Asserts that `property` is violated by a run with these step descriptions and this continuation.
 #[track_caller]
 fn fails<H: Data>(system: System<Toy, H>, property: &str, steps: &[&str], continuation: &str) -> Report {
     judged(&system);
@@ -58,7 +58,7 @@ fn fails<H: Data>(system: System<Toy, H>, property: &str, steps: &[&str], contin
 
 const AT_REST: &str = "the run can stay in this state forever";
 
-/// Process `id` is up and has this among what it keeps.
+/// Process `id` is up and has recorded `number`.
 fn keeps<H>(id: usize, number: u8) -> Predicate<Toy, H> {
     processes(move |p| p.get(Id::from(id)).state().is_some_and(|kept| kept.contains(&number)))
 }

@@ -1,16 +1,16 @@
-//! What fairness makes of messages: lost, sent again, ignored too early, owed by nobody, behind a head.
+//! Fairness of deliveries: loss, retransmission, early messages, faulty senders and head-of-line blocking.
 
 use crate::{AT_REST, fails, holds, judged, keeps};
 use synod::check::check;
 use synod::system::{Fair, Fairness, Faults, Limit, Network, Script, System};
 use synod_tests::{Toy, Turn, everything, is_in};
 
-/// Process 0 sends 7 once, when it starts; process 1 keeps what it receives.
+/// Process 0 sends 7 once, on start. Process 1 records what it receives.
 fn once(network: Network) -> System<Toy> {
     System::new([Toy::sending([(1, 7)]), Toy::keeping_each_once()]).network(network)
 }
 
-/// Process 0 sends 7 whenever its timer fires; process 1 keeps what it receives.
+/// Process 0 sends 7 whenever its timer fires. Process 1 records what it receives.
 fn again_and_again(network: Network) -> System<Toy> {
     let sender = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| {
         it.send(1, 7);
@@ -27,34 +27,33 @@ const LOST: &str = "p0 → p1  7  is lost";
 const SENT: &str = "p0 times out: 1";
 
 #[test]
-fn what_is_sent_once_over_fair_loss_may_be_lost() {
-    // never_repeats: {7}; received; lost. That a message which stays is not lost would be no excuse: it is not strong
-    // fairness of the delivery that makes up for a sender that gives up.
+fn a_message_sent_once_over_fair_loss_may_be_lost() {
+    // never_repeats: {7}; received; lost. Loss must be a step, because strong fairness of deliveries does not
+    // compensate for a sender that does not retransmit.
     let report = fails(received(once(Network::unordered().fair_loss())), "received", &[LOST], AT_REST);
     assert_eq!((report.unique, report.generated), (3, 3));
     holds(received(once(Network::unordered())));
 }
 
 #[test]
-fn what_is_sent_again_and_again_over_fair_loss_arrives() {
+fn a_retransmitted_message_arrives_over_fair_loss() {
     // repeats: {} and {7}, before and after it was received. Steps: the timer fires in each, the 7 arrives or is lost.
     let fair = || received(again_and_again(Network::unordered().fair_loss().copies(1)));
     let report = holds(fair());
     assert_eq!((report.unique, report.generated), (4, 9));
-    // So says `finally`, though there is no state in which nothing changes any more: what arrives is ignored in the
-    // end.
+    // `finally` agrees although steps never stop, because later deliveries are ignored.
     holds(fair().finally("received in the end").that(is_in(1, [7])));
-    // Each time it is lost it was not possible for ever that it arrived: weak fairness is not enough.
+    // Each loss disables the delivery, so weak fairness is not enough.
     let weak = fair().fairness(Fair::Deliveries, Fairness::Weak);
     fails(weak, "received", &[SENT, LOST], "the run repeats forever from step 1");
-    // Nor is loss that is not fair; and a timer that is not fair need not fire at all.
+    // Neither is unfair loss. A timer without fairness need not fire at all.
     let unfair = received(again_and_again(Network::unordered().loss(Limit::Unlimited).copies(1)));
     fails(unfair, "received", &[SENT, LOST], "the run repeats forever from step 1");
     fails(fair().fairness(Fair::Timers, Fairness::None), "received", &[], AT_REST);
 }
 
 #[test]
-fn a_budget_of_losses_is_used_up_some_day() {
+fn retransmission_outlasts_a_loss_budget() {
     let network = || Network::unordered().loss(1);
     fails(received(once(network())), "received", &[LOST], AT_REST);
     holds(received(again_and_again(network().copies(1))));
@@ -75,21 +74,21 @@ fn too_early(network: Network) -> System<Toy> {
 
 #[test]
 fn a_message_that_is_ignored_too_early_is_gone() {
-    // [] {7, 8}; [] {8}; [8] {7}; [8] {}; [7, 8] {}. If the 7 stayed in flight it would be delivered again some day.
+    // [] {7, 8}; [] {8}; [8] {7}; [8] {}; [7, 8] {}. If the 7 stayed in flight, it would eventually be redelivered.
     let report = fails(too_early(Network::unordered()), "both", &["p0 → p1  7", "p0 → p1  8"], AT_REST);
     assert_eq!((report.unique, report.generated), (5, 5));
-    // `finally` is judged of the same states.
+    // `finally` is checked on the same states.
     let finally = too_early(Network::unordered()).finally("both in the end").that(is_in(1, [7, 8]));
     assert_eq!(judged(&finally).property("both in the end").steps, Some(2));
-    // On a set network it stays: it may arrive any number of times, so it is not gone, and it is delivered some day.
+    // With unlimited duplication the 7 stays in flight, so it is eventually redelivered.
     let report = holds(too_early(Network::unordered().duplication(Limit::Unlimited)));
     assert_eq!(report.unique, 3);
-    // A channel delivers the 7 first, always.
+    // A FIFO channel always delivers the 7 first.
     fails(too_early(Network::fifo()), "both", &["p0 → p1  7", "p0 → p1  8"], AT_REST);
 }
 
 #[test]
-fn without_a_liveness_property_nothing_changes() {
+fn ignored_and_lost_messages_are_steps_only_with_a_liveness_property() {
     // An ignored message stays, and unlimited loss takes no steps: [] {7, 8}; [8] {7}; [7, 8].
     let receiver = || {
         Toy::new().on_message(|it: &mut Turn<'_>, _, message| {
@@ -103,14 +102,14 @@ fn without_a_liveness_property_nothing_changes() {
         System::new([Toy::sending([(1, 7), (1, 8)]), receiver()]).network(network)
     };
     check(&system().sometimes("both").that(is_in(1, [7, 8]))).unique_states(3).generated_states(3).verified();
-    // With one, every message may arrive, be ignored, or be lost: the 7 and the 8 in flight or not, and what was kept.
-    // [] with any of them in flight: 4; [8] with the 7 in flight or not: 2; [7, 8]: 1.
+    // With a liveness property, each message may be delivered, ignored or lost. [] with any subset in flight: 4; [8]
+    // with the 7 in flight or not: 2; [7, 8]: 1.
     let live = system().always_possibly("anything").processes(|_| true);
     assert_eq!(judged(&live).unique, 7);
 }
 
 #[test]
-fn a_set_network_loses_as_a_step() {
+fn loss_is_a_step_with_unlimited_duplication() {
     // What was sent once stays, unless it is lost: {7}, {}, and the same after it was received.
     let network = || Network::unordered().duplication(Limit::Unlimited);
     let report = fails(received(once(network().fair_loss())), "received", &[LOST], AT_REST);
@@ -123,7 +122,7 @@ fn a_set_network_loses_as_a_step() {
 }
 
 #[test]
-fn nobody_owes_what_a_crashed_process_had_sent() {
+fn messages_from_or_to_a_crashed_process_need_not_arrive() {
     // crashed_sender: the message may arrive or not when its sender has stopped.
     let system = || once(Network::unordered()).crash_stop(Faults::at_most(1).among([0]));
     let report = fails(received(system()), "received", &["p0 crashes permanently"], AT_REST);
@@ -133,25 +132,25 @@ fn nobody_owes_what_a_crashed_process_had_sent() {
         !up(view.processes) || view.processes.get(1.into()).state().is_some_and(|kept| kept.contains(&7))
     };
     holds(system().eventually("received, if it stays up").that(everything(received_or_stopped)));
-    // To a process that has stopped nothing is owed either.
+    // A message to a stopped process need not arrive either.
     let receiver = once(Network::unordered()).crash_stop(Faults::at_most(1).among([1]));
     fails(received(receiver), "received", &["p1 crashes permanently"], AT_REST);
 }
 
 #[test]
-fn nobody_owes_what_a_faulty_process_may_omit() {
+fn a_message_that_can_be_omitted_need_not_arrive() {
     let omitting = received(once(Network::unordered())).omission(Faults::unlimited().among([1]));
     fails(omitting, "received", &[], AT_REST);
     let once_only = received(again_and_again(Network::unordered().copies(1))).omission(Faults::at_most(1).among([1]));
     holds(once_only);
-    // What may be omitted may be gone.
+    // An omission can make the delivery impossible.
     let gone = once(Network::unordered()).omission(Faults::unlimited().among([1]));
     let report = judged(&gone.always_possibly("received").that(is_in(1, [7])));
     assert_eq!((report.unique, report.property("received").steps), (3, Some(1)));
 }
 
 #[test]
-fn a_head_makes_way_for_what_is_behind_it() {
+fn a_fair_fifo_channel_delivers_messages_behind_its_head() {
     // fifo_head: the 1 is sent whenever the timer fires, the 2 once, behind a 1.
     let system = |network: Network| {
         let sender = Toy::new()
@@ -168,21 +167,21 @@ fn a_head_makes_way_for_what_is_behind_it() {
         system.eventually("2 is received").that(keeps(1, 2))
     };
     let report = holds(system(Network::fifo().copies(1)));
-    // What was kept: [] with 1 2 in flight; [1] with 2 or 2 1; [1, 2] with nothing or 1.
+    // Recorded: [] with 1 2 in flight; [1] with 2 or 2 1; [1, 2] with nothing or 1.
     assert_eq!(report.unique, 5);
     holds(system(Network::unordered().copies(1)));
-    // A lossy channel may lose its head, also the one that matters.
+    // A lossy channel may lose any head, including the 2.
     let lossy = system(Network::fifo().fair_loss().copies(1));
     assert_eq!(judged(&lossy).property("2 is received").verdict.name(), "violated");
-    // If messages need not arrive, the head may stay there for ever.
+    // Without fair deliveries, the head may block the channel forever.
     let stuck = system(Network::fifo().copies(1)).fairness(Fair::Deliveries, Fairness::None);
     fails(stuck, "2 is received", &[SENT], "the run repeats forever from step 1");
 }
 
 #[test]
 fn one_message_does_not_starve_behind_another() {
-    // Two messages between the same processes, each answered by the other one: what is delivered is sent again, so both
-    // are in flight all the time. Each has to arrive some day, though the other arrives for ever.
+    // Two processes echo two messages, so both are always in flight. Each must eventually arrive, even though the other
+    // could arrive forever.
     let system = || {
         let echo = Toy::new().on_message(|it, from, message| it.send(from, message));
         let sender = Toy::sending([(1, 1), (1, 2)]).on_message(|it, from, message| {

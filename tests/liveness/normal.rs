@@ -1,12 +1,10 @@
-//! Liveness where states are compared in a normal form: what goes on for ever comes back, and fairness is that of
-//! states as they are.
+//! Liveness with a normal form: infinite runs become cycles, and fairness refers to the concrete states.
 
 use crate::keeps;
 use synod::check::{Report, Undecided, Verdict, check};
 use synod::system::{Fair, Fairness, Life, Parts, Process, Script, System};
 use synod_tests::{Toy, is_in};
 
-/// The state of a toy.
 fn state(process: &mut Process<Toy>) -> &mut Vec<u8> {
     match &mut process.life {
         Life::Up(state) => state,
@@ -14,7 +12,7 @@ fn state(process: &mut Process<Toy>) -> &mut Vec<u8> {
     }
 }
 
-/// Checks with one and three threads, which have to find the same.
+/// Checks with one and three threads, and asserts equal results.
 fn judged(system: &System<Toy>) -> Report {
     let [alone, report] = [1, 3].map(|threads| check(system).threads(threads).run());
     for (one, other) in alone.properties.iter().zip(&report.properties) {
@@ -23,8 +21,7 @@ fn judged(system: &System<Toy>) -> Report {
     alone
 }
 
-/// A process counts for ever (in eight bits, so that the states as they are can be counted too); another may be asked
-/// for 5.
+/// One process counts forever, in eight bits so that the unreduced system is finite. Another may get request 5.
 fn counting() -> System<Toy> {
     let counter = Toy::new()
         .on_start(|it, _| {
@@ -45,23 +42,23 @@ fn parity(parts: &mut Parts<Toy, ()>) {
 }
 
 #[test]
-fn a_run_that_counts_for_ever_is_a_short_circle() {
+fn a_normal_form_turns_an_endless_count_into_a_short_cycle() {
     let even = |system: System<Toy>| {
         system.eventually_always("even").processes(|p| p.get(0.into()).state().is_some_and(|count| count[0] % 2 == 0))
     };
-    // Asked or not, and 256 counts or two. The request has to be made before the circle.
+    // Requested or not, times 256 counts or two. Fairness forces the request before the cycle.
     let plain = judged(&even(counting()));
     assert_eq!((plain.unique, plain.property("even").steps), (512, Some(257)));
     let report = judged(&even(counting()).normalize("parity", parity));
     assert_eq!((report.unique, report.property("even").steps), (4, Some(3)), "{report}");
-    // The run is one of states as they are: the count does not go back.
+    // The trace has concrete states: the count does not go back.
     let trace = report.property("even").trace.as_ref().expect("the run");
     assert_eq!(trace.loop_start, Some(2));
     assert!(trace.state.starts_with("p0 up      [2]"), "{}", trace.state);
 }
 
 #[test]
-fn what_is_promised_of_a_process_is_promised_in_its_normal_form() {
+fn fairness_still_applies_under_a_normal_form() {
     let asked = || counting().eventually("asked").that(is_in(1, [5])).normalize("parity", parity);
     assert_eq!(judged(&asked()).verdict, Verdict::Verified);
     let unfair = judged(&asked().fairness(Fair::Requests, Fairness::None));
@@ -72,8 +69,7 @@ fn what_is_promised_of_a_process_is_promised_in_its_normal_form() {
     assert_eq!(judged(&possibly).verdict, Verdict::Verified);
 }
 
-/// A timer counts to eight and begins anew. At each count, others are armed or cancelled as the test says; whichever of
-/// them fires, the goal is reached.
+/// A timer counts modulo eight. At each count, `others` arms or cancels other timers, any of which reaches the goal.
 fn rounds(others: impl Fn(&mut synod_tests::Turn<'_>, u8) + Send + Sync + 'static) -> System<Toy> {
     let process = Toy::new()
         .on_start(|it, _| {
@@ -96,7 +92,7 @@ fn rounds(others: impl Fn(&mut synod_tests::Turn<'_>, u8) + Send + Sync + 'stati
     System::new([process]).eventually("the goal").that(keeps(0, 9))
 }
 
-/// Counts from the present count on: it is zero, and the timers are named by their distance from it.
+/// Makes the current count zero, and renames the timers by their distance from it.
 fn from_here(parts: &mut Parts<Toy, ()>) {
     let process = &mut parts.processes[0];
     let count = state(process)[0];
@@ -108,9 +104,9 @@ fn from_here(parts: &mut Parts<Toy, ()>) {
 }
 
 #[test]
-fn one_timer_that_seems_to_be_many_is_not_starved() {
-    // The timer 5 is armed all the time, so it fires some day. In its normal forms it has another name at each count,
-    // and seems to be possible now and then only; a lasso of these would be none.
+fn a_timer_renamed_by_a_normal_form_gives_no_false_lasso() {
+    // Timer 5 is always armed, so it eventually fires. The normal form renames it at each count, so it seems only
+    // intermittently enabled, which would give a spurious lasso.
     let system = || rounds(|_, _| {});
     assert_eq!(judged(&system()).verdict, Verdict::Verified);
     let report = judged(&system().normalize("from here", from_here));
@@ -119,10 +115,9 @@ fn one_timer_that_seems_to_be_many_is_not_starved() {
 }
 
 #[test]
-fn many_timers_that_seem_to_be_one_are_not_owed() {
-    // At each count another timer is armed, and the one before is cancelled: none of them stays possible, and none
-    // needs to fire. In the normal form it is the same all the time, and seems to be owed; that there is no lasso would
-    // be wrong.
+fn timers_merged_by_a_normal_form_give_no_false_proof() {
+    // Each count arms another timer and cancels the previous one, so none stays enabled or must fire. The normal form
+    // shows one timer that is always enabled, which would hide the lasso.
     let system = || {
         rounds(|it, count| {
             it.out.cancel_timer((count + 4) % 8);

@@ -1,4 +1,4 @@
-//! Claims with a probability that get no answer, and why. (What the others get: `litmus`, its `odds`.)
+//! Probabilistic properties that stay undecided, and why. `litmus/odds.rs` has the decided ones.
 
 use crate::judged;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -6,8 +6,7 @@ use synod::check::{Limit, Undecided, Verdict, Walks, check};
 use synod::system::{Probability, System};
 use synod_tests::{Toy, is_in, processes};
 
-/// Processes that toss a coin, and again after each tail, so often at most. They keep how often it fell, and 0 for
-/// heads.
+/// Processes that toss a coin until heads, at most `most` times. The state is the number of tails, or 0 after heads.
 fn tossing(processes: usize, most: u8) -> System<Toy> {
     let coin = || {
         let toss = |it: &mut synod_tests::Turn<'_>| it.out.choose_random("coin", vec![0, 1]);
@@ -23,7 +22,7 @@ fn tossing(processes: usize, most: u8) -> System<Toy> {
 }
 
 #[test]
-fn a_probability_is_exact_or_none() {
+fn a_probability_is_exact_or_undecided() {
     let report = judged(&tossing(1, 63).with_probability("only tails", (1, 1 << 63)).that(is_in(0, [63])));
     assert_eq!(report.property("only tails").probability, Some((1, 1 << 63).into()));
     let report = judged(&tossing(1, 70).with_probability("only tails", (1, 1 << 63)).that(is_in(0, [70])));
@@ -34,7 +33,7 @@ fn a_probability_is_exact_or_none() {
 }
 
 #[test]
-fn where_states_are_taken_for_one_another_nothing_is_said() {
+fn probabilistic_properties_refuse_state_reduction() {
     let claimed = || tossing(2, 1).with_probability("heads", (3, 4)).processes(|p| p.states().any(|(_, s)| *s == [0]));
     let normal = claimed().normalize("as it is", |_| {});
     for system in [claimed().interchangeable(0..2), normal] {
@@ -48,7 +47,7 @@ fn where_states_are_taken_for_one_another_nothing_is_said() {
 }
 
 #[test]
-fn a_search_that_does_not_see_everything_finds_none() {
+fn an_incomplete_search_gives_no_probability() {
     let system = tossing(1, 3).with_probability("heads", (7, 8)).that(is_in(0, [0]));
     let shallow = check(&system).max_steps(2).run();
     let walked = check(&system).walk(Walks { seed: 1, count: 100, steps: 10 });
@@ -61,7 +60,7 @@ fn a_search_that_does_not_see_everything_finds_none() {
 }
 
 #[test]
-fn a_probability_of_nothing_is_no_claim() {
+fn a_probability_of_zero_is_refused() {
     let claim = || tossing(1, 1).with_probability("heads", Probability::ZERO).that(processes(|_| true));
     assert!(catch_unwind(AssertUnwindSafe(claim)).is_err());
 }

@@ -1,10 +1,10 @@
-//! Traps for whoever judges liveness on a graph: joins, cycles, self-loops, rest, and the two strengths of fairness.
+//! Pitfalls of liveness checking: joins, cycles, self-loops, stuttering, and weak versus strong fairness.
 
 use crate::{AT_REST, fails, holds, keeps};
 use synod::system::{Fair, Fairness, Script, System};
 use synod_tests::{Toy, is_in, processes};
 
-/// A process whose timer fires for ever, and makes its state what this says.
+/// A process whose periodic timer applies `next` to its state.
 fn clock(next: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) -> Toy {
     Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(move |it, timer| {
         *it.state = next(it.state);
@@ -12,7 +12,7 @@ fn clock(next: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) -> Toy {
     })
 }
 
-/// The way to 9 leads through 7 or through 8; from there the clock goes to and fro between 9 and 10.
+/// A run reaches 9 through 7 or through 8, and then alternates between 9 and 10.
 fn join() -> System<Toy> {
     let process = clock(|state| match state {
         [7] | [8] | [10] => vec![9],
@@ -27,9 +27,9 @@ fn join() -> System<Toy> {
 }
 
 #[test]
-fn a_run_around_the_goal_joins_one_through_it() {
-    // [], [7], [8], [9], [10]. Whoever remembers of 9 only that a run through 7 came there misses the other, which goes
-    // in circles through the join and never sees a 7.
+fn a_run_that_misses_the_goal_is_found_although_it_joins_another() {
+    // [], [7], [8], [9], [10]. A checker that remembers only that 9 was reached through 7 misses the other run, which
+    // cycles without ever seeing 7.
     let report = fails(
         join().eventually("through 7").that(is_in(0, [7])),
         "through 7",
@@ -37,7 +37,7 @@ fn a_run_around_the_goal_joins_one_through_it() {
         "the run repeats forever from step 3",
     );
     assert_eq!((report.unique, report.generated), (5, 7));
-    // Both ways lead through the join, and from there on 10 comes again and again; but it does not stay.
+    // Both paths reach the join. From there 10 recurs, but does not persist.
     let circles = join().leads_to("9 leads to 10", is_in(0, [9]), is_in(0, [10]));
     holds(circles.eventually("the join").that(is_in(0, [9])));
     fails(
@@ -48,7 +48,7 @@ fn a_run_around_the_goal_joins_one_through_it() {
     );
 }
 
-/// Process 0 goes to and fro for ever; the application above process 1 might ask it for 5.
+/// Process 0 toggles forever. Process 1 may get request 5.
 fn starved() -> System<Toy> {
     let restless = clock(|state| if state.is_empty() { vec![1] } else { vec![] });
     let asked = Toy::new().on_request(|it, request| it.state.push(request));
@@ -56,8 +56,8 @@ fn starved() -> System<Toy> {
 }
 
 #[test]
-fn a_step_that_is_possible_for_ever_is_starved_unless_it_is_fair() {
-    // To and fro, asked or not. The request is possible all the time, so weak fairness is enough.
+fn a_continuously_enabled_step_starves_without_fairness() {
+    // Two toggle states, before or after the request. It is always enabled, so weak fairness is enough.
     let report = holds(starved());
     assert_eq!((report.unique, report.generated), (4, 7));
     fails(
@@ -69,12 +69,12 @@ fn a_step_that_is_possible_for_ever_is_starved_unless_it_is_fair() {
 }
 
 #[test]
-fn a_run_may_do_nothing_where_nothing_is_fair() {
+fn a_run_may_stutter_without_fairness() {
     let idle = starved().fairness(Fair::Requests, Fairness::None).fairness(Fair::Timers, Fairness::None);
     fails(idle, "asked", &[], AT_REST);
 }
 
-/// The first timer goes to and fro, the second is armed on one side only; when it fires, all is done.
+/// The first timer toggles the state. The second is armed in only one of the two states, and ends the run.
 fn strong_only() -> System<Toy> {
     let process = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| match (timer, &it.state[..]) {
         (1, []) => {
@@ -96,8 +96,8 @@ fn strong_only() -> System<Toy> {
 }
 
 #[test]
-fn what_is_possible_again_and_again_takes_strong_fairness() {
-    // [], [1], [1, 2]. On the way to and fro the second timer is never possible all the time, but again and again.
+fn an_intermittently_enabled_step_needs_strong_fairness() {
+    // [], [1], [1, 2]. In the cycle, the second timer is enabled infinitely often but never continuously.
     let report =
         fails(strong_only(), "done", &["p0 times out: 1", "p0 times out: 1"], "the run repeats forever from step 1");
     assert_eq!((report.unique, report.generated), (3, 4));
@@ -105,9 +105,9 @@ fn what_is_possible_again_and_again_takes_strong_fairness() {
 }
 
 #[test]
-fn a_step_that_changes_nothing_is_taken_too() {
-    // self_loop: the timer fires for ever and changes nothing. If that were no step, the timer would seem starved, no
-    // run would be fair, and anything would hold.
+fn a_self_loop_counts_as_a_step() {
+    // self_loop: the timer fires forever and changes nothing. If that were not a step, the timer would seem starved, no
+    // run would be fair, and every property would hold.
     let self_loop = || System::new([clock(<[u8]>::to_vec)]);
     let report = fails(
         self_loop().eventually("a change").that(keeps(0, 1)),
@@ -116,15 +116,15 @@ fn a_step_that_changes_nothing_is_taken_too() {
         "the run repeats forever from step 1",
     );
     assert_eq!((report.unique, report.generated), (1, 2));
-    // It does not keep others from being done either.
+    // A self-loop does not starve other steps either.
     let asked = Toy::new().on_request(|it, request| it.state.push(request));
     let beside = System::new([clock(<[u8]>::to_vec), asked]).script(1, Script::at_any_time([5]));
     holds(beside.eventually("asked").that(is_in(1, [5])));
 }
 
 #[test]
-fn a_run_that_ends_has_to_have_reached_its_goal() {
-    // stutter: one request, and then nothing is possible.
+fn a_terminating_run_must_reach_its_goal() {
+    // stutter: one request, and then no step is enabled.
     let stutter = || {
         let process = Toy::new().on_request(|it, request| it.state.push(request));
         System::new([process]).script(0, Script::at_any_time([5]))
@@ -134,20 +134,20 @@ fn a_run_that_ends_has_to_have_reached_its_goal() {
     fails(stutter().eventually("more").that(keeps(0, 6)), "more", &["p0 is asked to 5"], AT_REST);
     fails(stutter().leads_to("back", keeps(0, 5), is_in(0, [])), "back", &["p0 is asked to 5"], AT_REST);
     fails(stutter().eventually_always("silent").that(is_in(0, [])), "silent", &["p0 is asked to 5"], AT_REST);
-    // It does not stay with what holds at first.
+    // `eventually` is satisfied by the initial state, even if the predicate does not persist.
     holds(stutter().eventually("silent").that(is_in(0, [])));
 }
 
 #[test]
 fn faults_do_not_have_to_happen() {
-    // The process might stop, and then be dead; but a run may go on without that.
+    // The process may stop, but a run need not include that.
     let system = System::new([Toy::new()]).crash_stop(1);
     fails(system.eventually("dead").processes(|p| p.states().count() == 0), "dead", &[], AT_REST);
 }
 
 #[test]
-fn a_budget_that_is_used_up_leaves_a_run_like_any_other() {
-    // The timer fires at most twice, so three firings never come to pass, and two do.
+fn liveness_is_checked_on_runs_that_exhaust_a_budget() {
+    // The timer fires exactly twice.
     let counting = || {
         let process = clock(|state| [state, &[1]].concat());
         System::new([process]).firings(2)

@@ -1,4 +1,4 @@
-//! Two-phase commit as Gray and Lamport specify it, with managers that differ by their names alone.
+//! Gray and Lamport's two-phase commit, with symmetric resource managers.
 
 #[path = "../../benches/stateright/two_phase_commit.rs"]
 mod two_phase_commit;
@@ -14,14 +14,14 @@ fn commit(managers: usize) -> System<Party, Decided> {
 }
 
 #[test]
-fn two_phase_commit_with_few_managers() {
+fn two_phase_commit_with_few_managers_matches_brute_force() {
     for managers in 2..=4 {
         agrees(&commit(managers), &[&Vec::from_iter(0..managers)], &|system| system.interchangeable(0..managers));
     }
 }
 
 #[test]
-fn two_phase_commit_with_more() {
+fn two_phase_commit_with_more_managers_matches_other_checkers() {
     // The states are those of stateright's examples/2pc.rs; the classes those that TLC and rumur count for the
     // specification.
     for (managers, classes, states) in [(5, 314, 8_832), (7, 920, 296_448), (9, 2_232, 10_340_352)] {

@@ -1,19 +1,19 @@
-//! Counterexamples are runs of the system as it is, whatever names its processes had in the states by which the search
-//! came to them: the same runs as without symmetry.
+//! Counterexamples under symmetry reduction are the same concrete runs as without it, however the search renamed
+//! processes.
 
 use crate::gossip::{self, Rule};
 use stateright::actor::Id;
 use synod::check::check;
 use synod::system::{Network, Processes, System};
 
-/// Whoever goes first tells all; whoever hears points at the sender.
+/// On its timeout a process broadcasts. A receiver points at the sender.
 fn followers() -> System<gossip::Gossip> {
     let rules = [Rule::Nothing, Rule::Nothing, Rule::PointAtSender, Rule::Nothing, Rule::TellAll];
     gossip::of(&rules, 4).network(Network::unordered().loss(1))
 }
 
 #[test]
-fn they_are_those_without_symmetry() {
+fn counterexamples_equal_those_without_symmetry() {
     let points_at = |p: Processes<'_, gossip::Gossip>, id: Id| p.get(id).state()?.points_at;
     let claims = [
         (
@@ -51,7 +51,7 @@ fn they_are_those_without_symmetry() {
 }
 
 #[test]
-fn what_is_reached_is_shown_as_it_is_too() {
+fn the_trace_of_a_sometimes_equals_that_without_symmetry() {
     let system = followers()
         .sometimes("all follow the last")
         .processes(|p| p.states().filter(|(_, state)| state.points_at == Some(Id::from(3))).count() == 3);
@@ -61,12 +61,12 @@ fn what_is_reached_is_shown_as_it_is_too() {
     let report = check(&system.interchangeable(0..3)).trace(name).run();
     assert_eq!(report.property(name).trace, plain.property(name).trace);
     assert_eq!(report.orbits, Some(plain.unique.into()));
-    // Process 3 tells all, and the three hear it.
+    // Process 3 broadcasts, and the other three receive it.
     assert_eq!(report.property(name).steps, Some(4));
 }
 
 #[test]
-fn what_is_out_of_reach_is_out_of_reach_under_any_name() {
+fn always_possibly_has_the_same_verdict_with_symmetry() {
     let name = "nobody points again";
     let nobody = |p: Processes<'_, gossip::Gossip>| p.states().all(|(_, state)| state.points_at.is_none());
     let system = followers().always_possibly(name).processes(nobody);
@@ -82,8 +82,8 @@ fn what_is_out_of_reach_is_out_of_reach_under_any_name() {
 }
 
 #[test]
-fn a_panic_of_one_of_many_is_a_panic() {
-    // Process 3 has nobody to pass anything on to: there is a process too few.
+fn a_panic_has_the_same_trace_with_symmetry() {
+    // The first receiver of a broadcast panics.
     let rules = [Rule::Nothing, Rule::Nothing, Rule::Stumble, Rule::Nothing, Rule::TellAll];
     let plain = check(&gossip::of(&rules, 3)).run();
     let report = check(&gossip::of(&rules, 3).interchangeable(0..3)).violates("no panic", 2);

@@ -1,5 +1,5 @@
-//! Random protocols whose processes differ by their names alone, on every kind of network and with every kind of fault:
-//! ids are kept in states, sets, vectors by process, messages, timers, choices, storage and history.
+//! Random symmetric protocols, on every kind of network and with every kind of fault. They keep IDs in states, sets,
+//! per-process vectors, messages, timers, choices, storage and history.
 
 use crate::{agrees, brute_force};
 use stateright::actor::{Actor, Id, Out};
@@ -10,7 +10,7 @@ use synod::event::{Emit, Event, others};
 use synod::rename::Rename;
 use synod::system::{Limit, Network, Observation, ObservationOf, Script, System, Timing};
 
-/// A process that, whatever happens, does what its rules say: one for each kind of event.
+/// A process that follows one rule for each kind of event.
 #[derive(Clone)]
 pub struct Gossip {
     processes: usize,
@@ -31,7 +31,7 @@ pub enum Rule {
     SaveNamed,
     TellApplication,
     Nothing,
-    /// (Not among those that are drawn.)
+    /// Panics. Random protocols never use it.
     Stumble,
 }
 
@@ -140,16 +140,16 @@ impl Actor for Gossip {
     }
 }
 
-/// Processes with these rules: for a recovery, a request, a name, what somebody heard, the first timer, a question, a
-/// choice. Without further ado nothing happens.
+/// Returns processes with `rules` for, in order: recovery, request, `Name`, `Heard`, `Go`, `Ask` and choice. Missing
+/// rules do nothing.
 pub fn of(rules: &[Rule], processes: usize) -> System<Gossip> {
     System::new(vec![Gossip { processes, rules: rules.to_vec() }; processes])
 }
 
-/// What the applications were told, and by whom, in their order.
+/// The indications in order, each with its process.
 type Told = Vec<(Id, Id)>;
 
-/// A protocol drawn by a number, among so many processes.
+/// Returns random protocol `number` with `processes` processes.
 fn drawn(number: usize, processes: usize) -> System<Gossip, Told> {
     let draw = |place: u32| number.wrapping_mul(0x9E37_79B9_7F4A_7C15).rotate_left(7 * place + 3) % 8_191;
     let rules: Vec<Rule> = (0..7).map(|place| RULES[draw(place) % RULES.len()]).collect();
@@ -169,7 +169,7 @@ fn drawn(number: usize, processes: usize) -> System<Gossip, Told> {
     })
 }
 
-/// Draws protocols, and compares those that have more than a few states, and not too many, with brute force.
+/// Generates protocols, and compares those with 10 to 2,000 states against brute force.
 #[track_caller]
 fn compare(processes: usize, groups: &[&[usize]], draws: usize, least: usize) {
     let mut compared = 0;
@@ -192,24 +192,24 @@ fn compare(processes: usize, groups: &[&[usize]], draws: usize, least: usize) {
 }
 
 #[test]
-fn random_protocols_of_three() {
+fn random_protocols_of_three_match_brute_force() {
     compare(3, &[&[0, 1, 2]], 150, 60);
 }
 
 #[test]
-fn random_protocols_of_four() {
+fn random_protocols_of_four_match_brute_force() {
     compare(4, &[&[0, 1, 2, 3]], 40, 8);
 }
 
 #[test]
-fn random_protocols_of_which_not_all_are_interchangeable() {
+fn partially_symmetric_protocols_match_brute_force() {
     compare(3, &[&[0, 2]], 30, 10);
     compare(4, &[&[0, 3], &[1, 2]], 30, 5);
 }
 
 #[test]
 fn scripts_that_name_processes_are_renamed() {
-    // Each of three is asked to pass its name on to one of the others.
+    // Each of three processes is asked to send its ID to one of the others.
     let mut system = of(&[Rule::Nothing, Rule::PassOn, Rule::Hear], 3);
     for id in 0..3 {
         let places = [others(3, Id::from(id)).collect::<Vec<_>>()];

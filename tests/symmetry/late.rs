@@ -23,7 +23,7 @@ fn refused(system: System<Toy>) {
 }
 
 #[test]
-fn a_handler_that_treats_one_sender_differently() {
+fn a_handler_that_treats_one_sender_differently_is_refused() {
     for favorite in [0, 1] {
         // The second message leads to no new local state, so only the step itself shows the difference.
         let server = Toy::new().on_message(move |it, from, _| {
@@ -36,7 +36,7 @@ fn a_handler_that_treats_one_sender_differently() {
 }
 
 #[test]
-fn a_property_that_tells_two_old_local_states_apart() {
+fn a_property_that_distinguishes_two_known_local_states_is_refused() {
     for pair in [[LAST - 1, LAST], [LAST, LAST - 1]] {
         let differs = processes(move |all| all.states().filter_map(|(_, count)| count.first().copied()).ne(pair));
         refused(System::new([counter(|_| {}), counter(|_| {})]).always("not this pair").that(differs));

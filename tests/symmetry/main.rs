@@ -1,4 +1,4 @@
-//! States that are taken for one another: interchangeable processes, and normal forms.
+//! State reduction: interchangeable processes and normal forms.
 
 mod commit;
 mod counterexample;
@@ -26,9 +26,9 @@ type Channels<W> = BTreeMap<(Id, Id), Vec<W>>;
 trait Renameable: Module<State: Rename, Storage: Rename, Wire: Rename, Timer: Rename, Random: Rename> {}
 impl<A: Module<State: Rename, Storage: Rename, Wire: Rename, Timer: Rename, Random: Rename>> Renameable for A {}
 
-/// Checks a system with its interchangeable processes against brute force: all states, and of each all images under all
-/// permutations. Classes are as many as least images, with 1, 2 and 4 threads, and stand for all states; everything
-/// else that is found is what is found without symmetry.
+/// Compares symmetry reduction with brute force, which applies every permutation to every state. With 1, 2 and 4
+/// threads, there must be one class per minimal image, the classes must cover all states, and all other results must
+/// match those without symmetry.
 #[track_caller]
 fn agrees<A: Renameable, H: Data + Rename>(
     system: &System<A, H>,
@@ -49,8 +49,7 @@ fn agrees<A: Renameable, H: Data + Rename>(
     }
 }
 
-/// How many states a system has, and how many that differ by more than a permutation within the groups; nothing if
-/// there are more than `most`.
+/// Returns the number of states and of classes under permutations within `groups`, or `None` above `most` states.
 fn brute_force<A: Renameable, H: Data + Rename>(
     system: &System<A, H>,
     groups: &[&[usize]],
@@ -80,8 +79,8 @@ fn brute_force<A: Renameable, H: Data + Rename>(
     Some((seen.len(), least.len()))
 }
 
-/// Messages by sender and receiver. The order within a channel says something on FIFO networks; on others it is that of
-/// values, and `image` restores it.
+/// Groups messages by sender and receiver. The order within a channel matters on FIFO networks. On others the messages
+/// are sorted, which `image` restores after renaming.
 fn channels<W>(messages: impl Iterator<Item = Envelope<W>>) -> Channels<W> {
     let mut channels = Channels::new();
     for Envelope { from, to, message } in messages {

@@ -1,4 +1,4 @@
-//! Normal forms: what matters only in relation is renumbered, so that runs that raise it for ever come back.
+//! Normal forms renumber values that matter only relative to each other, so that unbounded runs become cycles.
 
 use stateright::Model;
 use std::collections::{BTreeSet, HashSet};
@@ -7,8 +7,8 @@ use synod::check::{Verdict, check};
 use synod::system::{Envelope, Life, Limit, Network, Parts, Process, Processes, System};
 use synod_tests::Toy;
 
-/// Two processes that count in turn, by one or by two, tell one another how far they are, and catch up with one
-/// another; and so on for ever. Each also counts its laps, up to three and anew.
+/// Two processes take turns forever: each advances by one or two and sends its count, and the other catches up. Each
+/// also counts its laps modulo three.
 ///
 /// The counters are numbers of 8 bits that wrap, so without a normal form the system is large and finite.
 fn race() -> System<Toy> {
@@ -37,7 +37,7 @@ fn race() -> System<Toy> {
     System::new([runner(), runner()])
 }
 
-/// Whether a count is as far as another or further: they are never far apart.
+/// Returns `true` if `one` is at or ahead of `other` modulo 256. The counts are never far apart.
 fn is_ahead(one: u8, other: u8) -> bool {
     one.wrapping_sub(other) < 128
 }
@@ -50,7 +50,7 @@ fn counter(process: &mut Process<Toy>) -> &mut u8 {
     }
 }
 
-/// Counters, in processes and in messages, less the least of the processes'.
+/// Subtracts the lowest process counter from all counters in processes and messages.
 fn by_rank(parts: &mut Parts<Toy, ()>) {
     let [one, other] = [0, 1].map(|id| *counter(&mut parts.processes[id]));
     let least = if is_ahead(one, other) { other } else { one };
@@ -60,7 +60,7 @@ fn by_rank(parts: &mut Parts<Toy, ()>) {
     }
 }
 
-/// How many normal forms the states of a system have that were all found.
+/// Explores all states without reduction, and returns the number of their normal forms.
 fn forms_of_all_states(system: &System<Toy>) -> usize {
     let (mut seen, mut open) = (HashSet::new(), system.init_states());
     let mut forms = BTreeSet::new();
@@ -84,7 +84,7 @@ fn forms_of_all_states(system: &System<Toy>) -> usize {
 }
 
 #[test]
-fn counters_that_are_raised_for_ever() {
+fn ever_growing_counters_reduce_to_their_normal_forms() {
     let system = race().sometimes("one is ahead").processes(|p| {
         let counts: BTreeSet<u8> = p.states().map(|(_, state)| state[0]).collect();
         counts.len() == 2
@@ -101,7 +101,7 @@ fn counters_that_are_raised_for_ever() {
 }
 
 #[test]
-fn a_counterexample_is_a_run_of_states_as_they_are() {
+fn a_counterexample_is_a_run_of_concrete_states() {
     let last_lap = |p: Processes<'_, Toy>| p.states().all(|(_, state)| state[1] == 2);
     let level = |p: Processes<'_, Toy>| p.get(0.into()).state().unwrap()[0] == p.get(1.into()).state().unwrap()[0];
     let name = "never level in the last lap";
@@ -109,7 +109,7 @@ fn a_counterexample_is_a_run_of_states_as_they_are() {
     let plain = check(&system).trace(name).run();
     let plain = plain.property(name);
     let steps = plain.steps.expect("it is violated");
-    // Each counts twice, by one, and is heard: the counters have left the normal form when they are level again.
+    // Each advances by one twice, and each count is delivered. The final counters are equal, and not in normal form.
     assert_eq!(steps, 8);
     assert!(plain.trace.as_ref().unwrap().state.contains("p0 up      [4, 2]"), "{plain:?}");
     for threads in [1, 3] {
@@ -119,8 +119,8 @@ fn a_counterexample_is_a_run_of_states_as_they_are() {
 }
 
 #[test]
-fn messages_in_normal_form_are_messages() {
-    // Three messages that differ in what nobody reads. Whichever arrives first, the others are ignored.
+fn normalized_messages_keep_the_semantics_of_their_network() {
+    // Three messages that differ only in an unread payload. After the first arrives, the others are ignored.
     let deaf = || Toy::new().on_message(|it, _, _| it.keep_once(7));
     let told = || System::new([Toy::sending([(1, 3), (1, 1), (1, 2)]), deaf()]);
     let unread = |system: System<Toy>| {
@@ -151,7 +151,7 @@ fn a_lasso_is_a_run_that_goes_on_for_ever() {
         let report = check(&system.clone().normalize("by rank", by_rank)).threads(threads).run();
         let rest = report.property("they rest");
         assert_eq!(rest.verdict, Verdict::Violated, "{report}");
-        // Six times somebody counts by one and is heard: then both are in the first lap again, further than before.
+        // Six increments by one, each delivered. Then both are in the first lap again, with higher counts.
         let trace = rest.trace.as_ref().expect("it is violated first");
         assert_eq!((trace.steps.len(), trace.loop_start), (12, Some(1)));
         assert!(trace.state.contains("p1 up      [6, 0]"), "{trace}");
@@ -159,12 +159,12 @@ fn a_lasso_is_a_run_that_goes_on_for_ever() {
 }
 
 #[test]
-fn what_holds_whatever_messages_are_fair_is_proved_in_normal_forms() {
+fn liveness_that_is_independent_of_message_fairness_is_verified() {
     let counted = |p: Processes<'_, Toy>| p.get(1.into()).state().is_some_and(|state| state[1] > 0);
     let system = race().eventually("both count").processes(counted);
     check(&system).verified();
     check(&system.normalize("by rank", by_rank)).verified();
-    // What is possible needs no fairness.
+    // `always_possibly` needs no fairness.
     let level = |p: Processes<'_, Toy>| p.states().all(|(_, state)| state[1] == 0);
     let system = race().always_possibly("the first lap again").processes(level);
     check(&system).verified();
@@ -172,10 +172,10 @@ fn what_holds_whatever_messages_are_fair_is_proved_in_normal_forms() {
 }
 
 #[test]
-fn a_lasso_of_normal_forms_that_starves_a_message_is_none() {
-    // Two messages are answered, and each answer by a message. In the normal form both messages are the same, and it is
-    // fair to deliver one of them again and again; as they are it is not. (There are fair runs without two answers at
-    // once, but the one that is found first is none.)
+fn a_normalized_lasso_that_starves_a_message_is_no_counterexample() {
+    // Two messages are answered, and each answer triggers another message. The normal form merges the two, so
+    // delivering only one of them forever looks fair, although it is not. Fair runs without two simultaneous answers
+    // exist, but the first lasso found is not one of them.
     let asking = Toy::sending([(1, 1), (1, 2)]).on_message(|it, _, _| it.send(1, 1));
     let answering = Toy::new().on_message(|it, _, _| it.send(0, 9));
     let system = System::new([asking, answering])
@@ -190,7 +190,7 @@ fn a_lasso_of_normal_forms_that_starves_a_message_is_none() {
     assert_eq!(report.verdict, Verdict::Incomplete, "{report}");
 }
 
-/// The check ends with an error that says so.
+/// Asserts that the check refuses the normal form with a message that contains `words`.
 #[track_caller]
 fn refused(system: System<Toy>, words: &str) {
     for threads in [1, 3] {
@@ -203,8 +203,8 @@ fn refused(system: System<Toy>, words: &str) {
 }
 
 #[test]
-fn normal_forms_that_forget_too_much() {
-    // How far each is decides what the next message makes of it.
+fn a_normal_form_that_drops_relevant_state_is_refused() {
+    // A process's count determines the effect of the next message.
     let forgets = race().normalize("wrong", |parts| parts.processes.iter_mut().for_each(|p| *counter(p) = 0));
     refused(forgets, "the successors differ");
     refused(race().normalize("wrong", |parts| parts.messages.clear()), "the successors differ");
@@ -213,7 +213,7 @@ fn normal_forms_that_forget_too_much() {
 }
 
 #[test]
-fn normal_forms_that_are_not_normal() {
+fn a_normal_form_that_is_not_idempotent_is_refused() {
     let restless = |parts: &mut Parts<Toy, ()>| {
         let count = counter(&mut parts.processes[0]);
         *count = count.wrapping_add(1);
@@ -222,13 +222,13 @@ fn normal_forms_that_are_not_normal() {
 }
 
 #[test]
-fn properties_that_see_what_is_forgotten() {
+fn a_property_that_reads_normalized_values_is_refused() {
     let sees = race().sometimes("a 1").processes(|p| p.states().all(|(_, state)| state[0] == 1));
     refused(sees.normalize("wrong", by_rank), "\"a 1\" gives different results");
 }
 
 #[test]
-fn a_normal_form_that_loses_a_process() {
+fn a_normal_form_that_drops_a_process_is_refused() {
     let system = race().normalize("wrong", |parts| parts.processes.truncate(1));
     let payload = catch_unwind(AssertUnwindSafe(|| check(&system).threads(1).run())).expect_err("it is not noticed");
     let message = payload.downcast::<String>().expect("a message");

@@ -1,4 +1,4 @@
-//! States that colours alone do not tell apart: each process points at another one, so that what there is are graphs.
+//! States that coloring alone cannot distinguish: each process points at another, so states are graphs.
 
 use crate::agrees;
 use stateright::actor::{Actor, Id, Out};
@@ -42,7 +42,7 @@ fn pointers(count: usize) -> System<Pointer> {
 }
 
 #[test]
-fn graphs_of_pointers() {
+fn pointer_graphs_match_brute_force() {
     for count in 2..=5 {
         let all: Vec<usize> = (0..count).collect();
         let system = pointers(count).always("nobody points at itself");
@@ -50,17 +50,16 @@ fn graphs_of_pointers() {
         if count % 2 == 0 {
             agrees(&system, &[&all], &|system| system.interchangeable(0..count));
         }
-        // Each of n points at nobody yet or at one of n - 1.
+        // Each of the n processes points at none yet, or at one of n - 1.
         let report = check(&system.interchangeable(0..count)).run();
         assert_eq!(report.orbits, Some((count as u128).pow(count as u32)));
     }
 }
 
 #[test]
-fn more_graphs_than_brute_force_can_look_at() {
-    // Each vertex of a functional graph without fixed points, or of one whose vertex lacks its arc: put an arc to
-    // itself for a missing one, and these are the functional graphs on n vertices up to isomorphism: 1, 3, 7, 19, 47,
-    // 130, 343 (OEIS A001372). Rings and pairs among them are what colours cannot tell apart.
+fn class_counts_match_the_number_of_functional_graphs() {
+    // Treat a missing pointer as a self-loop. The classes are then the functional graphs on n vertices up to
+    // isomorphism: 1, 3, 7, 19, 47, 130, 343 (OEIS A001372). Coloring cannot distinguish their rings and pairs.
     for (count, graphs) in [(2, 3), (3, 7), (4, 19), (5, 47), (6, 130), (7, 343)] {
         let report = check(&pointers(count).interchangeable(0..count)).run();
         assert_eq!((report.unique, report.orbits), (graphs, Some((count as u128).pow(count as u32))), "{report}");

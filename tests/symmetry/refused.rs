@@ -1,4 +1,4 @@
-//! Declarations that are wrong end the check with an error, and never with a verdict.
+//! A false symmetry declaration gives an error, never a verdict.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -8,7 +8,7 @@ use synod::rename::Rename;
 use synod::system::{Faults, Network, Observation, Processes, Script, System};
 use synod_tests::{Toy, Turn};
 
-/// The check of this system, of whose processes these are declared interchangeable, ends with an error that says so.
+/// Declares `group` interchangeable, and asserts that the check is refused with a line that contains all `words`.
 #[track_caller]
 fn refused<H: Data + Rename>(system: System<Toy, H>, group: impl IntoIterator<Item = usize>, words: &[&str]) {
     let system = system.interchangeable(group);
@@ -22,7 +22,7 @@ fn refused<H: Data + Rename>(system: System<Toy, H>, group: impl IntoIterator<It
 }
 
 #[test]
-fn who_asks_for_no_error_is_told_by_a_panic() {
+fn run_and_walk_panic_where_their_try_variants_return_an_error() {
     let hidden = || System::new((0..3).map(|_| toy(|it| tell_all(it, 3, it.me as u8)))).interchangeable(0..3);
     let walks = Walks { seed: 1, count: 20, steps: 20 };
     let refused = check(&hidden()).threads(1).try_run().expect_err("ids are hidden");
@@ -36,13 +36,13 @@ fn who_asks_for_no_error_is_told_by_a_panic() {
     assert!(catch_unwind(AssertUnwindSafe(|| check(&hidden()).walk(walks))).is_err());
 }
 
-/// What a panic said.
+/// Returns the message of a panic.
 fn words_of(payload: &dyn Any) -> String {
     let text = payload.downcast_ref::<&str>().map(|text| text.to_string());
     text.or_else(|| payload.downcast_ref::<String>().cloned()).expect("a message")
 }
 
-/// Tells the others something when its timer fires; keeps what it hears, each once.
+/// Calls `tell` when its timer fires, and records the set of received messages.
 fn toy(tell: impl Fn(&mut Turn<'_>) + Send + Sync + 'static) -> Toy {
     Toy::with_timers([(1, 1..1)]).on_timeout(move |it, _| tell(it)).on_message(|it, _, message| it.keep_once(message))
 }
@@ -52,13 +52,13 @@ fn tell_all(it: &mut Turn<'_>, count: usize, message: u8) {
     (0..count).filter(|to| *to != me).for_each(|to| it.send(to, message));
 }
 
-/// Processes that tell all others the same.
+/// Processes that all broadcast the same message.
 fn alike(count: usize) -> Vec<Toy> {
     (0..count).map(|_| toy(move |it| tell_all(it, count, 7))).collect()
 }
 
 #[test]
-fn processes_that_are_alike_are_not_refused() {
+fn symmetric_processes_are_accepted() {
     for count in [3, 5] {
         let system = System::new(alike(count)).interchangeable(0..count);
         assert!(check(&system).run().orbits > Some(10));
@@ -66,7 +66,7 @@ fn processes_that_are_alike_are_not_refused() {
 }
 
 #[test]
-fn ids_that_are_hidden_in_numbers() {
+fn ids_hidden_in_numbers_are_refused() {
     for count in [3, 5] {
         let hidden = (0..count).map(|_| toy(move |it| tell_all(it, count, it.me as u8)));
         refused(System::new(hidden), 0..count, &["not interchangeable", "the successors differ", "renaming"]);
@@ -74,7 +74,7 @@ fn ids_that_are_hidden_in_numbers() {
 }
 
 #[test]
-fn actors_that_differ() {
+fn different_actors_are_refused() {
     for count in [3, 5] {
         let mut actors = alike(count);
         actors[1] = toy(move |it| tell_all(it, count, 8));
@@ -86,8 +86,8 @@ fn actors_that_differ() {
 }
 
 #[test]
-fn actors_that_prefer_somebody() {
-    // They tell the first of the others alone.
+fn actors_that_favor_one_process_are_refused() {
+    // Each sends only to the lowest other ID.
     for count in [3, 5] {
         let first = (0..count).map(|_| toy(|it| it.send(usize::from(it.me == 0), 7)));
         refused(System::new(first), 0..count, &["the successors differ"]);
@@ -95,11 +95,11 @@ fn actors_that_prefer_somebody() {
 }
 
 #[test]
-fn scripts_that_differ() {
+fn different_scripts_are_refused() {
     let system = System::new(alike(3)).script(0, Script::at_any_time([1])).script(1, Script::at_any_time([1]));
     refused(system.clone(), 0..3, &["processes 1 and 2 are not interchangeable: their scripts differ"]);
     assert!(check(&system.interchangeable(0..2)).run().orbits.is_some());
-    // What tells answers apart is a function, which only the search can find out.
+    // The response matcher is a function, so only the search can detect the difference.
     let asking = || Toy::new().on_request(|it, request| it.indicate(request));
     let script = |answer: u8| Script::in_turn([1, 1], move |_, indication| *indication == answer);
     let system = System::new([asking(), asking()]).script(0, script(1)).script(1, script(2));
@@ -107,7 +107,7 @@ fn scripts_that_differ() {
 }
 
 #[test]
-fn faults_that_name_processes() {
+fn faults_that_name_processes_are_refused() {
     refused(System::new(alike(3)).crash_stop(Faults::at_most(1).among([0])), 0..3, &["the successors differ"]);
     refused(System::new(alike(3)).omission(Faults::at_most(1).among([2])), 1..3, &["the successors differ"]);
     let lies = |liar: stateright::actor::Id| vec![(usize::from(liar == 0.into()).into(), 9)];
@@ -115,14 +115,14 @@ fn faults_that_name_processes() {
 }
 
 #[test]
-fn partitions_that_name_processes() {
+fn asymmetric_partitions_are_refused() {
     let system = System::new(alike(3)).network(Network::unordered().partition([0], [1, 2]));
     refused(system.clone(), 0..2, &["the successors differ"]);
     assert!(check(&system.interchangeable(1..3)).run().orbits.is_some());
 }
 
 #[test]
-fn properties_that_name_processes() {
+fn properties_that_name_processes_are_refused() {
     let named = |p: Processes<'_, Toy>| p.get(0.into()).state().is_some_and(|kept| !kept.is_empty());
     for count in [2, 5] {
         refused(
@@ -146,14 +146,14 @@ fn properties_that_name_processes() {
 }
 
 #[test]
-fn what_holds_in_fair_runs() {
+fn liveness_under_fairness_is_refused() {
     let claim =
         System::new(alike(3)).eventually("all have heard").processes(|p| p.states().all(|(_, s)| !s.is_empty()));
     refused(claim, 0..3, &["liveness under fairness cannot be checked with interchangeable processes"]);
 }
 
 #[test]
-fn observers_that_name_processes() {
+fn observers_that_name_processes_are_refused() {
     let telling = || Toy::new().on_request(|it, request| it.indicate(request));
     let system = System::new([telling(), telling()])
         .script(0, Script::at_any_time([1]))
@@ -168,7 +168,7 @@ fn observers_that_name_processes() {
     refused(system, 0..2, &["the successors differ"]);
 }
 
-/// Building the system ends with this error.
+/// Asserts that `build` panics with a message that contains `words`.
 #[track_caller]
 fn nonsense(words: &str, build: impl FnOnce(System<Toy>) -> System<Toy>) {
     let built = catch_unwind(AssertUnwindSafe(|| build(System::new(alike(4))))).map(|_| ());
@@ -178,7 +178,7 @@ fn nonsense(words: &str, build: impl FnOnce(System<Toy>) -> System<Toy>) {
 }
 
 #[test]
-fn nonsense_is_refused_at_once() {
+fn invalid_declarations_are_refused_at_build_time() {
     nonsense("at least two processes", |system| system.interchangeable([1]));
     nonsense("names process 4, which does not exist", |system| system.interchangeable(3..5));
     nonsense("process 2 is declared interchangeable twice", |system| system.interchangeable([1, 2, 2]));

@@ -1,4 +1,4 @@
-//! Processes that say what they like.
+//! Byzantine processes.
 
 use stateright::actor::Id;
 use synod::check::check;
@@ -9,7 +9,7 @@ fn is_byzantine<H>(id: usize) -> Predicate<Toy, H> {
     processes(move |p| p.get(Id::from(id)).life == Life::Byzantine)
 }
 
-/// Process 0 may turn Byzantine, and then tell process 1 a 7 or an 8, which keeps what it was told.
+/// Process 0 may turn Byzantine and then send 7 or 8 to process 1, which records them.
 fn liar(network: Network) -> System<Toy> {
     System::new([Toy::new(), Toy::keeping_each_once()]).network(network).byzantine(
         Faults::at_most(1).among([0]),
@@ -21,9 +21,8 @@ fn liar(network: Network) -> System<Toy> {
 }
 
 #[test]
-fn a_liar_says_any_of_its_lies_at_any_time() {
-    // Correct; Byzantine, and process 1 was told {}, {7}, {8}, {7, 8}. What changes nothing is no step:
-    // 1 + 2 + 1 + 1 + 0.
+fn a_byzantine_process_sends_any_allowed_message_at_any_time() {
+    // Correct; Byzantine, with {}, {7}, {8} or {7, 8} received. No-ops are not steps: 1 + 2 + 1 + 1 + 0.
     for network in [Network::unordered(), Network::fifo()] {
         let system =
             liar(network).sometimes("told both").that(is_in(1, [7, 8])).always("told by a liar").everything(|view| {
@@ -34,11 +33,11 @@ fn a_liar_says_any_of_its_lies_at_any_time() {
 }
 
 #[test]
-fn nobody_counts_on_lies() {
+fn a_byzantine_process_need_not_send_anything() {
     let silent = liar(Network::unordered()).finally("told").that(is_in(1, [7]));
-    // Even the correct process 0 says nothing.
+    // Process 0 sends nothing while it is correct.
     check(&silent).violates("told", 0);
-    // Nor does the liar have to say anything.
+    // It need not send anything once it is Byzantine either.
     let told =
         everything(|view| view.spent.corruptions == 0 || view.processes.get(Id::from(1)).state() != Some(&vec![]));
     check(&liar(Network::unordered()).finally("told by the liar").that(told)).violates("told by the liar", 1);
@@ -46,7 +45,7 @@ fn nobody_counts_on_lies() {
 }
 
 #[test]
-fn a_liar_hears_nothing_and_forgets_everything() {
+fn a_byzantine_process_has_no_state_and_receives_nothing() {
     // Process 1 sends to process 0, which may turn: [] {7}; [7]; Byzantine, with nothing in flight to it.
     // Steps: it arrives, turn; turn.
     let system = System::new([Toy::keeping(), Toy::sending([(0, 7)])])
@@ -59,7 +58,7 @@ fn a_liar_hears_nothing_and_forgets_everything() {
 }
 
 #[test]
-fn what_it_had_stored_is_forgotten_too() {
+fn a_byzantine_process_has_no_storage() {
     // Before and after the request, which saves; Byzantine, the same before and after. Steps: request, turn; turn.
     let saving = Toy::new().on_request(|it, request| it.save(&[request]));
     let system = System::new([saving])
@@ -71,7 +70,7 @@ fn what_it_had_stored_is_forgotten_too() {
 }
 
 #[test]
-fn nothing_is_sent_to_a_liar() {
+fn messages_to_a_byzantine_process_are_dropped() {
     // Process 1 sends to process 0 on its request. Not asked: correct (request, turn), Byzantine (request).
     // Asked: [] {7} (it arrives, turn); [7] (turn); Byzantine, nothing in flight.
     let sender = Toy::new().on_request(|it, _| it.send(0, 7));
@@ -84,7 +83,7 @@ fn nothing_is_sent_to_a_liar() {
 }
 
 #[test]
-fn what_it_had_sent_may_arrive_but_need_not() {
+fn messages_sent_before_turning_byzantine_may_arrive_but_need_not() {
     // [] {7}: it arrives, turn; [7]: turn; Byzantine [] {7}: it arrives; Byzantine [7].
     let system = System::new([Toy::sending([(1, 7)]), Toy::keeping()])
         .byzantine(Faults::at_most(1).among([0]), |_| vec![])
@@ -95,12 +94,12 @@ fn what_it_had_sent_may_arrive_but_need_not() {
 }
 
 #[test]
-fn liars_have_a_budget_and_the_observer_sees_them() {
+fn corruptions_have_a_budget_and_are_observed() {
     // Of three processes at most two: 1 + 3 + 3; 3 + 3x2 steps.
     let three = || System::new([Toy::new(), Toy::new(), Toy::new()]);
     let two = everything(|view| view.spent.corruptions == 2);
     counted(&three().byzantine(2, |_| vec![]).sometimes("two").that(two), 7, 10);
-    // However many in all, one at a time: nobody who has turned turns back.
+    // Corruption is permanent, so one at a time means one in total.
     let one = everything(|view| view.processes.states().count() >= 2);
     counted(&three().byzantine(Faults::unlimited().at_once(1), |_| vec![]).always("one").that(one), 4, 4);
     let observed = three()
@@ -114,11 +113,11 @@ fn liars_have_a_budget_and_the_observer_sees_them() {
 }
 
 #[test]
-fn a_lie_does_not_cross_a_cut() {
-    // Process 0 may turn and tell process 1 a 7; the network between them is cut and heals.
+fn a_byzantine_message_does_not_cross_a_partition() {
+    // Process 0 may turn and send 7 to process 1; the network between them is cut and heals.
     // Correct: whole (turn, cut), cut (turn, heal), healed (turn): 3 states, 5 steps.
-    // Byzantine, not told: whole (lie, cut), cut (heal), healed (lie): 3 states, 4 steps.
-    // Byzantine, told: whole (cut), cut (heal), healed: 3 states, 2 steps.
+    // Byzantine, 7 not received: whole (lie, cut), cut (heal), healed (lie): 3 states, 4 steps.
+    // Byzantine, 7 received: whole (cut), cut (heal), healed: 3 states, 2 steps.
     let system = System::new([Toy::new(), Toy::keeping_each_once()])
         .network(Network::unordered().partition([0], [1]))
         .byzantine(Faults::at_most(1).among([0]), |_| vec![(Id::from(1), 7)])
@@ -128,8 +127,8 @@ fn a_lie_does_not_cross_a_cut() {
 }
 
 #[test]
-fn on_a_fifo_network_nothing_arrives_after_a_later_lie() {
-    // Process 0 has sent 1, may turn, and then tell 7. If the lie arrives before the 1, the 1 does not arrive.
+fn on_a_fifo_network_a_byzantine_message_drops_earlier_ones() {
+    // Process 0 has sent 1, may turn, and then send 7. If the lie arrives before the 1, the 1 does not arrive.
     //   correct: [] {1} (it arrives, turn); [1] (turn)
     //   Byzantine: [] {1} (it arrives, lie); [1] (lie); [1, 7]; [7]
     let receiver = Toy::new().on_message(|it, _, message| {
@@ -151,15 +150,15 @@ fn on_a_fifo_network_nothing_arrives_after_a_later_lie() {
 
 #[test]
 #[should_panic(expected = "a Byzantine message is addressed to a process that does not exist")]
-fn a_lie_to_nobody_is_refused() {
+fn a_byzantine_message_to_an_unknown_process_is_refused() {
     let system = System::new([Toy::new()]).byzantine(1, |_| vec![(Id::from(1), 7)]);
     check(&system).verified();
 }
 
 #[test]
-fn a_liar_quotes_only_what_was_said() {
-    // Before the request: correct; Byzantine, and {} or {7} was told. After it: correct; Byzantine, and {}, {7}, {8} or
-    // {7, 8}. Steps: 2 + 2 + 1, and 1 + 2 + 1 + 1 + 0.
+fn restrict_byzantine_can_depend_on_the_history() {
+    // Before the request: correct; Byzantine, with {} or {7} received. After it: correct; Byzantine, with {}, {7}, {8}
+    // or {7, 8}. Steps: 2 + 2 + 1, and 1 + 2 + 1 + 1 + 0.
     let system = liar(Network::unordered())
         .script(1, Script::at_any_time([8]))
         .observing(false, |was_said, seen| *was_said |= matches!(seen, Observation::Request { .. }))

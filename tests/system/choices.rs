@@ -4,7 +4,7 @@ use stateright::actor::Id;
 use synod::system::{Limit, Network, System};
 use synod_tests::{Toy, counted, is_in};
 
-/// Makes these choices when it starts, and keeps which values fell.
+/// Makes these choices on start, and records the outcomes.
 fn choosing(choices: &'static [(&'static str, &'static [u8])]) -> Toy {
     Toy::new()
         .on_start(|it, _| choices.iter().for_each(|(key, values)| it.out.choose_random(*key, values.to_vec())))
@@ -12,7 +12,7 @@ fn choosing(choices: &'static [(&'static str, &'static [u8])]) -> Toy {
 }
 
 #[test]
-fn a_choice_falls_on_each_value() {
+fn a_choice_can_yield_each_value() {
     // Pending, 0, 1.
     let system = System::new([choosing(&[("coin", &[0, 1])])])
         .sometimes("0")
@@ -30,12 +30,12 @@ fn choices_under_different_keys_are_independent() {
 }
 
 #[test]
-fn a_choice_replaces_the_one_under_its_key() {
+fn a_choice_replaces_an_earlier_one_with_the_same_key() {
     counted(&System::new([choosing(&[("one", &[1, 2]), ("one", &[3])])]).finally("the last").that(is_in(0, [3])), 2, 2);
 }
 
 #[test]
-fn no_values_withdraw_a_choice() {
+fn an_empty_choice_cancels_the_pending_one() {
     counted(&System::new([choosing(&[("one", &[1, 2]), ("one", &[])])]).always("none").that(is_in(0, [])), 1, 1);
     // By a message: pending {7}: 0, 1, or it arrives; withdrawn; 0 {7} and 1 {7}, where it changes nothing and stays.
     let process = choosing(&[("coin", &[0, 1])]).on_message(|it, _, _| it.out.remove_random("coin"));
@@ -47,9 +47,9 @@ fn no_values_withdraw_a_choice() {
 }
 
 #[test]
-fn a_choice_that_is_made_is_made() {
-    // A crash afterwards forgets it, and the restart chooses anew: pending, 0, 1; down; pending, 0, 1.
-    // Steps: 3 + 1 + 1; 1; 2.
+fn a_choice_is_made_again_after_a_crash() {
+    // A crash loses the outcome, and the restart chooses again: pending, 0, 1; down; pending, 0, 1. Steps: 3 + 1 + 1;
+    // 1; 2.
     let system = System::new([choosing(&[("coin", &[0, 1])])])
         .network(Network::unordered().loss(Limit::Unlimited))
         .crash_recovery(1)

@@ -18,7 +18,7 @@ fn are_down(count: usize) -> Predicate<Toy, ()> {
 }
 
 #[test]
-fn nobody_counts_on_a_recovery_unless_it_is_fair() {
+fn a_recovery_is_not_required_unless_it_is_fair() {
     // Up, down, up again.
     let system = idle(1)
         .crash_recovery(1)
@@ -36,7 +36,7 @@ fn crashes_have_a_budget_in_total_and_at_once() {
     // Steps: 2; of the one down: its recovery and the other's crash, both up: 2; both down: 2, one down: 1, none.
     let two = idle(2).crash_recovery(2).sometimes("both down").that(are_down(2));
     counted(&two, 8, 13);
-    // One at a time: both are never down, and nobody crashes while the other is down.
+    // One at a time: neither crashes while the other is down.
     counted(
         &idle(2)
             .crash_recovery(Faults::at_most(2).at_once(1))
@@ -65,12 +65,12 @@ fn remembering() -> System<Toy> {
 }
 
 #[test]
-fn what_is_stored_survives_and_the_script_keeps_its_place() {
-    // By requests made, state, storage: no crash yet   (0 [] -)   (1 [1] 1)   (2 [1, 2] 1) down           (0 -)   (1
-    // -): the first request was cut off before it was durable   (1 1)   (2 1) recovered      (0 [] -)   (1 [] -)   (1
-    // [1] 1)   (2 [1] 1): the second request is forgotten and went on    (0 [] -) to (1 [1] 1), which is there already,
-    // and to (2 [1, 2] 1); (1 [] -) to (2 [2] -) Steps: request, request cut off, crash; the same; crash. Four
-    // recoveries. Three requests: from (0 [] -), from (1 [] -), from (1 [1] 1).
+fn storage_and_script_position_survive_a_crash() {
+    // States are (requests made, state, storage). No crash: (0 [] -), (1 [1] 1), (2 [1, 2] 1).
+    // Down: (0 -), (1 1), (2 1), and (1 -), where request 1 was lost before it was durable.
+    // Recovered: (0 [] -), (1 [] -), (1 [1] 1), and (2 [1] 1), which has forgotten request 2.
+    // Then (0 [] -) leads to (1 [1] 1), already counted, and on to (2 [1, 2] 1); (1 [] -) leads to (2 [2] -).
+    // Steps: request, lost request, crash, twice; crash; 4 recoveries; a request from (0 [] -), (1 [] -), (1 [1] 1).
     let in_the_end = |state: &'static [u8], storage: bool| {
         processes(move |p| {
             let process = p.get(Id::from(0));
@@ -109,7 +109,7 @@ fn messages_to_a_process_that_is_down_wait() {
 }
 
 #[test]
-fn timers_and_choices_go_in_a_crash_and_come_with_the_restart() {
+fn a_crash_clears_timers_and_choices_and_a_restart_sets_them_again() {
     // Timer and choice pending, in the beginning and after the recovery; nothing while it is down. Each of the two
     // steps changes nothing, for they are renewed.
     let busy = Toy::new()
@@ -128,9 +128,9 @@ fn timers_and_choices_go_in_a_crash_and_come_with_the_restart() {
 
 #[test]
 fn a_crash_may_lose_the_indications_of_a_recovery() {
-    // The process tells its application 9 whenever it starts; it crashes at most twice. By crashes, and by how often
-    // the application was told: up 0 told 1: crash down 1 told 1: recovery; recovery, but it dies before its
-    // application is told up 1 told 2: crash down 2 told 1, down 2 told 2: recovery up 2 told 2, up 2 told 3
+    // The process indicates 9 on every start, and crashes at most twice. States are (crashes, indications).
+    // Up (0, 1): crash. Down (1, 1): recovery; recovery with a crash before the indication. Up (1, 2): crash.
+    // Down (2, 1) and (2, 2): recovery. Up (2, 2) and (2, 3).
     let system = |faults| {
         System::new([Toy::new().on_start(|it, _| it.indicate(9))])
             .network(lossy())

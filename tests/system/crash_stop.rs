@@ -1,4 +1,4 @@
-//! Processes crash for good, between steps and within them.
+//! Crash-stop failures, between steps and within them.
 
 use stateright::actor::Id;
 use synod::check::check;
@@ -10,7 +10,7 @@ fn is_down<H>(id: usize) -> Predicate<Toy, H> {
 }
 
 #[test]
-fn a_stopped_process_is_forgotten() {
+fn a_stopped_process_leaves_no_state_or_messages() {
     // Process 1 may stop. [] {7}; [7]; stopped, which is the same state before and after the message: neither its state
     // nor what was addressed to it is left. Steps: it arrives, stop; stop.
     let system = System::new([Toy::sending([(1, 7)]), Toy::keeping()])
@@ -25,7 +25,7 @@ fn a_stopped_process_is_forgotten() {
 }
 
 #[test]
-fn what_is_stored_outlives_the_process() {
+fn storage_outlives_a_stopped_process() {
     // Before and after the request, which saves; stopped with and without something stored.
     // Steps: request, stop; stop.
     let saving = Toy::new().on_request(|it, request| it.save(&[request]));
@@ -57,14 +57,14 @@ fn nothing_is_sent_to_a_stopped_process() {
         5,
         7,
     );
-    // In a set the message stays, without effect. The states are the same: once asked, it is there.
+    // With unlimited duplication the message stays in flight without effect. The state count is the same.
     let set = system(Network::unordered().duplication(Limit::Unlimited));
     let asked_and_down = everything(|view| view.messages.count() == 1 && !view.processes.get(Id::from(1)).is_up());
     counted(&set.sometimes("it stays").that(asked_and_down), 5, 7);
 }
 
 #[test]
-fn in_a_set_what_is_addressed_to_a_stopped_process_stays() {
+fn with_unlimited_duplication_messages_to_a_stopped_process_stay() {
     // [] {7}; [7] {7}; stopped {7}. Steps: it arrives, stop; stop.
     let system = System::new([Toy::sending([(1, 7)]), Toy::keeping_each_once()])
         .network(Network::unordered().duplication(Limit::Unlimited))
@@ -95,20 +95,20 @@ fn stops_have_a_budget() {
 }
 
 #[test]
-fn stops_befall_only_some() {
+fn only_the_listed_processes_stop() {
     // The subsets of two; 2 + 1 + 1 steps.
     let system = three().crash_stop(Faults::at_most(2).among([0, 2])).sometimes("both").that(are_down(2));
     counted(&system.always("not process 1").processes(|p| p.get(Id::from(1)).is_up()), 4, 5);
 }
 
 #[test]
-fn so_many_are_down_at_once() {
-    // Nobody who stopped comes back, so one at a time is one in all.
+fn at_once_limits_the_number_of_stopped_processes() {
+    // A stop is permanent, so one at a time means one in total.
     counted(&three().crash_stop(Faults::unlimited().at_once(1)).sometimes("one").that(are_down(1)), 4, 4);
 }
 
-/// On its request process 0 saves, sends 7 to process 1, and tells its application 1 and then 2; it may stop. The
-/// history is what the application was told.
+/// On its request, process 0 saves, sends 7 to process 1, and indicates 1 and then 2. It may stop. The history lists
+/// the indications.
 fn dying_sender() -> System<Toy, Vec<u8>> {
     let busy = Toy::new().on_request(|it, request| {
         it.indicate(1);
@@ -127,7 +127,7 @@ fn dying_sender() -> System<Toy, Vec<u8>> {
 }
 
 #[test]
-fn a_crash_in_a_step_is_before_all_of_it_or_only_before_its_last_indications() {
+fn a_crash_in_a_step_loses_all_of_it_or_only_its_last_indications() {
     // Before the request; stopped before it (or in it, before it was durable), with nothing stored. After the request,
     // and stopped after 0, 1 or 2 indications: with 7 in flight, and with 7 received. Steps: before: the whole request,
     // it ending after 0 and after 1 indication, stop; after it: {7}: it arrives, stop; received: stop; of the three
@@ -158,12 +158,12 @@ fn a_crash_in_a_step_is_before_all_of_it_or_only_before_its_last_indications() {
 }
 
 #[test]
-fn nobody_counts_on_the_messages_of_a_crashed_process() {
+fn messages_of_a_crashed_process_need_not_arrive() {
     let received = |view: View<'_, Toy, Vec<u8>>| view.processes.get(Id::from(1)).state() == Some(&vec![7]);
     let up = |view: View<'_, Toy, Vec<u8>>| view.processes.get(Id::from(0)).is_up();
     let system = dying_sender().finally("received, if the sender is up").everything(move |v| received(v) || !up(v));
     counted(&system, 10, 11);
-    // It dies in the very step, before its application is told.
+    // It crashes within the step, before the indications.
     let stored = |view: View<'_, Toy, Vec<u8>>| view.processes.get(Id::from(0)).storage.is_some();
     let system = dying_sender().finally("received, if sent").everything(move |v| received(v) || !stored(v));
     let report = check(&system).violates("received, if sent", 1);
@@ -172,10 +172,10 @@ fn nobody_counts_on_the_messages_of_a_crashed_process() {
 }
 
 #[test]
-fn a_receiver_may_die_while_it_handles_a_message() {
-    // Process 1 saves what it receives and tells its application; it may stop.
-    //   [] {7}: it arrives, it arrives but the process dies before its application is told, stop
-    //   received, told: stop
+fn a_receiver_may_crash_while_it_handles_a_message() {
+    // Process 1 saves what it receives and indicates it; it may stop.
+    //   [] {7}: it arrives, it arrives but the process dies before it indicates, stop
+    //   received, indicated: stop
     //   stopped before; stopped in the step; stopped after it
     let receiver = Toy::new().on_message(|it, _, message| {
         it.save(&[message]);
@@ -194,8 +194,8 @@ fn a_receiver_may_die_while_it_handles_a_message() {
 }
 
 #[test]
-fn only_those_whom_it_may_befall_die_in_a_step() {
-    // Process 0 tells its application; process 1 may stop. Asked or not, stopped or not.
+fn only_the_listed_processes_crash_within_a_step() {
+    // Process 0 indicates its request; process 1 may stop. Requested or not, stopped or not.
     let telling = Toy::new().on_request(|it, request| it.indicate(request));
     let system = System::new([telling, Toy::new()])
         .script(0, Script::at_any_time([1]))
@@ -206,7 +206,7 @@ fn only_those_whom_it_may_befall_die_in_a_step() {
 }
 
 #[test]
-fn on_a_fifo_network_the_end_of_a_channel_goes() {
+fn on_a_fifo_network_a_crash_may_lose_the_tail_of_a_channel() {
     // Process 0 sends 1 and 2 on its request. Before it: request, stop. Stopped before it. After it, up and stopped,
     // each: {1, 2}, {2}, {}: 3 + 3 states; up: 2 + 2 + 1 steps, stopped: 1 + 1 + 0.
     let sender = Toy::new().on_request(|it, _| {
@@ -228,8 +228,8 @@ fn on_a_fifo_network_the_end_of_a_channel_goes() {
 }
 
 #[test]
-fn a_process_that_stops_acts_no_more() {
-    // Its timers, choices and requests go with it: up, and stopped. (One step each that changes nothing, and the stop.)
+fn a_stopped_process_takes_no_steps() {
+    // Its timers, choices and requests are dropped: up, and stopped. Steps: a no-op timeout, a no-op choice, the stop.
     let busy = Toy::new()
         .on_start(|it, _| {
             it.arm(0, 1..1);
@@ -248,7 +248,7 @@ fn a_process_that_stops_acts_no_more() {
 }
 
 #[test]
-fn stopping_and_crashing_are_different_faults() {
+fn crash_stop_and_crash_recovery_have_separate_budgets() {
     // Up, stopped; down, up again, stopped after that. Steps: stop, crash; recover; stop.
     let system = System::new([Toy::new()])
         .network(Network::unordered().loss(Limit::Unlimited))

@@ -1,4 +1,4 @@
-//! Cuts: states that are left out.
+//! State constraints (`explore_while`).
 
 use synod::check::{Verdict, check};
 use synod::system::{Predicate, System};
@@ -17,7 +17,7 @@ fn at_most(count: usize) -> Predicate<Toy, ()> {
 }
 
 #[test]
-fn a_cut_leaves_out_what_does_not_satisfy_it() {
+fn a_constraint_excludes_states_that_violate_it() {
     // 0, 1, 2, 3; the step to 4 is not taken.
     let system = counter()
         .explore_while("at most three firings")
@@ -61,12 +61,12 @@ fn a_state_outside_counts_once_however_many_steps_lead_to_it() {
 }
 
 #[test]
-fn several_cuts_leave_out_more() {
+fn constraints_are_conjoined() {
     counted(&counter().explore_while("five").that(at_most(5)).explore_while("two").that(at_most(2)), 3, 3);
 }
 
 #[test]
-fn a_cut_state_is_not_quiescent() {
+fn a_state_at_the_edge_of_a_constraint_is_not_quiescent() {
     // Each state has a step that changes it, though the last of them is not taken.
     let system = counter().explore_while("at most three firings").that(at_most(3)).finally("counted").that(at_most(3));
     let report = check(&system).run();
@@ -74,7 +74,7 @@ fn a_cut_state_is_not_quiescent() {
 }
 
 #[test]
-fn without_a_cut_there_is_no_end() {
+fn without_a_constraint_an_infinite_system_is_incomplete() {
     let report = check(&counter()).max_states(1000).run();
     assert_eq!(report.verdict, Verdict::Incomplete);
     assert!(report.unique > 1000);
@@ -82,7 +82,7 @@ fn without_a_cut_there_is_no_end() {
 
 #[test]
 #[should_panic(expected = "excludes the initial state")]
-fn a_cut_that_leaves_nothing_verifies_nothing() {
+fn a_constraint_that_excludes_the_initial_state_is_refused() {
     let system = counter().explore_while("nothing").processes(|_| false).always("anything").processes(|_| false);
     check(&system).verified();
 }

@@ -50,7 +50,7 @@ fn counting(network: Network) -> System<Toy> {
 }
 
 #[test]
-fn unlimited_duplication_makes_a_set_that_only_grows() {
+fn with_unlimited_duplication_messages_stay_in_flight() {
     // The message is there once and stays; 0, 1, 2, 3 receipts; the fourth is ignored.
     let system = counting(Network::unordered().duplication(Limit::Unlimited))
         .always("one element")
@@ -63,7 +63,7 @@ fn unlimited_duplication_makes_a_set_that_only_grows() {
 }
 
 #[test]
-fn a_budget_of_losses_takes_elements_out_of_a_set() {
+fn a_loss_removes_a_message_despite_unlimited_duplication() {
     // After 0, 1, 2 or 3 receipts the message is there or lost: 8 states. Steps: there: 2+2+2+1 (at three it is
     // ignored); lost: none.
     let system = counting(Network::unordered().duplication(Limit::Unlimited).loss(1))

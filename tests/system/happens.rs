@@ -1,4 +1,4 @@
-//! That the faults which a system allows do strike is claimed in one word.
+//! `sometimes_each_fault` asserts that every allowed fault occurs.
 
 use synod::check::{Verdict, check};
 use synod::system::{Kind, Limit, Network, System};
@@ -8,7 +8,7 @@ fn two() -> System<Toy> {
     System::new([Toy::sending([(1, 7)]), Toy::keeping_each_once()])
 }
 
-/// What is claimed of a system whose faults all strike.
+/// Verifies the properties that `sometimes_each_fault` adds, and returns their names.
 fn claimed(system: System<Toy>) -> Vec<&'static str> {
     let system = system.sometimes_each_fault();
     assert!(system.properties().iter().all(|property| property.kind == Kind::Sometimes));
@@ -17,12 +17,12 @@ fn claimed(system: System<Toy>) -> Vec<&'static str> {
 }
 
 #[test]
-fn of_a_system_in_which_nothing_goes_wrong_nothing_is_claimed() {
+fn a_system_without_faults_gets_no_property() {
     assert!(claimed(two()).is_empty());
 }
 
 #[test]
-fn each_fault_is_claimed_where_it_is_allowed() {
+fn each_allowed_fault_gets_a_property() {
     assert_eq!(claimed(two().crash_stop(1)), ["a permanent crash"]);
     let lossy = || Network::unordered().loss(Limit::Unlimited);
     assert_eq!(claimed(two().network(lossy()).crash_recovery(1)), ["a crash", "a recovery"]);
@@ -33,14 +33,14 @@ fn each_fault_is_claimed_where_it_is_allowed() {
 }
 
 #[test]
-fn what_is_not_counted_is_not_claimed() {
+fn unlimited_network_faults_get_no_property() {
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     assert!(claimed(two().network(network)).is_empty());
 }
 
 #[test]
-fn a_fault_that_cannot_strike_is_found() {
-    // Nobody sends anything that could be lost.
+fn a_fault_that_cannot_occur_is_a_violation() {
+    // No message is sent, so none can be lost.
     let silent = System::new([Toy::new(), Toy::new()]).network(Network::unordered().loss(1)).sometimes_each_fault();
     let report = check(&silent).run();
     assert_eq!(report.property("a loss").verdict, Verdict::Violated, "{report}");

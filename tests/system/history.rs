@@ -28,11 +28,11 @@ fn is(expected: impl Into<Seen>) -> Predicate<Toy, Seen> {
 }
 
 #[test]
-fn all_that_happens_to_the_application_is_seen_in_order() {
-    // On its request, R, the process tells 5 and 6; it may crash, C, and recover, V. no crash    -, R56 down        C
-    // with no request made; C with the request cut off; RC; R5C; R56C recovered   each of them with V; and from the
-    // first of them CVR56 Steps: the whole request, cut off, dying after 0 and after 1 indication, crash; crash; five
-    // recoveries; the request.
+fn the_observer_sees_all_application_events_in_order() {
+    // On its request (R), the process indicates 5 and 6. It may crash (C) and recover (V). No crash: nothing; R56.
+    // Down: C before the request; C with the request lost; RC; R5C; R56C.
+    // Recovered: each of those with V; and CVR56, from the first.
+    // Steps: request, lost request, crash after 0 and after 1 indication, crash; crash; five recoveries; request.
     let process = Toy::new().on_request(|it, _| {
         it.indicate(5);
         it.indicate(6);
@@ -53,15 +53,15 @@ fn all_that_happens_to_the_application_is_seen_in_order() {
     counted(&system, 13, 13);
 }
 
-/// Each of two processes tells its application its request.
+/// Each of two processes indicates its request.
 fn two_tell() -> System<Toy> {
     let telling = || Toy::new().on_request(|it, request| it.indicate(request));
     System::new([telling(), telling()]).script(0, Script::at_any_time([1])).script(1, Script::at_any_time([2]))
 }
 
 #[test]
-fn an_observer_keeps_what_it_likes() {
-    // Nothing: asked or not. The order: none, the one, the other, both in two orders. Which: as nothing.
+fn the_state_count_depends_on_what_the_observer_records() {
+    // No history: each is requested or not. A list: none, either, or both in two orders. A set: as without history.
     counted(&two_tell(), 4, 5);
     let order = two_tell().observing(Vec::new(), |order: &mut Vec<u8>, seen: &ObservationOf<Toy>| {
         if let Observation::Indication { indication, .. } = seen {
@@ -78,7 +78,7 @@ fn an_observer_keeps_what_it_likes() {
 }
 
 #[test]
-fn what_processes_tell_when_they_start_is_seen_first() {
+fn indications_on_start_are_observed_first() {
     let eager = || Toy::new().on_start(|it, _| it.indicate(9));
     let system = System::new([eager(), eager()])
         .observing(Vec::new(), |all: &mut Seen, seen: &ObservationOf<Toy>| all.push(seen.clone()))

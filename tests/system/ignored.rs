@@ -1,4 +1,4 @@
-//! Deliveries that change nothing: the state is equal by value, and nothing goes out.
+//! Ignored deliveries: the state is equal by value, and there is no output.
 
 use std::time::Duration;
 use synod::system::{Network, System, Timing};
@@ -15,14 +15,14 @@ fn one_is_ignored() -> System<Toy> {
 }
 
 #[test]
-fn an_ignored_message_stays_where_it_does_no_harm() {
-    // [] {1, 2}; [2] {1}. The 1 never goes, and the end is quiescent all the same.
+fn an_ignored_message_stays_in_an_unordered_network() {
+    // [] {1, 2}; [2] {1}. The 1 stays in flight, but the last state is still quiescent.
     let system = one_is_ignored().always("it stays").messages(|m| m.iter().any(|envelope| envelope.message == 1));
     counted(&system.finally("the other arrives").that(is_in(1, [2])), 2, 2);
 }
 
 #[test]
-fn an_ignored_message_makes_way_on_a_fifo_network() {
+fn an_ignored_message_is_consumed_on_a_fifo_network() {
     // [] {1, 2}; [] {2}; [2].
     let system = one_is_ignored().network(Network::fifo()).sometimes("it went").messages(|m| m.count() == 1);
     counted(&system.finally("the other arrives").that(is_in(1, [2])), 3, 3);
@@ -39,12 +39,12 @@ fn an_ignored_message_arrives_in_synchronous_timing() {
 }
 
 #[test]
-fn what_goes_out_is_no_ignored_delivery() {
+fn a_delivery_with_output_is_not_ignored() {
     // Process 1 passes everything on to process 2, and changes nothing itself: {7}, {8}, [8].
     let relay = Toy::new().on_message(|it, _, message| it.send(2, message + 1));
     let system = System::new([Toy::sending([(1, 7)]), relay, Toy::keeping()]);
     counted(&system.finally("passed on").that(is_in(2, [8])), 3, 3);
-    // An indication goes out too: before and after it, {7} and {}.
+    // An indication is output too: {7} before it, and {} after.
     let teller = Toy::new().on_message(|it, _, message| it.indicate(message));
     let system = System::new([Toy::sending([(1, 7)]), teller]);
     counted(&system.finally("consumed").messages(|m| m.count() == 0), 2, 2);

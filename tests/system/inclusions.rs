@@ -1,4 +1,4 @@
-//! Which failure model includes which: all that others can hear of one small process, enumerated under each.
+//! Inclusions between failure models, by enumerating the observable behaviors of one small process under each.
 //!
 //! The process is sent three messages, and answers each with the number of messages that it has received.
 //!
@@ -7,10 +7,10 @@
 
 use std::collections::BTreeSet;
 
-/// The answer to each of the messages, where one is heard.
+/// The reply to each message, if there is one.
 type Heard = [Option<u8>; 3];
 
-/// What befalls the process when a message comes.
+/// The fault that occurs when a message arrives.
 #[derive(Clone, Copy)]
 enum Fate {
     Nothing,
@@ -57,16 +57,16 @@ fn heard(model: &[Fate], saves: bool) -> BTreeSet<Heard> {
 }
 
 #[test]
-fn each_model_includes_the_one_before_where_the_process_saves() {
+fn each_model_includes_the_previous_one_if_the_process_saves() {
     let models = [CRASH_STOP, OMISSION, CRASH_RECOVERY, BYZANTINE].map(|model| heard(model, true));
     assert!(models.is_sorted_by(|weaker, stronger| weaker.is_subset(stronger)));
-    // A stop leaves a prefix. Omissions leave no answer, one (1 + 2 + 3 ways), two (1 + 2 + 2) or all. A liar says
-    // nothing, or any number.
+    // A stop leaves a prefix. Omissions leave no answer, one (1 + 2 + 3 ways), two (1 + 2 + 2) or all. A Byzantine
+    // process sends nothing, or any number.
     assert_eq!(models.map(|model| model.len()), [4, 1 + 6 + 5 + 1, 13, 4 * 4 * 4]);
 }
 
 #[test]
-fn omission_and_recovery_are_incomparable_where_it_saves_nothing() {
+fn omission_and_recovery_are_incomparable_without_storage() {
     let [stop, omission, recovery, lies] =
         [CRASH_STOP, OMISSION, CRASH_RECOVERY, BYZANTINE].map(|model| heard(model, false));
     let (remembers, forgets) = ([Some(1), None, Some(2)], [Some(1), Some(1), Some(1)]);

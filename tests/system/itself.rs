@@ -1,4 +1,4 @@
-//! Messages of a process to itself, and events for somebody who cannot receive them.
+//! Messages to self, and events with an invalid receiver.
 
 use stateright::actor::Id;
 use synod::check::{Report, check};
@@ -50,7 +50,7 @@ fn messages_to_oneself_are_handled_in_order_and_before_anything_else() {
     counted(&system, 5, 5);
 }
 
-/// A process that does this on its request; it must be refused in that first step.
+/// Checks a process with this request handler, and asserts that its first step panics.
 #[track_caller]
 fn misuse(request: impl Fn(&mut Turn<'_>, u8) + Send + Sync + 'static) -> Report {
     let system = System::new([Toy::new().on_request(request), Toy::new()]).script(0, Script::at_any_time([1]));
@@ -66,8 +66,8 @@ fn messages_to_oneself_without_end_are_a_violation() {
 }
 
 #[test]
-fn a_step_may_be_long() {
-    // The process sends itself so many rounds of 256 messages, one after the other, and a rest.
+fn a_step_may_handle_messages_to_self_up_to_the_limit() {
+    // The process sends itself `rounds` * 256 + `rest` messages, one after the other.
     let step_of = |rounds: u8, rest: u8| {
         let process = Toy::new().on_request(|it, _| it.send(0, 0)).on_message(move |it, _, message| {
             let next = message.wrapping_add(1);
@@ -100,14 +100,14 @@ fn an_indication_goes_to_the_process_s_own_application() {
 }
 
 #[test]
-fn a_message_goes_to_somebody_who_exists() {
+fn a_message_to_an_unknown_process_is_a_violation() {
     let report = misuse(|it, _| it.send(2, 1));
     ends_with(&report, "process 0 sent a message to process 2, which does not exist");
 }
 
 #[test]
-fn nothing_of_a_refused_step_goes_out() {
-    // The message to process 1 was put out before the refused one.
+fn a_refused_step_sends_nothing() {
+    // The message to process 1 was emitted before the invalid one.
     let report = misuse(|it, _| {
         it.send(1, 1);
         it.send(2, 1);

@@ -36,7 +36,7 @@ fn a_budget_of_losses_is_spent_in_steps() {
 }
 
 #[test]
-fn a_budget_of_losses_on_a_fifo_network_takes_heads() {
+fn a_fifo_network_loses_only_the_head_of_a_channel() {
     // Without a loss: [] {1, 2}; [1] {2}; [1, 2]. With one: 1 lost: [] {2}, [2]; 2 lost: [1].
     // Steps: 1+1; 1+1; none; [] {2}: 1.
     let system = one_loss(Network::fifo());
@@ -44,8 +44,8 @@ fn a_budget_of_losses_on_a_fifo_network_takes_heads() {
 }
 
 #[test]
-fn unlimited_loss_takes_no_step_where_a_message_may_stay() {
-    // As without loss; but no arrival can be counted on, so the initial state is quiescent.
+fn unlimited_loss_takes_no_steps_on_an_unordered_network() {
+    // The states are those without loss. No delivery is guaranteed, so the initial state is quiescent.
     let network = Network::unordered().loss(Limit::Unlimited);
     counted(&two_messages(network.clone()).sometimes("overtaken").that(is_in(1, [2, 1])), 5, 5);
     check(&two_messages(network).finally("one arrives at least").that(received(1))).violates("one arrives at least", 0);
@@ -87,19 +87,19 @@ fn stubborn(message: u8) -> Toy {
     Toy::new().on_start(move |it, _| send(it)).on_timeout(move |it, _| send(it))
 }
 
-/// Process 0 sends 7 to process 1 again and again; process 1 keeps it.
+/// Process 0 retransmits 7 forever to process 1, which records it.
 fn again_and_again(network: Network) -> System<Toy> {
     System::new([stubborn(7), Toy::keeping_each_once()]).network(network)
 }
 
 #[test]
-fn on_fair_loss_links_what_is_sent_again_and_again_arrives() {
+fn on_fair_loss_links_a_retransmitted_message_arrives() {
     // [] {7}; [7] {}; [7] {7}. Steps: the message arrives, and the timer fires in each.
     let fair = Network::unordered().fair_loss().copies(1);
     counted(&again_and_again(fair.clone()).finally("received").that(is_in(1, [7])), 3, 5);
     let unfair = fair.clone().loss(Limit::Unlimited);
     check(&again_and_again(unfair.clone()).finally("received").that(is_in(1, [7]))).violates("received", 0);
-    // So stateright says, too.
+    // stateright agrees.
     for (network, falls) in [(fair, false), (unfair, true)] {
         let checker = again_and_again(network).finally("received").that(is_in(1, [7])).checker().spawn_bfs().join();
         assert_eq!(checker.discovery("received").is_some(), falls);
@@ -107,13 +107,13 @@ fn on_fair_loss_links_what_is_sent_again_and_again_arrives() {
 }
 
 #[test]
-fn on_fair_loss_links_what_is_sent_once_may_be_lost() {
+fn on_fair_loss_links_a_message_sent_once_may_be_lost() {
     let network = Network::unordered().fair_loss();
     check(&two_messages(network).finally("one arrives at least").that(received(1))).violates("one arrives at least", 0);
 }
 
 #[test]
-fn on_fair_loss_links_answers_to_what_comes_again_and_again_arrive() {
+fn on_fair_loss_links_replies_to_a_retransmitted_message_arrive() {
     // {1}; {1, 2}; [2] {1, 2}. Steps: the timer fires and 1 arrives in each, 2 in the second.
     let asking = stubborn(1).on_message(|it, _, message| it.keep_once(message));
     let answering = Toy::new().on_message(|it, from, _| it.send(from, 2));
@@ -125,7 +125,7 @@ fn on_fair_loss_links_answers_to_what_comes_again_and_again_arrive() {
 }
 
 #[test]
-fn on_fair_loss_channels_the_head_makes_way_for_what_is_sent_again_and_again() {
+fn on_fair_loss_channels_the_head_does_not_block_a_retransmitted_message() {
     // 1 is sent once, 2 whenever the timer fires, until it is answered by 3.
     let sender = Toy::new()
         .on_start(|it, _| {
@@ -154,7 +154,7 @@ fn on_fair_loss_channels_the_head_makes_way_for_what_is_sent_again_and_again() {
 }
 
 #[test]
-fn fair_loss_ends_at_who_omits_and_where_the_network_is_cut() {
+fn fair_loss_guarantees_nothing_under_omission_or_a_lasting_partition() {
     let fair = || Network::unordered().fair_loss().copies(1);
     let omitting = again_and_again(fair()).omission(Faults::unlimited().among([1]));
     check(&omitting.finally("received").that(is_in(1, [7]))).violates("received", 0);
@@ -165,8 +165,8 @@ fn fair_loss_ends_at_who_omits_and_where_the_network_is_cut() {
 }
 
 #[test]
-fn on_fair_loss_links_nobody_has_to_die_of_what_keeps_coming() {
-    // Each time it arrives the receiver tells its application, and might die before it has.
+fn on_fair_loss_links_repeated_deliveries_do_not_force_a_crash() {
+    // The receiver indicates each delivery, and might crash before it does.
     let system = System::new([stubborn(7), Toy::new().on_message(|it, _, message| it.indicate(message))])
         .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
         .crash_recovery(1);

@@ -1,5 +1,5 @@
-//! The closed system, choice by choice: for each a system so small that its states can be counted by hand. That a thing
-//! is there is shown by a state that is reached, that nothing else is there by the count.
+//! Each option of `System`, on a system small enough to count its states by hand. A reached state shows that a behavior
+//! exists, and the count shows that no other does.
 //!
 //! In the comments a state is written as the processes' states and, in braces, the messages in flight; `generated` is
 //! one for the initial state and one for each step of each state.

@@ -24,7 +24,7 @@ fn fifo_messages_arrive_in_their_order() {
 }
 
 #[test]
-fn fifo_channels_do_not_wait_for_one_another() {
+fn fifo_channels_are_independent() {
     // Processes 0 and 1 send two messages each to process 2. After i of the one and j of the other there are
     // (i + j choose i) orders in which they can have come: 1+1+1 + 1+2+3 + 1+3+6 = 19, a tree again.
     let actors = [Toy::sending([(2, 1), (2, 2)]), Toy::sending([(2, 3), (2, 4)]), Toy::keeping()];
@@ -54,7 +54,7 @@ fn fifo_order_is_kept_per_direction_and_receiver() {
 
 #[test]
 fn equal_messages_are_counted() {
-    // [] {7, 7}; [7] {7}; [7, 7]: nobody can say which of the two has arrived.
+    // [] {7, 7}; [7] {7}; [7, 7]: the two copies are indistinguishable.
     let system = System::new([Toy::sending([(1, 7), (1, 7)]), Toy::keeping()]).finally("both").that(is_in(1, [7, 7]));
     counted(&system, 3, 3);
     counted(&system.network(Network::fifo()), 3, 3);
@@ -79,10 +79,9 @@ fn surplus_copies_are_lost() {
 
 #[test]
 fn a_cap_on_copies_keeps_retransmission_finite() {
-    // Process 0 sends again whenever its timer fires, for ever. The message is in flight or not, and was received or
-    // not. not in flight, not received: the timer                         1 in flight, not received: it arrives; the
-    // timer, in vain        2 not in flight, received: the timer                             1 in flight, received: the
-    // timer, in vain (it is ignored)        1
+    // Process 0 retransmits whenever its timer fires, forever. The message is in flight or not, and received or not.
+    // Not received: the timer (1 step); while in flight, the delivery and a no-op timeout (2).
+    // Received: the timer (1); while in flight, only a no-op timeout, because the message is ignored (1).
     let sender = Toy::new().on_start(|it, _| it.arm(0, 1..1)).on_timeout(|it, _| {
         it.send(1, 7);
         it.arm(0, 1..1);

@@ -22,7 +22,7 @@ fn sender_and_receiver_may_omit_a_message() {
 }
 
 #[test]
-fn others_may_not() {
+fn other_processes_cannot_omit_it() {
     counted(&one_message(Faults::at_most(1).among([2])).finally("received").that(is_in(1, [7])), 2, 2);
 }
 
@@ -37,8 +37,8 @@ fn omissions_have_a_budget() {
 }
 
 #[test]
-fn unlimited_omission_takes_no_step_where_a_message_may_stay() {
-    // {7}; [7]. Nobody counts on a message from or to the faulty process.
+fn unlimited_omission_takes_no_steps_on_an_unordered_network() {
+    // {7}; [7]. A message from or to the faulty process need not arrive.
     let system = |faulty| one_message(Faults::unlimited().among([faulty])).sometimes("arrives").that(is_in(1, [7]));
     for faulty in [0, 1] {
         counted(&system(faulty), 2, 2);
@@ -61,7 +61,7 @@ fn unlimited_omission_takes_steps_on_a_fifo_network() {
 }
 
 #[test]
-fn an_element_of_a_set_is_omitted_for_good() {
+fn an_omission_is_permanent_despite_unlimited_duplication() {
     // [] {7}: it arrives, omitted; [7] {7}: omitted; [] {} and [7] {}.
     let system = System::new([Toy::sending([(1, 7)]), Toy::keeping_each_once()])
         .network(Network::unordered().duplication(Limit::Unlimited))

@@ -28,7 +28,7 @@ fn a_panic_in_a_handler_is_found() {
 
 #[test]
 fn the_run_to_a_panic_is_a_shortest_one() {
-    // Only with both messages it panics: two deliveries.
+    // It panics on the second of the three messages: two deliveries.
     let full = Toy::new().on_message(|it, _, message| {
         it.state.push(message);
         assert!(it.state.len() < 2, "full");
@@ -36,14 +36,14 @@ fn the_run_to_a_panic_is_a_shortest_one() {
     let system = System::new([Toy::sending([(1, 1), (1, 2), (1, 3)]), full]);
     let report = check(&system).violates(NO_PANIC, 2);
     ends_with(&report, "p1 panicked full");
-    // Of all of that length the least in the order of steps.
+    // Of all shortest runs, the first in step order.
     let trace = report.property(NO_PANIC).trace.as_ref().expect("the run that violates it");
     let texts: Vec<_> = trace.steps.iter().map(|step| step.text.as_str()).collect();
     assert_eq!(texts, ["p0 → p1  1", "p0 → p1  2"]);
 }
 
 #[test]
-fn the_run_tells_where_it_was() {
+fn the_trace_shows_the_panic_location() {
     let here = |line: u32| format!("panicked at {}:{line}:", file!());
     let line = line!() + 1;
     let handler = System::new([Toy::new().on_start(|_, _| panic!("no start"))]);
@@ -91,14 +91,14 @@ fn a_panic_in_a_property_is_found() {
 }
 
 #[test]
-fn a_panic_in_what_counts_as_an_answer_is_found() {
+fn a_panic_in_a_response_matcher_is_found() {
     let telling = Toy::new().on_request(|it, request| it.indicate(request));
     let system = System::new([telling]).script(0, Script::in_turn([1], |_, _| panic!("no answer")));
     ends_with(&check(&system).violates(NO_PANIC, 1), "p0 panicked no answer");
 }
 
 #[test]
-fn a_panic_in_a_cut_is_found() {
+fn a_panic_in_a_state_constraint_is_found() {
     let counting = Toy::with_timers([(1, 1..1)]);
     let system = System::new([counting]).explore_while("nothing has fired").processes(|p| {
         p.states().for_each(|(_, fired)| assert!(fired.is_empty(), "fired"));

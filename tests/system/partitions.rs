@@ -1,4 +1,4 @@
-//! The network is cut, and heals.
+//! Network partitions.
 
 use synod::check::check;
 use synod::system::{Network, Predicate, System};
@@ -43,7 +43,7 @@ fn a_lasting_partition_need_not_heal() {
 }
 
 #[test]
-fn cuts_have_a_budget() {
+fn partitions_have_a_budget() {
     // Whole, cut, healed, cut again, healed again; waiting or received: 10 states.
     // Waiting: 2 + 1 + 2 + 1 + 1; received: 1 + 1 + 1 + 1 + 0.
     let system = one_message(cut_off().max_partitions(2))
@@ -69,14 +69,14 @@ fn one_of_several_partitions_is_in_force_at_a_time() {
 }
 
 #[test]
-fn the_sides_stand_for_both_directions() {
+fn a_partition_blocks_both_directions() {
     // The message goes from 0, which stands on the right side here: as in the first test.
     let system = one_message(Network::fifo().partition([1, 2], [0])).sometimes("cut").that(in_force(Some(0), false));
     counted(&system.finally("received").that(is_in(1, [7])), 6, 7);
 }
 
 #[test]
-fn what_waits_is_lost_only_by_a_loss() {
+fn a_partition_delays_messages_and_only_loss_drops_them() {
     // Whole, cut or healed; waiting, received or lost: 9 states.
     // Waiting: 3 + 2 + 2; received: 1 + 1 + 0; lost: 1 + 1 + 0.
     let system = one_message(cut_off().loss(1))

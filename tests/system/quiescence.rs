@@ -1,4 +1,4 @@
-//! `finally`: what holds when nothing more has to happen.
+//! `finally`: properties of quiescent states, in which no further step is required.
 
 use synod::check::{Verdict, check};
 use synod::system::{Faults, Limit, Network, Predicate, Script, System, Timing};
@@ -9,8 +9,8 @@ fn anything() -> Predicate<Toy, ()> {
 }
 
 #[test]
-fn a_system_that_never_rests_has_no_end() {
-    // Its timer flips it for ever: two states, neither of them quiescent. Whatever is claimed of the end is violated.
+fn finally_is_violated_if_no_state_is_quiescent() {
+    // Its timer toggles it forever: two states, neither quiescent. Any `finally` is violated.
     let restless = Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
         *it.state = if it.state.is_empty() { vec![1] } else { vec![] };
         it.arm(timer, 1..1);
@@ -25,10 +25,10 @@ fn a_system_that_never_rests_has_no_end() {
 }
 
 #[test]
-fn steps_that_change_nothing_do_not_keep_a_system_from_rest() {
+fn no_op_steps_do_not_prevent_quiescence() {
     let idle = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| it.arm(timer, 1..1));
     counted(&System::new([idle]).finally("anything").that(anything()), 1, 2);
-    // A message of a set arrives again and again, and what it makes the receiver send is in the set already.
+    // With unlimited duplication the message is redelivered forever, but its echo is already in flight.
     let echo = Toy::new().on_message(|it, from, message| it.send(from, message));
     let system = System::new([Toy::sending([(1, 7)]), echo])
         .network(Network::unordered().duplication(Limit::Unlimited))
@@ -54,13 +54,13 @@ fn every_quiescent_state_counts() {
     counted(&system().sometimes("2").that(is_in(1, [2])).sometimes("1").that(is_in(1, [1])), 3, 3);
     check(&system().finally("1").that(is_in(1, [1]))).violates("1", 1);
     check(&system().finally("2").that(is_in(1, [2]))).violates("2", 1);
-    // What does not hold on the way need not hold.
+    // The property need not hold in intermediate states.
     counted(&system().finally("one").processes(|p| p.states().map(|(_, kept)| kept.len()).sum::<usize>() == 1), 3, 3);
 }
 
 #[test]
-fn faults_do_not_keep_a_system_from_rest() {
-    // The process might yet stop, crash, turn or be cut off; but nothing has to happen.
+fn possible_faults_do_not_prevent_quiescence() {
+    // A process could still stop, crash, turn Byzantine or be partitioned, but no fault is required.
     let idle = || System::new([Toy::new(), Toy::new()]);
     let lossy = Network::unordered().loss(Limit::Unlimited);
     let systems = [

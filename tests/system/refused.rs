@@ -1,4 +1,4 @@
-//! Systems that contradict themselves are refused, in a line that says why.
+//! Inconsistent systems are refused with a one-line reason.
 
 use stateright::Model;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -7,7 +7,7 @@ use synod::check::check;
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
 use synod_tests::Toy;
 
-/// Building it, or checking it, panics with this message.
+/// Asserts that building or checking the system panics with a message that contains `why`.
 #[track_caller]
 fn refused(why: &str, build: impl FnOnce() -> System<Toy>) {
     let panic = catch_unwind(AssertUnwindSafe(|| check(&build()).run())).expect_err("it is not refused");
@@ -21,7 +21,7 @@ fn two() -> System<Toy> {
 }
 
 #[test]
-fn networks() {
+fn invalid_networks_are_refused() {
     refused("a FIFO network does not duplicate", || two().network(Network::fifo().duplication(1)));
     refused("a FIFO network does not duplicate", || two().network(Network::fifo().duplication(Limit::Unlimited)));
     refused("`copies` is 0", || two().network(Network::unordered().copies(0)));
@@ -31,7 +31,7 @@ fn networks() {
 }
 
 #[test]
-fn faults() {
+fn invalid_faults_are_refused() {
     refused("set .loss(Limit::Unlimited)", || two().crash_recovery(1));
     refused("set .loss(Limit::Unlimited)", || two().network(Network::unordered().loss(1)).crash_recovery(1));
     refused("process IDs must be below 2", || two().crash_stop(Faults::at_most(1).among([2])));
@@ -42,7 +42,7 @@ fn faults() {
 }
 
 #[test]
-fn timing() {
+fn invalid_timing_is_refused() {
     let synchronous = |unit| Timing::Synchronous { unit: Duration::from_secs(unit) };
     refused("greater than zero", || two().timing(synchronous(0)));
     refused("limit the duplication", || {
@@ -55,7 +55,7 @@ fn timing() {
 }
 
 #[test]
-fn scripts_and_properties() {
+fn invalid_scripts_and_properties_are_refused() {
     refused("a script is for process 2", || two().script(2, Script::silent()));
     refused("process 1 has two scripts", || {
         two()
@@ -73,7 +73,7 @@ fn scripts_and_properties() {
 }
 
 #[test]
-fn stateright_is_given_no_such_system_either() {
+fn an_invalid_system_is_refused_through_stateright_too() {
     let panic = catch_unwind(AssertUnwindSafe(|| two().crash_recovery(1).init_states()));
     assert!(panic.is_err());
 }

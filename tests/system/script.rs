@@ -1,10 +1,10 @@
-//! What the applications ask for, and when.
+//! Request scripts.
 
 use stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Script, System};
 use synod_tests::{Toy, counted, is_in};
 
-/// Keeps its requests.
+/// Records its requests.
 fn noting() -> Toy {
     Toy::new().on_request(|it, request| it.state.push(request))
 }
@@ -37,7 +37,7 @@ fn asking(script: Script<u8, u8>) -> System<Toy> {
 
 #[test]
 fn requests_in_turn_wait_for_the_answer() {
-    // Not asked; then there, back, answered, for each request.
+    // No request; then for each request: message in flight, echo in flight, answered.
     counted(&asking(Script::in_turn([1, 2], |request, indication| request == indication)), 7, 7);
     // At any time: the first request is made (there, back, answered) and the second is not, or is at one of the three:
     // 1 + 3 + 3x3 states. The first takes a step in 2 of 3 places whatever the second (4 of them) does, the second in 3
@@ -46,8 +46,8 @@ fn requests_in_turn_wait_for_the_answer() {
 }
 
 #[test]
-fn another_indication_is_no_answer() {
-    // Not asked; there; back; told, but not answered.
+fn an_unrelated_indication_is_not_a_response() {
+    // No request; message in flight; echo in flight; indicated, but not answered.
     counted(&asking(Script::in_turn([1, 2], |request, indication| request != indication)), 4, 4);
 }
 
@@ -60,7 +60,7 @@ fn an_answer_may_come_in_the_step_of_the_request() {
 }
 
 #[test]
-fn after_a_recovery_nobody_waits_for_the_old_answer() {
+fn after_a_recovery_the_script_does_not_wait_for_the_old_response() {
     // No request is ever answered; one crash. Not asked (request, request cut off, crash); waiting (crash); down with 0
     // and with 1 request made (recovery); recovered with 0 and with 1 (request); waiting for the first and for the
     // second.
@@ -74,7 +74,7 @@ fn after_a_recovery_nobody_waits_for_the_old_answer() {
 }
 
 #[test]
-fn one_of_the_requests_at_a_place_is_made() {
+fn choosing_makes_one_request_per_position() {
     // Not asked; 1 or 2; after each of them 3 or 4. A tree.
     let system = System::new([noting(), noting()])
         .script(0, Script::choosing([[1, 2], [3, 4]]))
@@ -90,19 +90,19 @@ fn one_of_the_requests_at_a_place_is_made() {
 }
 
 #[test]
-fn the_answer_is_to_the_request_that_was_chosen() {
-    // Not asked; each of the two there, back, answered; then 3, there, back, answered. (Nothing tells any more which of
-    // the two was made first.)
+fn the_response_must_match_the_chosen_request() {
+    // No request; for either of the two: message in flight, echo in flight, answered (one state for both, which no
+    // longer shows the choice); then the same three for 3.
     let script = Script::choosing([vec![1, 2], vec![3]]);
     counted(&asking(script.waiting_for(|request, indication| request == indication)), 1 + 2 + 2 + 1 + 3, 1 + 6 + 3);
-    // Only 2 is answered by what comes back: after 1 nothing goes on. Not asked; there, back, told; for 2 on to 3,
-    // which is there, back, told and waits like 1: but it is another request that does.
+    // Only 2 counts as a response, so the script stops after 1. No request; for each request: message in flight, echo
+    // in flight, indicated. After 2 comes 3, which waits forever like 1, but in a different state.
     let script = Script::choosing([vec![1, 2], vec![3]]);
     counted(&asking(script.waiting_for(|_, indication| *indication == 2)), 1 + 3 + 3 + 3, 1 + 3 + 3 + 3);
 }
 
 #[test]
-fn a_choice_that_dies_with_its_process_is_made() {
+fn a_request_lost_in_a_crash_still_advances_the_script() {
     // One process with a choice of two, and one crash. Up: not asked; 1; 2. Down with 0 and with 1 request made. Up
     // again with 0; with 1 (empty); and from 0: 1; 2. Steps: each request, each request cut off, crash; crash; crash;
     // recovery; recovery; each request.

@@ -1,4 +1,4 @@
-//! Synchronous timing: timers wait for messages and for one another. And partial synchrony: they do some day.
+//! Synchrony: timers wait for messages and for earlier timers. Under partial synchrony, they eventually do.
 
 use stateright::actor::Id;
 use std::ops::Range;
@@ -67,10 +67,10 @@ fn no_timer_fires_while_a_message_can_arrive() {
 }
 
 #[test]
-fn what_a_timer_sends_arrives_before_time_goes_on() {
-    // Process 0's timer and process 1's are due at the same time; process 0's sends 7 to process 1, which keeps
-    // messages and the firing (1) in order. armed, armed 0 fired: [] {7}; then [7]; then [7, 1] 1 fired: [1]; then 0
-    // fired: [1] {7}; then [1, 7]
+fn a_message_sent_on_timeout_arrives_before_the_next_timeout() {
+    // Both timers are due at once. That of process 0 sends 7 to process 1, which records messages and its timeout (1).
+    // Both armed. 0 fires first: [] {7}; [7]; [7, 1].
+    // 1 fires first: [1]; then 0 fires: [1] {7}; [1, 7].
     let sender = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, _| it.send(1, 7));
     let receiver = Toy::with_timers([(1, 1..1)]).on_message(|it, _, message| it.state.push(message));
     let system = System::new([sender, receiver])
@@ -108,7 +108,7 @@ fn time_passes_for_all_timers_alike() {
 }
 
 #[test]
-fn a_run_tells_the_time() {
+fn a_trace_shows_the_time_of_each_step() {
     let texts = |system: &System<Toy>, steps| {
         let report = check(system).violates("never both", steps);
         let trace = report.property("never both").trace.clone().expect("a run");
@@ -118,11 +118,11 @@ fn a_run_tells_the_time() {
         |system: System<Toy>| system.always("never both").processes(|p| p.states().all(|(_, fired)| fired.len() < 2));
     let process = || System::new([Toy::with_timers([(1, 1..3), (2, 4..4)])]);
     assert_eq!(texts(&both(process().timing(SECOND)), 2), ["1s to 3s  p0 times out: 1", "4s  p0 times out: 2"]);
-    // Nobody knows what time it is before the system has become synchronous.
+    // Without synchrony, steps have no time.
     assert_eq!(texts(&both(process()), 2), ["p0 times out: 1", "p0 times out: 2"]);
 }
 
-/// Timers 1, 2, …, of which the first, when it fires, arms yet another for now.
+/// Arms timers 1, 2, …. When timer 1 fires, it arms one more with zero duration.
 fn timers_and_one_for_now<const N: usize>(timers: [Range<u64>; N]) -> System<Toy> {
     let for_now = u8::try_from(N + 1).expect("a few timers");
     let process = Toy::with_timers((1..).zip(timers)).on_timeout(move |it, timer| {
@@ -135,7 +135,7 @@ fn timers_and_one_for_now<const N: usize>(timers: [Range<u64>; N]) -> System<Toy
 }
 
 #[test]
-fn as_much_time_may_have_passed_as_the_firing_timer_allows() {
+fn elapsed_time_can_span_the_whole_range_of_the_firing_timer() {
     // When timer 1 (1 to 3) fires first, timer 2 (2 to 4) may be due at once, so it comes before or after timer 3
     // (now): 1 3 2, 1 2 3. When timer 2 fires first, nothing else is due when timer 1 has armed timer 3: 2 1 3. None;
     // 1, 1 3, 1 3 2, 1 2, 1 2 3; 2, 2 1, 2 1 3: a tree.
@@ -144,11 +144,11 @@ fn as_much_time_may_have_passed_as_the_firing_timer_allows() {
 }
 
 #[test]
-fn no_more_time_passes_than_to_the_first_deadline() {
-    // Timer 1 (1 to 5) can fire first only up to 3, for timer 2 (2 to 3) is armed; then timer 3 (4 to 6) is not yet
-    // due, and does not come before timer 4 (now). The orders: 1 4 2 3, 1 4 3 2, 1 2 4 3; 2 1 4 3, 2 1 3 4, 2 3 1 4.
-    // (The second of them is none of a real clock: each timer's time is kept for itself.) None; 1, 1 4, 1 4 2, 1 4 3, 1
-    // 2, 1 2 4, and three whole ones; 2, 2 1, 2 1 4, 2 1 3, 2 3, 2 3 1, and three whole ones.
+fn elapsed_time_never_exceeds_the_first_deadline() {
+    // Timer 1 (1 to 5) can fire first only up to 3, because timer 2 (2 to 3) is armed. Timer 3 (4 to 6) is then not yet
+    // due, and cannot precede timer 4 (now). The orders: 1 4 2 3, 1 4 3 2, 1 2 4 3; 2 1 4 3, 2 1 3 4, 2 3 1 4. (The
+    // second is impossible with a real clock, but each timer's bounds are tracked separately.) None; 1, 1 4, 1 4 2, 1 4
+    // 3, 1 2, 1 2 4, and three complete orders; 2, 2 1, 2 1 4, 2 1 3, 2 3, 2 3 1, and three complete orders.
     let three_before_four = |fired: &[u8]| fired.starts_with(&[1, 3]) || fired.starts_with(&[1, 2, 3]);
     let system = timers_and_one_for_now([1..5, 2..3, 4..6])
         .sometimes("3 before 4")
@@ -176,10 +176,9 @@ fn the_messages_of_a_crashed_process_do_not_arrive_later() {
 
 #[test]
 fn time_waits_for_each_message_of_a_process_that_is_up() {
-    // Process 0 sends 1 and process 1, which may stop, sends 2 to process 2, whose timer (9) waits for the 1, and for
-    // the 2 while process 1 is up. By what process 2 has received: up:       nothing (3 steps), 1 (2), 2 (2), both
-    // (timer, stop), fired (stop) stopped:  nothing (2), 1 (the 2, the timer), 2 (1), both (1), fired after 1, fired
-    // after both
+    // Processes 0 and 1 send 1 and 2 to process 2. Its timer (9) waits for the 1, and for the 2 unless process 1 stops.
+    // By what process 2 has received, with process 1 up: nothing (3 steps), 1 (2), 2 (2), both (timer, stop), fired
+    // (stop). Stopped: nothing (2), 1 (the 2, the timer), 2 (1), both (1), fired after 1, fired after both.
     let receiver = Toy::with_timers([(9, 1..1)]).on_message(|it, _, message| it.keep_once(message));
     let system = System::new([Toy::sending([(2, 1)]), Toy::sending([(2, 2)]), receiver])
         .timing(SECOND)
@@ -193,12 +192,11 @@ fn time_waits_for_each_message_of_a_process_that_is_up() {
 
 #[test]
 fn messages_to_a_process_that_is_down_do_not_arrive_later() {
-    // Process 0 sends 7 to process 1 and has a timer; process 1 may crash and recover, and therefore messages may be
-    // lost. By whether the timer has fired, where the 7 is, and what process 1 has kept: no crash:  armed {7} (it
-    // arrives, is lost, crash); armed [7] and armed [] (timer, crash); fired [7] and [] (crash) down:      armed {7}
-    // (it is lost, the timer fires and it is gone, recovery); armed (timer, recovery); fired (recovery) recovered:
-    // armed {7} (it arrives, is lost); armed [7] and armed [] (timer); fired [7] and fired [] So 5 + 3 + 5 states, and
-    // (3 + 2x2 + 2x1) + (3 + 2 + 1) + (2 + 2x1) steps.
+    // Process 0 sends 7 to process 1 and has a timer. Process 1 may crash and recover, so messages may be lost.
+    // No crash:  armed {7} (arrives, lost, crash); armed [7] and [] (timer, crash); fired [7] and [] (crash)
+    // Down:      armed {7} (lost, timer drops it, recovery); armed (timer, recovery); fired (recovery)
+    // Recovered: armed {7} (arrives, lost); armed [7] and [] (timer); fired [7] and []
+    // So 5 + 3 + 5 states, and (3 + 2x2 + 2x1) + (3 + 2 + 1) + (2 + 2x1) steps.
     let sender = Toy::new().on_start(|it, _| {
         it.send(1, 7);
         it.arm(1, 1..1);
@@ -215,7 +213,7 @@ fn messages_to_a_process_that_is_down_do_not_arrive_later() {
 }
 
 #[test]
-fn an_exhausted_timer_holds_nobody_up() {
+fn a_timer_without_firings_left_does_not_block_others() {
     // The first timer is armed again at once, for now; it fires once. The second is due later and fires all the same.
     // None; the first; both.
     let system = System::new([Toy::with_timers([(1, 0..0), (2, 5..5)]).on_timeout(|it, timer| {
@@ -231,7 +229,7 @@ fn is_stable(stable: bool) -> Predicate<Toy, ()> {
 }
 
 #[test]
-fn in_partial_synchrony_timers_wait_from_some_moment_on() {
+fn in_partial_synchrony_timers_wait_after_stabilization() {
     // The 7 in flight or received, the timer armed or fired, not yet synchronous or so: 8 states.
     // Not yet: 3 + 2 + 2 + 1 steps; synchronous: the timer waits for the message: 1 + 1 + 1 + 0.
     let sender = Toy::new().on_start(|it, _| {

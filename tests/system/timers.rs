@@ -30,7 +30,7 @@ fn a_timer_fires_before_or_after_a_message_arrives() {
 }
 
 #[test]
-fn a_timer_that_is_set_anew_is_one_timer() {
+fn rearming_a_timer_replaces_it() {
     let system = System::new([Toy::with_timers([(1, 1..1), (1, 5..5)])]);
     counted(&system.finally("fired once").that(is_in(0, [1])), 2, 2);
 }
@@ -90,14 +90,13 @@ fn firings_are_counted_across_crashes() {
 }
 
 #[test]
-fn a_timer_that_may_fire_has_to() {
-    // Process 0 fires or crashes; nobody who waits for the timer waits in vain.
+fn an_armed_timer_must_fire_before_quiescence() {
     let system = System::new([Toy::with_timers([(1, 1..1)])]);
     check(&system.finally("not fired").that(is_in(0, []))).violates("not fired", 1);
 }
 
 #[test]
-fn without_firings_nobody_gives_up_waiting() {
+fn with_zero_firings_no_timer_fires() {
     let system = System::new([Toy::with_timers([(1, 0..0)])]).firings(0);
     counted(&system, 1, 1);
     assert!(system.assumptions().contains(&"no timer ever fires".to_string()));

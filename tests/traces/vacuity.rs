@@ -1,4 +1,4 @@
-//! Properties that no state puts to the test.
+//! Vacuous properties.
 
 use synod::check::{Undecided, Vacuity, Verdict, Walks, check};
 use synod::system::System;
