@@ -1,5 +1,5 @@
-//! A store with transactions on two servers, checked exhaustively: a client whose first server does not answer sends
-//! its request to the other one as well, while another client wants the same.
+//! Model-checks a transactional store on two servers. A client gets no response from one server and retries on the
+//! other, while a second client competes for the same lock.
 
 use std::collections::BTreeMap;
 use synod::check::check;
@@ -14,12 +14,12 @@ use synod::system::{Limit, Network, Observation, Script, System};
 /// The replies to the requests, by their numbers.
 type Replies = BTreeMap<u64, Reply>;
 
-/// The requests of Ann, at either server, and the one of Bob.
+/// Request numbers: Ann's request, her retry on the other server, and Bob's request.
 const ANN: u64 = 1;
 const ANN_AGAIN: u64 = 2;
 const BOB: u64 = 3;
 
-/// A client takes the lock, if nobody has it.
+/// Returns a request that takes the lock if it is free.
 fn lock(number: u64, client: &str) -> Request<Action> {
     let key = Key::from("lock");
     let transaction = Transaction {

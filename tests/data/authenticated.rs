@@ -1,4 +1,4 @@
-//! Signatures and codes of values whose encoding changes in transit.
+//! Signatures and MACs of values whose encoding changes in transit.
 
 use crate::transmitted;
 use serde::Serialize;
@@ -72,7 +72,7 @@ fn sealed_links_deliver_a_hash_set() {
 }
 
 #[test]
-fn signatures_and_codes_of_an_earlier_release_are_unchanged() {
+fn signatures_and_macs_of_an_earlier_release_are_unchanged() {
     type Message = (Vec<u16>, BTreeMap<u64, char>, String);
     let (message, signature, code): (Message, Vec<u8>, [u8; 32]) =
         postcard::from_bytes(include_bytes!("earlier/signed.postcard")).unwrap();

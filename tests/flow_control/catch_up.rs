@@ -52,7 +52,7 @@ struct Subject<A: Module> {
 struct Run<A: Module> {
     subject: Subject<A>,
     cluster: Cluster<A>,
-    /// The messages on their way to server 2.
+    /// The messages in flight to server 2.
     link: VecDeque<(usize, usize, A::Wire)>,
     written: u64,
     /// The snapshots that server 2 has received.

@@ -179,7 +179,7 @@ fn a_follower_catches_up_by_a_snapshot() {
 
 /// The leader starts a transfer of the first snapshot while the follower is stopped, and then takes further snapshots.
 #[test]
-fn a_follower_that_returns_is_not_sent_an_outdated_snapshot() {
+fn a_restarted_follower_is_not_sent_an_outdated_snapshot() {
     catches_up(compacting_raft(1000), 4000, 64_000);
     catches_up(compacting_paxos(1000), 4000, 64_000);
 }

@@ -93,7 +93,7 @@ impl<A: Protocol> Network<A> {
         }
     }
 
-    /// Stops a server: it hears nothing, and its timers do not fire.
+    /// Stops a server: it receives nothing, and its timers do not fire.
     pub fn stop(&mut self, id: usize) {
         self.set_down(id, true);
         self.timers.retain(|(owner, _), _| *owner != id);

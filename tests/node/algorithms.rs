@@ -1,4 +1,4 @@
-//! Algorithms on real nodes, mostly with one of them gone.
+//! Algorithms on real nodes, mostly with one node down.
 
 use crate::soon;
 use std::time::Duration;
@@ -59,7 +59,7 @@ async fn a_register_outlives_its_writer() {
 }
 
 #[tokio::test]
-async fn a_scan_finds_the_value_of_a_node_that_is_gone() {
+async fn a_scan_finds_the_value_of_a_stopped_node() {
     let cells = Many::new(Stubborn::new(Abd::many_writers(Majority::new(3))));
     let nodes = start(3, |_| Stack::new(AtomicSnapshot::new(3), cells.clone())).await;
     for (node, value) in nodes.iter().zip([7_u8, 8]) {
@@ -70,7 +70,7 @@ async fn a_scan_finds_the_value_of_a_node_that_is_gone() {
     assert_eq!(scanned, Indication::Value { number: 1, value: Some(vec![Some(7), Some(8), None]) });
 }
 
-/// The coordinator takes part, and is gone before it has voted: two-phase commit would wait for ever.
+/// The coordinator is a participant and stops before it votes. Two-phase commit would block.
 #[tokio::test]
 async fn a_transaction_is_decided_without_its_coordinator() {
     let timeout = Duration::from_millis(50)..Duration::from_millis(300);
@@ -90,7 +90,7 @@ async fn a_transaction_is_decided_without_its_coordinator() {
 }
 
 #[tokio::test]
-async fn coins_settle_a_tie() {
+async fn ben_or_decides_despite_a_tie() {
     let nodes = start(3, |_| BenOr::new(3)).await;
     nodes[2].shutdown().await.unwrap();
     let propose = |node: usize, bit| soon(nodes[node].call(Propose(bit), |_, _| true));
@@ -98,7 +98,7 @@ async fn coins_settle_a_tie() {
     assert_eq!(one.unwrap(), other.unwrap());
 }
 
-/// A call is repeated within a millisecond, so it may arrive several times.
+/// Calls are retransmitted within a millisecond, so they may arrive several times.
 #[tokio::test]
 async fn each_call_is_applied_once() {
     let add = |sum: &mut u64, more: &u64| {
@@ -113,7 +113,7 @@ async fn each_call_is_applied_once() {
 }
 
 #[tokio::test]
-async fn a_lock_on_total_order_by_raft_goes_round_with_growing_numbers() {
+async fn a_lock_on_raft_broadcast_issues_increasing_numbers() {
     let nodes = start(3, |_| Stack::new(Queue, Agreed::new(3))).await;
     nodes[2].shutdown().await.unwrap();
     let mut numbers = Vec::new();

@@ -1,4 +1,4 @@
-//! Calls: requests with the indications that answer them.
+//! Calls: requests paired with their responses.
 
 use crate::kept::Kept;
 use crate::puppet::{Do, Said, start};
@@ -7,14 +7,14 @@ use crate::{soon, until};
 use std::time::Duration;
 use synod::runtime::node::Error;
 
-/// Whether the word is the one that the request wants said.
+/// Returns `true` if the indication is the word that the request asked for.
 #[expect(clippy::ptr_arg, reason = "the request is a vector")]
 fn said(request: &Vec<Do>, said: &Said) -> bool {
     matches!(said, Said::Word(word) if request.contains(&Do::Say(*word)))
 }
 
 #[tokio::test]
-async fn a_call_returns_its_answer_and_the_stream_has_the_rest() {
+async fn a_call_returns_its_response_and_the_stream_gets_other_indications() {
     let node = start(&Wire::new(), &Kept::new()).await;
     let calls: Vec<_> = (0..50)
         .map(|word| {
@@ -50,19 +50,19 @@ async fn an_answer_may_come_in_a_later_step() {
 }
 
 #[tokio::test]
-async fn the_answer_to_a_call_that_was_given_up_goes_to_the_stream() {
+async fn the_response_to_a_cancelled_call_goes_to_the_stream() {
     let wire = Wire::new();
     let node = start(&wire, &Kept::new()).await;
     let call = node.call(vec![Do::Send(1, 7)], |_, said| matches!(said, Said::Received(1, _)));
     assert!(tokio::time::timeout(Duration::from_millis(20), call).await.is_err());
     soon(wire.arrives(1, 8)).await;
     assert_eq!(soon(node.indications().next()).await, Some(Said::Received(1, 8)));
-    // The next call is answered by what comes of it, not of the one before.
+    // The next call gets its own response, not that of the cancelled one.
     assert_eq!(soon(node.call(vec![Do::Say(9)], said)).await.unwrap(), Said::Word(9));
 }
 
 #[tokio::test]
-async fn a_caller_that_panics_harms_only_itself() {
+async fn a_panicking_matcher_fails_only_its_own_call() {
     let node = start(&Wire::new(), &Kept::new()).await;
     let broken = soon(node.call(vec![Do::Say(1)], |_, _| panic!("no idea"))).await;
     assert!(matches!(broken, Err(Error::AnswersPanicked(said)) if said == "no idea"));
@@ -71,7 +71,7 @@ async fn a_caller_that_panics_harms_only_itself() {
 }
 
 #[tokio::test]
-async fn a_call_that_is_cut_off_is_told_why() {
+async fn a_pending_call_fails_on_shutdown() {
     let node = start(&Wire::new(), &Kept::new()).await;
     let call = tokio::spawn({
         let node = node.clone();

@@ -1,4 +1,4 @@
-//! What a store puts off is done while the node has nothing to save.
+//! A store does its deferred work while the node has nothing to save.
 
 use crate::puppet::{Do, Puppet};
 use crate::wire::Wire;
@@ -8,14 +8,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use synod::runtime::{Node, Store};
 
-/// Each save puts off so much work.
+/// Units of work that each save defers.
 const WORK: u32 = 5;
 
-/// A store that keeps nothing, and counts what it has put off and done since.
+/// A store that saves nothing, and counts deferred and completed work.
 struct Busy {
     left: u32,
     done: Arc<AtomicU32>,
-    /// The work fails after so much.
+    /// The work fails after this many units.
     fails_after: u32,
 }
 
@@ -55,7 +55,7 @@ impl Store<u64> for Busy {
 }
 
 #[tokio::test]
-async fn work_is_done_between_saves_and_after_them() {
+async fn deferred_work_is_done_between_and_after_saves() {
     let done = Arc::new(AtomicU32::new(0));
     let store = Busy { left: 0, done: done.clone(), fails_after: u32::MAX };
     let node = Node::builder(Puppet::default()).processes(1).transport(Wire::new()).store(store).start().await.unwrap();
@@ -67,7 +67,7 @@ async fn work_is_done_between_saves_and_after_them() {
 }
 
 #[tokio::test]
-async fn work_that_fails_stops_the_node_with_the_next_save() {
+async fn failed_deferred_work_stops_the_node_at_the_next_save() {
     let done = Arc::new(AtomicU32::new(0));
     let store = Busy { left: 0, done: done.clone(), fails_after: 2 };
     let node = Node::builder(Puppet::default()).processes(1).transport(Wire::new()).store(store).start().await.unwrap();

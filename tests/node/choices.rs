@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use synod::runtime::Node;
 
-/// What process `id` chooses when it is asked so many times.
+/// Returns the outcomes of `times` choices by process `id`.
 async fn chosen(id: usize, seed: u64, times: usize) -> Vec<u8> {
     let node = Node::builder(Puppet::default()).id(id).processes(2).seed(seed).transport(Wire::new());
     let node = node.store(Kept::new().store()).start().await.unwrap();
@@ -28,19 +28,19 @@ async fn each_value_is_as_likely_as_any_other() {
     for value in chosen(0, 7, 3000).await {
         *counts.entry(value).or_insert(0) += 1;
     }
-    // Thirteen standard deviations: the seed is fixed, and a generator that is worse falls far outside.
+    // Thirteen standard deviations. The seed is fixed, and a bad generator lands far outside.
     assert!(counts.len() == 3 && counts.values().all(|count| (660..1340).contains(count)), "{counts:?}");
 }
 
 #[tokio::test]
-async fn the_same_seed_chooses_the_same_and_no_two_nodes_alike() {
+async fn choices_depend_on_the_seed_and_the_node_id() {
     let first = chosen(0, 7, 100).await;
     assert_eq!(first, chosen(0, 7, 100).await);
     assert_ne!(first, chosen(0, 8, 100).await);
     assert_ne!(first, chosen(1, 7, 100).await);
 }
 
-/// The choice is made in the same batch, and one that is withdrawn is not made.
+/// The choice is made within the same batch.
 #[tokio::test]
 async fn a_choice_is_made_at_once_unless_it_is_withdrawn() {
     let node = Node::builder(Puppet::default()).processes(1).transport(Wire::new());
@@ -52,9 +52,9 @@ async fn a_choice_is_made_at_once_unless_it_is_withdrawn() {
     assert_eq!(said, [Said::Word(1), Said::Chosen(5), Said::Word(2)]);
 }
 
-/// An actor that asks again at each choice keeps neither its requests nor its end waiting.
+/// An actor that makes a new choice after each choice delays neither requests nor shutdown.
 #[tokio::test]
-async fn endless_choices_starve_nobody() {
+async fn endless_choices_do_not_starve_requests() {
     let node = Node::builder(Puppet { choosy: true, ..Puppet::default() }).processes(1).transport(Wire::new());
     let node = node.batch(NonZeroUsize::new(8).unwrap()).store(Kept::new().store()).start().await.unwrap();
     let mut told = node.indications();

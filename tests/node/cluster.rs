@@ -45,7 +45,7 @@ async fn three_processes_decide_on_several_threads() {
     three_decide().await;
 }
 
-/// Process 1 alone has voted with process 0, goes away, and comes back: its vote must bind the next ballot.
+/// Only processes 0 and 1 have voted. After process 1 restarts, its vote must bind the next ballot.
 #[tokio::test]
 async fn a_restarted_acceptor_keeps_its_promise_and_its_vote() {
     let hub = Hub::default();
@@ -62,7 +62,7 @@ async fn a_restarted_acceptor_keeps_its_promise_and_its_vote() {
     let voter = member(1, &hub, &stores[1]).await;
     assert_eq!((voter.status().incarnation, stores[1].value()), (2, Some(promised)));
     let third = member(2, &hub, &stores[2]).await;
-    // Its first ballot may be below the promise; then it tries a higher one, as applications of Paxos do.
+    // Its first ballot may be below the promise, so it retries with a higher one, as Paxos applications do.
     let decided = soon(async {
         loop {
             third.request(Propose("coffee")).await.unwrap();
@@ -77,7 +77,6 @@ async fn a_restarted_acceptor_keeps_its_promise_and_its_vote() {
     assert_eq!(decided, Decide("tea"));
 }
 
-/// An actor that saves nothing needs no store.
 #[tokio::test]
 async fn a_process_without_storage_needs_no_store() {
     let hub = Hub::default();

@@ -1,4 +1,4 @@
-//! The configuration file, and what is said about one that is wrong.
+//! The configuration file and its error messages.
 
 use std::path::Path;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use synod::runtime::Config;
 const LEAST: &str = "cluster = \"orders\"\nid = 1\naddresses = [\"10.0.0.1:7000\", \"[::1]:7000\"]\n";
 
 #[test]
-fn what_is_left_out_has_its_usual_value() {
+fn omitted_keys_get_their_defaults() {
     let config = Config::from_toml(LEAST).unwrap();
     let mut expected = Config::new(1, ["10.0.0.1:7000", "[::1]:7000"]);
     expected.cluster = "orders".to_string();
@@ -15,7 +15,7 @@ fn what_is_left_out_has_its_usual_value() {
 }
 
 #[test]
-fn everything_can_be_said() {
+fn a_full_configuration_parses_and_round_trips() {
     let all = "cluster = \"orders\"\nid = 0\naddresses = [\"a:1\", \"\", \"c:3\"]\ndata = \"/data\"\nseed = 7\n\
                batch = 10\n\
                listen = \"0.0.0.0:1\"\n[queues]\nmessages = 1\nrequests = 2\nindications = 3\n[timers]\nscale = 2.5\n\
@@ -32,7 +32,7 @@ fn everything_can_be_said() {
 }
 
 #[test]
-fn keys_have_standard_names_and_their_old_ones() {
+fn old_key_names_are_aliases_of_the_standard_ones() {
     let of = |[directory, bytes, files, handshake, handshakes, idle, write, ca]: [&str; 8]| {
         Config::from_toml(&format!(
             "{LEAST}[record]\n{directory} = \"/r\"\n{bytes} = 1\n{files} = 2\n[transport]\n{handshake} = 3\n\
@@ -62,7 +62,7 @@ fn keys_have_standard_names_and_their_old_ones() {
 }
 
 #[test]
-fn what_is_wrong_is_named_with_its_line_and_key() {
+fn errors_name_the_line_and_the_key() {
     let wrong = [
         ("batch = 0", "configuration, line 4, batch: invalid value: integer `0`, expected a whole number, 1 or more"),
         (
@@ -117,7 +117,7 @@ fn what_is_wrong_is_named_with_its_line_and_key() {
 }
 
 #[test]
-fn what_is_missing_or_does_not_fit_is_named() {
+fn missing_and_inconsistent_values_are_reported() {
     let wrong = [
         ("", "configuration, line 1: missing field `cluster`"),
         ("cluster = \"c\"\nid = 0\n", "configuration, line 1: missing field `addresses`"),
@@ -139,9 +139,9 @@ fn what_is_missing_or_does_not_fit_is_named() {
     }
 }
 
-/// Each of these would otherwise be found out late, or never.
+/// Each of these mistakes would otherwise be detected late or never.
 #[test]
-fn what_nobody_can_mean_is_refused() {
+fn implausible_addresses_names_and_paths_are_refused() {
     let of = |cluster: &str, addresses: &str, more: &str| {
         Config::from_toml(&format!("cluster = \"{cluster}\"\nid = 0\naddresses = [{addresses}]\n{more}"))
     };
@@ -187,9 +187,9 @@ fn what_nobody_can_mean_is_refused() {
     assert_eq!(listen, "configuration, line 4, listen: \":7000\" is not of the form host:port");
 }
 
-/// Editors save the same text in several ways.
+/// Editors differ in encoding, byte order mark and line endings.
 #[test]
-fn a_file_is_read_however_it_was_saved() {
+fn utf8_and_utf16_files_are_accepted() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("node.toml");
     let load = |bytes: &[u8]| {
@@ -220,7 +220,7 @@ fn a_file_is_read_however_it_was_saved() {
 }
 
 #[test]
-fn a_file_is_named() {
+fn errors_name_the_file() {
     let directory = std::env::temp_dir().join(format!("synod-config-{}", std::process::id()));
     std::fs::create_dir_all(&directory).unwrap();
     let file = directory.join("node.toml");
@@ -232,9 +232,8 @@ fn a_file_is_named() {
     std::fs::remove_dir_all(&directory).unwrap();
 }
 
-/// The file in the documentation is a configuration, with the values that it says are usual.
 #[test]
-fn the_documented_file_is_true() {
+fn the_documented_example_parses_and_shows_the_defaults() {
     let page = include_str!("../../src/runtime/node/config.rs");
     let lines = page.lines().skip_while(|line| *line != "//! ```toml").skip(1).take_while(|line| *line != "//! ```");
     let text: String = lines.map(|line| format!("{}\n", line.trim_start_matches("//!").trim())).collect();

@@ -1,5 +1,4 @@
-//! A node that crashes at every point of a batch: what has left is durable, and what was acknowledged is there
-//! afterwards.
+//! Crashes at every point of a batch. Everything sent is durable, and everything acknowledged survives the restart.
 
 use crate::kept::{Fate, Kept};
 use crate::puppet::{Do, Puppeteer, Said, one_and_a_batch, spawn_request, start};
@@ -8,10 +7,10 @@ use crate::{soon, until};
 use synod::runtime::node::Error;
 use tokio::task::JoinHandle;
 
-/// How many requests the batch has that is cut off.
+/// The number of requests in the interrupted batch.
 const BATCH: u64 = 3;
 
-/// Makes a request of its own, then several that are handled as one batch; the results in order.
+/// Makes one request, then several that form one batch. Returns the results in order.
 async fn a_request_and_a_batch(node: &Puppeteer, kept: &Kept<u64>) -> Vec<Result<(), Error>> {
     kept.hold();
     let list = |number| vec![Do::Send(1, number), Do::Save(number), Do::Say(number)];
@@ -19,7 +18,7 @@ async fn a_request_and_a_batch(node: &Puppeteer, kept: &Kept<u64>) -> Vec<Result
     released(kept, requests).await
 }
 
-/// Lets all saves go on, and returns the results of the requests in order.
+/// Unblocks all saves, and returns the results of the requests in order.
 async fn released(kept: &Kept<u64>, requests: Vec<JoinHandle<Result<(), Error>>>) -> Vec<Result<(), Error>> {
     kept.release();
     let mut outcomes = Vec::new();
@@ -29,7 +28,7 @@ async fn released(kept: &Kept<u64>, requests: Vec<JoinHandle<Result<(), Error>>>
     outcomes
 }
 
-/// What must hold wherever the crash was, and what the node knows when it comes back.
+/// Asserts the invariants that hold after any crash, then restarts the node and checks its state.
 async fn comes_back(acknowledged: &[Result<(), Error>], wire: &Wire, node: &Puppeteer, kept: &Kept<u64>) {
     let durable = kept.value();
     for (number, outcome) in acknowledged.iter().enumerate() {
@@ -54,7 +53,7 @@ async fn comes_back(acknowledged: &[Result<(), Error>], wire: &Wire, node: &Pupp
 }
 
 #[tokio::test]
-async fn before_the_commit() {
+async fn a_crash_before_the_commit_loses_the_batch() {
     let (wire, kept) = (Wire::new(), Kept::new().fates([Fate::Well, Fate::Lost]));
     let node = start(&wire, &kept).await;
     let outcomes = a_request_and_a_batch(&node, &kept).await;
@@ -64,7 +63,7 @@ async fn before_the_commit() {
 }
 
 #[tokio::test]
-async fn between_the_commit_and_all_that_leaves() {
+async fn a_crash_between_commit_and_sending_keeps_the_batch() {
     let (wire, kept) = (Wire::new(), Kept::new().fates([Fate::Well, Fate::KeptAllTheSame]));
     let node = start(&wire, &kept).await;
     let outcomes = a_request_and_a_batch(&node, &kept).await;
@@ -74,7 +73,7 @@ async fn between_the_commit_and_all_that_leaves() {
 }
 
 #[tokio::test]
-async fn at_each_message_that_leaves() {
+async fn a_crash_at_any_send_keeps_the_batch() {
     for messages in 1..=BATCH as usize {
         let (wire, kept) = (Wire::new().breaks_after(messages), Kept::new());
         let node = start(&wire, &kept).await;
@@ -88,9 +87,9 @@ async fn at_each_message_that_leaves() {
     }
 }
 
-/// In the middle of the batch: its earlier steps are lost with it, as nothing of them has left.
+/// The earlier steps of the batch are lost too, because none of their outputs was released.
 #[tokio::test]
-async fn in_a_handler() {
+async fn a_handler_panic_loses_the_whole_batch() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let node = start(&wire, &kept).await;
     kept.hold();
@@ -110,9 +109,8 @@ async fn in_a_handler() {
     comes_back(&outcomes, &wire, &node, &kept).await;
 }
 
-/// The whole runtime goes, while the disk is busy.
 #[test]
-fn with_its_runtime() {
+fn a_runtime_shutdown_during_a_save_is_a_crash() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let node = runtime.block_on(start(&wire, &kept));

@@ -1,5 +1,5 @@
-//! What leaves before its batch is durable: what rests on nothing that is not, and messages that are declared to need
-//! no save.
+//! Outputs released before their batch is durable: those that depend only on durable state, and those that
+//! `sending_early` allows.
 
 use crate::kept::Kept;
 use crate::puppet::{Do, Said, builder, spawn_request, start};
@@ -11,7 +11,7 @@ fn is_even(_: Option<&u64>, number: &u64) -> bool {
     number.is_multiple_of(2)
 }
 
-/// A step that saves, and sends messages of which only the first two need no save before all others.
+/// A step that saves and sends. Only the first two messages may leave early; the fourth must not overtake the third.
 fn two_and_more() -> Vec<Do> {
     vec![Do::Send(1, 2), Do::Send(1, 4), Do::Send(1, 5), Do::Send(1, 6), Do::Say(1), Do::Save(1)]
 }
@@ -31,9 +31,9 @@ async fn messages_that_need_no_save_leave_while_the_disk_writes() {
     assert_eq!(node.indications().try_next(), Some(Said::Word(1)));
 }
 
-/// The declaration is told what was durable before the batch, in an earlier life too.
+/// The callback gets the value that was durable before the batch, even from an earlier incarnation.
 #[tokio::test]
-async fn what_needs_no_save_may_depend_on_what_is_durable() {
+async fn sending_early_sees_the_durable_value() {
     let (kept, wire, told) = (Kept::new(), Wire::new(), Arc::new(Mutex::new(Vec::new())));
     for value in [1, 3] {
         let hears = told.clone();
@@ -50,10 +50,9 @@ async fn what_needs_no_save_may_depend_on_what_is_durable() {
     assert_eq!(*told.lock().unwrap(), [None, Some(1), Some(2), Some(3)]);
 }
 
-/// Two requests wait for the disk, and are taken together: what the first one is told rests on nothing that the second
-/// saves.
+/// Two requests wait for the disk and form one batch. The outputs of the first do not depend on the second's save.
 #[tokio::test]
-async fn what_rests_on_nothing_new_does_not_wait() {
+async fn outputs_before_the_first_save_of_a_batch_do_not_wait() {
     let (kept, wire) = (Kept::new(), Wire::new());
     kept.hold();
     let node = start(&wire, &kept).await;
@@ -75,9 +74,9 @@ async fn what_rests_on_nothing_new_does_not_wait() {
     assert_eq!((wire.sent().len(), node.indications().try_next()), (2, Some(Said::Word(3))));
 }
 
-/// The record says of each message that its step was durable.
+/// A recording implies that the step of each sent message was durable.
 #[tokio::test]
-async fn a_node_with_a_record_sends_nothing_early() {
+async fn a_recording_node_sends_nothing_early() {
     let (kept, wire, directory) = (Kept::new(), Wire::new(), tempfile::tempdir().unwrap());
     kept.hold();
     let node = builder(&wire, &kept).sending_early(is_even).recorded_as("puppet").record_in(directory.path());

@@ -1,4 +1,4 @@
-//! What breaks stops the node with an error that says what it was.
+//! A failure stops the node with an error that names the cause.
 
 use crate::kept::{Fate, Kept};
 use crate::puppet::{Do, Puppet, builder, start};
@@ -8,7 +8,7 @@ use synod::runtime::Node;
 use synod::runtime::node::Error;
 use synod::step::Misuse;
 
-/// Lets a node break; the request that breaks it, those after it, and the status tell the same.
+/// Makes a node fail, and asserts that the failing request, later requests and the status report the same error.
 async fn breaks(list: Vec<Do>, kept: Kept<u64>) -> Error {
     let wire = Wire::new();
     let node = start(&wire, &kept).await;
@@ -23,32 +23,32 @@ async fn breaks(list: Vec<Do>, kept: Kept<u64>) -> Error {
 }
 
 #[tokio::test]
-async fn a_handler_that_panics() {
+async fn a_handler_panic_stops_the_node() {
     let error = breaks(vec![Do::Panic], Kept::new()).await;
     assert!(matches!(&error, Error::Panicked(said) if said == "told to panic"), "{error:?}");
 }
 
 #[tokio::test]
-async fn an_actor_that_breaks_its_contract() {
+async fn an_actor_that_breaks_its_contract_stops_the_node() {
     let error = breaks(vec![Do::SendRequest], Kept::new()).await;
     assert!(matches!(error, Error::Misuse(Misuse::SentRequest { .. })), "{error:?}");
 }
 
 #[tokio::test]
-async fn a_store_that_fails() {
+async fn a_store_error_stops_the_node() {
     let error = breaks(vec![Do::Save(1)], Kept::new().fates([Fate::Lost])).await;
     assert!(matches!(error, Error::Store(_)), "{error:?}");
     assert_eq!(error.to_string(), "storage failed: the disk is broken");
 }
 
 #[tokio::test]
-async fn a_store_that_panics() {
+async fn a_store_panic_stops_the_node() {
     let error = breaks(vec![Do::Save(1)], Kept::new().fates([Fate::Panics])).await;
     assert!(matches!(&error, Error::Panicked(said) if said == "the disk burns"), "{error:?}");
 }
 
 #[tokio::test]
-async fn a_transport_that_ends() {
+async fn a_closed_transport_stops_the_node() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let node = start(&wire, &kept).await;
     wire.ends();
@@ -64,7 +64,7 @@ async fn a_transport_that_does_not_start_leaves_the_store_closed() {
 }
 
 #[tokio::test]
-async fn an_actor_that_panics_at_its_start() {
+async fn a_panic_in_on_start_fails_the_start() {
     let (wire, kept) = (Wire::new(), Kept::<u64>::new());
     let stillborn = Puppet { stillborn: true, ..Puppet::default() };
     let node = Node::builder(stillborn).processes(1).transport(wire.clone()).store(kept.store());
@@ -74,7 +74,7 @@ async fn an_actor_that_panics_at_its_start() {
 }
 
 #[tokio::test]
-async fn a_configuration_that_makes_no_sense() {
+async fn an_invalid_configuration_fails_the_start() {
     let start = async |id, n, scale| {
         let node = Node::builder(Puppet::default()).id(id).processes(n).time_scale(scale);
         node.transport(Wire::new()).store(Kept::new().store()).start().await.err().unwrap().to_string()
@@ -94,7 +94,7 @@ async fn a_configuration_that_makes_no_sense() {
 }
 
 #[test]
-fn a_start_outside_of_a_runtime() {
+fn starting_outside_a_runtime_fails() {
     let node = Node::builder(Puppet::default()).processes(1).transport(Wire::new()).store(Kept::new().store());
     let mut start = std::pin::pin!(node.start());
     let mut context = std::task::Context::from_waker(std::task::Waker::noop());

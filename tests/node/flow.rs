@@ -118,7 +118,7 @@ async fn a_slow_link_carries_each_message_once() {
 }
 
 #[tokio::test]
-async fn a_receiver_that_is_held_up_gets_each_message_once() {
+async fn a_stalled_receiver_gets_each_message_once() {
     let ([zero, one], proxy) = started(impatient(), 1 << 20).await;
     burst(&zero, 3_000, 1_000);
     until(|| one.status().stalled).await;
@@ -130,7 +130,7 @@ async fn a_receiver_that_is_held_up_gets_each_message_once() {
 }
 
 #[tokio::test]
-async fn an_absent_peer_costs_a_window_and_a_broken_connection_is_made_up_for() {
+async fn an_absent_peer_costs_one_window_and_a_broken_connection_loses_nothing() {
     let ([zero, one], proxy) = pair(impatient(), 200_000).await;
     let zero = zero.start().await.unwrap();
     burst(&zero, 150, SIZE);

@@ -1,4 +1,4 @@
-//! A store that says whose it is: a node starts with its own, and changes nothing of another's.
+//! Store ownership: a node starts with its own store, and never modifies another node's.
 
 use crate::kept::Kept;
 use crate::puppet::Puppet;
@@ -14,7 +14,7 @@ fn owner(cluster: &str, node: usize) -> Owner {
     Owner { cluster: cluster.to_string(), node: Id::from(node), algorithm: "puppet".to_string() }
 }
 
-/// Starts node 1 of a cluster with a store that was made for this owner; gives in which incarnation.
+/// Starts a node with a store created for `owner`, and returns its incarnation.
 async fn start(config: Config, owner: &Owner, directory: &Path) -> Result<u64, Error> {
     let store: Disk<u64> = Disk::create(directory.join("store"), owner).unwrap();
     let node = Node::builder(Puppet::default()).config(config).transport(Wire::new()).store(store).start().await?;
@@ -32,7 +32,7 @@ fn config(cluster: Option<&str>) -> Config {
 }
 
 #[tokio::test]
-async fn another_nodes_store_is_refused_before_anything_is_counted() {
+async fn another_nodes_store_is_refused_before_its_incarnation_advances() {
     let others = [(owner("dairy", 2), Some("dairy")), (owner("bakery", 1), Some("dairy")), (owner("synod", 0), None)];
     for (owner, cluster) in others {
         let directory = tempfile::tempdir().unwrap();
@@ -47,13 +47,13 @@ async fn another_nodes_store_is_refused_before_anything_is_counted() {
     }
 }
 
-/// A program may name its cluster where it makes the store, and nowhere else.
+/// A program may name its cluster only where it creates the store.
 #[tokio::test]
-async fn a_nodes_own_store_is_not() {
+async fn a_nodes_own_store_is_accepted() {
     for (owner, cluster) in [(owner("dairy", 1), Some("dairy")), (owner("dairy", 1), None), (owner("synod", 1), None)] {
         let directory = tempfile::tempdir().unwrap();
         assert_eq!(start(config(cluster), &owner, directory.path()).await.unwrap(), 1);
     }
-    // This one does not know whose it is.
+    // This store has no owner.
     assert_eq!(Store::<u64>::owner(&Kept::new().store()), None);
 }

@@ -1,4 +1,4 @@
-//! A disk that is full for a while: the node waits for room, says so, and is then as if the disk had been slow.
+//! A temporarily full disk: the node suspends, reports it, and then resumes as if the disk had been slow.
 
 use crate::kept::{Fate, Kept};
 use crate::puppet::{Do, Puppeteer, Said, builder, spawn_request, start};
@@ -11,7 +11,7 @@ use synod::random::Random;
 use synod::runtime::node::Error;
 use tokio::task::JoinHandle;
 
-/// A request whose step saves, says and sends the same number.
+/// A request whose step saves, sends and indicates the same number.
 fn everything(node: &Puppeteer, number: u64) -> JoinHandle<Result<(), Error>> {
     spawn_request(node, vec![Do::Save(number), Do::Send(1, number), Do::Say(number)])
 }
@@ -28,11 +28,11 @@ async fn suspended(wire: &Wire, kept: &Kept<u64>, fate: Fate) -> (Puppeteer, Joi
 }
 
 #[tokio::test]
-async fn it_says_since_when_and_why_and_goes_on_by_itself() {
+async fn a_suspended_node_reports_the_time_and_cause_and_resumes() {
     for fate in [Fate::NoRoom, Fate::NoRoomButKept] {
         let (wire, kept, before) = (Wire::new(), Kept::new(), SystemTime::now());
         let (node, request) = suspended(&wire, &kept, fate).await;
-        // It tries again and again.
+        // It keeps retrying.
         until(|| node.suspended().is_some_and(|suspension| suspension.attempts > 2)).await;
         let status = node.status();
         let suspension = status.suspended.clone().unwrap();
@@ -55,7 +55,7 @@ async fn it_says_since_when_and_why_and_goes_on_by_itself() {
 }
 
 #[tokio::test]
-async fn requests_are_refused_and_nothing_of_them_is_done() {
+async fn requests_are_refused_without_effect_while_suspended() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let (node, request) = suspended(&wire, &kept, Fate::NoRoom).await;
     for _ in 0..3000 {
@@ -95,9 +95,9 @@ async fn messages_and_timers_wait() {
     assert_eq!(said, BTreeSet::from([Said::Received(1, 7), Said::Fired(1)]));
 }
 
-/// What was not durable is lost, unless an attempt that failed has left it behind; what was acknowledged is there.
+/// Acknowledged data survives. Data that was not durable is lost, unless a failed save wrote it anyway.
 #[tokio::test]
-async fn a_node_that_is_ended_meanwhile_has_crashed() {
+async fn shutdown_while_suspended_is_a_crash() {
     for (fate, kept_value) in [(Fate::NoRoom, 1), (Fate::NoRoomButKept, 2)] {
         let (wire, kept) = (Wire::new(), Kept::new());
         let (node, request) = suspended(&wire, &kept, fate).await;
@@ -115,7 +115,7 @@ async fn a_node_that_is_ended_meanwhile_has_crashed() {
 }
 
 #[tokio::test]
-async fn dropping_the_last_handle_ends_it_as_well() {
+async fn dropping_the_last_handle_stops_a_suspended_node() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let (node, request) = suspended(&wire, &kept, Fate::NoRoom).await;
     request.abort();
@@ -135,10 +135,10 @@ async fn a_disk_that_is_full_and_then_breaks_stops_the_node() {
     assert_eq!(soon(node.stopped()).await.to_string(), stopped.to_string());
 }
 
-/// Room comes and goes under load: what has left or was acknowledged is durable, in order, and what was refused was not
-/// done.
+/// The disk fills and frees up under load. Everything sent or acknowledged is durable and in order, and refused
+/// requests have no effect.
 #[tokio::test]
-async fn whenever_there_is_no_room_nothing_leaves_that_is_not_durable() {
+async fn nothing_leaves_before_it_is_durable_while_the_disk_keeps_filling() {
     const REQUESTS: u64 = 400;
     let (kept, mut random) = (Kept::new(), Random::new(7));
     let durable = kept.clone();
@@ -168,7 +168,7 @@ async fn whenever_there_is_no_room_nothing_leaves_that_is_not_durable() {
             Err(refused) => assert!(matches!(refused, Error::Suspended(_)), "{refused}"),
         }
     }
-    // What was in hand when there was no room is done each time, and of what came then some was refused.
+    // The batch in progress at each suspension completes, and some later requests are refused.
     let expected = suspensions..REQUESTS as usize;
     assert!(suspensions > 3 && expected.contains(&done.len()), "{} done in {suspensions} times", done.len());
     assert_eq!(wire.sent(), done);

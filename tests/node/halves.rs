@@ -1,4 +1,4 @@
-//! A crash between two indications of one step: the application has been told of the first, and not of the second.
+//! A crash between two indications of one step: the application gets the first but not the second.
 
 use crate::kept::Kept;
 use crate::puppet::{Do, Said, one_and_a_batch, start};
@@ -9,14 +9,13 @@ use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Wake, Waker};
 use synod::runtime::node::{Error, Indications};
 
-/// How many requests are handled as one batch, after one that has its own.
+/// The number of requests in the batch that follows the first request.
 const BATCH: u64 = 3;
 
-/// How many words each of them says.
+/// The number of indications per request.
 const WORDS: u64 = 2;
 
-/// An application that reads each indication in the very moment when it is made, and takes the node with it at the last
-/// that it reads.
+/// An application that reads each indication as it is emitted, and crashes the node at number `last`.
 struct Reader {
     told: Mutex<Indications<Said>>,
     seen: Mutex<Vec<Said>>,
@@ -54,7 +53,7 @@ fn words(number: u64) -> impl Iterator<Item = u64> {
     (0..WORDS).map(move |word| number * WORDS + word)
 }
 
-/// Lets a node with a batch in hand crash at this indication.
+/// Crashes a node at indication number `last`, in the middle of a batch.
 async fn crashes_at(last: usize) {
     let (wire, kept) = (Wire::new(), Kept::new());
     let node = start(&wire, &kept).await;
@@ -72,14 +71,14 @@ async fn crashes_at(last: usize) {
     }
     until(|| !kept.is_open()).await;
 
-    // All up to that one, in order, and nothing after it.
+    // All indications up to that one, in order, and none after it.
     let all: Vec<_> = (0..=BATCH).flat_map(words).map(Said::Word).collect();
     assert_eq!((reader.seen(), soon(node.indications().next()).await), (all[..last].to_vec(), None));
-    // Messages of the steps until then, that one's included: they leave before its indications.
+    // The messages of all steps up to and including that one, because messages precede indications.
     let (step, first_batch) = ((last as u64 - 1) / WORDS, last as u64 <= WORDS);
     let sent: Vec<_> = (0..=step).map(|number| (1, number, number)).collect();
     assert_eq!(wire.sent(), sent);
-    // All of the batch is durable, though nobody is told of its requests.
+    // The whole batch is durable, although none of its requests is acknowledged.
     let durable = if first_batch { 0 } else { BATCH };
     assert_eq!((kept.value(), acknowledged), (Some(durable), u64::from(!first_batch)));
 
@@ -89,7 +88,7 @@ async fn crashes_at(last: usize) {
 }
 
 #[tokio::test]
-async fn the_application_has_been_told_of_all_before_it_and_of_none_after() {
+async fn the_application_gets_exactly_the_indications_before_the_crash() {
     for last in 1..=((BATCH + 1) * WORDS) as usize {
         crashes_at(last).await;
     }

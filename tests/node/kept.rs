@@ -1,11 +1,11 @@
-//! A store that outlives its node, and does to it what stores may do.
+//! A mock store that outlives its node and injects faults.
 
 use std::collections::VecDeque;
 use std::fmt;
 use std::sync::{Arc, Condvar, Mutex};
 use synod::runtime::Store;
 
-/// What is kept, and how it is kept. Clones are the same.
+/// The stored value and the fault settings. Clones share them.
 pub struct Kept<S>(Arc<Shared<S>>);
 
 struct Shared<S> {
@@ -18,26 +18,26 @@ struct Disk<S> {
     value: Option<S>,
     /// How many saves have begun.
     begun: usize,
-    /// How many saves may go on; none: all.
+    /// How many more saves may proceed; `None` means all.
     allowed: Option<usize>,
-    /// What becomes of the next saves; all is well with those after them.
+    /// The outcomes of the next saves. Later ones succeed.
     fates: VecDeque<Fate>,
-    /// What becomes of all others, for as long as there is no room.
+    /// The outcome of all other saves while the disk is full.
     full: Option<Fate>,
     open: bool,
 }
 
-/// What becomes of a save.
+/// The outcome of a save.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
     Well,
-    /// It fails, and nothing is kept.
+    /// It fails, and nothing is stored.
     Lost,
-    /// It fails, though the value is kept.
+    /// It fails, but the value is stored.
     KeptAllTheSame,
-    /// There is no room, and nothing is kept.
+    /// The disk is full, and nothing is stored.
     NoRoom,
-    /// There is no room for something or other, though the value is kept.
+    /// The disk is reported full, but the value is stored.
     NoRoomButKept,
     Panics,
 }
@@ -73,13 +73,13 @@ impl<S: Clone> Kept<S> {
         Kept(Arc::new(Shared { disk: Mutex::new(disk), changed: Condvar::new() }))
     }
 
-    /// What becomes of the next saves.
+    /// Sets the outcomes of the next saves.
     pub fn fates(self, fates: impl IntoIterator<Item = Fate>) -> Self {
         self.with(|disk| disk.fates = fates.into_iter().collect());
         self
     }
 
-    /// From now on there is no room; this becomes of each save.
+    /// Fills the disk. From now on, each save has this outcome.
     pub fn fill(&self, fate: Fate) {
         self.with(|disk| disk.full = Some(fate));
     }
@@ -111,17 +111,17 @@ impl<S: Clone> Kept<S> {
         self.with(|disk| disk.allowed = Some(0));
     }
 
-    /// One more save may go on.
+    /// Lets one more save proceed.
     pub fn allow(&self) {
         self.with(|disk| disk.allowed = disk.allowed.map(|allowed| allowed + 1));
     }
 
-    /// All saves may go on.
+    /// Lets all saves proceed.
     pub fn release(&self) {
         self.with(|disk| disk.allowed = None);
     }
 
-    /// The store of a node.
+    /// Opens the store for a node.
     pub fn store(&self) -> Opened<S> {
         self.with(|disk| disk.open = true);
         Opened(self.clone())

@@ -31,12 +31,12 @@ mod wire;
 use std::future::Future;
 use std::time::Duration;
 
-/// Waits for what must happen, but not for ever.
+/// Awaits `what`, and panics after 30 s.
 async fn soon<T>(what: impl Future<Output = T>) -> T {
     tokio::time::timeout(Duration::from_secs(30), what).await.expect("what must happen has happened within 30 s")
 }
 
-/// Waits until this holds, but not for ever.
+/// Polls until `holds` returns `true`, and panics after 30 s.
 async fn until(holds: impl Fn() -> bool) {
     soon(async {
         while !holds() {

@@ -1,4 +1,4 @@
-//! What a node tells those who watch it.
+//! Metrics and state observation.
 
 use crate::kept::Kept;
 use crate::puppet::{Do, Puppet};
@@ -60,12 +60,12 @@ async fn steps_messages_and_commits_are_metered() {
     assert!(number("synod_step_seconds cluster=synod node=0") >= 1.0);
 }
 
-/// Whoever is answered finds the state in which the answer was given, or a later one.
+/// A caller that gets a response sees the state that produced it, or a later one.
 #[tokio::test]
-async fn an_application_is_shown_what_the_process_knows() {
+async fn observe_state_runs_before_the_response() {
     let (show, shown) = watch::channel(0);
     let node = Node::builder(server(1)).processes(1).transport(Hub::new().transport()).store(Memory::new());
-    // It leads after some milliseconds.
+    // It becomes leader after a few milliseconds.
     let node =
         node.time_scale(0.01).observe_state(move |state| _ = show.send_replace(state.commit)).start().await.unwrap();
     for number in 0.. {

@@ -1,4 +1,4 @@
-//! What a step saves is durable before anything of it leaves or is acknowledged.
+//! A step's save is durable before any of its outputs is released or acknowledged.
 
 use crate::kept::Kept;
 use crate::puppet::{Do, Said, builder, one_and_a_batch, start};
@@ -8,13 +8,13 @@ use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};
 
-/// A request whose step saves, says and sends the same number.
+/// A request whose step saves, sends and indicates the same number.
 fn everything(number: u64) -> Vec<Do> {
     vec![Do::Send(1, number), Do::Say(number), Do::Save(number)]
 }
 
-/// Steps of one request after another and of many at once: at each message, indication and acknowledgement, the store
-/// holds what belongs to it, or something newer.
+/// Sequential and concurrent requests. At each message, indication and acknowledgement, the store holds the value of
+/// that step or a newer one.
 #[tokio::test]
 async fn nothing_leaves_before_it_is_durable() {
     const REQUESTS: u64 = 300;
@@ -46,7 +46,7 @@ async fn nothing_leaves_before_it_is_durable() {
         };
         if number < 20 { request.await } else { requests.push(request) }
     }
-    // On one thread, tasks begin in the order in which they were spawned: the numbers grow.
+    // On one thread, tasks start in spawn order, so the numbers increase.
     let requests: Vec<_> = requests.into_iter().map(tokio::spawn).collect();
     for request in requests {
         soon(request).await.unwrap();
@@ -58,9 +58,8 @@ async fn nothing_leaves_before_it_is_durable() {
     assert_eq!(wire.sent(), sent, "messages are numbered from 0, in the order in which they were sent");
 }
 
-/// While the disk is busy, what arrives waits, and is then made durable at once.
 #[tokio::test]
-async fn one_commit_is_enough_for_all_that_has_arrived_meanwhile() {
+async fn requests_that_arrive_during_a_save_share_one_commit() {
     let kept = Kept::new();
     kept.hold();
     let wire = Wire::new();
@@ -79,7 +78,7 @@ async fn one_commit_is_enough_for_all_that_has_arrived_meanwhile() {
     assert_eq!((done.steps, done.commits, done.sent), (11, 2, 10), "the start is a step, too");
 }
 
-/// A batch has a limit, so that nobody waits for ever for those who come after.
+/// The limit keeps later requests from delaying earlier ones indefinitely.
 #[tokio::test]
 async fn a_batch_has_no_more_steps_than_its_limit() {
     let kept = Kept::new();

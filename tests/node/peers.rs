@@ -1,4 +1,4 @@
-//! Peers that come, move and go while the node runs.
+//! Adding, moving and removing peers at run time.
 
 use crate::kept::Kept;
 use crate::puppet::{Do, Puppet, Said};
@@ -18,7 +18,7 @@ fn named(addresses: &[(usize, &str)]) -> Vec<(usize, String)> {
 }
 
 #[tokio::test]
-async fn a_peer_that_is_added_can_be_talked_to_at_once() {
+async fn an_added_peer_is_usable_at_once() {
     let wire = Wire::new();
     let node = puppet(&wire).await;
     assert_eq!(wire.addresses(), named(&[(0, "a:1"), (1, "b:2"), (3, "d:4")]));
@@ -33,14 +33,14 @@ async fn a_peer_that_is_added_can_be_talked_to_at_once() {
 }
 
 #[tokio::test]
-async fn without_being_added_nobody_is_there() {
+async fn sending_to_an_unknown_peer_is_a_misuse() {
     let node = puppet(&Wire::new()).await;
     let misuse = soon(node.request(vec![Do::Send(4, 1)])).await;
     assert!(matches!(misuse, Err(Error::Misuse(Misuse::UnknownProcess { .. }))), "{misuse:?}");
 }
 
 #[tokio::test]
-async fn who_is_expected_can_be_named_before_being_added() {
+async fn a_reserved_id_can_be_addressed_before_it_is_added() {
     let wire = Wire::new();
     let node = Node::builder(Puppet::default()).addresses(["a:1", "b:2"]).reserve_ids(4).transport(wire.clone());
     let node = node.store(Kept::new().store()).start().await.unwrap();
@@ -51,11 +51,11 @@ async fn who_is_expected_can_be_named_before_being_added() {
 }
 
 #[tokio::test]
-async fn what_comes_from_nobody_is_refused_and_counted() {
+async fn messages_from_unknown_senders_are_refused_and_counted() {
     let wire = Wire::new();
     let node = puppet(&wire).await;
     node.peers().remove(1).unwrap();
-    // Itself, two that were removed, and two that never were.
+    // The node itself, two removed peers, and two IDs that never existed.
     for from in [0, 1, 2, 4, usize::MAX] {
         soon(wire.arrives(from, 1)).await;
     }
@@ -63,7 +63,7 @@ async fn what_comes_from_nobody_is_refused_and_counted() {
     assert_eq!(soon(node.indications().next()).await, Some(Said::Received(3, 2)));
     until(|| node.status().done.refused == 5).await;
     assert_eq!(node.status().done.received, 1);
-    // To send to one that was removed is no misuse: the actor cannot know.
+    // Sending to a removed peer is not a misuse, because the actor cannot know of the removal.
     soon(node.request(vec![Do::Send(1, 1)])).await.unwrap();
 }
 

@@ -25,7 +25,7 @@ async fn the_node_waits_for_an_application_that_does_not_read_and_loses_nothing(
     until(|| node.status().stalled).await;
     let status = node.status();
     assert_eq!((status.waiting.indications, status.waiting.messages), (4, 4));
-    // The transport is held up: there is no room for more.
+    // The inbox is full, which blocks the transport.
     assert_eq!(wire.inbox().capacity(), 0);
     // Requests and timers wait as well.
     let request = spawn_request(&node, vec![Do::Say(8)]);
@@ -60,7 +60,7 @@ async fn one_step_may_indicate_more_than_the_bound() {
 }
 
 #[tokio::test]
-async fn a_stalled_node_shuts_down_and_what_it_said_can_be_read_afterwards() {
+async fn a_stalled_node_shuts_down_and_its_indications_stay_readable() {
     let node = narrow(&Wire::new()).await;
     soon(node.request((0..10).map(Do::Say).collect())).await.unwrap();
     until(|| node.status().stalled).await;
@@ -73,7 +73,7 @@ async fn a_stalled_node_shuts_down_and_what_it_said_can_be_read_afterwards() {
     assert!(matches!(soon(node.request(vec![])).await, Err(Error::ShutDown)));
 }
 
-/// Each goes to one of them.
+/// Each indication goes to exactly one stream.
 #[tokio::test]
 async fn several_streams_share_the_indications() {
     let node = narrow(&Wire::new()).await;

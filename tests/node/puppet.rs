@@ -1,4 +1,4 @@
-//! An actor that does as it is told: a request is a list of what to do, and it indicates all that happens to it.
+//! A scripted actor: each request is a list of actions, and it indicates every event.
 
 use crate::kept::{Kept, Opened};
 use crate::until;
@@ -18,7 +18,7 @@ pub enum Do {
     Save(u64),
     Say(u64),
     Send(usize, u64),
-    /// Arms a timer, for so many milliseconds at least and at most.
+    /// Arms a timer with a minimum and a maximum duration in milliseconds.
     Arm(u8, u64, u64),
     Cancel(u8),
     Choose(Vec<u8>),
@@ -27,7 +27,7 @@ pub enum Do {
     Panic,
 }
 
-/// What has happened.
+/// An event that the actor indicates.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Said {
     /// It was restarted, with what it had saved.
@@ -38,10 +38,9 @@ pub enum Said {
     Chosen(u8),
 }
 
-/// The actor.
 #[derive(Clone, Debug, Default)]
 pub struct Puppet {
-    /// A timer of one second that fires again and again.
+    /// Whether it has a periodic one-second timer.
     pub ticking: bool,
     /// Whether each choice asks for another.
     pub choosy: bool,

@@ -1,4 +1,4 @@
-//! Nodes that deliver only what is authentic.
+//! Authenticated links on nodes.
 
 use crate::soon;
 use synod::link::authenticated::Sealed;
@@ -12,9 +12,9 @@ use synod::runtime::transport::memory::Hub;
 use synod::stack::Stack;
 use synod::stateright::actor::Id;
 
-/// The third node has keys that somebody else has dealt out.
+/// The third node's keys are derived from a different secret.
 #[tokio::test]
-async fn who_has_other_keys_is_not_heard() {
+async fn messages_from_a_node_with_other_keys_are_dropped() {
     let hub = Hub::default();
     let mut nodes = Vec::new();
     for (id, secret) in [[7; 32], [7; 32], [8; 32]].iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The end of a node, when it is wanted.
+//! Graceful shutdown.
 
 use crate::kept::Kept;
 use crate::puppet::{Do, Puppet, Said, spawn_request, start};
@@ -8,7 +8,7 @@ use synod::runtime::Node;
 use synod::runtime::node::Error;
 
 #[tokio::test]
-async fn the_batch_in_hand_is_finished_and_everything_is_closed() {
+async fn shutdown_finishes_the_current_batch_and_closes_everything() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let node = start(&wire, &kept).await;
     kept.hold();
@@ -33,7 +33,7 @@ async fn the_batch_in_hand_is_finished_and_everything_is_closed() {
 }
 
 #[tokio::test]
-async fn again_and_again_is_the_same() {
+async fn shutdown_is_idempotent() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let node = start(&wire, &kept).await;
     let other = node.clone();
@@ -45,7 +45,7 @@ async fn again_and_again_is_the_same() {
 }
 
 #[tokio::test]
-async fn without_a_handle_a_node_shuts_down_though_streams_and_peers_are_left() {
+async fn dropping_the_last_handle_shuts_down_despite_streams_and_peers() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let node = start(&wire, &kept).await;
     let (mut told, peers, other) = (node.indications(), node.peers(), node.clone());

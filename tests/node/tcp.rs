@@ -1,4 +1,4 @@
-//! Nodes that talk over TCP and keep what they know on disk.
+//! Nodes with TCP transports and disk stores.
 
 use crate::soon;
 use std::path::Path;
@@ -14,7 +14,7 @@ use synod::stateright::actor::Id;
 
 type Member = Handle<Propose<String>, Decide<String>>;
 
-/// Addresses on which nobody listens now.
+/// Returns `n` free addresses.
 async fn free(n: usize) -> Vec<String> {
     let mut ports = Vec::new();
     for _ in 0..n {
@@ -33,7 +33,7 @@ async fn member(id: usize, addresses: &[String], directory: &Path) -> Result<Mem
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_was_decided_stays_decided_when_all_nodes_are_started_again() {
+async fn a_decision_survives_a_restart_of_all_nodes() {
     let directory = tempfile::tempdir().unwrap();
     let addresses = free(3).await;
     for (incarnation, proposal) in [(1, "milk"), (2, "coffee"), (3, "tea")] {
@@ -42,7 +42,7 @@ async fn what_was_decided_stays_decided_when_all_nodes_are_started_again() {
             // On the same ports: they are free again, and the stores are closed.
             members.push(member(id, &addresses, directory.path()).await.unwrap());
         }
-        // What is sent before a connection breaks may be lost: applications of Paxos propose again.
+        // A broken connection may lose messages, so Paxos applications propose again.
         let decided = soon(async {
             loop {
                 let call = members[0].call(Propose(proposal.to_string()), |_, _| true);

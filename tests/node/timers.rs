@@ -1,4 +1,4 @@
-//! Timers, in a time that the test makes pass.
+//! Timers, on tokio's paused clock.
 
 use crate::kept::Kept;
 use crate::puppet::{Do, Puppet, Said};
@@ -35,7 +35,7 @@ async fn timers_fire_when_they_are_due_and_in_their_order() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_timer_that_is_armed_anew_or_cancelled_forgets_what_was_before() {
+async fn rearming_or_cancelling_a_timer_discards_its_old_deadline() {
     let (node, start) = (puppet(Puppet::default()).await, Instant::now());
     node.request(vec![Do::Arm(1, 100, 100), Do::Arm(2, 150, 150), Do::Arm(3, 200, 200)]).await.unwrap();
     tokio::time::sleep(Duration::from_millis(90)).await;
@@ -64,7 +64,7 @@ async fn a_timer_that_is_due_can_still_be_cancelled() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn durations_of_any_shape_do_no_harm() {
+async fn huge_and_reversed_timer_ranges_are_safe() {
     let (node, start) = (puppet(Puppet::default()).await, Instant::now());
     node.request(vec![Do::Arm(1, u64::MAX, u64::MAX), Do::Arm(2, u64::MAX, 0), Do::Arm(3, 20, 10)]).await.unwrap();
     let mut told = node.indications();
@@ -74,7 +74,7 @@ async fn durations_of_any_shape_do_no_harm() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_timer_armed_at_the_start_and_by_itself_goes_on() {
+async fn a_periodic_timer_keeps_firing() {
     let start = Instant::now();
     let node = puppet(Puppet { ticking: true, ..Puppet::default() }).await;
     let mut told = node.indications();
@@ -84,7 +84,7 @@ async fn a_timer_armed_at_the_start_and_by_itself_goes_on() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_deployment_says_how_long_timers_last() {
+async fn time_scale_and_durations_override_timer_lengths() {
     let node = Node::builder(Puppet::default()).processes(1).transport(Wire::new()).store(Kept::new().store());
     let special =
         |timer: &u8, range| if *timer == 2 { Duration::from_millis(7)..Duration::from_millis(7) } else { range };
@@ -96,7 +96,7 @@ async fn the_deployment_says_how_long_timers_last() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn ranges_are_used_whole_and_the_same_seed_draws_the_same() {
+async fn timer_durations_cover_their_range_and_depend_on_the_seed() {
     let times = async |seed: u64| {
         let node = Node::builder(Puppet::default()).processes(1).transport(Wire::new()).store(Kept::new().store());
         let (node, start) = (node.seed(seed).start().await.unwrap(), Instant::now());

@@ -1,4 +1,4 @@
-//! A transport whose other end is in the hands of the test.
+//! A mock transport whose other end the test controls.
 
 use std::fmt;
 use std::sync::{Arc, Mutex};
@@ -6,7 +6,7 @@ use synod::runtime::transport::{Addresses, Identity, Inbound, Outbox, Transport}
 use synod::stateright::actor::Id;
 use tokio::sync::{mpsc, watch};
 
-/// The other end. Clones are the same.
+/// The test's end. Clones share their state.
 #[derive(Clone)]
 pub struct Wire(Arc<Mutex<Seen>>);
 
@@ -16,9 +16,9 @@ struct Seen {
     inbox: Option<mpsc::Sender<Inbound<u64>>>,
     addresses: Option<watch::Receiver<Addresses>>,
     identity: Option<Identity>,
-    /// After so many messages, the next panics.
+    /// After this many messages, the next send panics.
     breaks_after: Option<usize>,
-    /// Called at each message, with what it says.
+    /// Called with each sent message.
     witness: Option<Box<dyn Fn(u64) + Send>>,
     refuses: bool,
     running: bool,
@@ -38,26 +38,26 @@ impl Wire {
         })))
     }
 
-    /// One that does not start.
+    /// Returns a transport that fails to start.
     pub fn refusing() -> Self {
         let wire = Wire::new();
         wire.with(|seen| seen.refuses = true);
         wire
     }
 
-    /// The message after so many breaks the transport.
+    /// Makes the transport panic after `messages` sends.
     pub fn breaks_after(self, messages: usize) -> Self {
         self.with(|seen| seen.breaks_after = Some(messages));
         self
     }
 
-    /// Something to be done at each message that leaves.
+    /// Sets a callback for each sent message.
     pub fn witness(self, witness: impl Fn(u64) + Send + 'static) -> Self {
         self.with(|seen| seen.witness = Some(Box::new(witness)));
         self
     }
 
-    /// All messages that have left: to whom, which number, and what they say.
+    /// Returns all sent messages as `(receiver, sequence number, payload)`.
     pub fn sent(&self) -> Vec<(usize, u64, u64)> {
         self.with(|seen| seen.sent.clone())
     }
@@ -86,7 +86,7 @@ impl Wire {
         self.inbox().send(letter).await.expect("the node is there");
     }
 
-    /// The transport ends by itself.
+    /// Closes the transport from its own side.
     pub fn ends(&self) {
         self.with(|seen| seen.inbox = None);
     }

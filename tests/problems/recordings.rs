@@ -159,7 +159,7 @@ async fn a_check_of_part_of_a_run_is_incomplete() {
 }
 
 #[tokio::test]
-async fn bad_recordings_get_one_line() {
+async fn a_bad_recording_gives_a_one_line_error() {
     let directory = floods(false).await;
     let file = first_file(directory.path());
     let error_of = |name, path: &Path| {

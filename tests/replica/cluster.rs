@@ -13,7 +13,7 @@ use synod::runtime::replica::{Engine, Error, Options, Outcome, Replica};
 use tempfile::TempDir;
 use tokio::task::JoinSet;
 
-/// Longer than anything takes that must happen.
+/// A timeout that no correct run reaches.
 const FOREVER: Duration = Duration::from_secs(600);
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -38,7 +38,7 @@ async fn a_wiped_directory_is_no_first_start(engine: Engine) {
     fs::rename(cluster.path(2), cluster.path(9)).unwrap();
     assert_lost(refusal(&cluster, 2).await);
 
-    // No peer can be asked, and those that come later have restarted.
+    // No peer is up to ask, and the peers that start later have restarted since.
     cluster.stop_all().await;
     let _ = fs::remove_dir_all(cluster.path(2));
     let wiped = cluster.open(cluster.options(2)).await.unwrap();
@@ -46,7 +46,7 @@ async fn a_wiped_directory_is_no_first_start(engine: Engine) {
     assert_lost(wiped.stopped().await);
     assert_lost(wiped.propose(push(8)).await.unwrap_err());
 
-    // The directory was only not mounted.
+    // The directory was merely unmounted.
     fs::remove_dir_all(cluster.path(2)).unwrap();
     fs::rename(cluster.path(9), cluster.path(2)).unwrap();
     cluster.start(2).await;

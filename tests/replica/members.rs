@@ -60,7 +60,7 @@ async fn a_replica_that_was_down_finds_a_leader_that_joined_meanwhile() {
 }
 
 #[tokio::test]
-async fn a_voter_that_never_starts_holds_up_nothing() {
+async fn a_voter_that_never_starts_blocks_nothing() {
     bounded(async {
         let mut cluster = Cluster::new(Engine::Raft).started().await;
         cluster.addresses.push(free_address());
@@ -88,7 +88,7 @@ async fn a_voter_that_never_starts_holds_up_nothing() {
 }
 
 #[tokio::test]
-async fn multi_paxos_keeps_its_members() {
+async fn multi_paxos_refuses_membership_changes() {
     let mut cluster = Cluster::new(Engine::MultiPaxos);
     cluster.start(0).await;
     assert!(matches!(cluster[0].remove(1).await, Err(Error::Invalid(_))));

@@ -128,7 +128,7 @@ async fn a_follower_catches_up_while_commands_go_on(engine: Engine) {
 }
 
 #[tokio::test]
-async fn a_broken_transfer_begins_again() {
+async fn an_interrupted_snapshot_transfer_restarts() {
     bounded(async {
         let (mut cluster, disks) = restoring(Engine::Raft).await;
         for id in [0, 1] {
@@ -191,7 +191,7 @@ async fn a_slow_machine_does_not_pile_up_commands(engine: Engine) {
 }
 
 #[tokio::test]
-async fn a_machine_and_its_log_belong_together() {
+async fn a_machine_without_its_log_or_a_log_without_its_machine_is_refused() {
     bounded(async {
         let (mut cluster, disks) = started(Engine::Raft).await;
         cluster.fill(0, 0..100, 1000).await;

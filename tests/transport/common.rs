@@ -1,4 +1,4 @@
-//! Nodes for the tests, and a hand that speaks the protocol byte by byte.
+//! Test nodes, and a raw connection that speaks the protocol byte by byte.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,10 +14,10 @@ use tokio::time::{sleep, timeout};
 
 pub const CLUSTER: &str = "dairy";
 
-/// How long a test waits for what must happen.
+/// The timeout for events that must happen.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Settings under which tests are quick and a loaded machine is no reason to give anything up.
+/// Returns settings with fast retries, and timeouts long enough for a loaded machine.
 pub fn quick() -> Settings {
     Settings {
         keep_alive: Duration::from_millis(50),
@@ -30,7 +30,7 @@ pub fn quick() -> Settings {
     }
 }
 
-/// A node without an actor: the test says what it sends.
+/// A transport without an actor. The test decides what it sends.
 pub struct Node {
     pub id: Id,
     pub addresses: watch::Sender<Addresses>,
@@ -82,7 +82,7 @@ impl Node {
         other.reach(self, message).await;
     }
 
-    /// Sends one message, until it arrives: links are fair-loss.
+    /// Retransmits a message until it arrives, because links are fair-loss.
     pub async fn reach(&mut self, other: &mut Node, message: &str) -> Inbound<String> {
         let attempts = async {
             loop {
@@ -120,7 +120,7 @@ impl Node {
     }
 }
 
-/// Waits until something is the case, as the counters tell.
+/// Polls until `is_so` returns `true`, and panics after [`TIMEOUT`].
 pub async fn until(what: &str, is_so: impl Fn() -> bool) {
     let wait = async {
         while !is_so() {
@@ -130,17 +130,17 @@ pub async fn until(what: &str, is_so: impl Fn() -> bool) {
     timeout(TIMEOUT, wait).await.unwrap_or_else(|_| panic!("in vain: {what}"));
 }
 
-/// A port that is open on IPv4.
+/// Binds a free port on IPv4 loopback.
 pub async fn port(settings: Settings) -> Tcp {
     Tcp::bind("127.0.0.1:0").await.expect("a port is free").with_settings(settings)
 }
 
-/// Ids from zero with their addresses.
+/// Assigns IDs to addresses, starting from zero.
 pub fn addresses<S: ToString>(all: impl IntoIterator<Item = S>) -> Addresses {
     (0..).map(Id::from).zip(all.into_iter().map(|address| address.to_string())).collect::<BTreeMap<_, _>>()
 }
 
-/// Two nodes that know each other, and of a third that is nowhere, whose name the test can use.
+/// Starts two nodes that know each other and an absent third, which the test can impersonate.
 pub async fn pair(settings: Settings) -> (Node, Node, std::net::SocketAddr) {
     let (zero, one) = (port(settings.clone()).await, port(settings).await);
     let target = zero.address();
@@ -148,13 +148,13 @@ pub async fn pair(settings: Settings) -> (Node, Node, std::net::SocketAddr) {
     (Node::start(zero, 0, 1, all.clone()).await, Node::start(one, 1, 1, all).await, target)
 }
 
-/// An address at which nobody answers.
+/// Returns an address without a listener.
 pub async fn vacant() -> std::net::SocketAddr {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port is free");
     listener.local_addr().expect("it has an address")
 }
 
-/// A connection of which the test writes every byte.
+/// A raw connection on which the test writes every byte.
 pub struct Hand(pub TcpStream);
 
 impl Hand {
@@ -162,14 +162,14 @@ impl Hand {
         Hand(TcpStream::connect(target).await.expect("the node listens"))
     }
 
-    /// Says hello as this node; gives the first byte of the answer: 0 welcome, 1 refused, 2 connected already, and the
-    /// one after it, or 0.
+    /// Sends the handshake as node `from`. Returns the first byte of the reply (0 welcome, 1 refused, 2 already
+    /// connected) and the second, or 0 if there is none.
     pub async fn hello(&mut self, from: u8, to: u8, incarnation: u8) -> (u8, u8) {
         self.0.write_all(&hello(CLUSTER, from, to, incarnation)).await.expect("the node reads");
         self.answer().await
     }
 
-    /// Is dialled, and answers as this node.
+    /// Accepts a connection and answers the handshake as `node`.
     pub async fn accept(listener: &TcpListener, node: u8) -> Hand {
         let dialled = timeout(TIMEOUT, listener.accept()).await.expect("in time");
         let (mut stream, _) = dialled.expect("the node dials");
@@ -184,7 +184,7 @@ impl Hand {
         self.0.write_all(&frame).await.expect("the node reads");
     }
 
-    /// The next message, past signs of life.
+    /// Returns the next message, skipping keep-alives.
     pub async fn message(&mut self) -> String {
         let mut frame = Vec::new();
         while frame.is_empty() {
@@ -212,14 +212,14 @@ impl Hand {
     }
 }
 
-/// What a node says that dials. All numbers are below 128, one byte each.
+/// Encodes the handshake of the dialing node. All numbers must be below 128, so that each takes one byte.
 pub fn hello(cluster: &str, from: u8, to: u8, incarnation: u8) -> Vec<u8> {
     let length = cluster.len() as u8;
     let body = [&[length], cluster.as_bytes(), &[from, to, incarnation]].concat();
     [b"SYNOD\n\0\x02\0", &[body.len() as u8][..], &body].concat()
 }
 
-/// What a node says that is dialled.
+/// Encodes the reply of the accepting node.
 pub fn welcome(cluster: &str, node: u8, incarnation: u8) -> Vec<u8> {
     let length = cluster.len() as u8;
     let body = [&[0, length], cluster.as_bytes(), &[node, incarnation]].concat();

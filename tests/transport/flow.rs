@@ -1,4 +1,4 @@
-//! What nodes over TCP can count on.
+//! Guarantees of the TCP transport.
 
 use crate::common::*;
 use std::net::SocketAddr;
@@ -11,7 +11,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
 
 #[tokio::test]
-async fn messages_arrive_in_order_and_say_who_has_sent_them() {
+async fn messages_arrive_in_order_with_their_sender() {
     let (mut zero, mut one, _) = pair(quick()).await;
     for number in 0..10_000 {
         zero.send(1, number.to_string());
@@ -44,7 +44,7 @@ async fn long_messages_arrive_and_those_beyond_the_limit_do_not_leave() {
 }
 
 #[tokio::test]
-async fn names_and_addresses_of_both_kinds_are_found() {
+async fn host_names_and_ipv4_and_ipv6_addresses_work() {
     for host in ["localhost", "127.0.0.1", "[::1]"] {
         let bound = Tcp::bind(&format!("{host}:0")).await;
         if let Err(Error::Bind { source, .. }) = &bound
@@ -63,7 +63,7 @@ async fn names_and_addresses_of_both_kinds_are_found() {
 }
 
 #[tokio::test]
-async fn an_address_that_cannot_be_is_tried_again_and_can_be_mended() {
+async fn an_invalid_address_is_retried_and_can_be_corrected() {
     let (zero, one) = (port(quick()).await, port(quick()).await);
     let right = one.address().to_string();
     let mut zero = Node::start(zero, 0, 1, addresses(["-", "no port here"])).await;
@@ -76,7 +76,7 @@ async fn an_address_that_cannot_be_is_tried_again_and_can_be_mended() {
 }
 
 #[tokio::test]
-async fn a_taken_port_and_wrong_settings_are_told() {
+async fn a_taken_port_and_invalid_settings_are_reported() {
     let there = port(quick()).await;
     let taken = Tcp::bind(&there.address().to_string()).await.expect_err("it is taken").to_string();
     assert!(taken.starts_with(&format!("cannot listen on {}: ", there.address())), "{taken}");
@@ -99,7 +99,7 @@ async fn a_taken_port_and_wrong_settings_are_told() {
 async fn dropping_the_outbox_closes_the_port_and_the_connections() {
     let (zero, mut one, target) = pair(quick()).await;
     until("both are connected", || one.with(0).connected && one.with(0).heard).await;
-    // Everything else that the node has is still there.
+    // Only the outbox is dropped.
     let Node { outbox, mut letters, .. } = zero;
     drop(outbox);
     assert!(letters.recv().await.is_none(), "nobody can put letters in any more");
@@ -119,10 +119,10 @@ async fn bind_again(address: SocketAddr) -> Tcp {
 }
 
 #[tokio::test]
-async fn a_peer_moves_and_goes() {
+async fn a_peer_can_move_and_be_removed() {
     let (mut zero, mut one, target) = pair(quick()).await;
     zero.reach(&mut one, "at the old place").await;
-    // It starts anew elsewhere, while the old place still answers.
+    // It restarts at a new address while the old one still answers.
     let elsewhere = port(quick()).await;
     let mut all = one.addresses.borrow().clone();
     all.insert(one.id, elsewhere.address().to_string());
@@ -140,7 +140,7 @@ async fn a_peer_moves_and_goes() {
 }
 
 #[tokio::test]
-async fn a_new_life_takes_the_place_of_the_former() {
+async fn a_new_incarnation_replaces_the_old_connection() {
     let (zero, one, target) = pair(quick()).await;
     until("the peer is connected", || zero.with(1).heard).await;
     drop(one);
@@ -158,7 +158,7 @@ async fn a_new_life_takes_the_place_of_the_former() {
 }
 
 #[tokio::test]
-async fn nothing_is_taken_in_while_the_node_has_no_room() {
+async fn a_full_inbox_stops_reading_without_losing_messages() {
     let (zero, one) = (port(quick()).await, port(quick()).await);
     let all = addresses([zero.address(), one.address()]);
     let mut zero = Node::start(zero, 0, 1, all.clone()).await;
@@ -168,7 +168,7 @@ async fn nothing_is_taken_in_while_the_node_has_no_room() {
     }
     zero.flush();
     until("the inbox is full", || one.letters.len() == 4).await;
-    // Signs of life go on, for many times the pause between them, and nothing else does.
+    // Only keep-alives flow, for many keep-alive intervals.
     tokio::time::timeout(Duration::from_millis(500), std::future::pending::<()>()).await.expect_err("it never ends");
     assert_eq!((one.letters.len(), one.with(0).heard, one.traffic().refused.len()), (4, true, 0));
     assert!(one.with(0).received.messages <= 4);
@@ -230,7 +230,7 @@ async fn a_peer_that_reads_nothing_costs_bounded_memory_and_gets_the_newest() {
 }
 
 #[tokio::test]
-async fn connections_that_are_cut_are_made_again() {
+async fn broken_connections_are_reestablished() {
     let (zero, one) = (port(quick()).await, port(quick()).await);
     let proxy = TcpListener::bind("127.0.0.1:0").await.expect("a port is free");
     let through = addresses([zero.address(), proxy.local_addr().expect("it has an address")]);
@@ -247,7 +247,7 @@ async fn connections_that_are_cut_are_made_again() {
     cuts.abort();
 }
 
-/// Passes on what comes for `target`, and cuts each connection after so many bytes, within a message.
+/// Proxies to `target`, and breaks each connection after `bytes` bytes, in the middle of a message.
 pub async fn cut_after(proxy: TcpListener, target: SocketAddr, bytes: u64) {
     while let Ok((inward, _)) = proxy.accept().await {
         let outward = TcpStream::connect(target).await.expect("the node listens");

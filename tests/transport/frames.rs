@@ -1,11 +1,11 @@
-//! The decoder of frames on bytes of any kind.
+//! The frame decoder on arbitrary bytes.
 
 use proptest::prelude::*;
 use synod::runtime::transport::tcp::frame::{self, CHUNK, Frames, HEADER};
 
 const LIMIT: usize = 100_000;
 
-/// Lets bytes arrive as they do from a socket: as many at a time as there is room for, and at most so many.
+/// Feeds `bytes` to the decoder like a socket: as many at a time as fit, up to `at_most`.
 fn arrive(bytes: &[u8], at_most: usize, mut each: impl FnMut(&[u8])) -> Result<(), frame::Oversized> {
     let mut frames = Frames::new(LIMIT);
     let mut rest = bytes;
@@ -24,7 +24,7 @@ fn arrive(bytes: &[u8], at_most: usize, mut each: impl FnMut(&[u8])) -> Result<(
     Ok(())
 }
 
-/// The frames in bytes that are all there, and how long the first is said to be that is too long.
+/// The reference decoder. Returns the complete frames, and the declared length of the first oversized one.
 fn cut(mut bytes: &[u8]) -> (Vec<&[u8]>, Option<usize>) {
     let mut frames = Vec::new();
     while let Some((header, rest)) = bytes.split_first_chunk::<HEADER>() {
@@ -39,7 +39,7 @@ fn cut(mut bytes: &[u8]) -> (Vec<&[u8]>, Option<usize>) {
     (frames, None)
 }
 
-/// A length that may not be that of what follows; often the longest that is allowed, or one more.
+/// A possibly wrong frame length, often exactly at or just above the limit.
 fn length() -> impl Strategy<Value = u32> {
     prop_oneof![Just(LIMIT as u32), Just(LIMIT as u32 + 1), any::<u32>()]
 }
@@ -53,7 +53,7 @@ proptest! {
         ),
         at_most in 1_usize..300,
     ) {
-        // Most lengths are those of what follows.
+        // Most lengths are correct.
         let piece = |(length, bytes, right): &(u32, Vec<u8>, bool)| {
             let length = if *right { bytes.len() as u32 } else { *length };
             [&length.to_be_bytes(), bytes.as_slice()].concat()
@@ -91,7 +91,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_written_is_read(
+    fn encoded_frames_round_trip(
         letters in prop::collection::vec((any::<u64>(), prop::collection::vec(any::<u8>(), 0..400)), 0..20),
         longest in 0_usize..LIMIT - 20,
         at_most in 1_usize..200_000,
@@ -110,7 +110,7 @@ proptest! {
 }
 
 #[test]
-fn memory_follows_what_arrives_and_not_what_is_announced() {
+fn memory_grows_with_received_bytes_not_the_declared_length() {
     let mut frames = Frames::new(1 << 30);
     frames.room().extend_from_slice(&(1_u32 << 30).to_be_bytes());
     assert_eq!(frames.next_frame(), Ok(None));
@@ -119,7 +119,7 @@ fn memory_follows_what_arrives_and_not_what_is_announced() {
 }
 
 #[test]
-fn bytes_left_over_and_messages_beyond_the_limit_are_refused() {
+fn trailing_bytes_and_oversized_messages_are_refused() {
     assert_eq!(frame::decode::<u8>(&[3, 4]).ok(), Some((3, 4)));
     assert!(frame::decode::<u8>(&[3, 4, 5]).is_err());
     let error = frame::encode(1, &"milk", 5, &mut Vec::new()).expect_err("6 bytes");

@@ -57,7 +57,7 @@ async fn fragments_beyond_the_message_limit_are_refused() {
     until("it is counted", || zero.refused(Refusal::Oversized) == 1).await;
 }
 
-/// `Hand` speaks as earlier releases do, and fails at any frame that is neither a message nor a sign of life.
+/// `Hand` speaks the protocol of earlier releases, and fails on any frame other than a message or a keep-alive.
 #[tokio::test]
 async fn an_earlier_release_gets_no_control_frame_whichever_side_dials() {
     for (id, peer) in [(0, 1), (1, 0)] {

@@ -1,4 +1,4 @@
-//! Transports between nodes, and between a node and whoever means it ill.
+//! Transports between nodes, and between a node and a misbehaving peer.
 
 mod common;
 mod flow;

@@ -1,4 +1,4 @@
-//! Nodes of one program.
+//! The in-memory transport.
 
 use crate::common::*;
 use synod::runtime::transport::memory::Hub;
@@ -6,7 +6,7 @@ use synod::runtime::transport::{Identity, Transport};
 use tokio::sync::{mpsc, watch};
 
 #[tokio::test]
-async fn messages_arrive_in_order_and_lives_follow_one_another() {
+async fn messages_arrive_in_order_and_a_new_incarnation_replaces_the_old() {
     let hub = Hub::new();
     let all = addresses(["here", "here"]);
     let mut zero = Node::start(hub.transport(), 0, 1, all.clone()).await;
@@ -22,13 +22,13 @@ async fn messages_arrive_in_order_and_lives_follow_one_another() {
     zero.send(1, "from the former life");
     assert_eq!(again.reach(&mut one, "anew").await.incarnation, 2);
     assert_eq!(zero.with(1).dropped_with_connection, 1);
-    // The former life ends only now; it does not take the new one along.
+    // Dropping the old incarnation must not disconnect the new one.
     drop(zero);
     one.reach(&mut again, "are you there?").await;
 }
 
 #[tokio::test]
-async fn a_slow_recipient_loses_the_oldest_and_nobody_elses() {
+async fn a_full_queue_drops_the_oldest_messages_of_that_sender_only() {
     let hub = Hub::new();
     let all = addresses(["here", "here", "here"]);
     let mut zero = Node::start(hub.transport(), 0, 1, all.clone()).await;
@@ -50,7 +50,7 @@ async fn a_slow_recipient_loses_the_oldest_and_nobody_elses() {
 }
 
 #[tokio::test]
-async fn a_node_runs_once_and_those_without_address_get_nothing() {
+async fn an_incarnation_starts_once_and_nodes_without_an_address_get_nothing() {
     let hub = Hub::new();
     let mut zero = Node::start(hub.transport(), 0, 3, addresses(["here", "here"])).await;
     let mut one = Node::start(hub.transport(), 1, 1, addresses(["here", "here"])).await;

@@ -1,4 +1,4 @@
-//! Two nodes have one connection for the messages of both, which the one with the smaller id makes.
+//! Two nodes share one connection for both directions, which the node with the smaller ID dials.
 
 use crate::common::*;
 use crate::flow::cut_after;
@@ -6,7 +6,7 @@ use synod::runtime::transport::tcp::Tcp;
 use tokio::net::{TcpListener, TcpStream};
 
 #[tokio::test]
-async fn the_larger_id_dials_while_there_is_none_and_then_gives_way() {
+async fn the_larger_id_dials_only_until_the_smaller_id_connects() {
     // The test is node 0.
     let (listener, one) = (TcpListener::bind("127.0.0.1:0").await.expect("a port is free"), port(quick()).await);
     let (zero, target) = (listener.local_addr().expect("it has an address"), one.address());
@@ -17,7 +17,7 @@ async fn the_larger_id_dials_while_there_is_none_and_then_gives_way() {
 
     let mut common = Hand::dial(target).await;
     assert_eq!(common.hello(0, 1, 1).await.0, 0);
-    // What it has dialled ends, with whole frames.
+    // Node 1 closes the connection that it dialed, at a frame boundary.
     bridge.hung_up().await;
     drop(bridge);
     for message in ["second", "third"] {
@@ -39,7 +39,7 @@ async fn the_larger_id_dials_while_there_is_none_and_then_gives_way() {
 }
 
 #[tokio::test]
-async fn the_messages_of_both_go_where_only_the_smaller_id_can_dial() {
+async fn messages_flow_both_ways_if_only_the_smaller_id_can_dial() {
     let (zero, one) = (port(quick()).await, port(quick()).await);
     let (known, unknown) = (addresses([zero.address(), one.address()]), addresses([vacant().await, one.address()]));
     let (mut zero, mut one) = (Node::start(zero, 0, 1, known).await, Node::start(one, 1, 1, unknown).await);
@@ -48,7 +48,7 @@ async fn the_messages_of_both_go_where_only_the_smaller_id_can_dial() {
 }
 
 #[tokio::test]
-async fn the_larger_id_is_heard_where_only_it_can_dial() {
+async fn messages_of_the_larger_id_arrive_if_only_it_can_dial() {
     let (zero, one) = (port(quick()).await, port(quick()).await);
     let (known, unknown) = (addresses([zero.address(), one.address()]), addresses([zero.address(), vacant().await]));
     let (mut zero, mut one) = (Node::start(zero, 0, 1, unknown).await, Node::start(one, 1, 1, known).await);
@@ -57,7 +57,7 @@ async fn the_larger_id_is_heard_where_only_it_can_dial() {
 }
 
 #[tokio::test]
-async fn when_it_breaks_messages_flow_again_both_ways() {
+async fn messages_flow_both_ways_after_a_reconnection() {
     let (zero, one) = (port(quick()).await, port(quick()).await);
     let proxy = TcpListener::bind("127.0.0.1:0").await.expect("a port is free");
     let through = addresses([zero.address(), proxy.local_addr().expect("it has an address")]);
@@ -100,13 +100,13 @@ pub async fn dial_at_once(zero: Tcp, one: Tcp) {
         assert_eq!(zero.next().await.number, number);
     }
     assert_eq!((zero.with(1).reconnections, one.with(0).reconnections), (0, 0));
-    // What the larger id has dialled has ended.
+    // The connection that the larger ID dialed is closed.
     let _ = passing.await.expect("it does not panic");
 }
 
 /// As when both have dialled at once and the smaller id was quicker.
 #[tokio::test]
-async fn a_second_connection_is_refused_and_not_held_against_the_peer() {
+async fn a_duplicate_connection_is_declined_and_not_counted_as_a_refusal() {
     let (mut zero, mut one, target) = pair(quick()).await;
     zero.reach(&mut one, "before").await;
     assert_eq!(Hand::dial(target).await.hello(1, 0, 1).await, (2, 0));

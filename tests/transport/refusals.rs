@@ -1,4 +1,4 @@
-//! Whoever means ill is refused and counted, and honest traffic goes on beside it.
+//! Misbehaving peers are refused and counted, without disturbing legitimate traffic.
 
 use crate::common::*;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use synod::runtime::transport::tcp::Settings;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 
-/// The refusal as it stands in an answer.
+/// Returns the handshake reply for a refusal.
 fn refused(why: Refusal) -> (u8, u8) {
     (1, why as u8)
 }
@@ -19,7 +19,7 @@ async fn under_attack(settings: Settings) -> (Node, Node, std::net::SocketAddr) 
     (zero, one, target)
 }
 
-/// That the attack was counted once, for the right reason, and that it has not touched the honest connections.
+/// Asserts that exactly one refusal was counted, for `why`, and that the legitimate connections are intact.
 async fn unharmed(mut zero: Node, mut one: Node, why: Refusal) {
     until(&format!("{why:?} is counted"), || zero.refused(why) > 0).await;
     assert_eq!(zero.traffic().refused.into_iter().collect::<Vec<_>>(), [(why, 1)]);
@@ -47,19 +47,18 @@ async fn refuses(bytes: &[u8], why: Refusal) {
 }
 
 #[tokio::test]
-async fn garbage() {
+async fn garbage_is_refused() {
     hangs_up_on(quick(), b"GET / HTTP/1.1\r\nHost: dairy\r\n\r\n", Refusal::Garbage).await;
 }
 
 #[tokio::test]
-async fn a_handshake_that_is_too_long() {
+async fn an_oversized_handshake_is_refused() {
     hangs_up_on(quick(), b"SYNOD\n\0\x02\xff\xff", Refusal::Garbage).await;
 }
 
-/// As if the length were of something else: whoever does not know where a handshake ends cannot be believed about its
-/// beginning.
+/// A length that disagrees with the content makes the whole handshake untrustworthy.
 #[tokio::test]
-async fn a_handshake_with_more_behind_it_than_it_says() {
+async fn a_handshake_with_trailing_bytes_is_refused() {
     let mut longer = hello(CLUSTER, 2, 0, 1);
     longer.push(0);
     longer[9] += 1;
@@ -67,43 +66,43 @@ async fn a_handshake_with_more_behind_it_than_it_says() {
 }
 
 #[tokio::test]
-async fn another_version() {
+async fn another_protocol_version_is_refused() {
     refuses(b"SYNOD\n\0\x03\0\x07whatnot", Refusal::Version).await;
 }
 
 #[tokio::test]
-async fn another_cluster() {
+async fn another_cluster_is_refused() {
     refuses(&hello("bakery", 2, 0, 1), Refusal::Cluster).await;
 }
 
 #[tokio::test]
-async fn another_node_is_looked_for() {
+async fn a_handshake_for_another_node_is_refused() {
     refuses(&hello(CLUSTER, 2, 1, 1), Refusal::Node).await;
 }
 
 #[tokio::test]
-async fn who_says_that_it_is_the_node_itself() {
+async fn a_peer_that_uses_the_nodes_own_id_is_refused() {
     refuses(&hello(CLUSTER, 0, 0, 1), Refusal::Node).await;
 }
 
 #[tokio::test]
-async fn a_stranger() {
+async fn an_unknown_node_is_refused() {
     refuses(&hello(CLUSTER, 3, 0, 1), Refusal::Stranger).await;
 }
 
 #[tokio::test]
-async fn a_former_life() {
+async fn an_older_incarnation_is_refused() {
     let (zero, one, target) = under_attack(quick()).await;
     let mut newer = Hand::dial(target).await;
     assert_eq!(newer.hello(2, 0, 8).await.0, 0);
     assert_eq!(Hand::dial(target).await.hello(2, 0, 7).await, refused(Refusal::Incarnation));
-    // The connection of the later life is still there.
+    // The newer incarnation stays connected.
     until("the later life is heard", || zero.with(2).heard).await;
     unharmed(zero, one, Refusal::Incarnation).await;
 }
 
 #[tokio::test]
-async fn a_message_beyond_the_limit() {
+async fn an_oversized_message_is_refused() {
     let (zero, one, target) = under_attack(Settings { frame_limit: 1_000, ..quick() }).await;
     let mut hand = Hand::dial(target).await;
     assert_eq!(hand.hello(2, 0, 1).await.0, 0);
@@ -113,7 +112,7 @@ async fn a_message_beyond_the_limit() {
 }
 
 #[tokio::test]
-async fn a_message_that_cannot_be_read() {
+async fn a_malformed_message_is_refused() {
     let (zero, one, target) = under_attack(quick()).await;
     let mut hand = Hand::dial(target).await;
     assert_eq!(hand.hello(2, 0, 1).await.0, 0);
@@ -125,7 +124,7 @@ async fn a_message_that_cannot_be_read() {
 }
 
 #[tokio::test]
-async fn a_handshake_that_never_ends() {
+async fn an_incomplete_handshake_times_out() {
     hangs_up_on(
         Settings { handshake: Duration::from_millis(300), ..quick() },
         &hello(CLUSTER, 2, 0, 1)[..13],
@@ -135,7 +134,7 @@ async fn a_handshake_that_never_ends() {
 }
 
 #[tokio::test]
-async fn silence_after_the_handshake() {
+async fn an_idle_connection_times_out() {
     let settings = Settings { silence: Duration::from_secs(1), ..quick() };
     let (zero, one, target) = under_attack(settings).await;
     let mut hand = Hand::dial(target).await;
@@ -145,7 +144,7 @@ async fn silence_after_the_handshake() {
 }
 
 #[tokio::test]
-async fn a_crowd_of_silent_connections_keeps_no_node_out() {
+async fn many_half_open_connections_do_not_lock_out_a_peer() {
     let (mut zero, one, target) = under_attack(Settings { half_open: 4, ..quick() }).await;
     let mut crowd = Vec::new();
     for _ in 0..50 {
@@ -161,7 +160,7 @@ async fn a_crowd_of_silent_connections_keeps_no_node_out() {
 }
 
 #[tokio::test]
-async fn what_answers_at_a_peers_address_is_refused_too() {
+async fn a_bad_handshake_reply_is_refused() {
     for (answer, why) in [
         (b"HTTP/1.1 400 Bad Request\r\n\r\n".to_vec(), Refusal::Garbage),
         (welcome("bakery", 1, 1), Refusal::Cluster),

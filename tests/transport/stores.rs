@@ -1,4 +1,4 @@
-//! Nodes that know one another by their stores: who comes back with an old copy of its store is refused by all.
+//! Rollback detection: all peers refuse a node that restarts from an old copy of its store.
 
 use crate::common::*;
 use std::collections::BTreeMap;
@@ -9,7 +9,7 @@ use synod::runtime::transport::counters::Refusal;
 use synod::runtime::transport::tcp::{PeerRegistry, StoreNumber, Tcp};
 use synod::stateright::actor::Id;
 
-/// Whom a node knows.
+/// An in-memory peer registry.
 #[derive(Debug, Default)]
 struct Book {
     stores: Mutex<BTreeMap<Id, StoreNumber>>,
@@ -49,7 +49,7 @@ impl PeerRegistry for Book {
     }
 }
 
-/// A node whose store is past so many records, in its first incarnation.
+/// Starts a node with this incarnation and store history.
 async fn start(
     port: Tcp,
     id: usize,
@@ -61,14 +61,14 @@ async fn start(
     Node::start(port.with_store(store, history.clone(), book.clone()), id, incarnation, addresses(all)).await
 }
 
-/// Ends a node; returns when its port is free.
+/// Stops a node, and waits until its port is free.
 async fn end(node: Node) {
     let Node { outbox, mut letters, .. } = node;
     drop(outbox);
     while letters.recv().await.is_some() {}
 }
 
-/// A store in its first incarnation, with so many records.
+/// Returns the history of a store with `records` records in its first incarnation.
 fn store(records: u64) -> History {
     let history = History::default();
     history.begin(1);
@@ -77,7 +77,7 @@ fn store(records: u64) -> History {
 }
 
 #[tokio::test]
-async fn an_old_copy_is_recognised_and_its_node_is_left_alone_by_all() {
+async fn an_old_copy_is_detected_and_all_peers_refuse_its_node() {
     for old in [0, 1, 2] {
         let ports = [port(quick()).await, port(quick()).await, port(quick()).await];
         let all = ports.each_ref().map(Tcp::address);
@@ -111,7 +111,7 @@ async fn an_old_copy_is_recognised_and_its_node_is_left_alone_by_all() {
 }
 
 #[tokio::test]
-async fn a_store_is_welcome_again_however_often_its_old_copy_was_started() {
+async fn the_real_store_is_accepted_however_often_an_old_copy_was_started() {
     let (zero, one) = (port(quick()).await, port(quick()).await);
     let all = [zero.address(), one.address()];
     let (others, own): (Arc<Book>, Arc<Book>) = Default::default();
@@ -133,7 +133,7 @@ async fn a_store_is_welcome_again_however_often_its_old_copy_was_started() {
 }
 
 #[tokio::test]
-async fn a_store_that_was_left_as_it_was_is_welcome_again() {
+async fn an_intact_store_is_accepted_after_a_restart() {
     let (zero, one) = (port(quick()).await, port(quick()).await);
     let all = [zero.address(), one.address()];
     let books: [Arc<Book>; 2] = Default::default();

@@ -1,4 +1,4 @@
-//! Who cannot prove which node it is gets nowhere.
+//! TLS: a peer that cannot prove its node identity is refused.
 
 use crate::common::*;
 use crate::pairs::dial_at_once;
@@ -17,7 +17,7 @@ use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto::ring};
 
-/// Who signs for a cluster.
+/// The certificate authority of a cluster.
 struct Authority(CertifiedIssuer<'static, KeyPair>);
 
 /// A certificate and its key, as PEM.
@@ -44,14 +44,14 @@ impl Authority {
         Signed { certificate, key: key.serialize_pem() }
     }
 
-    /// What a node needs that trusts this authority and has a certificate of it.
+    /// Returns the TLS configuration of a node that trusts this authority and has a certificate from it.
     fn tls(&self, node: usize) -> Tls {
         let Signed { certificate, key } = self.sign(node);
         Tls::from_pem(self.pem().as_bytes(), certificate.as_bytes(), key.as_bytes()).expect("it can be read")
     }
 }
 
-/// Nodes 0 and 1 that talk under TLS, the address of the first, and who has signed for them.
+/// Connects nodes 0 and 1 over TLS. Returns them, the address of node 0, and their authority.
 async fn secured() -> (Node, Node, SocketAddr, Authority) {
     let authority = Authority::new();
     let zero = port(quick()).await.with_tls(authority.tls(0));
@@ -63,7 +63,7 @@ async fn secured() -> (Node, Node, SocketAddr, Authority) {
     (zero, one, target, authority)
 }
 
-/// That the intruder was refused for want of a proof, and nobody else was harmed.
+/// Asserts that the intruder was refused as unauthenticated, and that the legitimate connections are intact.
 async fn unharmed(mut zero: Node, mut one: Node) {
     until("it is counted", || zero.refused(Refusal::Identity) > 0).await;
     assert_eq!(zero.traffic().refused.len(), 1);
@@ -72,7 +72,7 @@ async fn unharmed(mut zero: Node, mut one: Node) {
     assert_eq!(zero.with(2).received.messages, 0);
 }
 
-/// Dials node 0 under TLS with this certificate, or none, and says hello as node 1. Gives what it is answered.
+/// Dials node 0 over TLS with an optional certificate, and sends the handshake of node 1. Returns the reply.
 async fn intrude(target: SocketAddr, trusts: &Authority, with: Option<Signed>) -> Vec<u8> {
     let mut authorities = RootCertStore::empty();
     authorities.add(CertificateDer::from_pem_slice(trusts.pem().as_bytes()).expect("PEM")).expect("an authority");
@@ -98,7 +98,7 @@ async fn intrude(target: SocketAddr, trusts: &Authority, with: Option<Signed>) -
 }
 
 #[tokio::test]
-async fn a_certificate_of_another_node() {
+async fn a_certificate_of_another_node_is_refused() {
     let (zero, one, target, authority) = secured().await;
     let answer = intrude(target, &authority, Some(authority.sign(2))).await;
     assert_eq!(answer[10..], [1, Refusal::Identity as u8]);
@@ -106,21 +106,21 @@ async fn a_certificate_of_another_node() {
 }
 
 #[tokio::test]
-async fn a_certificate_of_another_authority() {
+async fn a_certificate_of_another_authority_is_refused() {
     let (zero, one, target, authority) = secured().await;
     assert!(intrude(target, &authority, Some(Authority::new().sign(1))).await.is_empty());
     unharmed(zero, one).await;
 }
 
 #[tokio::test]
-async fn no_certificate() {
+async fn a_peer_without_a_certificate_is_refused() {
     let (zero, one, target, authority) = secured().await;
     assert!(intrude(target, &authority, None).await.is_empty());
     unharmed(zero, one).await;
 }
 
 #[tokio::test]
-async fn no_tls() {
+async fn a_peer_without_tls_is_refused() {
     let (zero, one, target, _) = secured().await;
     let mut hand = Hand::dial(target).await;
     hand.0.write_all(&hello(CLUSTER, 1, 0, 9)).await.expect("the node reads");
@@ -129,10 +129,10 @@ async fn no_tls() {
 }
 
 #[tokio::test]
-async fn another_node_at_a_peers_address() {
+async fn another_node_at_a_peers_address_is_refused() {
     let (mut zero, mut one, _, authority) = secured().await;
     let two = port(quick()).await.with_tls(authority.tls(2));
-    // Node 0 is told that node 2's place is node 1's.
+    // Node 0 gets the address of node 2 as that of node 1.
     let at_two = two.address().to_string();
     let all = zero.addresses.borrow().clone();
     let two = Node::start(two, 2, 1, all).await;
@@ -154,13 +154,13 @@ async fn when_both_dial_at_once_nothing_is_lost_and_the_order_stays() {
 }
 
 #[tokio::test]
-async fn a_handshake_that_is_played_again() {
+async fn a_replayed_handshake_is_refused() {
     let authority = Authority::new();
     let zero = port(quick()).await.with_tls(authority.tls(0));
     let one = port(quick()).await.with_tls(authority.tls(1));
     let (target, proxy) = (one.address(), TcpListener::bind("127.0.0.1:0").await.expect("a port is free"));
     let recorded = Arc::new(Mutex::new(Vec::new()));
-    // Node 0 alone can dial: its connection is for both.
+    // Only node 0 can dial, so its connection carries both directions.
     let through = addresses([zero.address(), proxy.local_addr().expect("it has an address")]);
     let unknown = addresses([vacant().await, target]);
     let recording = tokio::spawn(record(proxy, target, recorded.clone()));
@@ -174,13 +174,13 @@ async fn a_handshake_that_is_played_again() {
     again.write_all(&recorded).await.expect("the node reads");
     Hand(again).hung_up().await;
     until("it is counted", || one.refused(Refusal::Identity) == 1).await;
-    // The connection that was recorded goes on.
+    // The recorded connection stays up.
     zero.exchange(&mut one, "after").await;
     assert_eq!(zero.with(1).reconnections, 0);
     recording.abort();
 }
 
-/// Passes everything on, and keeps what the first who dials says.
+/// Proxies the first connection, and records what the dialing side sends.
 async fn record(proxy: TcpListener, target: SocketAddr, recorded: Arc<Mutex<Vec<u8>>>) {
     let (inward, _) = proxy.accept().await.expect("the node dials");
     let outward = TcpStream::connect(target).await.expect("the node listens");
@@ -206,7 +206,7 @@ async fn start_error(transport: Tcp, cluster: &str) -> String {
 }
 
 #[tokio::test]
-async fn what_cannot_be_used_is_told_at_the_start() {
+async fn unusable_certificates_and_names_fail_the_start() {
     let start = async |cluster: &str, tls: Tls| start_error(port(quick()).await.with_tls(tls), cluster).await;
     let authority = Authority::new();
     assert_eq!(
@@ -226,9 +226,9 @@ async fn what_cannot_be_used_is_told_at_the_start() {
     assert!(foreign.starts_with("cannot use the certificates: "), "{foreign}");
 }
 
-/// Files that the settings name are read when the transport starts, and what is wrong is said of the file.
+/// The files are read when the transport starts.
 #[tokio::test]
-async fn the_settings_name_the_files() {
+async fn certificate_files_are_loaded_and_named_in_errors() {
     let (directory, authority) = (tempfile::tempdir().expect("a directory"), Authority::new());
     let file = |name: &str, content: &str| {
         let path = directory.path().join(name);

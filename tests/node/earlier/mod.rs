@@ -1,8 +1,8 @@
-//! What nodes have left that were built from commit 2b2d7bf: today's program finds all of it.
+//! The current code reads all files written by nodes built from commit 2b2d7bf.
 //!
-//! Each directory is of node 0 of three. The tool made its store with `synod init` and ran it with `synod serve`, with
-//! `cluster = "kitchen"`, a directory for `[record]`, and `engine` as the directory is called. In its first life,
-//! clients did
+//! Each directory belongs to node 0 of three. Its store was created by `synod init` and run by `synod serve`, with
+//! `cluster = "kitchen"`, a `[record]` directory, and the directory's name as `engine`. In the first incarnation,
+//! clients ran
 //!
 //! ```sh
 //! curl -X PUT -d hello $NODE_0/kv/greeting
@@ -10,7 +10,7 @@
 //! curl -X PUT -d gone $NODE_0/kv/dinner
 //! ```
 //!
-//! and the nodes were ended with SIGINT; in the second
+//! and the nodes were stopped with SIGINT. In the second, they ran
 //!
 //! ```sh
 //! curl -X PUT -d hello $NODE_0/kv/greeting
@@ -18,8 +18,8 @@
 //! curl -X PUT -d tea $NODE_0/kv/breakfast
 //! ```
 //!
-//! and they were ended with SIGINT (`raft`) or SIGKILL (`abd`). `od -A x -t x1 -w64 synod.store` printed the stores,
-//! which are mostly lines like the one before; the records are as they were written.
+//! and the nodes were stopped with SIGINT (`raft`) or SIGKILL (`abd`). The stores, which are mostly repeated lines,
+//! were dumped with `od -A x -t x1 -w64 synod.store`. The recordings are unmodified.
 
 mod wire;
 
@@ -39,7 +39,7 @@ fn directory(engine: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("node/earlier").join(engine)
 }
 
-/// What `od` has printed. A star stands for lines like the one before.
+/// Parses the output of `od`, in which `*` stands for repetitions of the previous line.
 fn bytes(printed: &str) -> Vec<u8> {
     let mut bytes: Vec<u8> = Vec::new();
     for line in printed.lines().filter(|line| *line != "*") {
@@ -53,7 +53,7 @@ fn bytes(printed: &str) -> Vec<u8> {
     bytes
 }
 
-/// What the actor finds in its third life.
+/// Returns the storage that the actor finds in its third incarnation.
 fn found<A: Runnable<Storage: Patch>>(_: &A, engine: &str, algorithm: &str) -> A::Storage {
     let place = tempfile::tempdir().unwrap();
     let printed = std::fs::read_to_string(directory(engine).join("synod.store.od")).unwrap();
@@ -67,7 +67,7 @@ fn found<A: Runnable<Storage: Patch>>(_: &A, engine: &str, algorithm: &str) -> A
     value
 }
 
-/// Runs both lives again.
+/// Replays both incarnations.
 fn replays<A: Runnable<Storage: Patch>>(engine: &str, actor: impl Fn(usize) -> A) {
     let records = Records::open([directory(engine)]).unwrap();
     assert_eq!((records.cluster.as_str(), records.nodes.len()), ("kitchen", 1));
@@ -77,7 +77,7 @@ fn replays<A: Runnable<Storage: Patch>>(engine: &str, actor: impl Fn(usize) -> A
 }
 
 #[test]
-fn a_store_on_raft_holds_what_was_put() {
+fn an_old_raft_store_keeps_its_values() {
     let durable = found(&server(3), "raft", "raft_key_value");
     assert_eq!(durable.incarnation, 2);
     let mut store = KeyValue::default();
@@ -96,9 +96,9 @@ fn a_store_on_raft_holds_what_was_put() {
     assert_eq!(values, [Some("hello".to_string()), Some("tea".to_string()), None]);
 }
 
-/// The tool runs this one now.
+/// `synod serve` now runs this state machine.
 #[test]
-fn a_store_with_transactions_goes_on_with_it() {
+fn an_old_raft_store_is_readable_by_the_transactional_keyspace() {
     let durable = found(&keyspace_server(3), "raft", "raft_key_value");
     let mut store = Keyspace::default();
     for entry in durable.log.iter() {
@@ -117,7 +117,7 @@ fn a_store_with_transactions_goes_on_with_it() {
 }
 
 #[test]
-fn a_store_on_registers_holds_what_was_put() {
+fn an_old_abd_store_keeps_its_values() {
     let stored = found(&replica(Majority::new(3)), "abd", "key_value");
     assert_eq!(stored.incarnation, 2);
     let read = |key: &str| {
@@ -129,7 +129,7 @@ fn a_store_on_registers_holds_what_was_put() {
 }
 
 #[test]
-fn records_are_replayed() {
+fn old_recordings_replay() {
     replays("raft", server);
     replays("raft", keyspace_server);
     replays("abd", |processes| replica(Majority::new(processes)));

@@ -1,7 +1,7 @@
-//! The bytes that nodes built from commit 2b2d7bf exchange: today's say the same, and understand them.
+//! Wire compatibility with nodes built from commit 2b2d7bf, in both directions.
 //!
-//! A socket that stood for the other node recorded them, of `synod serve` with `cluster = "kitchen"` and `engine =
-//! "abd"`, while a client put something under "greeting".
+//! The bytes were captured by a socket acting as the peer of `synod serve`, with `cluster = "kitchen"` and `engine =
+//! "abd"`, while a client wrote the key "greeting".
 
 use crate::soon;
 use synod::event::Module;
@@ -16,25 +16,25 @@ use tokio::sync::{mpsc, watch};
 
 type Wire = <Replica as Module>::Wire;
 
-/// What node 0 says when it dials node 1, both in their first life.
+/// The handshake that node 0 sends to node 1, both in their first incarnation.
 const HELLO: &[u8] = b"SYNOD\n\0\x02\0\x0b\x07kitchen\0\x01\x01";
 
-/// What node 1 answers.
+/// The reply of node 1.
 const WELCOME: &[u8] = b"SYNOD\n\0\x02\0\x0b\0\x07kitchen\x01\x01";
 
-/// What node 1 answers today: the same, with the length of the name in two bytes.
+/// The current reply of node 1, which encodes the length of the name in two bytes.
 const PADDED_WELCOME: &[u8] = b"SYNOD\n\0\x02\0\x0c\0\x87\0kitchen\x01\x01";
 
 /// The first message of node 0.
 const ASK: &[u8] = b"\0\0\0\x11\0\x08greeting\0\x81\x80\x80\x80\x10\x01";
 
-/// What it says.
+/// [`ASK`], decoded.
 fn ask() -> Wire {
     let written = r#"{"key":"greeting","what":{"Ask":{"query":{"incarnation":4294967297,"number":1}}}}"#;
     serde_json::from_str(written).unwrap()
 }
 
-/// Today's node `id`, whose peer is at this address.
+/// Starts the current transport as node `id`, with its peer at `peer`.
 async fn node(id: usize, tcp: Tcp, peer: String) -> (impl Outbox<Wire>, mpsc::Receiver<Inbound<Wire>>) {
     let addresses = [(Id::from(id), tcp.address().to_string()), (Id::from(1 - id), peer)].into();
     let (inbox, letters) = mpsc::channel(10);
@@ -49,7 +49,7 @@ async fn hears(connection: &mut TcpStream, expected: &[u8]) {
 }
 
 #[tokio::test]
-async fn a_node_speaks_as_it_did() {
+async fn a_node_sends_the_same_bytes_as_the_old_release() {
     let port = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let tcp = Tcp::bind("127.0.0.1:0").await.unwrap();
     let (mut outbox, _letters) = node(0, tcp, port.local_addr().unwrap().to_string()).await;
@@ -68,14 +68,14 @@ async fn a_node_speaks_as_it_did() {
 }
 
 #[tokio::test]
-async fn a_node_understands_what_was_said() {
+async fn a_node_accepts_the_bytes_of_the_old_release() {
     let tcp = Tcp::bind("127.0.0.1:0").await.unwrap();
     let (address, silent) = (tcp.address(), TcpListener::bind("127.0.0.1:0").await.unwrap());
     let (_outbox, mut letters) = node(1, tcp, silent.local_addr().unwrap().to_string()).await;
     let mut connection = TcpStream::connect(address).await.unwrap();
     connection.write_all(HELLO).await.unwrap();
     hears(&mut connection, PADDED_WELCOME).await;
-    // As that commit reads an answer: its kind, the cluster, the node, the incarnation, and nothing after them.
+    // Decodes a reply as that commit does: kind, cluster, node, incarnation, and no trailing bytes.
     let read = |answer: &'static [u8]| frame::decode::<(String, u64, u64)>(&answer[10..]).unwrap();
     assert_eq!(read(PADDED_WELCOME), read(WELCOME));
     connection.write_all(ASK).await.unwrap();

@@ -1,4 +1,4 @@
-//! Files that are no records, or not whole.
+//! Invalid and truncated recordings.
 
 use super::*;
 use std::fs;
@@ -28,9 +28,9 @@ fn with_line(file: &Path, all: &[String], number: usize, text: &str) -> Error {
     error(file.parent().unwrap())
 }
 
-/// Wherever a crash cuts the last line, what is before it is judged.
+/// Wherever a crash truncates the last line, the lines before it are checked.
 #[tokio::test]
-async fn a_torn_last_line_is_passed_over() {
+async fn a_torn_last_line_is_skipped() {
     let directory = tempfile::tempdir().unwrap();
     let (file, all) = a_record(directory.path()).await;
     let text = fs::read(&file).unwrap();
@@ -46,7 +46,7 @@ async fn a_torn_last_line_is_passed_over() {
 }
 
 #[tokio::test]
-async fn what_is_missing_or_wrong_in_the_middle_is_an_error() {
+async fn a_missing_or_corrupt_line_in_the_middle_is_an_error() {
     let directory = tempfile::tempdir().unwrap();
     let (file, all) = a_record(directory.path()).await;
     let line = |number, text: &str| with_line(&file, &all, number, text);
@@ -65,9 +65,9 @@ async fn what_is_missing_or_wrong_in_the_middle_is_an_error() {
     assert!(matches!(&gap, Error::Gap { place, expected: 2, found: 3 } if place.line == 4), "{gap}");
 }
 
-/// What is wrong is said in one line, and cannot speak to a terminal.
+/// An error is one line, without terminal control characters.
 #[tokio::test]
-async fn what_a_record_says_is_escaped_in_errors() {
+async fn recorded_text_is_escaped_in_errors() {
     let directory = tempfile::tempdir().unwrap();
     let (file, all) = a_record(directory.path()).await;
     let line = |number, text: &str| with_line(&file, &all, number, text).to_string();
@@ -76,9 +76,9 @@ async fn what_a_record_says_is_escaped_in_errors() {
     }
 }
 
-/// The number of processes is what the actor is made for, and sends to.
+/// The process count is used to construct the actor and to address its messages.
 #[test]
-fn a_number_of_processes_that_cannot_be_is_no_panic_and_takes_no_memory() {
+fn an_absurd_process_count_neither_panics_nor_exhausts_memory() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("node.ndjson");
     let start = |processes: u64, rest: &str| {
@@ -104,7 +104,7 @@ fn a_number_of_processes_that_cannot_be_is_no_panic_and_takes_no_memory() {
 }
 
 #[tokio::test]
-async fn what_is_no_record_of_the_same_is_refused() {
+async fn foreign_and_mixed_files_are_refused() {
     let directory = tempfile::tempdir().unwrap();
     let (file, all) = a_record(directory.path()).await;
     let head = |text: &str| with_line(&file, &all, 0, text);

@@ -1,4 +1,4 @@
-//! Of a large storage, what has changed is recorded.
+//! Recordings of large storage contain only the changes.
 
 use super::*;
 use synod::runtime::record::Saving;
@@ -11,7 +11,7 @@ fn alone(_: usize) -> Replica {
     replica(Majority::new(1))
 }
 
-/// A store of one process, in which each of these keys is written once.
+/// Runs a single-process store and writes each of `keys` once.
 async fn written(keys: &[&str], directory: &Path) {
     let node = Node::builder(alone(1)).processes(1).transport(Hub::default().transport()).store(Memory::new());
     let node = node.recorded_with("key_value", Saving::changes()).record_in(directory).start().await.unwrap();
@@ -26,7 +26,7 @@ async fn written(keys: &[&str], directory: &Path) {
 }
 
 #[tokio::test]
-async fn what_has_changed_is_recorded_and_compared() {
+async fn storage_changes_are_recorded_and_compared() {
     let (directory, keys) = (tempfile::tempdir().unwrap(), ["milk", "tea", "coffee"]);
     written(&keys, directory.path()).await;
     let (file, mut lines) = lines(directory.path(), 0, 1);

@@ -1,4 +1,4 @@
-//! The records of all nodes as one run.
+//! Merging the recordings of all nodes into one run.
 
 use super::*;
 use synod::runtime::replay::{Act, LastBatch, Merged, Past, Place, Unmerged, merge};
@@ -7,7 +7,7 @@ use synod::stateright::actor::Id;
 use synod::step::Input;
 use synod::system::{Faults, Limit, Network, Script, Step, System};
 
-/// Holds the run against its system, step by step; returns how many steps change something, and what is decided.
+/// Checks that each step conforms to the system. Returns the number of state-changing steps, and the decisions.
 fn hold_against_system(merged: &Merged<Acceptors>) -> (usize, Vec<Option<Value>>) {
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     let system = System::new(vec![acceptors(3); 3]).network(network).crash_recovery(Faults::unlimited());
@@ -35,7 +35,7 @@ fn hold_against_system(merged: &Merged<Acceptors>) -> (usize, Vec<Option<Value>>
 }
 
 #[tokio::test]
-async fn what_three_nodes_record_is_a_run_of_their_system() {
+async fn merged_recordings_are_a_run_of_the_system() {
     for (fate, last) in [(Fate::Lost, LastBatch::Lost), (Fate::KeptAllTheSame, LastBatch::Durable)] {
         let directory = tempfile::tempdir().unwrap();
         three_with_a_crash(fate, directory.path()).await;
@@ -57,7 +57,7 @@ async fn what_three_nodes_record_is_a_run_of_their_system() {
 }
 
 #[tokio::test]
-async fn the_first_steps_are_a_run_too() {
+async fn every_prefix_is_a_run_too() {
     let directory = tempfile::tempdir().unwrap();
     three_with_a_crash(Fate::Lost, directory.path()).await;
     let (_, histories) = all_replayed(directory.path());
@@ -73,7 +73,7 @@ async fn the_first_steps_are_a_run_too() {
 }
 
 #[tokio::test]
-async fn a_message_that_nobody_sent_is_refused() {
+async fn a_message_that_was_never_sent_is_refused() {
     let directory = tempfile::tempdir().unwrap();
     three_with_a_crash(Fate::Lost, directory.path()).await;
     let histories = || all_replayed(directory.path()).1;
@@ -91,14 +91,14 @@ async fn a_message_that_nobody_sent_is_refused() {
     act.sent.swap(0, 1);
     assert!(refusal(&other).contains("but the sender recorded"));
 
-    // The node has forgotten what it had told: it sent before that was durable.
+    // The node sent a message before its step was durable.
     let mut early = histories();
     early[0].lives[0].released = 1;
     assert!(refusal(&early).contains("before its step was durable"));
 }
 
 #[tokio::test]
-async fn what_is_missing_is_said() {
+async fn missing_recordings_are_reported() {
     let directory = tempfile::tempdir().unwrap();
     three_with_a_crash(Fate::Lost, directory.path()).await;
     let histories = || all_replayed(directory.path()).1;
@@ -122,9 +122,9 @@ async fn what_is_missing_is_said() {
     assert_eq!(missing(&[]), "the recordings are empty");
 }
 
-/// Each of two says that it received the other's message before it sent its own.
+/// Each of two nodes recorded receiving the other's message before sending its own.
 #[test]
-fn a_circle_is_refused() {
+fn a_causal_cycle_is_refused() {
     let place = |line| Place { file: PathBuf::from("x"), line };
     let history = |node: usize| {
         let act = |line: usize| Act {
@@ -160,16 +160,16 @@ fn a_circle_is_refused() {
     }
 }
 
-/// The node's own record does not tell whether its last batch was made durable; others, and the application, may know.
+/// A node's recording does not show whether its last batch became durable, but peers or the application may know.
 #[tokio::test]
-async fn an_open_batch_has_happened() {
+async fn an_open_last_batch_counts_as_executed() {
     let directory = tempfile::tempdir().unwrap();
     let (hub, stores) = (Hub::default(), [Kept::new(), Kept::new(), Kept::new()]);
     let members = three_decide(&hub, &stores, directory.path()).await;
     for member in &members {
         soon(member.shutdown()).await.unwrap();
     }
-    // As if it had been killed after its last batch, which told the others of the decision.
+    // Simulates a kill after the batch that announced the decision.
     let (file, mut all) = lines(directory.path(), 0, 1);
     let last = all.iter().rposition(|line| line.starts_with(r#"{"commit""#)).unwrap();
     let told = all.iter().rposition(|line| line.contains(r#""told":["tea"]"#)).unwrap();

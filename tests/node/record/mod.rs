@@ -1,4 +1,4 @@
-//! What nodes record, and what can be told from it afterwards.
+//! Node recordings and their replay.
 
 mod broken;
 mod changed;
@@ -36,7 +36,7 @@ async fn member(id: usize, hub: &Hub<Message<Value>>, kept: &Kept<Acceptor<Value
 async fn decides(member: &Member, value: &str) -> Value {
     soon(async {
         loop {
-            // A decision is told once, and may have come before the proposal: a call would miss it.
+            // A decision is indicated once, possibly before the proposal, so `call` would miss it.
             member.request(Propose(value.to_string())).await.unwrap();
             if let Ok(decided) = tokio::time::timeout(Duration::from_millis(200), member.indications().next()).await {
                 return decided.unwrap().0;
@@ -59,7 +59,7 @@ async fn three_decide(hub: &Hub<Message<Value>>, stores: &[Kept<Acceptor<Value>>
     members
 }
 
-/// Three processes decide; one of them crashes in a save, whose fate this is, and comes back; another proposes again.
+/// Three processes decide. One crashes in a save with outcome `fate`, restarts, and proposes another value.
 async fn three_with_a_crash(fate: Fate, directory: &Path) {
     let (hub, stores) = (Hub::default(), [Kept::new(), Kept::new(), Kept::new()]);
     let mut members = three_decide(&hub, &stores, directory).await;
@@ -69,7 +69,7 @@ async fn three_with_a_crash(fate: Fate, directory: &Path) {
     until(|| !failing.is_open()).await;
     members[1] = member(1, &hub, &stores[1], directory).await;
     assert_eq!(decides(&members[1], "coffee").await, "tea");
-    // No majority has needed the third, which may be far behind.
+    // No majority needed the third process, so it may be far behind.
     let last = stores[1].value().and_then(|acceptor| acceptor.promised);
     until(|| stores[2].value().and_then(|acceptor| Some(acceptor.vote?.ballot)) >= last).await;
     for member in &members {
@@ -77,13 +77,13 @@ async fn three_with_a_crash(fate: Fate, directory: &Path) {
     }
 }
 
-/// What came of each node's record, and what it has done.
+/// Returns the replay result and the history of each node.
 fn all_replayed(directory: &Path) -> (Vec<Replayed>, Vec<History<Acceptors>>) {
     let records = Records::open([directory]).unwrap();
     records.nodes.iter().map(|record| history(record, acceptors).unwrap()).unzip()
 }
 
-/// A puppet of two, whose peer is in the hands of the test.
+/// Starts a recording puppet as one of two processes. The test controls its peer.
 async fn puppet(wire: &Wire, kept: &Kept<u64>, directory: &Path) -> Handle<Vec<Do>, Said> {
     let node = Node::builder(Puppet::default()).processes(2).seed(7).transport(wire.clone()).store(kept.store());
     node.recorded_as("puppet").record_in(directory).start().await.unwrap()
@@ -94,14 +94,14 @@ fn puppet_replayed(directory: &Path) -> Replayed {
     synod::runtime::replay::replay(&records.nodes[0], |_| Puppet::default()).unwrap()
 }
 
-/// The file of a life's part, and its lines.
+/// Returns the path and the lines of the first file of an incarnation.
 fn lines(directory: &Path, node: usize, life: u64) -> (PathBuf, Vec<String>) {
     let file = directory.join(format!("node-{node}.life-{life}.part-0.ndjson"));
     let text = std::fs::read_to_string(&file).unwrap();
     (file, text.lines().map(str::to_string).collect())
 }
 
-/// Writes other lines into a file.
+/// Replaces the contents of a file with `lines`.
 fn rewrite(file: &Path, lines: &[String]) {
     std::fs::write(file, lines.iter().map(|line| format!("{line}\n")).collect::<String>()).unwrap();
 }

@@ -1,10 +1,10 @@
-//! A record through the same actor gives the same; through another, the first difference.
+//! Replay with the same actor matches the recording. Otherwise, it reports the first difference.
 
 use super::*;
 use synod::runtime::node::Error;
 
 #[tokio::test]
-async fn what_three_processes_record_is_what_their_actor_does() {
+async fn recordings_of_three_nodes_replay_without_a_difference() {
     for (fate, crashed) in [(Fate::Lost, "lost"), (Fate::KeptAllTheSame, "kept")] {
         let directory = tempfile::tempdir().unwrap();
         three_with_a_crash(fate, directory.path()).await;
@@ -17,7 +17,7 @@ async fn what_three_processes_record_is_what_their_actor_does() {
     }
 }
 
-/// Line after line of a record that says something else than what was.
+/// Tampers with one line at a time.
 #[tokio::test]
 async fn the_first_difference_is_named() {
     let directory = tempfile::tempdir().unwrap();
@@ -32,7 +32,7 @@ async fn the_first_difference_is_named() {
     let said = difference.to_string();
     assert!(said.contains(r#"told[0]: recorded "tee", replayed "tea""#), "{said}");
 
-    // What is not sent, but was.
+    // The replay sends a message that the recording lacks.
     let sent = before.iter().position(|line| line.contains("\"sent\":[")).unwrap();
     let start = before[sent].find("\"sent\":[").unwrap();
     let end = before[sent].rfind("}]").unwrap();
@@ -44,9 +44,9 @@ async fn the_first_difference_is_named() {
     assert_eq!(difference.recorded, "nothing");
 }
 
-/// Somebody restored an old backup, or emptied the disk.
+/// Simulates restoring an old backup or wiping the disk.
 #[tokio::test]
-async fn a_restart_without_what_was_durable_is_a_difference() {
+async fn a_restart_that_lost_durable_state_is_a_difference() {
     let directory = tempfile::tempdir().unwrap();
     three_with_a_crash(Fate::Lost, directory.path()).await;
     let (file, mut lines) = lines(directory.path(), 1, 2);
@@ -62,7 +62,7 @@ async fn a_restart_without_what_was_durable_is_a_difference() {
 
 /// Timers, choices, messages, a process that is added, and restarts.
 #[tokio::test]
-async fn everything_that_can_happen_is_recorded() {
+async fn every_kind_of_event_is_recorded() {
     let directory = tempfile::tempdir().unwrap();
     let (wire, kept) = (Wire::new(), Kept::new());
     let node = puppet(&wire, &kept, directory.path()).await;
@@ -98,7 +98,7 @@ async fn everything_that_can_happen_is_recorded() {
         assert!(lines.iter().any(|line| line.contains(part)), "{part} is nowhere in\n{}", lines.join("\n"));
     }
     assert!(lines.last().unwrap().starts_with(r#"{"end":"#));
-    // Another seed, another choice: the value would not stand at its place.
+    // The recorded value does not match its position in the choice.
     let (file, mut tampered) = (directory.path().join("node-0.life-1.part-0.ndjson"), lines);
     let choice = tampered.iter().position(|line| line.contains(r#""choice":"#)).unwrap();
     tampered[choice] = tampered[choice].replace("\"value\":\"", "\"value\":\"9");
@@ -107,7 +107,7 @@ async fn everything_that_can_happen_is_recorded() {
     assert_eq!((difference.place.line, difference.about.as_str()), (choice + 1, "the choice"));
 }
 
-/// The input that a process did not survive is the last in its record, and the actor fails in it again.
+/// The fatal input is the last line of the recording, and the replay fails on it too.
 #[tokio::test]
 async fn a_failure_is_recorded_with_its_input() {
     for fatal in [Do::Panic, Do::SendRequest] {
@@ -134,7 +134,7 @@ async fn a_failure_is_recorded_with_its_input() {
 }
 
 #[tokio::test]
-async fn a_record_is_never_written_over_nor_forgotten() {
+async fn a_recording_is_never_overwritten_or_silently_skipped() {
     let directory = tempfile::tempdir().unwrap();
     let node = puppet(&Wire::new(), &Kept::new(), directory.path()).await;
     node.shutdown().await.unwrap();

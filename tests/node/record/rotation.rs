@@ -1,11 +1,11 @@
-//! Records that are bounded, and what is left of them.
+//! Rotation of recording files.
 
 use super::*;
 use std::fs;
 use std::num::{NonZeroU64, NonZeroUsize};
 use synod::runtime::Config;
 
-/// A node whose parts have room for a few batches, and that keeps so many.
+/// Starts a node that keeps `parts` files, each with room for a few batches.
 async fn rotating(parts: usize, kept: &Kept<u64>, directory: &Path) -> Handle<Vec<Do>, Said> {
     let mut config = Config::new(0, ["a:1", "b:1"]);
     config.record.folder = Some(directory.to_path_buf());
@@ -22,7 +22,7 @@ async fn works(node: &Handle<Vec<Do>, Said>) {
 }
 
 #[tokio::test]
-async fn a_life_in_parts_is_one_life() {
+async fn an_incarnation_split_across_files_replays_as_one() {
     let directory = tempfile::tempdir().unwrap();
     let node = rotating(100, &Kept::new(), directory.path()).await;
     works(&node).await;
@@ -38,9 +38,9 @@ async fn a_life_in_parts_is_one_life() {
     assert!(gap.to_string().contains("lines are missing"), "{gap}");
 }
 
-/// Of a life whose beginning was removed nothing is judged; the next is.
+/// An incarnation whose first file was removed is not checked, but the next one is.
 #[tokio::test]
-async fn the_oldest_parts_are_removed() {
+async fn the_oldest_files_are_removed() {
     let directory = tempfile::tempdir().unwrap();
     let kept = Kept::new();
     let node = rotating(3, &kept, directory.path()).await;
@@ -58,7 +58,7 @@ async fn the_oldest_parts_are_removed() {
 }
 
 #[tokio::test]
-async fn a_node_goes_on_when_its_record_cannot_be_written() {
+async fn a_node_continues_when_its_recording_cannot_be_written() {
     let directory = tempfile::tempdir().unwrap();
     let gone = directory.path().join("gone");
     let node = rotating(3, &Kept::new(), &gone).await;
