@@ -1,4 +1,4 @@
-//! What goes wrong goes wrong as it is said to: delays, partitions, crashes, disks, clocks.
+//! Simulated faults behave as configured: delays, partitions, crashes, disks and clocks.
 
 use crate::systems::{consensus, three_acceptors};
 use std::borrow::Cow;
@@ -14,7 +14,7 @@ const fn ms(milliseconds: u64) -> Duration {
     Duration::from_millis(milliseconds)
 }
 
-/// Passes numbers on to everyone who is asked to hear them, saves each, and sets a timer for the first.
+/// Sends each requested number to the given process, which saves it, indicates it and arms a timer.
 #[derive(Clone)]
 struct Relay;
 
@@ -55,7 +55,7 @@ impl Actor for Relay {
 
 type Heard = Vec<(usize, Said)>;
 
-/// Process 0 says 1, 2, … to process 1, and process 1 says 11, 12, … to process 0.
+/// Process 0 sends 1, 2, … to process 1, which sends 11, 12, … to process 0.
 fn talk(count: u8) -> System<Relay, Heard> {
     System::new(vec![Relay; 2])
         .script(0, Script::at_any_time((1..=count).map(|number| (1, number))))
@@ -104,7 +104,7 @@ fn a_link_may_differ_from_the_others() {
 }
 
 #[test]
-fn what_the_system_does_not_allow_does_not_happen() {
+fn faults_that_the_system_does_not_allow_do_not_happen() {
     let certain = Conditions { loss: 1.0, duplication: 1.0, crash: 1.0, ..exact() };
     let run = simulation(talk(5), certain).run(1, 1_000);
     assert_eq!((run.counts.lost, run.counts.duplicated, run.counts.crashes, run.end), (0, 0, 0, End::Rest));
@@ -114,7 +114,7 @@ fn what_the_system_does_not_allow_does_not_happen() {
 }
 
 #[test]
-fn a_cut_in_one_direction_holds_messages_until_the_heal() {
+fn a_one_way_partition_holds_messages_until_it_heals() {
     let schedule =
         Schedule::new().at(Duration::ZERO, Incident::Cut { from: vec![0], to: vec![1] }).at(ms(50), Incident::Heal);
     let run = simulation(talk(3), exact()).schedule(schedule).run(1, 1_000);
@@ -136,7 +136,7 @@ fn partitions_come_and_go() {
 }
 
 #[test]
-fn clocks_run_apart() {
+fn clock_rates_scale_timers() {
     let woken = |clock| {
         let conditions = Conditions { clock, ..exact() };
         simulation(talk(1), conditions).run(1, 1_000).time
@@ -148,10 +148,10 @@ fn clocks_run_apart() {
 }
 
 #[test]
-fn what_arrives_while_the_disk_is_at_work_is_one_batch() {
+fn inputs_that_arrive_during_a_disk_write_form_one_batch() {
     let slow = Disk { latency: ms(20)..ms(20), ..Conditions::calm().disk };
     let record = simulation(talk(10), Conditions { disk: slow, ..exact() }).record(1, 1_000);
-    // Messages come every millisecond, and each says one thing to the application.
+    // A message arrives every millisecond, and each causes one indication.
     assert!(record.batches.iter().any(|departures| *departures >= 5), "{:?} of {}", record.batches, record.run);
     assert_eq!(heard_by(&record.run.history, 1).len(), 10);
 }
@@ -177,11 +177,11 @@ fn a_crash_loses_what_was_not_committed_and_nothing_else() {
 }
 
 #[test]
-fn a_full_disk_holds_a_process_up_until_there_is_room() {
+fn a_full_disk_suspends_a_process_until_there_is_room() {
     let full = Incident::FillDisk { process: 1, lasts: ms(500) };
     let run = simulation(talk(1), exact()).schedule(Schedule::new().at(ms(1), full)).run(1, 1_000);
     assert_eq!(heard_by(&run.history, 1), [1], "what was accepted is not lost");
-    // The timer is set in the step, whose effects leave when there is room; it has waited for the disk by then.
+    // The step arms the timer, but its effects are released only when there is room. The timer is due by then.
     assert_eq!(run.time, ms(501), "{run}");
 }
 
@@ -194,7 +194,7 @@ fn a_process_that_may_crash_stops_when_its_disk_is_full() {
 }
 
 #[test]
-fn under_the_usual_conditions_everything_happens() {
+fn default_conditions_produce_every_kind_of_event() {
     let simulation = Simulation::new(consensus(three_acceptors())).expect("it can be simulated");
     let runs: Vec<_> = (0..200).map(|seed| simulation.run(seed, 1_000).counts).collect();
     let some = |count: fn(&synod::runtime::simulation::Counts) -> u64| runs.iter().map(count).sum::<u64>() > 0;

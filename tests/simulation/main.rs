@@ -1,5 +1,4 @@
-//! The simulation: that every run of it is a run of the system, that a seed says everything, that what is wrong is
-//! found and made small.
+//! Simulation: every run is a run of the system, the seed determines the run, and bugs are found and shrunk.
 
 mod defaults;
 mod faults;

@@ -10,7 +10,7 @@ use synod::stateright::Model;
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::{Action, Death, Faults, Limit, Local, Network, Observation, Script, Step, System, Timing};
 
-/// Holds a run against its system, step by step; tells the first step that the system does not allow.
+/// Checks that a run conforms to its system. The error names the first step that the system does not allow.
 pub fn hold_against_system<A: Module, H: Data>(record: &Record<A, H>) -> Result<(), String> {
     let system = &record.system;
     let mut state = system.init_states().pop().expect("a system has an initial state");
@@ -38,7 +38,7 @@ fn rough() -> Conditions {
     Conditions { crash: 0.1, disk, ..conditions }
 }
 
-/// What the runs of a test were like: they show something only if these have happened.
+/// Coverage counters. The runs are evidence only if each of these events occurred.
 #[derive(Debug, Default)]
 struct Seen {
     steps: usize,
@@ -96,22 +96,21 @@ fn drawn_runs<A: Module, H: Data>(system: System<A, H>, seeds: u64) {
 }
 
 #[test]
-fn drawn_runs_of_paxos_are_runs_of_its_system() {
+fn random_runs_of_paxos_are_runs_of_its_system() {
     drawn_runs(consensus(three_acceptors()), 200);
 }
 
 #[test]
-fn drawn_runs_of_eager_broadcast_over_links_are_runs_of_its_system() {
+fn random_runs_of_eager_broadcast_over_links_are_runs_of_its_system() {
     drawn_runs(linked_broadcast(), 100);
 }
 
 #[test]
-fn drawn_runs_of_two_phase_commit_are_runs_of_its_system() {
+fn random_runs_of_two_phase_commit_are_runs_of_its_system() {
     drawn_runs(atomic_commit(), 200);
 }
 
-/// Each batch of a run crashes once before its commit, and once after each number of its departures, each a run of its
-/// own.
+/// Crashes each batch of a run before its commit and after each number of released outputs, each in a separate run.
 fn each_point_of_each_batch<A: Module, H: Data>(system: impl Fn() -> System<A, H>, events: u64) {
     let conditions = || {
         let calm = Conditions::calm();
@@ -127,7 +126,7 @@ fn each_point_of_each_batch<A: Module, H: Data>(system: impl Fn() -> System<A, H
         let after = (0..=*departures).map(|departures| Point::AfterCommit { departures });
         for point in after.chain([Point::BeforeCommit]) {
             let schedule = Schedule::new().crash_in_batch(number, point);
-            // The last batches are under way when the undisturbed run ends.
+            // The last batches are still in progress when the undisturbed run ends.
             let record = simulation().schedule(schedule).record(1, events + 50);
             assert_eq!(record.run.counts.crashes, 1, "batch {number} crashes at {point:?}");
             hold_against_system(&record).unwrap_or_else(|refusal| panic!("batch {number}, {point:?}: {refusal}"));
@@ -152,8 +151,8 @@ fn crashes_at_every_point_of_two_phase_commit_are_crashes_of_its_system() {
     each_point_of_each_batch(atomic_commit, 80);
 }
 
-/// A driver that lets messages leave though what they rest on is not durable: it takes the disk's word, and the disk
-/// lies.
+/// Asserts that runs do not conform if the disk acknowledges lost writes, so that messages leave before their step is
+/// durable.
 fn is_refused<A: Module, H: Data>(system: System<A, H>) {
     let rough = rough();
     let conditions = Conditions { disk: Disk { lies: 0.3, ..rough.disk.clone() }, ..rough };
@@ -170,7 +169,7 @@ fn a_driver_that_sends_before_it_has_committed_is_refused() {
     is_refused(atomic_commit());
 }
 
-/// Asks chance for a number, and tells everyone; whoever hears of it asks again, until a number is large.
+/// Sends a random number to its peer, which replies with a larger random one, until the number is large.
 #[derive(Clone)]
 struct Gambler;
 
@@ -224,9 +223,9 @@ fn gamblers() -> System<Gambler, Vec<u8>> {
     system.script(0, Script::in_turn([(), ()], |(), told| *told > 1)).script(1, Script::at_any_time([()]))
 }
 
-/// Some of what a step sends leaves before the step is durable, and the process crashes in between.
+/// Some messages leave before their step is durable, and the process crashes in between.
 #[test]
-fn drawn_runs_with_messages_that_leave_early_are_runs_of_the_system() {
+fn random_runs_with_early_messages_are_runs_of_the_system() {
     let any = Limit::Unlimited;
     let networks =
         [Network::unordered().loss(any), Network::unordered().loss(any).copies(1), Network::fifo().loss(any)];
@@ -287,7 +286,7 @@ fn drawn_runs_on(networks: impl IntoIterator<Item = Network>, timing: Timing, co
 }
 
 #[test]
-fn drawn_runs_on_every_kind_of_network_are_runs_of_the_system() {
+fn random_runs_on_every_kind_of_network_are_runs_of_the_system() {
     let any = Limit::Unlimited;
     let set = Network::unordered().loss(any).duplication(any);
     drawn_runs_on(networks().into_iter().chain([set]), Timing::Asynchronous, &rough());
@@ -327,7 +326,7 @@ fn default_runs_with_every_kind_of_fault_and_timing_are_runs_of_the_system() {
 }
 
 #[test]
-fn drawn_runs_in_ticks_are_runs_of_the_system() {
+fn random_runs_in_ticks_are_runs_of_the_system() {
     for milliseconds in [3, 10] {
         let unit = Duration::from_millis(milliseconds);
         drawn_runs_on(networks(), Timing::Ticks { unit }, &rough());
@@ -335,7 +334,7 @@ fn drawn_runs_in_ticks_are_runs_of_the_system() {
     }
 }
 
-/// What had waited for the heal arrives before what was sent after it.
+/// Messages held by a partition arrive before those sent after it heals.
 #[test]
 fn partitions_keep_the_order_of_messages() {
     let often = Duration::from_millis(1)..Duration::from_millis(9);
@@ -345,7 +344,7 @@ fn partitions_keep_the_order_of_messages() {
 }
 
 #[test]
-fn obituaries_arrive_as_the_system_has_them() {
+fn crash_notifications_conform_to_the_system() {
     for timing in [Timing::Asynchronous, Timing::Ticks { unit: Duration::from_millis(10) }] {
         let oracle = Oracle::erring([Id::from(2)]);
         let system = System::new([oracle.clone(), oracle, Oracle::new()])

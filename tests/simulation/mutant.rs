@@ -1,4 +1,4 @@
-//! What is wrong is found, and made small.
+//! Simulation finds bugs and shrinks their runs.
 
 use crate::systems::{Decisions, Value, consensus, three_acceptors};
 use std::borrow::Cow;
@@ -12,7 +12,7 @@ use synod::stateright::Model;
 use synod::stateright::actor::{Actor, Command, Id, Out};
 use synod::system::{Faults, NO_PANIC, Network, Observation, Script, System};
 
-/// Paxos whose promises do not reach the disk: of what is to be saved, only votes are.
+/// A Paxos mutant that saves its votes but not its promises.
 #[derive(Clone)]
 struct Forgetful(Paxos<Value, Majority>);
 
@@ -58,14 +58,14 @@ fn rough() -> Conditions {
     Conditions { crash: 0.15, loss: 0.2, duplication: 0.1, downtime: short, ..calm }
 }
 
-/// Within so many events the mutant is found.
+/// The mutant must be found within this many events.
 const EVENTS: u64 = 100_000;
 
 fn forgetful() -> Vec<Forgetful> {
     vec![Forgetful(Paxos::new(Majority::new(3))); 3]
 }
 
-/// What a process has told others of its promises it still knows, as long as it is up.
+/// Adds the property that a running process remembers every promise that it has in flight.
 fn promises_are_kept<A>(system: System<A, Decisions>) -> System<A, Decisions>
 where
     A: Module<Wire = Message<Value>> + Actor<State = State<Value>>,
@@ -82,7 +82,7 @@ where
 }
 
 #[test]
-fn a_forgotten_promise_is_caught_at_once_and_a_handful_of_steps_is_left() {
+fn a_forgotten_promise_is_caught_quickly_and_shrunk_to_four_steps() {
     let failure =
         simulation(promises_are_kept(consensus(forgetful()))).search(1, EVENTS / 100).expect_err("it is caught");
     assert_eq!(failure.property, "promises are kept");
@@ -102,7 +102,7 @@ fn simulation<A: Module, H: Data>(system: System<A, H>) -> Simulation<A, H> {
 }
 
 #[test]
-fn paxos_that_forgets_its_promises_is_caught_and_the_run_made_small() {
+fn paxos_that_forgets_its_promises_is_caught_and_the_run_is_shrunk() {
     let simulation = || simulation(consensus(forgetful()));
     let failure = simulation().search(1, EVENTS).expect_err("it is caught");
     assert_eq!(failure.property, "agreement");
@@ -128,7 +128,7 @@ fn the_same_conditions_find_nothing_in_paxos() {
 }
 
 #[test]
-fn a_disk_that_lies_breaks_paxos_and_the_system_disowns_the_run() {
+fn a_disk_that_loses_synced_writes_breaks_paxos_outside_the_model() {
     let conditions = Conditions { disk: Disk { lies: 0.5, ..rough().disk }, ..rough() };
     let simulation = Simulation::new(consensus(three_acceptors())).expect("it can be simulated").conditions(conditions);
     let failure: Box<Failure<_, _>> = simulation.search(1, EVENTS).expect_err("amnesia breaks agreement");
@@ -138,7 +138,7 @@ fn a_disk_that_lies_breaks_paxos_and_the_system_disowns_the_run() {
 }
 
 #[test]
-fn what_applications_ask_for_beyond_any_script_stands_in_the_small_run() {
+fn generated_requests_appear_in_the_shrunk_run() {
     // Values 100 and above are in no script.
     let endless = simulation(consensus(forgetful()))
         .requests(|id, number| (number < 2).then(|| Propose(100 + usize::from(id) as u8 + 3 * number as u8)));
@@ -150,7 +150,7 @@ fn what_applications_ask_for_beyond_any_script_stands_in_the_small_run() {
     assert!(trace.steps.len() < failure.steps.len());
 }
 
-/// Says something to its neighbour, who cannot bear the number 3.
+/// Sends each request to process 1, which panics on 3.
 #[derive(Clone)]
 struct Touchy;
 
@@ -191,19 +191,19 @@ fn touchy(numbers: impl IntoIterator<Item = u8>) -> System<Touchy, Vec<u8>> {
 }
 
 #[test]
-fn a_handler_that_panics_is_a_finding() {
+fn a_handler_panic_is_a_violation() {
     let simulation = Simulation::new(touchy([1, 2, 3, 4])).expect("it can be simulated").conditions(Conditions::calm());
     let failure = simulation.search(1, 100).expect_err("it panics");
     assert_eq!(failure.property, NO_PANIC);
     assert!(failure.to_string().contains("three is too much"), "{failure}");
     let trace = failure.shrink().trace.expect("the system allows the run");
     let kinds: Vec<_> = trace.steps.iter().map(|step| step.kind).collect();
-    // The script has an order, so the requests before the one that matters cannot be spared.
+    // The script is ordered, so shrinking cannot remove the earlier requests.
     assert_eq!(kinds, ["request", "request", "request", "deliver"]);
 }
 
 #[test]
-fn what_must_hold_in_the_end_is_judged_when_nothing_is_left_to_happen() {
+fn finally_is_checked_at_quiescence() {
     let simulation = |numbers: Vec<u8>, network| {
         let system = touchy(numbers).network(network).crash_stop(Faults::none());
         let lossy = Conditions { loss: 0.5, ..Conditions::calm() };
@@ -213,7 +213,7 @@ fn what_must_hold_in_the_end_is_judged_when_nothing_is_left_to_happen() {
     assert_eq!((run.end, run.events, run.history.len()), (End::Rest, 6, 3), "a network that loses nothing");
     let run = simulation(vec![1, 2], Network::unordered()).run(1, 100);
     assert_eq!(run.end, End::Violated { property: "everything is heard" });
-    // One of the messages is lost, in some run, and it is a step of the system.
+    // Some run loses a message, and the loss is a step of the system.
     let failure = simulation(vec![1, 2, 4], Network::unordered().loss(1)).search(1, 1_000).expect_err("one is lost");
     let trace = failure.shrink().trace.expect("the system allows the run");
     assert!(trace.steps.iter().any(|step| step.kind == "lose"));

@@ -1,12 +1,11 @@
-//! A panic in a simulation is a violation: the failure and its small run tell it, and nothing else is printed.
+//! A panic in a simulation is a violation. The failure and its shrunk run report it, and nothing else is printed.
 
 use std::process::Command;
 use synod::runtime::simulation::{Conditions, Simulation};
 use synod::system::{NO_PANIC, Script, System};
 use synod_tests::Toy;
 
-/// Searches a system that panics: returns its failure in words, the number of steps of the small run, and how that
-/// ends.
+/// Searches a system that panics. Returns the failure message, and the length and final state of the shrunk run.
 fn found(system: System<Toy>) -> (String, usize, String) {
     let simulation = Simulation::new(system.clone()).expect("it can be simulated").conditions(Conditions::calm());
     let failure = simulation.search(1, 100).expect_err("it panics");
@@ -19,7 +18,7 @@ fn found(system: System<Toy>) -> (String, usize, String) {
     (failure.to_string(), trace.steps.len(), trace.state)
 }
 
-/// One process that keeps what it is asked for.
+/// One process that records its requests.
 fn asked() -> System<Toy> {
     let keeping = Toy::new().on_request(|it, request| it.state.push(request));
     System::new([keeping]).script(0, Script::at_any_time([1, 2, 3]))
@@ -47,7 +46,7 @@ fn a_panic_is_told_with_its_place() {
     assert!(failure.ends_with(": at once") && steps == 0 && state.contains("at once"), "{failure}, {steps}: {state}");
 }
 
-/// The test above runs in a process of its own, whose standard error shows what was printed.
+/// Runs the test above in a child process and checks its standard error.
 #[test]
 fn nothing_else_is_printed() {
     let program = std::env::current_exe().expect("this program");

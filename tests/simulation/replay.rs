@@ -1,4 +1,4 @@
-//! A seed says everything.
+//! The seed determines the run.
 
 use crate::systems::{atomic_commit, consensus, linked_broadcast, three_acceptors};
 use synod::event::{Data, Module};
@@ -33,7 +33,7 @@ fn the_same_seed_gives_the_same_run() {
 }
 
 #[test]
-fn a_run_that_goes_on_is_the_beginning_of_a_longer_one() {
+fn a_truncated_run_is_a_prefix_of_a_longer_one() {
     let simulation = Simulation::new(linked_broadcast()).expect("it can be simulated");
     let mut cut_short = 0;
     for seed in 0..20 {
@@ -48,7 +48,7 @@ fn a_run_that_goes_on_is_the_beginning_of_a_longer_one() {
 }
 
 #[test]
-fn a_search_reaches_what_is_to_happen_sometimes() {
+fn a_search_reaches_the_sometimes_properties() {
     let found = Simulation::new(consensus(three_acceptors())).expect("it can be simulated").search(1, 20_000);
     let summary = found.expect("Paxos keeps its promises");
     println!("{summary:?}");

@@ -28,7 +28,7 @@ pub fn three_acceptors() -> Vec<Paxos<Value, Majority>> {
     vec![Paxos::new(Majority::new(3)); 3]
 }
 
-/// Everyone proposes, twice.
+/// Every process proposes twice.
 pub fn consensus<A>(actors: Vec<A>) -> System<A, Decisions>
 where
     A: Module<Request = Propose<Value>, Indication = Decide<Value>>,
@@ -57,7 +57,7 @@ where
     })
 }
 
-/// Eager broadcast over perfect links; who was delivered what in which incarnation is not kept, only how often in all.
+/// Eager broadcast over perfect links. The history is the set of `(process, payload)` deliveries, across incarnations.
 pub fn linked_broadcast() -> System<Linked<Eager<Value>>, BTreeSet<(Id, Value)>> {
     let links = || PerfectLinks::new().interval(Duration::from_millis(10)..Duration::from_millis(20));
     let actors = (0..3).map(|_| stack::linked(Eager::new(3), links()));
@@ -82,7 +82,7 @@ pub fn linked_broadcast() -> System<Linked<Eager<Value>>, BTreeSet<(Id, Value)>>
         .history(|delivered| delivered.len() == 12)
 }
 
-/// A coordinator and two participants, who vote as they like; then the same with another coordinator.
+/// A coordinator and two participants with nondeterministic votes; then a second transaction with another coordinator.
 pub fn atomic_commit() -> System<TwoPhase, BTreeSet<(Transaction, Decision)>> {
     let actors = vec![TwoPhase::new(Duration::from_millis(50), Duration::from_millis(15)); 3];
     let participants = |ids: [usize; 2]| ids.map(Id::from).into_iter().collect::<ProcessSet>();

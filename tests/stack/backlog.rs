@@ -1,4 +1,4 @@
-//! A step of a composed actor works off any backlog, and does not clone the state of its parts.
+//! A step of a composed actor drains any backlog, and does not clone the state of its parts.
 
 use crate::toy_layer::ToyLayer;
 use stateright::actor::{Actor, Id, Out};
@@ -73,7 +73,7 @@ fn a_module_hands_its_layer_any_number_of_indications_at_the_start() {
 }
 
 #[test]
-fn a_layer_works_off_its_backlog_one_by_one() {
+fn a_layer_drains_its_backlog_one_by_one() {
     let layer = ToyLayer::transparent().on_start(|it, _| *it.state = vec![1; BACKLOG]).on_indication(|it, _| {
         it.state.pop().into_iter().for_each(|next| it.out.request(next));
     });

@@ -1,4 +1,4 @@
-//! Two modules side by side: each does what it does alone, and each gets back what it had saved.
+//! Two modules side by side behave as they do alone, and each recovers its own storage.
 
 use std::collections::BTreeSet;
 use synod::check::check;
@@ -13,10 +13,9 @@ fn links() -> Both<PerfectLinks<u8>, PerfectLinks<u8>> {
     Both::new(PerfectLinks::new(), PerfectLinks::new())
 }
 
-/// Both number their messages alike, so a message or a timer that came to the wrong one would take the place of its
-/// own.
+/// Both use the same sequence numbers, so a misrouted message or timer would be mistaken for the module's own.
 #[test]
-fn equal_modules_do_not_get_in_each_others_way() {
+fn equal_modules_do_not_interfere() {
     let send = |message| Send { to: Id::from(1), message };
     let system = System::new(vec![links(); 2])
         .network(Network::unordered().loss(1).copies(1))
@@ -35,7 +34,7 @@ fn equal_modules_do_not_get_in_each_others_way() {
 }
 
 #[test]
-fn both_get_back_what_they_had_saved() {
+fn both_modules_recover_their_storage() {
     let begin =
         |saved| start(&links(), Id::from(0), 1, &saved).expect("it starts").1.saved.expect("links count their starts");
     let first = begin(None);

@@ -37,19 +37,19 @@ fn without_the_layer_messages_overtake() {
 }
 
 #[test]
-fn over_best_effort() {
-    // At process 1: nothing broadcast, the first, both; of those in flight none, the first, the second (which waits,
-    // and is delivered with the first), both have arrived.
+fn fifo_order_holds_over_best_effort_broadcast() {
+    // Zero, one or two broadcasts. Of those, process 1 has received none, the first, the second (which is buffered
+    // until the first arrives), or both.
     check(&two_messages(vec![Stack::new(Fifo::new(), BestEffort::new(2)); 2])).unique_states(1 + 2 + 4).verified();
 }
 
 #[test]
-fn over_eager() {
+fn fifo_order_holds_over_eager_broadcast() {
     check(&two_messages(vec![Stack::new(Fifo::new(), Eager::new(3)); 3])).verified();
 }
 
 #[test]
-fn over_lossy_links() {
+fn fifo_order_holds_over_lossy_links() {
     let network = Network::unordered().loss(1).duplication(1).copies(1);
     let group = vec![Stack::new(Fifo::new(), linked(BestEffort::new(2), PerfectLinks::new())); 2];
     let system = two_messages(group).network(network);

@@ -12,7 +12,7 @@ fn over_links(toys: [Toy; 2]) -> System<Linked<Toy>> {
     System::new(toys.map(|toy| linked(toy, PerfectLinks::new())))
 }
 
-/// What toy `id` has kept.
+/// Toy `id` has recorded exactly `messages`.
 fn keeps(id: usize, messages: &[u8]) -> Predicate<Linked<Toy>, ()> {
     let messages = messages.to_vec();
     system::processes(move |p: Processes<'_, Linked<Toy>>| {
@@ -21,7 +21,7 @@ fn keeps(id: usize, messages: &[u8]) -> Predicate<Linked<Toy>, ()> {
 }
 
 #[test]
-fn a_message_that_is_lost_is_sent_again() {
+fn a_lost_message_is_retransmitted() {
     // Process 0 waits for an acknowledgement (w) or has it (a); process 1 has the message (1) or not (0); and in flight
     // are the message (m), an acknowledgement (k), both, or none. An acknowledgement that comes again changes nothing.
     // Nothing lost:  w0 m, w1 k, w1 mk, a1, a1 m, a1 k. Steps: 3 (the timer too, without effect), 3, 5, 0, 2, 1.
@@ -54,7 +54,7 @@ fn a_message_that_is_duplicated_is_delivered_once() {
 }
 
 #[test]
-fn links_in_order_let_nothing_overtake() {
+fn ordered_links_deliver_in_send_order() {
     let toys = [Toy::sending([(1, 7), (1, 8)]), Toy::keeping()];
     let system = System::new(toys.map(|toy| linked(toy, PerfectLinks::new().in_order())))
         .network(Network::unordered().loss(1).copies(1))
@@ -76,7 +76,7 @@ fn a_message_to_oneself_needs_no_link() {
     counted(&system, 2, 2);
 }
 
-/// What an actor saves and what its links save are saved together.
+/// The actor's storage and that of its links are saved atomically.
 #[test]
 fn actor_and_links_recover_together() {
     let saving = || {
@@ -85,7 +85,7 @@ fn actor_and_links_recover_together() {
             it.save(&[request]);
         })
     };
-    // Asked or not, or asked in vain when the process crashed in that; down and up again.
+    // Before the request, after it, or with the request lost in a crash; then down, and recovered.
     let system = over_links([saving(), Toy::new()])
         .network(Network::unordered().loss(Limit::Unlimited))
         .crash_recovery(Faults::at_most(1).among([0]))
@@ -105,8 +105,8 @@ fn actor_and_links_recover_together() {
 }
 
 #[test]
-fn timers_and_choices_of_an_actor_over_links_are_its_own() {
-    // The timer has fired or not, the choice has fallen on either value or not, and one came before the other.
+fn an_actor_over_links_keeps_its_own_timers_and_choices() {
+    // The timer has fired or not, and the choice is pending or has either value, in either order.
     let toy = Toy::new()
         .on_start(|it, _| {
             it.arm(1, 1..1);

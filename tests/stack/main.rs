@@ -1,5 +1,5 @@
-//! Compositions: a layer on a module, two layers, an actor over links. For each a system so small that its states can
-//! be counted by hand.
+//! Compositions: a layer on a module, two layers, an actor over links. The systems are small enough to count their
+//! states by hand.
 
 mod backlog;
 mod both;

@@ -1,5 +1,4 @@
-//! Registers, one for each key: keys have nothing to do with one another, what is at rest leaves no trace, and no query
-//! is named like another.
+//! One register per key: keys are independent, idle instances leave no state, and query IDs are unique.
 
 use stateright::actor::Id;
 use std::collections::BTreeSet;
@@ -32,7 +31,7 @@ fn answers(request: &Keyed<char, Request<Value>>, told: &Keyed<char, Indication<
     request.key == told.key && request.what.is_answered_by(&told.what)
 }
 
-/// How many states two processes have when these are asked for; all instances are at rest in the end.
+/// Returns the state count of two processes with these requests. Asserts that all instances end up idle.
 fn states(first: Option<Keyed<char, Request<Value>>>, second: Option<Keyed<char, Request<Value>>>) -> u64 {
     let system = System::new([registers(2), registers(2)])
         .script(0, Script::at_any_time(first))
@@ -45,19 +44,19 @@ fn states(first: Option<Keyed<char, Request<Value>>>, second: Option<Keyed<char,
 }
 
 #[test]
-fn keys_have_nothing_to_do_with_one_another() {
-    // One process writes one key, the other reads another: each state of the one goes with each of the other.
+fn keys_are_independent() {
+    // One process writes a key and the other reads another, so the state space is a product.
     let (written, read_) = (states(Some(write('a', 1, 7)), None), states(None, Some(read('b', 1))));
     assert_eq!(states(Some(write('a', 1, 7)), Some(read('b', 1))), written * read_);
-    // On one key it is not so: the read may find what is being written.
+    // That is false for a single key, because the read may see the write.
     assert_ne!(states(Some(write('a', 1, 7)), Some(read('a', 1))), written * states(None, Some(read('a', 1))));
-    // A write: not asked for, its query under way, its answer, the version, its acknowledgement, all told.
+    // A write: not requested; query, answer, version or acknowledgement in flight; completed.
     assert_eq!(written, 6);
-    // A read of nothing: not asked for, its query under way, its answer, told.
+    // A read of an empty register: not requested; query or answer in flight; completed.
     assert_eq!(read_, 4);
 }
 
-/// What each key's judge has heard.
+/// A linearizability checker for each key.
 type Judges = [Linearizable<Register<Value>>; 2];
 
 fn hear<A: Module<Request = Keyed<char, Request<Value>>, Indication = Keyed<char, Indication<Value>>>>(
@@ -87,8 +86,7 @@ fn hear<A: Module<Request = Keyed<char, Request<Value>>, Indication = Keyed<char
     }
 }
 
-/// One process writes a key and reads another, a second reads and writes them the other way round; whatever `A` is made
-/// of.
+/// Each of two processes writes one key and then reads the other, for any register type `A`.
 fn two_keys<A>(actors: [Many<char, A>; 2]) -> System<Many<char, A>, Judges>
 where
     A: Instance<Request = Request<Value>, Indication = Indication<Value>>,
@@ -103,7 +101,7 @@ where
 }
 
 #[test]
-fn a_process_that_crashes_finds_what_its_instances_have_stored() {
+fn a_recovered_process_finds_the_storage_of_its_instances() {
     let system = two_keys([registers(2), registers(2)])
         .network(Network::unordered().loss(Limit::Unlimited))
         .crash_recovery(Faults::at_most(1).among([0]))
@@ -117,7 +115,7 @@ fn a_process_that_crashes_finds_what_its_instances_have_stored() {
 }
 
 #[test]
-fn who_is_not_answered_asks_again() {
+fn unanswered_queries_are_retransmitted() {
     let stubborn = || Many::new(Stubborn::new(Abd::many_writers(Majority::new(2))));
     let system = two_keys([stubborn(), stubborn()])
         .network(Network::unordered().fair_loss().copies(1))
@@ -141,7 +139,7 @@ fn queries(effects: &Effects<Registers>) -> BTreeSet<Query> {
 }
 
 #[test]
-fn no_query_is_named_like_another() {
+fn query_ids_are_unique_across_restarts() {
     let (registers, me, peer) = (registers(2), Id::from(0), Id::from(1));
     let mut named = BTreeSet::new();
     let mut storage = None;
@@ -167,7 +165,7 @@ fn no_query_is_named_like_another() {
 }
 
 #[test]
-fn a_key_that_somebody_asks_for_leaves_no_trace() {
+fn a_query_for_an_unknown_key_leaves_no_state() {
     let registers = registers(2);
     let (state, _) = start(&registers, Id::from(0), 2, &None).expect("nothing to refuse");
     let message = Keyed::new('a', Message::Ask { query: Query { incarnation: 1, number: 1 } });

@@ -1,4 +1,4 @@
-//! What a part of a stack must not do ends in a clear word: a panic, which the check finds like any other.
+//! Misuse by a part of a stack panics with a clear message, which the checker reports like any other panic.
 
 use crate::toy_layer::ToyLayer;
 use stateright::actor::Id;
@@ -9,7 +9,7 @@ use synod::stack::{Stack, linked};
 use synod::system::{NO_PANIC, Script, System};
 use synod_tests::{Toy, ends_with};
 
-/// What comes of it when process 0 of two is asked for something.
+/// Checks two processes, with one request to process 0, and asserts that this step panics.
 fn asked<A: Module<Request = u8>>(actors: [A; 2]) -> Report {
     let report = check(&System::new(actors).script(0, Script::at_any_time([1]))).run();
     assert!(report.violates(NO_PANIC, 1), "{report}");
@@ -57,7 +57,7 @@ fn an_actor_over_links_sends_to_processes_that_exist() {
 }
 
 #[test]
-fn layer_and_module_come_to_an_end() {
+fn an_endless_exchange_between_layer_and_module_panics() {
     let layer = || ToyLayer::transparent().on_indication(|it, indication| it.out.request(indication));
     let module = || Toy::new().on_request(|it, request| it.indicate(request));
     ends_with(&asked([(); 2].map(|()| Stack::new(layer(), module()))), "exchanged 10000 events in one step");

@@ -14,8 +14,8 @@ fn me() -> Id {
     Id::from(0)
 }
 
-/// The layer saves what it is asked, and passes it on; the module saves ten times as much. Both start with what they
-/// have saved.
+/// The layer saves each request and passes it down; the module saves ten times its value. Both restore their state from
+/// storage.
 fn saving() -> Stack<ToyLayer, Toy> {
     let layer =
         ToyLayer::new().on_start(|it, stored| *it.state = stored.unwrap_or_default()).on_request(|it, request| {
@@ -55,8 +55,8 @@ fn each_part_recovers_what_it_has_saved() {
 
 #[test]
 fn parts_crash_and_recover_together() {
-    // Without a crash: asked for nothing, 1, or both. Down: after each of these, or having lost 1, or 2 after 1. Up
-    // again: after each of these five, and having been asked for 2 after 1 was lost.
+    // No crash: zero, one or two requests. Down: after each of these, or having lost 1, or 2 after 1. Recovered: after
+    // each of these five, and with request 2 after 1 was lost.
     let system = System::new([saving()])
         .network(Network::unordered().loss(Limit::Unlimited))
         .crash_recovery(1)
@@ -73,7 +73,7 @@ fn parts_crash_and_recover_together() {
     counted(&system, 3 + 5 + 6, 1 + (3 + 3 + 1) + 5 + 3);
 }
 
-/// Each part arms a timer 1 when it starts, and writes down which of its own fire.
+/// Each part arms its own timer 1 on start, and records its timeouts.
 fn timed(request: impl Fn(&mut crate::toy_layer::Turn<'_>, u8) + Send + Sync + 'static) -> Stack<ToyLayer, Toy> {
     let layer = ToyLayer::new()
         .on_start(|it, _| it.out.set_timer(1, SECOND))
@@ -83,7 +83,7 @@ fn timed(request: impl Fn(&mut crate::toy_layer::Turn<'_>, u8) + Send + Sync + '
 }
 
 #[test]
-fn timers_of_one_name_are_two() {
+fn timers_of_different_parts_do_not_collide() {
     // Neither, either, or both have fired.
     let system = System::new([timed(|_, _| {})])
         .sometimes("the module's alone")
@@ -107,9 +107,9 @@ fn a_part_cancels_its_own_timer() {
 }
 
 #[test]
-fn choices_of_one_key_are_two() {
-    // None, either, or both have fallen, each on one of two values: (1 + 2)². Keys that look like the stack's own are
-    // no others either.
+fn choice_keys_of_different_parts_do_not_collide() {
+    // Each choice is pending or has one of two values: (1 + 2)². Keys that look like the stack's own prefixes do not
+    // collide either.
     for (above, beneath) in [("key", "key"), ("below: key", "key"), ("key", "layer: key")] {
         let layer = ToyLayer::new()
             .on_start(move |it, _| it.out.choose_random(above, vec![1, 2]))

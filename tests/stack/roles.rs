@@ -46,7 +46,7 @@ fn a_nested_role_exchanges_messages_with_the_plain_actor() {
 }
 
 #[test]
-fn a_role_gets_back_what_it_had_saved() {
+fn a_role_recovers_its_storage() {
     for role in [Role::First(Links::new()), Role::Second(Links::new())] {
         let mut process = Process::new(role, 0, 1);
         let first = process.storage.clone();

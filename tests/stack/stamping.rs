@@ -7,7 +7,7 @@ use synod::system::{Limit, Network, Observation, Script, System};
 use synod::time::stamping::{RESERVE, Stamping, Timed};
 use synod_tests::Toy;
 
-/// Tells its application of a request, and passes it to process 1, which does the same after a while.
+/// Indicates each request and sends it to process 1, which indicates it after a timeout.
 fn relay() -> Stamping<Toy> {
     let toy = Toy::new().on_request(|turn, number| {
         turn.indicate(number);
@@ -17,7 +17,7 @@ fn relay() -> Stamping<Toy> {
 }
 
 #[test]
-fn times_grow_along_processes_and_messages_whoever_crashes() {
+fn timestamps_respect_causality_despite_crashes() {
     let system = System::new([relay(), relay()])
         .network(Network::unordered().loss(Limit::Unlimited))
         .crash_recovery(2)

@@ -16,7 +16,7 @@ fn me() -> Id {
     Id::from(0)
 }
 
-/// The state of layer and toy after a start and these requests, and the effects of the last step.
+/// Starts the stack and makes `requests`. Returns the states of layer and toy, and the effects of the last step.
 fn run(stack: &Toys, requests: &[u8]) -> (Vec<u8>, Vec<u8>, Effects<Toys>) {
     let (mut state, mut effects) = start(stack, me(), 2, &None).expect("nothing to refuse");
     for request in requests {
@@ -27,7 +27,7 @@ fn run(stack: &Toys, requests: &[u8]) -> (Vec<u8>, Vec<u8>, Effects<Toys>) {
     (state.layer, state.below, effects)
 }
 
-/// A toy that writes down each request and answers it with an indication, ten times as large.
+/// A toy that records each request and indicates ten times its value.
 fn answering() -> Toy {
     Toy::new().on_request(|it, request| {
         it.state.push(request);
@@ -43,9 +43,9 @@ fn a_request_and_its_answer_pass_through_in_one_step() {
     assert!(effects.sent.is_empty() && effects.saved.is_none());
 }
 
-/// The layer asks for two things; each is handled after the handler that asked, and each answer after both.
+/// The layer makes two requests. Both are handled after its handler returns, and before either response.
 #[test]
-fn what_passes_between_the_parts_is_handled_in_the_order_in_which_it_came_up() {
+fn events_between_parts_are_handled_in_fifo_order() {
     let layer = ToyLayer::new()
         .on_request(|it, request| {
             it.out.request(request);
@@ -65,7 +65,7 @@ fn what_passes_between_the_parts_is_handled_in_the_order_in_which_it_came_up() {
 }
 
 #[test]
-fn what_the_module_indicates_in_starting_comes_after_the_start_of_the_layer() {
+fn the_layer_starts_before_it_gets_the_start_indications_of_its_module() {
     let layer = ToyLayer::new()
         .on_start(|it, _| {
             it.state.push(1);
@@ -87,7 +87,7 @@ fn a_message_of_the_module_to_itself_is_handled_in_the_same_step() {
     assert!(effects.sent.is_empty());
 }
 
-/// A handler that writes back what was there has changed nothing, and says so.
+/// A handler that restores the previous state is reported as making no change.
 #[test]
 fn a_layer_that_changes_nothing_leaves_the_state_alone() {
     let layer = ToyLayer::new().on_request(|it, _| {
@@ -100,9 +100,9 @@ fn a_layer_that_changes_nothing_leaves_the_state_alone() {
     assert!(next.is_none() && effects.is_empty());
 }
 
-/// Those who carry out an actor's commands one by one make durable first what is saved in the step.
+/// The save comes first, so a driver that executes commands in order persists before it sends.
 #[test]
-fn what_is_saved_comes_before_what_is_sent() {
+fn the_save_command_precedes_the_send_commands() {
     let layer = ToyLayer::new().on_request(|it, request| {
         it.out.request(request);
         it.out.indicate(request);
@@ -121,7 +121,7 @@ fn what_is_saved_comes_before_what_is_sent() {
 }
 
 #[test]
-fn a_stack_is_called_by_its_parts() {
+fn a_stack_is_named_after_its_parts() {
     assert_eq!(Stack::new(ToyLayer::new(), Toy::new()).name(), "A toy");
     assert_eq!(linked(Eager::<u8>::new(2), PerfectLinks::new()).name(), "Eager reliable broadcast over Perfect links");
 }

@@ -1,12 +1,11 @@
-//! A layer whose handlers a test writes where it uses them.
+//! A layer whose handlers are closures.
 
 use stateright::actor::Id;
 use synod::stack::{Layer, Outputs};
 
 type Handler<T> = Box<dyn Fn(&mut Turn<'_>, T) + Send + Sync>;
 
-/// A layer that does what its test says. All that it exchanges are small numbers, like a toy's. Without handlers it
-/// does nothing at all.
+/// A layer whose handlers the test supplies; by default they do nothing. Like a toy, it exchanges small numbers.
 pub struct ToyLayer {
     start: Handler<Option<Vec<u8>>>,
     request: Handler<u8>,
@@ -15,11 +14,10 @@ pub struct ToyLayer {
     choice: Handler<u8>,
 }
 
-/// A layer in one of its handlers.
+/// The context of a handler call.
 pub struct Turn<'a> {
-    /// Its state.
     pub state: &'a mut Vec<u8>,
-    /// What it has put out so far.
+    /// The outputs so far.
     pub out: &'a mut Outputs<ToyLayer>,
 }
 
@@ -35,34 +33,34 @@ impl ToyLayer {
         }
     }
 
-    /// A layer that passes on what it is asked and what it is told.
+    /// A layer that forwards all requests and indications.
     pub fn transparent() -> Self {
         ToyLayer::new()
             .on_request(|it, request| it.out.request(request))
             .on_indication(|it, indication| it.out.indicate(indication))
     }
 
-    /// It starts, or restarts with what it had saved. Its state is what this makes of an empty list.
+    /// Sets the start handler, which gets an empty state and, on restart, the saved storage.
     pub fn on_start(self, handler: impl Fn(&mut Turn<'_>, Option<Vec<u8>>) + Send + Sync + 'static) -> Self {
         ToyLayer { start: Box::new(handler), ..self }
     }
 
-    /// The application above asks for something.
+    /// Sets the handler for requests from above.
     pub fn on_request(self, handler: impl Fn(&mut Turn<'_>, u8) + Send + Sync + 'static) -> Self {
         ToyLayer { request: Box::new(handler), ..self }
     }
 
-    /// The module below indicates something.
+    /// Sets the handler for indications from below.
     pub fn on_indication(self, handler: impl Fn(&mut Turn<'_>, u8) + Send + Sync + 'static) -> Self {
         ToyLayer { indication: Box::new(handler), ..self }
     }
 
-    /// A timer fires.
+    /// Sets the timeout handler.
     pub fn on_timeout(self, handler: impl Fn(&mut Turn<'_>, u8) + Send + Sync + 'static) -> Self {
         ToyLayer { timeout: Box::new(handler), ..self }
     }
 
-    /// A choice has fallen.
+    /// Sets the handler for the outcome of a random choice.
     pub fn on_choice(self, handler: impl Fn(&mut Turn<'_>, u8) + Send + Sync + 'static) -> Self {
         ToyLayer { choice: Box::new(handler), ..self }
     }

@@ -30,7 +30,7 @@ impl StateMachine for Sum {
     }
 }
 
-/// Process 2 restarts, becomes the reader of a view of three, and is then left out without hearing of it.
+/// Process 2 restarts, becomes the reader of a view of three, and is then removed without being notified.
 fn a_restarted_reader_answers_only_while_its_view_is_current<S: Scheme<Sum>>(members: [usize; 3]) {
     let layer = InViews::<Sum, S>::new(3, View::new(0, [0, 1]), Sum(0)).unwrap();
     let mut cluster = Cluster::new(vec![Stack::new(layer, PlainLinks::new()); 3]);
