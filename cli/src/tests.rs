@@ -18,7 +18,7 @@ fn helps() -> Vec<String> {
     of_commands.chain([own]).collect()
 }
 
-/// The words of a line as a shell reads them, as far as the examples need it.
+/// Splits a line into words as a shell would, as far as the examples need it.
 fn words(line: &str) -> Vec<String> {
     let mut words = Vec::new();
     for (index, part) in line.split('"').enumerate() {
@@ -61,13 +61,13 @@ fn is_good(algorithms: &[Algorithm], command: &str, args: &ArgMatches) -> bool {
 }
 
 #[test]
-fn the_examples_of_the_help_do_what_they_say() {
+fn help_examples_parse_and_use_existing_names() {
     let (helps, algorithms) = (helps(), algorithms());
     let lines: Vec<&str> = helps.iter().flat_map(|help| help.lines()).collect();
     let examples: Vec<&str> = lines.iter().filter_map(|line| line.strip_prefix("  synod ")).collect();
     assert!(examples.len() > 15, "{examples:?}");
     for example in examples {
-        // Behind the command stand what it is for, or where its output goes.
+        // A comment or a pipe may follow the command.
         let command = example.split("   ").next().and_then(|command| command.split(" | ").next()).unwrap_or(example);
         let args = tool().definition().try_get_matches_from(words(&format!("synod {command}"))).expect(command);
         let (name, args) = args.subcommand().expect(command);
@@ -90,7 +90,7 @@ fn refusal(line: &str) -> String {
 }
 
 #[test]
-fn refusals_are_one_line_that_says_what_is_wrong() {
+fn usage_errors_are_one_line_with_the_reason() {
     assert_eq!(
         refusal("synod check --threads 0"),
         "error: invalid value '0' for '--threads <N>': must be between 1 and 512"
@@ -112,7 +112,7 @@ fn refusals_are_one_line_that_says_what_is_wrong() {
 }
 
 #[test]
-fn former_names_select_the_systems_of_today() {
+fn former_names_select_the_renamed_systems() {
     let (exit, text, _) = Output::of(|out| tool().run_with(["check", "raft/two_some_day", "--max-states", "1"], out));
     assert_eq!(exit, Exit::Incomplete);
     assert!(text.contains("raft/two_servers_liveness"), "{text}");

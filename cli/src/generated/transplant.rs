@@ -26,7 +26,7 @@ pub fn systems(text: &str, target: &Target) -> String {
     [&text[..begin], &table.join("\n"), &text[end..]].concat()
 }
 
-/// Returns the root of both, whose files are in these two directories.
+/// Returns the root file that declares the algorithm and its systems, whose files are in these two directories.
 pub fn root(target: &Target, altered: &Path, systems: &Path) -> String {
     let Target { family, algorithm: name, copied, .. } = target;
     let module = |file: &str, name: &str| format!("#[path = {:?}] pub mod {name};", altered.join(file).join("mod.rs"));
@@ -61,7 +61,7 @@ fn systems() -> Vec<::synod_testkit::Case> {{
 #[cfg(test)]
 mod tests {
     #[test]
-    fn systems_keep_all_but_what_is_not_checked() {
+    fn rewritten_systems_use_the_mutated_module_and_drop_conformance() {
         let text = "use synod::link::flood::Flood;\npub fn algorithm() -> Algorithm {\n    Algorithm {\n        \
         name: \"flood\",
         systems: Systems::all(),\n        conformance,\n    }\n}\n\

@@ -9,15 +9,15 @@ use tempfile::TempDir;
 /// The time for which the browser waits for an element to appear, in milliseconds.
 const TIMEOUT: u64 = 60_000;
 
-/// The key of an element in answers.
+/// The JSON key of an element reference in responses.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
-/// A browser without a window. It ends with the test.
+/// A headless browser, which exits on drop.
 pub struct Browser {
     driver: Child,
     port: String,
     session: String,
-    /// The profile and the sockets of the browser, which would stay behind otherwise.
+    /// The browser's profile and sockets, which would otherwise be left behind.
     _files: TempDir,
 }
 
@@ -35,7 +35,7 @@ impl Browser {
         browser
     }
 
-    /// Opens an address, and waits until the page is there.
+    /// Opens a URL, and waits until the page has loaded.
     pub fn open(&self, address: &str) {
         self.ask("POST", "/url", &json!({ "url": address }));
     }
@@ -78,7 +78,7 @@ impl Browser {
         found[ELEMENT].as_str().expect("an element").to_string()
     }
 
-    /// The value in the answer to a command.
+    /// Sends a command, and returns the `value` of the response.
     fn ask(&self, method: &str, command: &str, body: &Value) -> Value {
         let answer = self.answer(method, command, body);
         assert!(answer["value"]["error"].is_null(), "{method} {command} {body}: {}", answer["value"]);
@@ -90,7 +90,7 @@ impl Browser {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         let head = format!("{method} /session{}{command} HTTP/1.1\r\nHost: 127.0.0.1\r\n", self.session);
         write!(stream, "{head}Connection: close\r\nContent-Length: {}\r\n\r\n{body}", body.len()).expect("it listens");
-        // The driver does not close the connection, so the length counts.
+        // The driver keeps the connection open, so the body is read by its length.
         let mut answer = BufReader::new(stream);
         let mut length = 0;
         for line in answer.by_ref().lines().map(|line| line.expect("a header")).take_while(|line| !line.is_empty()) {

@@ -1,8 +1,6 @@
-//! The Explorer in a browser, as its users meet it.
+//! End-to-end tests of the Explorer in a browser.
 //!
-//! `cargo test -p synod-cli --test clicks` needs chromium and chromedriver, which not everybody has, so `cargo test`
-//! alone leaves
-//! this program out.
+//! `cargo test -p synod-cli --test clicks` needs chromium and chromedriver, so plain `cargo test` skips this target.
 
 mod browser;
 #[path = "../tool/explorer/process.rs"]
@@ -13,7 +11,7 @@ use process::Explorer;
 use serde_json::json;
 
 #[test]
-fn clicks_lead_to_the_run_that_betrays_a_guarantee() {
+fn clicks_lead_to_a_counterexample() {
     let explorer = Explorer::start("explore --addr 127.0.0.1:0");
     let browser = Browser::start();
     browser.open(&format!("http://{}/", explorer.address));
@@ -27,7 +25,7 @@ fn clicks_lead_to_the_run_that_betrays_a_guarantee() {
     assert_eq!(browser.text("//article[1]/h3"), "p0 stopped was up");
     assert_eq!(browser.evaluate("document.querySelectorAll('article.changed').length"), 1);
 
-    // The run by keys and by clicks, and a step of another run.
+    // Navigate the run with keys and clicks, and then take a step of another run.
     browser.press('\u{e012}');
     assert_eq!(browser.text("//h2[@id='state'][contains(., '1 step')]"), "State after 1 step");
     browser.click("//a[. = 'the initial state']");
@@ -39,7 +37,7 @@ fn clicks_lead_to_the_run_that_betrays_a_guarantee() {
 }
 
 #[test]
-fn the_page_of_a_search_tells_what_it_has_found() {
+fn a_system_page_shows_the_verdict() {
     let explorer = Explorer::start("explore paxos/two_ballots --addr 127.0.0.1:0");
     let browser = Browser::start();
     browser.open(&format!("http://{}/", explorer.address));

@@ -1,4 +1,4 @@
-//! What nodes of the service record is what their actor does, and a line that says otherwise is found.
+//! The nodes' recordings match their actor on replay, and an altered line is detected.
 
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes, is_healthy, synod};
@@ -10,7 +10,7 @@ use std::path::Path;
 /// How many keys are written.
 const KEYS: usize = 20;
 
-/// What `synod replay` says of the directory, and its exit code.
+/// Runs `synod replay` on the directory, and returns its exit code and output.
 fn replay(algorithm: &str, directory: &Path) -> (Option<i32>, String) {
     let ended = synod(["replay", algorithm]).arg(directory).output().expect("the program starts");
     assert_eq!(String::from_utf8_lossy(&ended.stderr), "");
@@ -29,18 +29,18 @@ fn use_all(addresses: &[SocketAddr]) {
 }
 
 #[test]
-fn records_of_servers_are_run_again_and_a_line_that_was_altered_is_found() {
+fn raft_and_paxos_recordings_replay_and_an_altered_line_is_detected() {
     record_and_alter(Engine::Raft, "raft_key_value");
     record_and_alter(Engine::Paxos, "paxos_key_value");
 }
 
 #[test]
-fn records_of_replicas_are_run_again_and_a_line_that_was_altered_is_found() {
+fn abd_recordings_replay_and_an_altered_line_is_detected() {
     record_and_alter(Engine::Abd, "key_value");
 }
 
 #[test]
-fn a_record_of_a_node_that_came_later_is_run_again() {
+fn the_recording_of_a_joined_node_replays() {
     let directory = tempfile::tempdir().expect("a directory");
     let record = directory.path().join("record");
     let recorded = format!("[record]\nfolder = {record:?}\n");
@@ -48,7 +48,7 @@ fn a_record_of_a_node_that_came_later_is_run_again() {
     let mut addresses = nodes.addresses();
     let newcomer = nodes.invite(addresses[0], &recorded);
     nodes.kill(0);
-    // Nobody tells it anything: founders would ask for votes by now, and it does not.
+    // It receives no message. A founder would have requested votes by now, but a joining node does not.
     nodes.restart(newcomer);
     addresses.push(nodes.address(newcomer));
     let log = nodes.log(newcomer);

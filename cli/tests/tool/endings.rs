@@ -1,11 +1,11 @@
-//! How the program ends where not all is well: the exit codes, an interrupt, a reader who leaves.
+//! Abnormal exits: exit codes, interrupts and closed pipes.
 
 use super::{ended, run, synod};
 use std::io::{BufRead, BufReader, Read, pipe};
 use std::process::Stdio;
 
 #[test]
-fn a_run_that_does_not_exist_is_one() {
+fn trace_exits_with_1_if_there_is_no_counterexample() {
     for property in ["agreement", "no panic"] {
         let mut command = synod("trace paxos/one_process --property");
         let ended = ended(command.arg(property).output().expect("the program starts"));
@@ -16,7 +16,7 @@ fn a_run_that_does_not_exist_is_one() {
 }
 
 #[test]
-fn a_search_that_met_a_limit_is_three() {
+fn a_search_that_reaches_a_limit_exits_with_3() {
     for (option, limit) in [
         ("--max-states 1_000", "states"),
         ("--max-depth 5", "depth"),
@@ -37,10 +37,10 @@ fn a_search_that_met_a_limit_is_three() {
     assert_eq!((ended.code, &ended.json()[0]["caught"]), (Some(3), &false.into()), "{}", ended.stderr);
 }
 
-/// Ends a search that would take half a minute, once its table has begun.
+/// Interrupts a search that would take half a minute, once it has started to print its table.
 #[cfg(unix)]
 #[test]
-fn an_interrupt_is_130_and_what_is_known_is_printed() {
+fn an_interrupt_prints_partial_results_and_exits_with_130() {
     use std::process::Command;
     let mut command = synod("check paxos/one_process paxos/four_ballots paxos/partition --max-time 5min");
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the program starts");
@@ -54,20 +54,20 @@ fn an_interrupt_is_130_and_what_is_known_is_printed() {
     stdout.read_to_string(&mut text).expect("text");
     let ended = ended(child.wait_with_output().expect("it ends"));
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(130), ""), "{text}");
-    // Either the second search has begun, or it has not.
+    // The second search may or may not have started.
     let during = "1 as expected, 1 incomplete (paxos/four_ballots), 1 not checked (paxos/partition)";
     let before = "1 as expected, 2 not checked (paxos/four_ballots, paxos/partition)";
     assert!(text.contains(during) || text.contains(before), "{text}");
 }
 
 #[test]
-fn a_reader_who_leaves_is_no_panic() {
+fn a_closed_pipe_does_not_panic() {
     for (arguments, code) in [
         ("list", 0),
         ("list --json", 0),
         ("--help", 0),
         ("trace paxos/proposer_crash_blocks", 0),
-        // Nobody would learn of the rest, so the rest is not checked.
+        // The remaining results could not be reported, so they are not checked.
         ("check paxos/one_process paxos/four_ballots", 3),
         ("mutants", 3),
     ] {
@@ -84,7 +84,7 @@ fn a_reader_who_leaves_is_no_panic() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_is_told() {
+fn a_full_disk_is_reported() {
     let full = std::fs::OpenOptions::new().write(true).open("/dev/full").expect("Linux has it");
     let ended = ended(synod("list").stdout(full).output().expect("the program starts"));
     assert_eq!(ended.code, Some(2));

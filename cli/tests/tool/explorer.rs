@@ -13,7 +13,7 @@ use std::time::Duration;
 const ANSWER_MAX: Duration = Duration::from_secs(60);
 
 impl Explorer {
-    /// The body of the answer to a GET.
+    /// Returns the response body of a GET request.
     fn get(&self, path: &str) -> String {
         let mut stream = TcpStream::connect(&self.address).expect("it listens");
         stream.set_read_timeout(Some(ANSWER_MAX)).expect("a timeout");
@@ -37,7 +37,7 @@ impl Explorer {
 }
 
 #[test]
-fn one_address_has_all_algorithms() {
+fn one_explorer_serves_all_algorithms() {
     let explorer = Explorer::start("explore --addr 127.0.0.1:0");
     let page = explorer.get("/");
     for row in super::run("list --json").json() {
@@ -87,7 +87,7 @@ fn an_algorithm_s_name_stands_for_its_first_system() {
     let mut stated: Vec<String> = serde_json::from_value(first["properties"].clone()).expect("names");
     stated.push("no panic".to_string());
     assert_eq!(names, stated);
-    // Whoever reads what it prints may leave.
+    // The Explorer survives the closing of its standard output.
     assert!(explorer.process.try_wait().expect("its status").is_none(), "it goes on");
 }
 
@@ -107,7 +107,7 @@ fn stateright_s_explorer_lists_the_properties_that_it_cannot_check() {
 
 #[cfg(unix)]
 #[test]
-fn an_interrupt_ends_it_with_130() {
+fn an_interrupt_exits_with_130() {
     let mut explorer = Explorer::start("explore paxos/one_process --addr 127.0.0.1:0");
     let kill = Command::new("kill").args(["-INT", &explorer.process.id().to_string()]).status().expect("kill is there");
     assert!(kill.success());

@@ -4,7 +4,7 @@ use super::{Ended, assert_fields, ended, synod};
 use std::io::Write;
 use std::process::Stdio;
 
-/// Somebody reads 2, and later 1, which was written before. Another one is not heard of again.
+/// A stale read: 2 is read, and then the older value 1. Another client's operation has an unknown outcome.
 const STALE: &str = "\
 {:process 0, :type :invoke, :f :write, :value 1}
 {:process 0, :type :ok, :f :write, :value 1}
@@ -18,7 +18,7 @@ const STALE: &str = "\
 {:process 2, :type :ok, :f :read, :value 1}
 ";
 
-/// Judges a history that comes from standard input.
+/// Runs `check-history` with the history on standard input.
 fn judge(arguments: &str, history: &str) -> Ended {
     let mut command = synod(&format!("check-history - {arguments}"));
     let mut child = command
@@ -34,7 +34,7 @@ fn judge(arguments: &str, history: &str) -> Ended {
 }
 
 #[test]
-fn what_has_no_explanation_is_shown() {
+fn a_violation_shows_the_conflicting_operations() {
     let directory = tempfile::tempdir().expect("a directory");
     let picture = directory.path().join("why.svg");
     let found = judge(&format!("--svg {}", picture.display()), STALE);
@@ -59,7 +59,7 @@ line 9 to line 10, client 2: read: 1
 }
 
 #[test]
-fn a_weaker_model_allows_more_and_a_limit_is_honest() {
+fn a_weaker_model_allows_more_and_a_state_limit_gives_an_unknown_verdict() {
     let found = judge("--model sequential", STALE);
     assert_eq!((found.code, found.stdout.as_str()), (Some(0), "sequential: 5 operations by 4 clients\n"));
     let found = judge("--max-states 1", STALE);
@@ -69,7 +69,7 @@ fn a_weaker_model_allows_more_and_a_limit_is_honest() {
 }
 
 #[test]
-fn the_time_limit_ends_a_check_whose_input_never_does() {
+fn the_time_limit_applies_while_the_input_stays_open() {
     let mut command = synod("check-history - --max-time 1ms");
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the program starts");
     let _open = child.stdin.take();
@@ -108,7 +108,7 @@ fn reads_of_nil_are_ignored_only_on_request_and_only_for_registers() {
 }
 
 #[test]
-fn a_file_that_is_none_is_refused_in_one_line() {
+fn a_truncated_history_gives_a_one_line_error() {
     let found = judge("", &STALE[..STALE.len() - 2]);
     assert_eq!((found.code, found.stdout.as_str()), (Some(2), ""));
     assert_eq!(found.stderr, "synod: error: standard input: line 10: unexpected end of input\n");

@@ -1,4 +1,4 @@
-//! The program as its users meet it: started, read, interrupted.
+//! End-to-end tests that run the `synod` binary.
 
 mod endings;
 mod explorer;
@@ -22,7 +22,7 @@ fn synod(arguments: &str) -> Command {
     command
 }
 
-/// What became of a run.
+/// The exit code and output of a run.
 struct Ended {
     code: Option<i32>,
     stdout: String,
@@ -39,14 +39,14 @@ fn ended(output: Output) -> Ended {
 }
 
 impl Ended {
-    /// Its lines of JSON.
+    /// Parses the output as JSON lines.
     fn json(&self) -> Vec<Value> {
         let object = |line: &str| serde_json::from_str(line).unwrap_or_else(|error| panic!("{error}: {line}"));
         self.stdout.lines().map(object).collect()
     }
 }
 
-/// Whether the fields of an object are exactly these.
+/// Asserts that an object has exactly these fields.
 fn assert_fields(object: &Value, fields: &[&str]) {
     let mut found: BTreeSet<&str> = object.as_object().expect("an object").keys().map(String::as_str).collect();
     // Only renamed items have this field.

@@ -1,4 +1,4 @@
-//! The commands of the page about checking run as they stand there.
+//! The commands in the manual's page on checking run as written.
 
 use super::ended;
 use std::env;
@@ -13,7 +13,7 @@ fn blocks(language: &str) -> Vec<&'static str> {
     blocks.collect()
 }
 
-/// Runs a script in a directory of its own, in which `synod` is this program; gives what it prints.
+/// Runs a script in its own directory, with this build as `synod`, and returns its output.
 fn run(script: &str, directory: &Path, variable: (&str, &str)) -> String {
     let program = Path::new(env!("CARGO_BIN_EXE_synod")).parent().expect("it stands in a directory");
     let others = env::var_os("PATH").unwrap_or_default();
@@ -43,7 +43,7 @@ fn every_command_runs() {
 
 #[cfg(unix)]
 #[test]
-fn the_pods_of_the_job_do_a_share_each() {
+fn each_pod_of_the_job_runs_one_shard() {
     let [job] = blocks("yaml")[..] else { panic!("there is one manifest") };
     let script = job.split_once("- |\n").expect("it has a script").1;
     let completions = job.split_once("completions: ").expect("so many").1.lines().next().expect("a number");

@@ -1,9 +1,9 @@
-//! Wrong usage and bad input: one clear line, and 2.
+//! Usage errors and bad input give a one-line error and exit code 2.
 
 use super::run;
 use std::net::TcpListener;
 
-/// The line with which the program refuses these arguments.
+/// Returns the error line that the program prints for these arguments.
 fn refusal(arguments: &str) -> String {
     let ended = run(arguments);
     assert_eq!(ended.code, Some(2), "{arguments}: {}{}", ended.stdout, ended.stderr);
@@ -14,7 +14,7 @@ fn refusal(arguments: &str) -> String {
 }
 
 #[test]
-fn unknown_names_are_answered_with_the_nearest_ones() {
+fn unknown_names_get_suggestions() {
     for (arguments, answer) in [
         ("check paxso", "unknown algorithm or system \"paxso\"; did you mean paxos?"),
         ("check paxos paxos/two_balots", "did you mean paxos/two_ballots?"),
@@ -61,7 +61,7 @@ fn zero_and_absurd_numbers_are_refused() {
 }
 
 #[test]
-fn what_is_missing_or_too_much_is_refused() {
+fn missing_or_conflicting_arguments_are_rejected() {
     assert!(refusal("trace").contains("<NAME/SYSTEM>"));
     assert!(refusal("trace paxos").contains("choose one of its systems: paxos/"));
     assert!(refusal("trace paxos/two_ballots --property agreement --mutant vote_not_saved").contains("--mutant"));
@@ -70,7 +70,7 @@ fn what_is_missing_or_too_much_is_refused() {
 }
 
 #[test]
-fn random_walks_that_nobody_can_make_are_refused() {
+fn invalid_random_walk_options_are_rejected() {
     for (arguments, words) in [
         ("--walks 0", "--walks"),
         ("--walks -1", "--walks"),
@@ -108,7 +108,7 @@ fn an_address_that_cannot_be_listened_on_is_refused() {
 }
 
 #[test]
-fn without_a_command_there_is_help() {
+fn a_missing_command_prints_the_help() {
     let ended = run("");
     assert_eq!((ended.code, ended.stdout.as_str()), (Some(2), ""));
     assert!(ended.stderr.contains("Usage: synod <COMMAND>"), "{}", ended.stderr);

@@ -1,4 +1,4 @@
-//! What nodes have recorded, as the program judges it.
+//! `synod replay`: checks the recordings of nodes.
 
 use super::{Ended, run};
 use std::fs;
@@ -11,7 +11,7 @@ use synod::runtime::Node;
 use synod::runtime::store::Memory;
 use synod::runtime::transport::memory::Hub;
 
-/// Three nodes decide, and record it.
+/// Records three nodes that reach a decision.
 async fn record(directory: &Path) {
     let hub = Hub::new();
     let mut nodes = Vec::new();
@@ -40,7 +40,7 @@ fn replay(directory: &Path, more: &str) -> Ended {
 }
 
 #[test]
-fn the_records_of_all_nodes_are_judged_by_actor_and_spec() {
+fn complete_recordings_are_checked_against_actor_and_spec() {
     let directory = recorded();
     let ended = replay(directory.path(), "");
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""), "{}", ended.stdout);
@@ -74,7 +74,7 @@ fn a_recording_may_name_its_algorithm_by_an_alias() {
 }
 
 #[test]
-fn steps_beyond_the_limit_are_no_success() {
+fn exceeding_the_step_limit_exits_with_3() {
     let directory = recorded();
     let ended = replay(directory.path(), "--steps 2");
     assert_eq!(ended.code, Some(3), "{}{}", ended.stdout, ended.stderr);
@@ -86,7 +86,7 @@ fn steps_beyond_the_limit_are_no_success() {
 }
 
 #[test]
-fn fewer_records_are_judged_by_the_actor_alone() {
+fn a_subset_of_recordings_is_checked_against_the_actor_only() {
     let directory = recorded();
     let one = directory.path().join("node-1.life-1.part-0.ndjson");
     let ended = replay(&one, "");
@@ -96,7 +96,7 @@ fn fewer_records_are_judged_by_the_actor_alone() {
 }
 
 #[test]
-fn a_difference_is_named_with_its_line() {
+fn a_mismatch_is_reported_with_its_line() {
     let directory = recorded();
     let file = directory.path().join("node-0.life-1.part-0.ndjson");
     let text = fs::read_to_string(&file).expect("a record");
@@ -109,7 +109,7 @@ fn a_difference_is_named_with_its_line() {
 }
 
 #[test]
-fn what_cannot_be_replayed_is_refused_in_a_line() {
+fn invalid_recordings_give_a_one_line_error() {
     let directory = recorded();
     let file = directory.path().join("node-0.life-1.part-0.ndjson").display().to_string();
     let text = fs::read_to_string(&file).expect("a record");
@@ -136,9 +136,9 @@ fn what_cannot_be_replayed_is_refused_in_a_line() {
     assert!(refusal(&format!("replay paxos {file}")).contains("unknown variant `stop`"));
 }
 
-/// The beginning was removed, because the record had become too large.
+/// The start of the recording was deleted by file rotation.
 #[test]
-fn what_cannot_be_judged_is_no_success() {
+fn a_recording_without_its_start_exits_with_3() {
     let directory = recorded();
     let file = directory.path().join("node-0.life-1.part-0.ndjson");
     let text = fs::read_to_string(&file).expect("a record");

@@ -1,10 +1,10 @@
-//! What is printed where all is well.
+//! The output of successful commands.
 
 use super::{assert_fields, run};
 use std::path::PathBuf;
 
 #[test]
-fn help_and_version_are_results() {
+fn help_and_version_go_to_standard_output() {
     for command in [
         "--help",
         "-h",
@@ -25,7 +25,7 @@ fn help_and_version_are_results() {
 }
 
 #[test]
-fn a_simulation_has_a_line_of_json_and_is_the_same_each_time() {
+fn a_simulation_prints_one_json_line_and_is_deterministic() {
     let command = "simulate paxos/two_ballots --seed 7 --events 2000 --json";
     let ended = run(command);
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""));
@@ -62,7 +62,7 @@ fn list_has_a_line_of_json_for_each_system() {
 }
 
 #[test]
-fn list_names_every_system_to_people_too() {
+fn list_all_names_every_system_in_text() {
     let text = run("list --all").stdout;
     for row in run("list --json").json() {
         let system = row["system"].as_str().expect("a system").to_string();
@@ -129,7 +129,7 @@ fn check_has_a_line_of_json_for_each_system() {
 }
 
 #[test]
-fn random_walks_are_the_same_each_time() {
+fn random_walks_are_deterministic() {
     let walks = || run("check paxos/two_ballots --walks 20 --steps 30 --seed 7 --json");
     let ended = walks();
     assert_eq!(ended.code, Some(3), "{}", ended.stderr);
@@ -197,7 +197,7 @@ fn mutants_has_a_line_of_json_for_each_mutant() {
 }
 
 #[test]
-fn mutants_tells_people_what_is_wrong() {
+fn mutants_describes_each_mutant_in_text() {
     let ended = run("mutants paxos/half_is_a_quorum");
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""), "{}", ended.stdout);
     let lines: Vec<&str> = ended.stdout.lines().collect();

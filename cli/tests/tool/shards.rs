@@ -1,10 +1,10 @@
-//! What is divided among machines, and put together again.
+//! Splitting work across machines with `--shard`, and merging the results with `join`.
 
 use super::{Ended, ended, run, synod};
 use std::io::Write;
 use std::process::Stdio;
 
-/// What a command prints in each of its shares, one behind the other.
+/// Runs a command once per shard, and returns the concatenated output.
 fn shares(command: &str, of: u64) -> String {
     let share = |number| run(&format!("{command} --json --shard {number}/{of}")).stdout;
     (1..=of).map(share).collect()
@@ -22,8 +22,8 @@ fn join(input: &str) -> Ended {
 }
 
 #[test]
-fn the_runs_of_all_shares_are_those_of_one_machine() {
-    // In the second system a property falls, in the middle of the runs.
+fn joined_shards_match_an_unsharded_simulation() {
+    // In the second system, a property is violated partway through the runs.
     for (system, seed) in [("paxos/two_ballots", u64::MAX - 3), ("best_effort/sender_crash_breaks_agreement", 170)] {
         let command = format!("simulate {system} --runs 24 --seed {seed}");
         let alone = run(&format!("{command} --json"));
@@ -33,7 +33,7 @@ fn the_runs_of_all_shares_are_those_of_one_machine() {
 }
 
 #[test]
-fn walks_of_all_shares_are_counted_together() {
+fn join_adds_up_the_walks_of_all_shards() {
     let command = "check paxos/three_ballots --walks 10 --steps 40 --seed 3";
     let (alone, together) = (run(&format!("{command} --json")), join(&shares(command, 4)));
     assert_eq!((alone.code, together.code), (Some(3), Some(3)), "{}", together.stderr);
@@ -50,7 +50,7 @@ fn walks_of_all_shares_are_counted_together() {
 }
 
 #[test]
-fn what_cannot_be_divided_or_joined_is_refused_with_the_reason() {
+fn invalid_shard_and_join_arguments_are_rejected_with_the_reason() {
     let directory = env!("CARGO_TARGET_TMPDIR");
     for (arguments, why) in [
         ("check paxos/one_process --shard 1/2", "--shard 1/2 requires --walks: an exhaustive search cannot be split"),

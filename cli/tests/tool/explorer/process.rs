@@ -3,7 +3,7 @@
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
 
-/// The Explorer on a free port. It ends with the test.
+/// The Explorer on a free port. It is killed on drop.
 pub struct Explorer {
     pub process: Child,
     pub address: String,
@@ -15,7 +15,7 @@ impl Explorer {
         let mut command = Command::new(env!("CARGO_BIN_EXE_synod"));
         let command = command.args(arguments.split_whitespace()).stdout(Stdio::piped());
         let mut process = command.spawn().expect("the program starts");
-        // The program announces itself once it answers, and gives up after a while.
+        // The program prints its address once it responds, or exits after a timeout.
         let mut line = String::new();
         BufReader::new(process.stdout.take().expect("a pipe")).read_line(&mut line).expect("a line");
         let address = line.split("http://").nth(1).and_then(|rest| rest.split('/').next());
@@ -26,7 +26,7 @@ impl Explorer {
 
 impl Drop for Explorer {
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // It may have exited already.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
