@@ -67,8 +67,7 @@ fn write(file: &Path, sections: impl IntoIterator<Item = Vec<u8>>) -> io::Result
     sync_directory(directory)
 }
 
-/// Makes the store of one node of a new cluster, which begins with what the file holds. Each of its nodes does the
-/// same.
+/// Creates the storage of one node of a new cluster from a backup. Every node of that cluster must do the same.
 pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     signals::outlive_file_limits()?;
     let settings = Settings::load(&args.config)?;
@@ -107,7 +106,7 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     Ok(Exit::Fine)
 }
 
-/// What a server has stored that begins with this, in a cluster of so many.
+/// Returns the initial storage of a server with these keys, in a cluster of `founders` nodes.
 fn beginning(
     mut store: KeyValue,
     founders: usize,

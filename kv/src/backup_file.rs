@@ -18,7 +18,7 @@ const MAGIC: &[u8] = b"synod backup\n";
 /// The number of the format that this version writes, and the only one that it knows.
 const FORMAT: u32 = 1;
 
-/// What a backup is of.
+/// The header of a backup.
 #[derive(Debug, Serialize, Deserialize)]
 struct Head {
     /// The name of the cluster.
@@ -27,16 +27,16 @@ struct Head {
     parts: u64,
 }
 
-/// What a backup holds.
+/// The contents of a backup.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Copy {
-    /// The name of the cluster that held it.
+    /// The name of the source cluster.
     pub cluster: String,
     /// All keys.
     pub store: KeyValue,
 }
 
-/// The file, piece by piece.
+/// Encodes a backup file, one section at a time.
 pub fn sections(cluster: &str, store: &KeyValue) -> impl Iterator<Item = Vec<u8>> + Send + use<> {
     let parts = store.snapshot();
     let head = Head { cluster: cluster.to_owned(), parts: parts.len() as u64 };
@@ -44,7 +44,7 @@ pub fn sections(cluster: &str, store: &KeyValue) -> impl Iterator<Item = Vec<u8>
     std::iter::once(beginning).chain(parts.into_iter().map(|part| section(&part)))
 }
 
-/// Reads a file, all of it; or says what is wrong with it.
+/// Decodes and verifies a whole backup file.
 pub fn read(file: &[u8]) -> Result<Copy, String> {
     let rest = file.strip_prefix(MAGIC).ok_or("not a Synod backup file")?;
     let (format, mut rest) = rest.split_first_chunk().ok_or(CUT)?;
@@ -72,7 +72,7 @@ fn section(content: &impl Serialize) -> Vec<u8> {
     sealed(content)
 }
 
-/// Writes the length into the first four bytes, and the checksum of all behind it.
+/// Writes the length into the first four bytes, and appends the checksum of the section.
 fn sealed(mut section: Vec<u8>) -> Vec<u8> {
     let length = u32::try_from(section.len() - 4).expect("a part is about as long as the longest value");
     section[..4].copy_from_slice(&length.to_le_bytes());
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn a_backup_is_read_as_it_was_written() {
+    fn a_backup_round_trips() {
         for keys in [0, 1, 5] {
             let file: Vec<u8> = sections("shop", &store(keys)).flatten().collect();
             assert_eq!(read(&file), Ok(Copy { cluster: "shop".to_string(), store: store(keys) }));
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_damaged_or_cut_off_is_refused() {
+    fn a_corrupt_or_truncated_backup_is_rejected() {
         let file: Vec<u8> = sections("shop", &store(2)).flatten().collect();
         let refused = |file: &[u8], why: &str| assert!(read(file).is_err_and(|said| said.contains(why)), "{why}");
         for length in [0, 5, MAGIC.len() + 2, MAGIC.len() + 6, 700_000, file.len() - 1] {
@@ -139,7 +139,7 @@ mod tests {
         for at in (MAGIC.len() + 8..file.len()).step_by(100_003) {
             let mut file = file.clone();
             file[at] ^= 4;
-            // A section that says it is longer than it is looks cut off.
+            // A section whose corrupt length is too large looks truncated.
             let why = read(&file).expect_err("it is damaged");
             assert!(why.contains("damaged") || why == CUT, "{at}: {why}");
         }

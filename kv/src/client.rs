@@ -14,20 +14,20 @@ use serde_json::json;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
-/// How long to wait for an answer, and for more of one that is long.
+/// The timeout for a response, and for each further part of a long one.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// How long to wait before a node is asked again.
+/// The delay before a retry.
 const PAUSE: Duration = Duration::from_millis(200);
 
-/// Who is in a cluster.
+/// The membership of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Membership {
     /// Its name.
     pub cluster: String,
-    /// How many nodes have founded it.
+    /// The number of initial members.
     pub founders: usize,
-    /// The id that the next new node has.
+    /// The ID of the next node to be added.
     pub next: usize,
     /// Its nodes, by their ids.
     pub members: Vec<Place>,
@@ -60,48 +60,48 @@ pub enum PendingChange {
     Remove,
 }
 
-/// One node, as the others see it.
+/// A member of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Place {
     /// Its id.
     pub node: usize,
-    /// Where the others reach it.
+    /// Its peer address.
     pub address: String,
-    /// Whether it counts for majorities: not before it has caught up.
+    /// Whether it votes. A new node does not until it has caught up.
     pub votes: bool,
 }
 
 impl Membership {
-    /// Where a node is reached, if it is there.
+    /// Returns the peer address of a member.
     pub fn address(&self, id: usize) -> Option<&String> {
         self.members.iter().find(|place| place.node == id).map(|place| &place.address)
     }
 
-    /// What a node that joins has to know.
+    /// Returns the membership changes that a joining node needs.
     pub fn changes(&self) -> Changes {
         (0..self.next).map(|id| (id, self.address(id).cloned())).collect::<Changes>().at(self.version)
     }
 }
 
-/// Who is in the cluster of the node that serves at `place`.
+/// Fetches the membership from the node at the HTTP address `place`.
 pub async fn roll(place: &str) -> Result<Membership, Refusal> {
     let answer = ask(place, Method::GET, "/members", None).await?;
     serde_json::from_slice(&answer)
         .map_err(|error| Refusal(format!("{place} is not a key-value store node: unexpected response: {error}")))
 }
 
-/// Has a new node let in; gives what the cluster says.
+/// Adds a node, and returns the response text.
 pub async fn add(place: &str, address: &str) -> Result<String, Refusal> {
     tell(place, Method::POST, "/members", Some(address)).await
 }
 
-/// Has a node removed; gives what the cluster says.
+/// Removes a node, and returns the response text.
 pub async fn remove(place: &str, id: usize, force: bool) -> Result<String, Refusal> {
     let query = if force { "?force=true" } else { "" };
     tell(place, Method::DELETE, &format!("/members/{id}{query}"), None).await
 }
 
-/// Tells the cluster where a node is reached now; gives what it says.
+/// Changes a node's peer address, and returns the response text.
 pub async fn relocate(place: &str, id: usize, address: &str) -> Result<String, Refusal> {
     tell(place, Method::PUT, &format!("/members/{id}"), Some(address)).await
 }
@@ -121,7 +121,7 @@ async fn tell(place: &str, method: Method, path: &str, address: Option<&str>) ->
     Ok(String::from_utf8_lossy(&said).trim_end().to_string())
 }
 
-/// Asks, and again while the answer is that nothing can be done just now, as between two leaders.
+/// Sends a request, and retries until the timeout while the status is 503, as during an election.
 async fn ask(place: &str, method: Method, path: &str, address: Option<&str>) -> Result<Vec<u8>, Refusal> {
     let since = Instant::now();
     loop {

@@ -18,18 +18,18 @@ use synod::runtime::Config;
 use synod::runtime::transport::tcp::Tcp;
 use tokio::net::TcpListener;
 
-/// How long the nodes may take to find one another before something to try is printed all the same.
+/// How long to wait for the nodes to connect before the example command is printed anyway.
 const MEET_MAX: Duration = Duration::from_secs(5);
 
-/// Runs the nodes until they are told to end.
+/// Runs the nodes until a shutdown signal arrives.
 pub fn run(args: &Cluster, out: &mut Output<'_>) -> Result<Exit, Refusal> {
-    // That nodes find one another late, and lose one another at the end, is no news here.
+    // Warnings about unreachable peers are expected during startup and shutdown.
     log::tell("error")?;
     let nodes = args.nodes.get();
     if nodes > ProcessSet::LIMIT {
         return Err(Refusal(format!("--nodes {nodes}: a cluster can have at most {} nodes", ProcessSet::LIMIT)));
     }
-    // Removed when it is dropped, after the nodes have ended.
+    // Removed on drop, after the nodes have stopped.
     let temporary = if args.data.is_none() { Some(tempfile::tempdir().map_err(refusal)?) } else { None };
     let data = args.data.as_deref().or(temporary.as_ref().map(|directory| directory.path()));
     let data = data.ok_or_else(|| Refusal("no data directory; pass --data DIR".to_string()))?;
@@ -75,7 +75,7 @@ async fn serve<K: Backend>(args: &Cluster, data: &Path, is_new: bool, out: &mut 
     Ok(Exit::Fine)
 }
 
-/// Says where the nodes are, and what to try.
+/// Prints the nodes' addresses and an example command.
 fn announce<K>(members: &[Member<K>], out: &mut Output<'_>) {
     for member in members {
         out.line(format_args!("http://{}", member.address));
@@ -87,7 +87,7 @@ fn announce<K>(members: &[Member<K>], out: &mut Output<'_>) {
     }
 }
 
-/// A port for the peers of a node and one for its clients.
+/// Binds a node's peer port and HTTP port.
 async fn open_ports(args: &Cluster, id: usize) -> Result<(Tcp, TcpListener), Refusal> {
     let port = |place: usize| match args.base_port {
         None => Ok(0),
@@ -104,8 +104,8 @@ async fn open_ports(args: &Cluster, id: usize) -> Result<(Tcp, TcpListener), Ref
     Ok((peers, web))
 }
 
-/// Whether no node has ever run with its data there. That some of them have is refused: who of a cluster has forgotten
-/// everything must not come back.
+/// Returns `true` if `data` contains no node yet. Fails if it contains only some of them, because a node that has lost
+/// its state must not rejoin.
 fn is_new(data: &Path, nodes: usize) -> Result<bool, Refusal> {
     let wrong = |what: String| Err(Refusal(format!("{}: {what}", data.display())));
     let there = |id: &usize| directory(data, *id).exists();

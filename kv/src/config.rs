@@ -14,35 +14,34 @@ use synod::runtime::store::Owner;
 use synod::service::key_value::keyspace::HISTORY;
 use synod::stateright::actor::Id;
 
-/// What a node of the service is told.
+/// The settings of a node of the service.
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// What the node itself is told.
+    /// The configuration of the underlying runtime node.
     pub node: Config,
-    /// Where its store is.
+    /// The data directory.
     pub data: PathBuf,
-    /// Where it serves, `host:port`.
+    /// The HTTP address, `host:port`.
     pub http: String,
-    /// What clients may take.
     pub limits: Limits,
-    /// What keeps the store.
+    /// The replication engine.
     pub engine: Engine,
     /// The maximum size of the store, in bytes.
     pub quota: u64,
     /// The size of the retained changes, in bytes.
     pub history: u64,
-    /// Who may send requests.
+    /// The access rules.
     pub security: Security,
 }
 
-/// What clients may take.
+/// The limits on clients.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
-    /// How many connections there may be.
+    /// The maximum number of connections.
     pub connections: NonZeroUsize,
-    /// How long a client may take to send the headers of a request, again for its body, and to take any of the answer.
+    /// The timeout for each of these: sending the request headers, sending the body, and reading more of the response.
     pub client_timeout: Duration,
-    /// How long a client waits for an answer.
+    /// The request timeout.
     pub timeout: Duration,
 }
 
@@ -123,21 +122,20 @@ fn history(memory: u64) -> u64 {
 /// The smallest history, which holds the keys of any lease when it expires.
 const HISTORY_MIN: u64 = 4 << 20;
 
-/// The longest value, with its key and what else is said of it, has to fit into a message between nodes.
+/// The longest value, with its key and metadata, must fit into one frame between nodes.
 const FRAME_MIN: usize = VALUE_MAX + KEY_MAX + 7 * 1024;
 
-/// How long a client waits, in seconds, unless said otherwise.
+/// The default request timeout, in seconds.
 fn timeout() -> f64 {
     5.0
 }
 
-/// How many connections clients may have, unless said otherwise: with them, a program may commonly have 1,024 open
-/// files.
+/// The default connection limit, which fits within the common limit of 1,024 open files.
 fn connections() -> NonZeroUsize {
     NonZeroUsize::new(768).expect("a positive number")
 }
 
-/// How long a client may take for its part, in seconds, unless said otherwise.
+/// The default client timeout, in seconds.
 fn client_timeout() -> f64 {
     30.0
 }
@@ -198,7 +196,7 @@ impl Settings {
         if self.security.tls.is_some() { "https" } else { "http" }
     }
 
-    /// Whose store it is.
+    /// Returns the owner of the node's storage.
     pub fn owner(&self) -> Owner {
         let (cluster, algorithm) = (self.node.cluster.clone(), self.engine.algorithm().to_string());
         Owner { cluster, node: Id::from(self.node.id), algorithm }
@@ -211,8 +209,8 @@ impl Settings {
     }
 }
 
-/// A path in a configuration file, whole. It begins at the directory of the file; where nothing is there, but something
-/// at the directory in which the program was started, that is meant.
+/// Makes a path from the configuration file absolute. It is relative to the file's directory, unless it exists only
+/// relative to the working directory.
 fn at(file: &Path, path: &Path) -> PathBuf {
     let whole = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
     let (beside, here) = (whole(&file.parent().unwrap_or(Path::new("")).join(path)), whole(path));

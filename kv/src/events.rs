@@ -10,18 +10,18 @@ use synod::quorum::ProcessSet;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-/// How often the state is measured, at most.
+/// The minimum interval between updates of the gauges.
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// The status codes that have a counter of their own; all others share one.
 const STATUSES: [u16; 12] = [200, 304, 400, 401, 403, 404, 409, 412, 413, 503, 504, 507];
 
-/// Measures what a node of the cluster is, until the node stops.
+/// Exports the node's state as gauges, until the node stops.
 pub async fn measure((cluster, node): (String, usize), mut standing: watch::Receiver<Standing>) {
     let mut gauges = None;
     while standing.changed().await.is_ok() {
         let now = standing.borrow_and_update().clone();
-        // Where there is no leader, nobody is to be told that none leads.
+        // A leaderless engine exports no gauges, which would report a missing leader.
         if now.term.is_some() {
             gauges.get_or_insert_with(|| Gauges::new(&cluster, node)).set(node, &now);
         }
@@ -29,26 +29,26 @@ pub async fn measure((cluster, node): (String, usize), mut standing: watch::Rece
     }
 }
 
-/// Tells what happens to a node, which shows it every state, so that nothing is missed that is over soon.
+/// Logs a node's events. It sees every state, so it also catches short-lived ones.
 #[derive(Default)]
 pub struct EventLog {
     leader: Option<(usize, u64)>,
-    /// Up to where the log is applied, and up to where it is forgotten.
+    /// The applied index and the compacted index.
     reached: Option<(u64, u64)>,
     lagging: Vec<usize>,
-    /// The last ones that were committed.
+    /// The members of the last committed configuration.
     members: Option<ProcessSet>,
 }
 
 impl EventLog {
-    /// The node is in this state now.
+    /// Logs the events that led to this state.
     pub fn tell(&mut self, now: &Standing) {
         for event in self.events(now) {
             tracing::info!("{event}");
         }
     }
 
-    /// What has happened since the last state, a sentence for each.
+    /// Returns a message for each event since the last state.
     fn events(&mut self, now: &Standing) -> Vec<String> {
         let mut events = Vec::new();
         let leader = now.leader.zip(now.term);
@@ -63,7 +63,7 @@ impl EventLog {
         if let (Some((applied, before)), Some((_, forgotten))) = (self.reached, reached)
             && before < forgotten
         {
-            // A node forgets only what it has applied.
+            // A node compacts only applied entries, so anything more came from a snapshot.
             events.push(match applied < forgotten {
                 true => format!("installed a snapshot of the first {forgotten} entries"),
                 false => format!("compacted the first {forgotten} entries of the log"),
@@ -89,7 +89,7 @@ impl EventLog {
     }
 }
 
-/// The state of a node, as numbers.
+/// The gauges of a node's state.
 struct Gauges {
     leads: Gauge,
     term: Gauge,
@@ -121,21 +121,20 @@ impl Gauges {
     }
 }
 
-/// How clients of a node are answered. Whoever counts looks nothing up.
+/// The response metrics of a node. They are registered in advance, so counting needs no lookup.
 pub struct Answers {
     counted: [Counter; STATUSES.len()],
     others: Counter,
     took: Histogram,
-    /// The connections of clients.
+    /// The number of client connections.
     pub connections: Gauge,
     node: usize,
-    /// How long clients wait.
+    /// The request timeout.
     timeout: Duration,
     timeouts: Tally<()>,
 }
 
 impl Answers {
-    /// Those of this node, whose clients wait for so long.
     pub fn new(cluster: &str, node: usize, timeout: Duration) -> Self {
         let labels = [("cluster", cluster.to_string()), ("node", node.to_string())];
         let of = |status: String| counter!("synod_answers_total", &[&labels[..], &[("status", status)]].concat());
@@ -150,7 +149,7 @@ impl Answers {
         }
     }
 
-    /// A client was answered with this status, after so long.
+    /// Records the status and latency of a response.
     pub fn count(&self, status: u16, took: Duration) {
         let place = STATUSES.iter().position(|known| *known == status);
         place.map_or(&self.others, |place| &self.counted[place]).increment(1);
@@ -160,14 +159,14 @@ impl Answers {
         }
     }
 
-    /// Tells how many clients were not answered in time, now and then.
+    /// Periodically logs the number of requests that timed out.
     pub async fn tell_of_timeouts(&self) {
         let tell = |times, ()| tracing::info!(node = self.node, "requests timed out since the last report: {times}");
         self.timeouts.tell(REMINDER, tell).await;
     }
 }
 
-/// Says what the metrics of the service mean, once they are recorded.
+/// Registers the descriptions of the service's metrics. Call it after installing the recorder.
 pub fn describe() {
     describe_gauge!("synod_leader", "1 if this node is the leader, otherwise 0");
     describe_gauge!("synod_term", "Current term of this node");
@@ -186,7 +185,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_event_has_its_sentence() {
+    fn each_event_is_logged_once() {
         let at = |leader, term, applied, compacted, lagging: &[usize]| Standing {
             leader,
             term: Some(term),

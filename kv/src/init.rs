@@ -16,7 +16,7 @@ use synod::runtime::Store as _;
 use synod::runtime::transport::tcp::StoreNumber;
 use synod::stateright::actor::Actor;
 
-/// Makes the store that the configuration names.
+/// Creates the storage that the configuration names.
 pub fn run(args: &Init, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     signals::outlive_file_limits()?;
     let settings = Settings::load(&args.config)?;
@@ -67,7 +67,7 @@ async fn origin(place: &str) -> Result<Option<Origin>, Refusal> {
     Ok(status.map_err(unexpected)?.origin)
 }
 
-/// Whether the node may found the cluster with an empty store: not if it had one.
+/// Returns the initial membership for bootstrapping. Fails if a peer knows that the node has had storage before.
 pub async fn found(settings: &Settings) -> Result<(usize, Changes), Refusal> {
     if !is_known(settings, StoreNumber::MIN).await? {
         return Ok((settings.node.addresses.len(), Changes::default()));
@@ -80,7 +80,7 @@ pub async fn found(settings: &Settings) -> Result<(usize, Changes), Refusal> {
     )))
 }
 
-/// Tells the cluster of the node, unless it knows, and asks who is there.
+/// Adds the node to the cluster unless it is already a member, and fetches the membership.
 async fn join(settings: &Settings, place: &str) -> Result<(usize, Changes), Refusal> {
     let (id, own) = (settings.node.id, &settings.node.addresses[settings.node.id]);
     let mut roll: Membership = client::roll(place).await?;
@@ -101,7 +101,7 @@ async fn join(settings: &Settings, place: &str) -> Result<(usize, Changes), Refu
             )));
         }
     }
-    // Who is missing here would be missing wherever this node goes on from what it was told.
+    // A member that the configuration omits would also be missing from the membership that this node derives from it.
     let mut all: Vec<String> = (0..roll.next).map(|id| roll.address(id).cloned().unwrap_or_default()).collect();
     all.resize(all.len().max(id + 1), own.clone());
     if present(&all) != present(&settings.node.addresses) {

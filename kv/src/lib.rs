@@ -91,16 +91,16 @@ pub fn main() -> ExitCode {
     usage::execute(args, |args, out| args.command.run(out))
 }
 
-/// Runs a service, or asks one, until that ends.
+/// Runs a server or a client command to completion.
 fn block_on<T>(service: impl Future<Output = Result<T, Refusal>>) -> Result<T, Refusal> {
     let runtime = Builder::new_multi_thread().enable_all().build().map_err(refusal)?;
     let ended = runtime.block_on(service);
-    // Names of hosts that are still being looked up, and disks that do not answer, are not waited for.
+    // Do not wait for pending DNS lookups or hung disks.
     runtime.shutdown_background();
     ended
 }
 
-/// The error in one line, for people who run services.
+/// Converts an error to a one-line message for operators.
 fn refusal(error: impl Display) -> Refusal {
     Refusal(error.to_string())
 }

@@ -10,13 +10,13 @@ use tracing_subscriber::filter::{ParseError, Targets};
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
-/// The variable that says how much is told: `info`, or `synod::runtime::node=trace`.
+/// The environment variable with the log filter, such as `info` or `synod::runtime::node=trace`.
 const VARIABLE: &str = "SYNOD_LOG";
 
-/// How long things take, in seconds: the bounds of what is counted together.
+/// The bucket bounds of latency histograms, in seconds.
 const SECONDS: [f64; 13] = [1e-6, 1e-5, 1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 1e-1, 5e-1, 2.5];
 
-/// From now on events are told on standard error: those of this level, or what the variable says.
+/// Starts logging to standard error, at the level `usually` unless the environment variable overrides it.
 pub fn tell(usually: &str) -> Result<(), Refusal> {
     let wanted = env::var(VARIABLE).unwrap_or_else(|_| usually.to_string());
     let targets = targets(&wanted).map_err(|_| {
@@ -25,9 +25,9 @@ pub fn tell(usually: &str) -> Result<(), Refusal> {
             wanted.escape_debug()
         ))
     })?;
-    // Lines that cannot be written are lost; to complain about that on standard error would be a panic.
+    // Lines that cannot be written are dropped, because reporting that on standard error would panic.
     let lines = tracing_subscriber::fmt::layer().with_writer(stderr).with_ansi(false).log_internal_errors(false);
-    // Whoever embeds this may listen already.
+    // An embedding program may already have installed a subscriber.
     let _ = tracing_subscriber::registry().with(lines).with(targets).try_init();
     Ok(())
 }
@@ -39,7 +39,7 @@ fn targets(wanted: &str) -> Result<Targets, ParseError> {
     former.iter().fold(wanted, |wanted, name| wanted.replace(name, env!("CARGO_CRATE_NAME"))).parse()
 }
 
-/// From now on metrics are recorded; before any node starts.
+/// Installs the metrics recorder. Must be called before any node starts.
 pub fn record() -> Result<PrometheusHandle, Refusal> {
     let builder = PrometheusBuilder::new().set_buckets(&SECONDS).map_err(refusal)?;
     let recorded = builder.install_recorder().map_err(refusal)?;
@@ -55,7 +55,7 @@ mod tests {
     use tracing::Level;
 
     #[test]
-    fn events_of_the_store_are_known_by_their_former_name() {
+    fn log_filters_accept_the_former_target_name() {
         let targets = targets("warn,synod::service=debug").expect("it can be read");
         assert!(
             targets.would_enable(module_path!(), &Level::DEBUG)

@@ -5,7 +5,7 @@ use crate::exit::{Exit, Refusal};
 use crate::output::Output;
 use crate::{block_on, client};
 
-/// Asks a node, or has it make a change.
+/// Lists or changes the members through a node.
 pub fn run(args: &Members, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let place = &args.at;
     block_on(async {

@@ -24,30 +24,30 @@ use tokio::sync::watch;
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::timeout;
 
-/// The store of a node: what is saved is written as what has changed.
+/// The storage of a node, which writes each save as a change.
 pub type Store<K> = Disk<<<K as Backend>::Actor as Actor>::Storage, Changes>;
 
 type Wire<K> = <<K as Backend>::Actor as Module>::Wire;
 
-/// How long clients that are being answered may still take when the node ends.
+/// The grace period for requests in flight at shutdown.
 const FAREWELL: Duration = Duration::from_secs(2);
 
-/// How long a node may take to make durable what it has begun, and to end.
+/// The timeout for a node to make its current steps durable and shut down.
 const ENDING: Duration = Duration::from_secs(10);
 
-/// How often it is written down how far the stores of the others are.
+/// The interval at which the positions of the peers' storage are saved.
 const NOTING: Duration = Duration::from_secs(10);
 
-/// How long another node may take to say whether it knows this one.
+/// The timeout for a peer to report whether it knows this node.
 const INTRODUCTION: Duration = Duration::from_secs(2);
 
-/// A node that serves.
+/// A running node.
 pub struct Member<K> {
-    /// Where.
+    /// Its HTTP address.
     pub address: SocketAddr,
     backend: Arc<K>,
     members: Arc<Members>,
-    /// What goes on beside it for as long as it runs.
+    /// Its background tasks.
     beside: [JoinHandle<()>; 2],
     end: watch::Sender<bool>,
     serving: JoinHandle<()>,
@@ -108,12 +108,12 @@ impl<K: Backend> Member<K> {
         Ok(Member { address, backend, members, beside: [noting, measuring], end, serving })
     }
 
-    /// Waits until the node has stopped by itself, and says why.
+    /// Waits until the node stops on its own, and returns the reason.
     pub async fn stopped(&self) -> node::Error {
         self.backend.node().stopped().await
     }
 
-    /// Waits until clients can be answered, or for so long.
+    /// Waits until the node can serve clients, for no longer than `at_most`.
     pub async fn joins(&self, at_most: Duration) {
         let joined = async {
             while self.backend.hindrance().is_some() {
@@ -123,13 +123,13 @@ impl<K: Backend> Member<K> {
         let _ = timeout(at_most, joined).await;
     }
 
-    /// The others go on without the node, which is about to end.
+    /// Hands over the node's role before shutdown.
     pub async fn retire(&self) {
         self.backend.retire().await;
     }
 
-    /// Ends it within a bounded time: clients that are being answered are answered, the node is shut down. One that its
-    /// disk keeps from ending is left as a crash would leave it.
+    /// Finishes the requests in flight and shuts the node down, within a bounded time. A node whose disk hangs is
+    /// abandoned, as in a crash.
     pub async fn end(self) -> Result<(), Refusal> {
         self.end.send_replace(true);
         let mut serving = self.serving;
@@ -154,7 +154,7 @@ impl<K: Backend> Member<K> {
     }
 }
 
-/// Writes down how far the stores of the others are, for as long as the node runs.
+/// Periodically saves the positions of the peers' storage, while the node runs.
 async fn note_from_time_to_time(members: Arc<Members>) {
     loop {
         tokio::time::sleep(NOTING).await;
@@ -162,8 +162,8 @@ async fn note_from_time_to_time(members: Arc<Members>) {
     }
 }
 
-/// Whether any of the other nodes knows this one by another store than that. Those that do not answer at once are not
-/// waited for.
+/// Returns `true` if any peer has recorded a storage ID other than `store` for this node. Peers that do not respond
+/// promptly are skipped.
 pub async fn is_known(settings: &Settings, store: StoreNumber) -> Result<bool, Refusal> {
     let Config { cluster, id, addresses, transport, .. } = &settings.node;
     let others = addresses.iter().enumerate().filter(|(other, address)| other != id && !address.is_empty());
@@ -176,7 +176,7 @@ pub async fn is_known(settings: &Settings, store: StoreNumber) -> Result<bool, R
         });
     }
     while let Some(answered) = asked.join_next().await {
-        // Whose certificates cannot be used yet asks nobody.
+        // Unusable certificates are not an error here: that peer is simply not asked.
         if matches!(answered.map_err(refusal)?, Ok(true)) {
             return Ok(true);
         }
@@ -184,7 +184,7 @@ pub async fn is_known(settings: &Settings, store: StoreNumber) -> Result<bool, R
     Ok(false)
 }
 
-/// Says why a store cannot be opened; of one that the other engine has written, in words that people know.
+/// Explains why storage cannot be opened. If another engine wrote it, the message names that engine.
 pub fn unopened<K: Backend>(error: Error) -> Refusal {
     let engine = |owner: &Owner| Engine::ALL.into_iter().find(|engine| engine.algorithm() == owner.algorithm);
     if let Fault::Foreign { found, wanted } = &error.fault

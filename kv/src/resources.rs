@@ -8,27 +8,27 @@ use std::time::Duration;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-/// How often it is measured.
+/// The sampling interval.
 const PAUSE: Duration = Duration::from_secs(5);
 
-/// How many files this program may have open; each connection is one.
+/// Returns the process's limit on open files. Each connection counts as one.
 pub fn files_max() -> Option<usize> {
-    // The first number is the one in force; there may be none.
+    // The first number is the soft limit, which may be "unlimited".
     told("/proc/self/limits", "Max open files")
 }
 
-/// The number behind these words in a file of the system.
+/// Returns the number that follows `words` in a system file.
 fn told(file: &str, words: &str) -> Option<usize> {
     let text = fs::read_to_string(file).ok()?;
     text.lines().find_map(|line| line.strip_prefix(words))?.split_whitespace().next()?.parse().ok()
 }
 
-/// Measures for as long as the node runs, whose store is in this directory.
+/// Updates the metrics while the node runs. `directory` is its data directory.
 pub async fn measure((cluster, node): (String, usize), directory: PathBuf) {
     let disk = gauge!("synod_disk_bytes", "cluster" => cluster, "node" => node.to_string());
     loop {
         let directory = directory.clone();
-        // A disk that does not answer keeps nobody waiting but this.
+        // A hung disk blocks only this task.
         if let Ok((of_program, bytes)) = spawn_blocking(move || (of_program(), bytes_in(&directory))).await {
             for (name, now) in of_program {
                 if let Some(now) = now {
@@ -49,13 +49,13 @@ fn of_program() -> [(&'static str, Option<usize>); 3] {
     ]
 }
 
-/// How long the files in a directory are together.
+/// Returns the total size of the files in a directory.
 fn bytes_in(directory: &Path) -> u64 {
     let files = fs::read_dir(directory).into_iter().flatten().flatten();
     files.filter_map(|file| file.metadata().ok()).filter(fs::Metadata::is_file).map(|file| file.len()).sum()
 }
 
-/// Says what the metrics mean, once they are recorded.
+/// Registers the descriptions of the metrics. Call it after installing the recorder.
 pub fn describe() {
     describe_gauge!("synod_disk_bytes", "Size of the files in the data directory, in bytes");
     describe_gauge!("process_resident_memory_bytes", "Resident memory size in bytes");

@@ -12,7 +12,7 @@ use synod::runtime::store::disk::Fault;
 use synod::runtime::transport::tcp::{StoreNumber, Tcp};
 use tokio::net::TcpListener;
 
-/// Runs the node that is configured until it is told to end.
+/// Runs the configured node until a shutdown signal arrives.
 pub fn run(args: &Serve, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let settings = Settings::load(&args.config)?;
     match settings.engine {
@@ -35,7 +35,7 @@ fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> 
     block_on(run_until_told::<K>(settings, (store, members), out))
 }
 
-/// What to do where there is no store: only a node that never had one gets a new one.
+/// Returns the error for missing storage. It suggests `init` only if no peer knows the node.
 async fn vanished(args: &Serve, settings: &Settings) -> Result<Refusal, Refusal> {
     let (id, directory, config) = (settings.node.id, settings.data.display(), args.config.display());
     Ok(Refusal(match is_known(settings, StoreNumber::MIN).await? {

@@ -10,7 +10,7 @@ use std::{sync::Arc, time::Duration};
 #[cfg(unix)]
 const DEADLINE: Duration = Duration::from_secs(15);
 
-/// Listens from now on; the future ends when the service is to end.
+/// Installs the signal handlers. The future completes when the service must shut down.
 #[cfg(unix)]
 pub fn listen() -> Result<impl Future<Output = ()>, Refusal> {
     use tokio::signal::unix::{SignalKind, signal};
@@ -51,15 +51,14 @@ fn enforce_deadline() -> std::io::Result<()> {
     thread::Builder::new().name("synod-deadline".into()).spawn(watch).map(drop)
 }
 
-/// From now on a file that may not grow is like a disk that is full: an error of the write, and not the end of the
-/// program.
+/// Makes exceeding the file size limit a write error, like a full disk, instead of a fatal signal.
 pub fn outlive_file_limits() -> Result<(), Refusal> {
     #[cfg(unix)]
     signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default()).map_err(refusal)?;
     Ok(())
 }
 
-/// Listens from now on; the future ends when the service is to end.
+/// Installs the signal handlers. The future completes when the service must shut down.
 #[cfg(not(unix))]
 pub fn listen() -> Result<impl Future<Output = ()>, Refusal> {
     let interrupt = async { tokio::signal::ctrl_c().await.map_err(refusal) };

@@ -6,10 +6,10 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::sleep;
 
-/// How often it is told.
+/// The minimum interval between reports.
 pub const REMINDER: Duration = Duration::from_secs(60);
 
-/// How often something has happened that nobody was told of, and what it was the last time.
+/// The number of unreported occurrences, and the last of them.
 pub struct Tally<T> {
     untold: Mutex<Option<(u64, T)>>,
     happened: Notify,
@@ -22,7 +22,7 @@ impl<T> Default for Tally<T> {
 }
 
 impl<T> Tally<T> {
-    /// Counts another.
+    /// Counts an occurrence.
     pub fn add(&self, what: T) {
         let mut untold = self.untold();
         let times = untold.take().map_or(0, |(times, _)| times);
@@ -30,8 +30,7 @@ impl<T> Tally<T> {
         self.happened.notify_one();
     }
 
-    /// Tells how often it has happened, and what it was the last time; then waits so long before it tells again. It has
-    /// no end.
+    /// Calls `tell` with the count and the last occurrence, at most once per `pause`. Never returns.
     pub async fn tell(&self, pause: Duration, mut tell: impl FnMut(u64, T)) {
         loop {
             self.happened.notified().await;
@@ -56,7 +55,7 @@ mod tests {
     use tokio::task::yield_now;
 
     #[tokio::test]
-    async fn what_happens_often_is_told_together_and_none_is_forgotten() {
+    async fn frequent_events_are_summarized_and_all_counted() {
         let (tally, (tell, mut told)) = (Arc::new(Tally::default()), mpsc::unbounded_channel());
         let telling = |pause| {
             let (tally, tell) = (tally.clone(), tell.clone());

@@ -18,10 +18,10 @@ use synod::stateright::actor::{Actor, Id};
 use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, timeout_at};
 
-/// How many operations may be under way; further ones are turned away.
+/// The maximum number of pending operations. Further ones are rejected.
 const PENDING_MAX: usize = 4096;
 
-/// The clients of a node that keeps registers.
+/// The backend of the engine `abd`.
 pub struct Registers {
     node: Handle<Request, Indication>,
     reach: Reach,
@@ -30,13 +30,13 @@ pub struct Registers {
     timeout: Duration,
 }
 
-/// What clients are told who ask for more than single keys.
+/// The error for requests that need more than single-key access.
 const SINGLE: Failure = Failure::Impossible(
     "the abd engine supports only single-key requests: transactions, listings, watches, leases, backups and \
      Idempotency-Key need the engine raft or paxos",
 );
 
-/// The queue, in front of which clients wait.
+/// The queue of waiting clients.
 type Line = RequestQueue<oneshot::Sender<Outcome>>;
 
 impl Backend for Registers {
@@ -117,7 +117,7 @@ impl Backend for Registers {
         Err(SINGLE)
     }
 
-    /// Nobody is needed, as long as a majority is there.
+    /// There is no leadership to transfer: any majority can serve.
     async fn retire(&self) {}
 
     fn hindrance(&self) -> Option<&'static str> {
@@ -146,7 +146,7 @@ impl Registers {
     }
 }
 
-/// What a command is on a register, if it can be done there.
+/// Converts a command to a register operation, if there is an equivalent.
 fn operation(command: Command) -> Result<(Key, Operation), Failure> {
     match command {
         Command::Get { key } => Ok((key, Operation::Read)),
@@ -168,25 +168,25 @@ impl From<Outcome> for Answer {
     }
 }
 
-/// Tells the clients what the node indicates, until it stops.
+/// Forwards the node's indications to the waiting clients, until the node stops.
 async fn dispatch(node: Handle<Request, Indication>, queue: Arc<Mutex<Line>>) {
     let mut indications = node.indications();
     while let Some(indication) = indications.next().await {
         let (answers, next) = locked(&queue).take(indication);
         ask(&node, next);
         for answer in answers {
-            // The client may have left.
+            // The client may have disconnected.
             let _ = answer.caller.send(answer.outcome);
         }
     }
 }
 
-/// Makes a request of the node, in a task of its own: a client who leaves must not take it back.
+/// Submits a request in a separate task, so that a client's disconnect does not cancel it.
 fn ask(node: &Handle<Request, Indication>, request: Option<Request>) {
     if let Some(request) = request {
         let node = node.clone();
-        // A node that has stopped answers nobody, and everybody who waits looks after that. One that cannot save just
-        // now is asked again: those in line behind the request have nobody else to make it.
+        // If the node has stopped, each waiting client handles that itself. If it is suspended, retry: the clients
+        // queued behind this request depend on it.
         tokio::spawn(async move {
             while let Err(node::Error::Suspended(_)) = node.request(request.clone()).await {
                 node.resumed().await;
@@ -199,7 +199,7 @@ fn locked(queue: &Mutex<Line>) -> MutexGuard<'_, Line> {
     queue.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// A client in line, who leaves it when this is dropped: connections end at any time.
+/// A client's entry in the queue. It is withdrawn on drop, since a connection can close at any time.
 struct Waiting {
     queue: Arc<Mutex<Line>>,
     ticket: Option<Ticket>,

@@ -102,7 +102,7 @@ impl Countdowns {
     }
 }
 
-/// Works until the node stops.
+/// Runs until the node stops.
 pub async fn run(
     node: Handle<Request<Action>, Indication<Reply>>,
     standing: watch::Receiver<Standing>,

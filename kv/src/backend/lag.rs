@@ -19,7 +19,7 @@ use tokio::time::{sleep, timeout};
 /// The time between two reads, and the least time that one may take.
 const INTERVAL: Duration = Duration::from_millis(500);
 
-/// What a node that lags reports.
+/// The reason that a lagging node reports.
 pub const BEHIND: &str = "this node cannot answer reads in time: it is catching up with the leader, or stalled";
 
 /// Sets `is_current` to whether the last read was answered within half the clients' timeout. Runs until the node stops.

@@ -32,7 +32,7 @@ use synod::step::MayPrecedeSave;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-/// How many bytes of commands may be under way, by their weight: all of them fit into what may wait for the leader.
+/// The maximum total weight of commands in flight, in bytes. All of them fit into the queue for the leader.
 const ROOM: usize = 8 * (VALUE_MAX + KEY_MAX);
 
 /// An algorithm that replicates the log. Its functions are those of a [`Backend`].
@@ -51,16 +51,16 @@ pub trait Consensus:
     fn standing_in(state: &Self::State) -> Standing;
 }
 
-/// The clients of a node that replicates the log.
+/// The backend of the engines that replicate a log.
 pub struct Log<A: Consensus> {
     consensus: PhantomData<fn() -> A>,
     node: Handle<Request<Action>, Indication<Reply>>,
     standing: watch::Receiver<Standing>,
     reach: Reach,
     members: Arc<Members>,
-    /// How many requests were made of the node.
+    /// The number of requests submitted to the node.
     requests: Arc<AtomicU64>,
-    /// How many requests of clients the node has not answered.
+    /// The number of pending client requests.
     waiting: AtomicUsize,
     /// Whether the node has caught up with the leader.
     is_current: Arc<AtomicBool>,
@@ -69,22 +69,22 @@ pub struct Log<A: Consensus> {
     started: Instant,
 }
 
-/// What clients are told before the node has done anything.
+/// The error before the node's first step.
 const STARTING: &str = "the node has just started";
 
-/// What clients are told whose read has timed out.
+/// The error for a read that has timed out.
 const LATE: &str = "timed out waiting for the leader";
 
-/// How long a node that has just started gives the others to say what they can read.
+/// How long a node waits after startup for its peers to announce their feature levels.
 const SETTLING: Duration = Duration::from_secs(5);
 
 /// How long a running node may take to connect, with the transport's default backoff.
 const RECONNECTION: Duration = Duration::from_secs(3);
 
-/// What a command takes up until it is answered.
+/// The capacity that a command holds until it is answered.
 type Room = OwnedSemaphorePermit;
 
-/// How long a node that ends waits until another leads.
+/// How long a leader waits for the leadership transfer at shutdown.
 const HANDOVER: Duration = Duration::from_secs(1);
 
 impl<A: Consensus> Backend for Log<A> {
@@ -155,7 +155,7 @@ impl<A: Consensus> Backend for Log<A> {
             Reply::Holds(None) => Ok(Answer::Nothing),
             Reply::Done { version } => Ok(Answer::Done(version.to_string())),
             Reply::Differs { version } => Ok(Answer::Differs(version.map(|version| version.to_string()))),
-            // A command gets no other.
+            // A `Command` gets no other kind of reply.
             _ => Err(Failure::Unknown),
         }
     }
@@ -172,8 +172,8 @@ impl<A: Consensus> Backend for Log<A> {
         &self.members
     }
 
-    /// The change is data like any other; whoever leads sees to the rest. Waits for it, but not for a node that is yet
-    /// to come.
+    /// Writes the change like any other data; the leader then reconciles the configuration. Waits for that, but not for
+    /// a node that has yet to join.
     async fn change_members(self: &Arc<Self>, change: Change) -> Result<Changed, Failure> {
         if !A::CHANGES_MEMBERS {
             return Err(Failure::Impossible(
@@ -192,7 +192,7 @@ impl<A: Consensus> Backend for Log<A> {
                     "the membership was changed by a newer version of the server: use that version",
                 ));
             };
-            // Of an attempt that was not answered it shows here what came of it.
+            // This read shows whether an attempt with an unknown outcome took effect.
             if let Some((node, _)) = tried.take_if(|(_, made)| made == changes) {
                 break node;
             }
@@ -224,14 +224,14 @@ impl<A: Consensus> Backend for Log<A> {
         Ok(Changed { node, done: is_removal && is_gone() })
     }
 
-    /// A read makes sure that the node has all that was acknowledged before; a clone of the store costs nothing.
+    /// The read ensures that the node has applied every acknowledged write. Cloning the store is cheap.
     async fn view(self: &Arc<Self>) -> Result<Keyspace, Failure> {
         self.perform(Command::Get { key: KEY.into() }).await?;
         let replicated = self.standing.borrow().replicated.clone();
         replicated.map(|replicated| replicated.machine).ok_or(Failure::NothingDone(STARTING))
     }
 
-    /// A leader has another lead, so that nobody has to notice its end first.
+    /// A leader transfers leadership first, so that the followers need not wait for an election timeout.
     async fn retire(&self) {
         let standing = self.standing();
         let Some(replicated) = standing.replicated.filter(|_| standing.role == "leader") else { return };
@@ -254,8 +254,8 @@ impl<A: Consensus> Backend for Log<A> {
 }
 
 impl<A: Consensus> Log<A> {
-    /// Submits a request to the node. A write takes up room until it is answered, even if the client has left, so it
-    /// runs as a task of its own.
+    /// Submits a request to the node. A write holds its capacity until it is answered, even if the client has
+    /// disconnected, so it runs in a separate task.
     async fn ask(self: Arc<Self>, action: Action, room: Room) -> (Result<Indication<Reply>, node::Error>, Room) {
         let number = self.requests.fetch_add(1, Relaxed);
         let request = match action.changes_nothing() {
@@ -289,14 +289,14 @@ impl<A: Consensus> Log<A> {
                 Ok(Indication::Applied { output, .. } | Indication::Answered { output, .. }) => return Ok(output),
                 Ok(answer) if answer.is_too_early() => sleep(LOOK_AGAIN).await,
                 Err(node::Error::Suspended(_)) => return Err(SUSPENDED),
-                // Of what a snapshot covers it is not known what came of it, and the node may have stopped.
+                // The outcome is unknown if a snapshot covers the command, or if the node has stopped.
                 Ok(_) | Err(_) => return Err(late),
             }
         }
     }
 
-    /// Waits until no node is in the way of an entry that older builds cannot decode. In an upgraded cluster, it waits
-    /// only while the nodes may have just started.
+    /// Waits until all voters can decode the entries that older builds lack. In an upgraded cluster, it waits only
+    /// while the nodes may have just started.
     async fn all_can_read(&self, deadline: Instant) -> Result<(), Failure> {
         unhindered(|| self.obstacle(), deadline).await.map_err(Failure::NothingDone)?;
         loop {

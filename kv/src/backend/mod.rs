@@ -43,7 +43,7 @@ pub type PaxosLog = log::Log<PaxosServer>;
 /// The contents of all registers of the engine `abd`.
 pub type RegisterStorage = <<Registers as Backend>::Actor as Actor>::Storage;
 
-/// How many bytes a key has at most.
+/// The maximum key length, in bytes.
 pub const KEY_MAX: usize = 1024;
 
 /// The longest value: 1 MiB.
@@ -63,10 +63,9 @@ pub enum Engine {
 }
 
 impl Engine {
-    /// All there are.
     pub const ALL: [Engine; 3] = [Engine::Raft, Engine::Abd, Engine::Paxos];
 
-    /// What its stores and records are called.
+    /// Returns the algorithm name used in its storage and recordings.
     pub fn algorithm(self) -> &'static str {
         match self {
             Engine::Raft => "raft_key_value",
@@ -88,13 +87,12 @@ impl Display for Engine {
 
 /// Serves the clients of a node.
 pub trait Backend: Send + Sync + 'static {
-    /// Which it is.
     const ENGINE: Engine;
 
-    /// How many nodes a cluster may have in its whole life, if its members change.
+    /// The maximum number of node IDs that a cluster can ever assign, if its membership can change.
     const NODES_MAX: usize;
 
-    /// What the node runs.
+    /// The actor that the node runs.
     type Actor: Runnable<Storage: Patch>;
 
     /// Returns the actor for a cluster with `founders` initial members. It retains `history` bytes of changes.
@@ -105,15 +103,15 @@ pub trait Backend: Send + Sync + 'static {
         None
     }
 
-    /// Which messages may leave a node while its disk writes what their step saves, if any may.
+    /// Returns which messages may be sent before their step is durable, if any.
     fn early() -> Option<Box<MayPrecedeSave<Self::Actor>>> {
         None
     }
 
-    /// What a node is in this state.
+    /// Returns the node's role and progress in this state.
     fn standing_in(state: &<Self::Actor as Actor>::State) -> Standing;
 
-    /// Serves clients through this node until it stops; each waits so long at most.
+    /// Serves clients through this node until it stops. Each request waits for at most `timeout`.
     fn new(
         node: NodeOf<Self>,
         counters: Arc<Counters>,
@@ -122,81 +120,79 @@ pub trait Backend: Send + Sync + 'static {
         timeout: Duration,
     ) -> Self;
 
-    /// The node.
     fn node(&self) -> &NodeOf<Self>;
 
-    /// What the node is at the moment.
+    /// Returns the node's current role and progress.
     fn standing(&self) -> Standing;
 
-    /// Does what a client asks for.
+    /// Executes a single-key command.
     fn perform(self: &Arc<Self>, command: Command) -> impl Future<Output = Result<Answer, Failure>> + Send;
 
-    /// Does what a client asks for that a single key cannot do.
+    /// Executes an action that needs more than single-key access.
     fn act(self: &Arc<Self>, action: Action) -> impl Future<Output = Result<Reply, Failure>> + Send;
 
-    /// Who is in the cluster.
+    /// Returns the cluster's membership.
     fn members(&self) -> &Members;
 
-    /// Changes that; gives the id of the node that it is about, and whether it is done already.
+    /// Changes the membership. Returns the affected node's ID, and whether the change is already complete.
     fn change_members(self: &Arc<Self>, change: Change) -> impl Future<Output = Result<Changed, Failure>> + Send;
 
-    /// The whole store, as it is at one moment after this is called.
+    /// Returns a snapshot of the whole store, taken at some point after the call.
     fn view(self: &Arc<Self>) -> impl Future<Output = Result<Keyspace, Failure>> + Send;
 
-    /// The node is about to end: if the others need it, it makes itself dispensable, within a bounded time.
+    /// Prepares for shutdown: hands over any role that the other nodes depend on, within a bounded time.
     fn retire(&self) -> impl Future<Output = ()> + Send;
 
-    /// What stands in the way of clients at the moment, if anything does.
+    /// Returns why clients cannot be served now, or `None` if they can.
     fn hindrance(&self) -> Option<&'static str>;
 
-    /// How many clients wait for their answer.
+    /// Returns the number of pending client requests.
     fn pending(&self) -> usize;
 }
 
 /// The node of a backend.
 pub type NodeOf<K> = Handle<<<K as Backend>::Actor as Module>::Request, <<K as Backend>::Actor as Module>::Indication>;
 
-/// What has become of a change of the members.
+/// The result of a membership change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Changed {
-    /// The node that it is about.
+    /// The affected node.
     pub node: usize,
     /// Whether it is a removal, and complete.
     pub done: bool,
 }
 
-/// What a node is in its cluster. Where there is no leader, there is nothing more to say.
+/// A node's role and progress in its cluster. A leaderless engine has only a role.
 #[derive(Clone, Debug)]
 pub struct Standing {
-    /// "leader", "follower", "candidate", "suspended", or "replica" where there is no leader.
+    /// "leader", "follower", "candidate", "suspended", or "replica" for a leaderless engine.
     pub role: &'static str,
-    /// The term that it is in.
+    /// The current term.
     pub term: Option<u64>,
-    /// Who leads there, if that is known.
+    /// The leader of that term, if known.
     pub leader: Option<usize>,
-    /// Up to here its log is known to be committed.
+    /// The commit index.
     pub commit: Option<u64>,
-    /// Up to here it is applied.
+    /// The index of the last applied entry.
     pub applied: Option<u64>,
-    /// Up to here it is forgotten: a snapshot stands for it.
+    /// The index up to which a snapshot has replaced the log.
     pub compacted: Option<u64>,
-    /// Who lacks what this node has forgotten of its log, and is sent a snapshot.
+    /// The followers that are behind the compacted log, and are being sent a snapshot.
     pub lagging: Vec<usize>,
-    /// What it has replicated.
     pub replicated: Option<Replicated>,
 }
 
-/// What a node has replicated, where there is a log. Clones share it.
+/// The replicated state of a node with a log. Clones share it.
 #[derive(Clone, Debug)]
 pub struct Replicated {
-    /// Who decides, by its log.
+    /// The latest configuration in the node's log.
     pub configuration: Configuration,
-    /// Whether that is committed, so that nobody needs those who are not in it.
+    /// Whether the configuration is committed, so that nodes outside it are no longer needed.
     pub is_committed: bool,
-    /// Whether the node leads, and has applied all that others have committed before: then nobody knows more than
-    /// `machine`.
+    /// Whether the node is the leader and has applied everything that earlier leaders committed, so that no node has a
+    /// newer `machine`.
     pub leads: bool,
-    /// What the log has made of the store.
+    /// The store after the applied entries.
     pub machine: Keyspace,
     /// The nodes that are known to read all that this version writes.
     pub readers: Readers,
@@ -216,7 +212,7 @@ impl Replicated {
 }
 
 impl Standing {
-    /// Of a node about which there is nothing more to say.
+    /// The standing of a node of a leaderless engine.
     pub const REPLICA: Standing = Standing {
         role: "replica",
         term: None,
@@ -229,46 +225,46 @@ impl Standing {
     };
 }
 
-/// What a client is told.
+/// The result of a single-key command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// The key holds this value, in this version.
+    /// The key's version and value.
     Holds(String, Bytes),
-    /// It holds nothing.
+    /// The key is absent.
     Nothing,
-    /// It was done, and made this version.
+    /// The write succeeded, and created this version.
     Done(String),
-    /// The key does not hold what it was to hold, but this version or nothing, and nothing was done.
+    /// The condition failed, so nothing was written. Holds the key's version, or `None` if it is absent.
     Differs(Option<String>),
 }
 
-/// Why a client is not answered.
+/// The reason why a request failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Failure {
-    /// Nothing was done.
+    /// The request had no effect.
     NothingDone(&'static str),
-    /// It may have been done, or be done later, or never.
+    /// The request may have taken effect, may do so later, or never will.
     Unknown,
-    /// This backend cannot do that.
+    /// This backend does not support the request.
     Impossible(&'static str),
-    /// It makes no sense.
+    /// The request is invalid.
     Senseless(String),
-    /// Nothing was done, because of this node.
+    /// The request had no effect, because the node with this ID has not confirmed support for it.
     Unready(usize),
 }
 
-/// What clients are told of a node that the others know by another store, or by a later state of it.
+/// The error of a node whose peers have recorded another storage ID, or a later position of its storage.
 const REFUSED: &str =
     "the other nodes reject this node because its store is empty or a stale copy: remove it and add a new node";
 
-/// What clients of a learner are told.
+/// The error of a learner.
 const NO_MEMBER: &str = "this node is not a voting member yet: it has not caught up";
 
-/// What clients of a removed node are told.
+/// The error of a removed node.
 const REMOVED: &str = "this node was removed from the cluster: use another node";
 
-/// What clients of a node are told that cannot save.
+/// The error of a node that cannot save.
 const SUSPENDED: Failure = Failure::NothingDone("this node cannot write to disk (see /status)");
 
-/// What clients are told when there is no room for them.
+/// The error when too many requests are in flight.
 const CROWDED: Failure = Failure::NothingDone("too many requests in flight");

@@ -8,10 +8,10 @@ use synod::runtime::transport::Counters;
 use synod::stateright::actor::Id;
 use tokio::time::{Instant, sleep_until};
 
-/// How often to look whether anything has changed.
+/// The polling interval.
 pub const LOOK_AGAIN: Duration = Duration::from_millis(20);
 
-/// What clients are told when they cannot.
+/// The error when no quorum is reachable.
 pub const NO_MAJORITY: &str = "cannot reach a majority of the nodes";
 
 /// The nodes that a node can reach.
@@ -22,22 +22,22 @@ pub struct Reach {
 }
 
 impl Reach {
-    /// By what the node's transport counts.
+    /// Derives reachability from the transport's counters.
     pub fn new(counters: Arc<Counters>, own: Id) -> Self {
         Reach { counters, own }
     }
 
-    /// Whether they are a majority of so many, with the node itself.
+    /// Returns `true` if this node and the reachable ones are a majority of `nodes`.
     pub fn is_majority(&self, nodes: usize) -> bool {
         self.counters.reached() + 1 >= majority(nodes)
     }
 
-    /// Whether they decide, with the node itself.
+    /// Returns `true` if this node and the reachable ones are a quorum of `configuration`.
     pub fn is_quorum(&self, configuration: Configuration) -> bool {
         configuration.is_quorum(self.all())
     }
 
-    /// The node itself.
+    /// Returns this node's ID.
     pub fn own(&self) -> Id {
         self.own
     }
@@ -53,7 +53,7 @@ impl Reach {
     }
 }
 
-/// Waits until nothing stands in the way any more; at the deadline, gives what still does.
+/// Waits until `hindrance` returns `None`. At the deadline, returns its last result as the error.
 pub async fn unhindered(hindrance: impl Fn() -> Option<&'static str>, deadline: Instant) -> Result<(), &'static str> {
     while let Some(hindrance) = hindrance() {
         let now = Instant::now();

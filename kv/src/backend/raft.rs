@@ -49,7 +49,7 @@ impl Consensus for KeyspaceServer {
     }
 }
 
-/// Whom a leader sends a snapshot.
+/// Returns the followers to which a leader is sending a snapshot.
 fn lagging(role: &Role) -> Vec<usize> {
     let Role::Leader { followers, .. } = role else { return Vec::new() };
     let lagging = followers.iter().filter(|(_, progress)| matches!(progress.flow, Flow::Snapshot { .. }));
@@ -63,9 +63,9 @@ mod tests {
     use synod::stateright::actor::Id;
     use synod::step::{Input, react, start};
 
-    /// Until then it may have applied less than others know, and take an earlier change of the members for the last.
+    /// Until then it may have applied less than other nodes, and mistake an old membership change for the latest.
     #[test]
-    fn a_leader_leads_once_something_of_its_term_is_committed() {
+    fn leads_is_set_once_an_entry_of_the_current_term_is_committed() {
         let (server, id) = (KeyspaceServer::actor(2, 0), Id::from(0));
         let (mut state, _) = start(&server, id, 2, &None).expect("no misuse");
         let said = |term, body| Input::Wire { from: Id::from(1), message: Message { term, body } };

@@ -27,15 +27,14 @@ const PAUSE: Duration = Duration::from_millis(50);
 /// The longest wait for a new state of the node. Gossip and connections change without one.
 const IDLE: Duration = Duration::from_millis(200);
 
-/// What the reconciler of a node works with.
+/// The reconciler of one node.
 pub struct Reconciler {
-    /// The node.
     pub node: Handle<Request<Action>, Indication<Reply>>,
     /// Its current state.
     pub standing: watch::Receiver<Standing>,
     /// Its connections.
     pub reach: Reach,
-    /// What it knows of the members.
+    /// Its view of the membership.
     pub members: Arc<Members>,
     /// The number of its next request.
     pub requests: Arc<AtomicU64>,
@@ -51,7 +50,7 @@ struct Goal {
 }
 
 impl Reconciler {
-    /// Works until the node stops.
+    /// Runs until the node stops.
     pub async fn work(mut self) {
         let (own, mut goal, mut is_removed) = (usize::from(self.reach.own()), None, false);
         while !matches!(timeout(IDLE, self.standing.changed()).await, Ok(Err(_))) {
@@ -108,7 +107,7 @@ impl Reconciler {
                 Some(_) if address.is_empty() => peers.remove(id),
                 Some(_) => peers.change(id, address.clone()),
                 None if id < peers.processes() => continue,
-                // A node that has come and gone has used its ID.
+                // A node that was added and removed again has still consumed its ID.
                 None if address.is_empty() => {
                     peers.skip();
                     continue;

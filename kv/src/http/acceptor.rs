@@ -6,10 +6,9 @@ use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::sleep;
 
-/// How long to wait when the operating system cannot accept a connection, for want of descriptors mostly.
+/// The delay after a failed `accept`, which usually means that file descriptors have run out.
 const BREATH: Duration = Duration::from_millis(100);
 
-/// Accepts clients.
 pub struct Acceptor {
     web: TcpListener,
     failures: Tally<io::Error>,
@@ -20,12 +19,12 @@ impl Acceptor {
         Acceptor { web, failures: Tally::default() }
     }
 
-    /// The next client.
+    /// Accepts the next connection.
     pub async fn next(&self) -> TcpStream {
         loop {
             match self.web.accept().await {
                 Ok((stream, _)) => {
-                    // Answers are small and written at once: to wait for more would only delay them.
+                    // Responses are small and written at once, so Nagle's algorithm would only delay them.
                     let _ = stream.set_nodelay(true);
                     return stream;
                 }
@@ -37,7 +36,7 @@ impl Acceptor {
         }
     }
 
-    /// Tells why clients could not be accepted, now and then.
+    /// Periodically logs why `accept` has failed.
     pub async fn tell_of_failures(&self) {
         let tell = |times, error| {
             tracing::warn!("cannot accept client connections: {error} (failures since the last report: {times})");

@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn configured_hosts_bind_every_client() {
+    fn configured_hosts_apply_to_every_client() {
         let (hosts, origins) = (Some(vec!["db.example.com".into()]), vec!["http://shop.example.com".into()]);
         let cases = [
             ("GET /kv|Host: db.example.com:8000|Accept-Language: en", 200),

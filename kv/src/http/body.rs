@@ -10,15 +10,15 @@ use http_body_util::{BodyExt, LengthLimitError, Limited};
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// What files of text may begin with.
+/// The byte order mark, with which a text file may start.
 const MARK: &[u8] = "\u{feff}".as_bytes();
 
-/// The value in the body of a request; where there is none, what the client is told.
+/// Reads the request body as a value.
 pub async fn value(request: Request, client_timeout: Duration) -> Result<Bytes, Refused> {
     whole("value", request, client_timeout).await
 }
 
-/// The text in the body of a request, as it may come from a file.
+/// Reads the request body as text, which may start with a byte order mark.
 pub async fn text(request: Request, client_timeout: Duration) -> Result<Bytes, Refused> {
     let text = whole("body", request, client_timeout).await?;
     Ok(if text.starts_with(MARK) { text.slice(MARK.len()..) } else { text })
@@ -37,7 +37,7 @@ pub async fn buffered(State(client_timeout): State<Duration>, request: Request) 
 async fn whole(what: &str, request: Request, client_timeout: Duration) -> Result<Bytes, Refused> {
     is_whole_and_plain(request.headers())?;
     let too_long = || refuse(StatusCode::PAYLOAD_TOO_LARGE, &format!("the {what} must not exceed {VALUE_MAX} bytes"));
-    // A client that waits for "100 Continue" is told so as soon as its body is read, so it must not be.
+    // Check this before reading, because the first read sends "100 Continue" to a client that expects it.
     if request.body().size_hint().lower() > VALUE_MAX as u64 {
         return Err(too_long());
     }
@@ -52,8 +52,7 @@ async fn whole(what: &str, request: Request, client_timeout: Duration) -> Result
     }
 }
 
-/// Whether the body is all of a value, and nothing has to be undone to get it: otherwise other bytes would be kept than
-/// are meant.
+/// Rejects a partial or encoded body, which would otherwise be stored as if it were the value.
 fn is_whole_and_plain(headers: &HeaderMap) -> Result<(), Refused> {
     if headers.contains_key(CONTENT_RANGE) {
         return Err(refuse(StatusCode::BAD_REQUEST, "Content-Range is not supported: send the whole value"));
@@ -68,7 +67,7 @@ fn is_whole_and_plain(headers: &HeaderMap) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Whether a header, if it is there, names this coding and no other.
+/// Returns `true` if the header is absent, or names only this coding.
 fn is_only(headers: &HeaderMap, name: &HeaderName, coding: &str) -> bool {
     let is = |text: &str| text.trim().is_empty() || text.trim().eq_ignore_ascii_case(coding);
     headers.get_all(name).iter().all(|line| line.to_str().is_ok_and(|line| line.split(',').all(is)))

@@ -11,37 +11,36 @@ use axum::http::{HeaderMap, StatusCode};
 use synod::service::key_value::Condition;
 use synod::service::key_value::keyspace::Requirement;
 
-/// What is wanted of the version that a key holds, if it holds any.
+/// A precondition on the version or absence of a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wanted {
-    /// Of `If-Match`.
+    /// From `If-Match`.
     one_of: Option<Tags>,
-    /// Of `If-None-Match`.
+    /// From `If-None-Match`.
     none_of: Option<Tags>,
 }
 
-/// What a header names.
+/// The value of one of the two headers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Tags {
-    /// `*`: any version there is.
+    /// `*`: any version.
     Any,
-    /// These.
     Listed(Vec<Tag>),
 }
 
-/// The name of a version.
+/// An entity tag.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Tag {
-    /// Whether it stands for all that are equivalent, `W/"17"`. This store gives none of these.
+    /// Whether the tag is weak, as in `W/"17"`. This store never issues weak tags.
     weak: bool,
     name: String,
 }
 
-/// A condition that no key meets, for no value has the number 0.
+/// A condition that always fails, since no value has version 0.
 const NEVER: Condition = Condition::Version(0);
 
 impl Wanted {
-    /// What a request wants; where that cannot be understood, why not.
+    /// Parses the preconditions of a request.
     pub fn by(headers: &HeaderMap) -> Result<Self, Refused> {
         Ok(Wanted {
             one_of: tags(headers, IF_MATCH, "If-Match")?,
@@ -49,17 +48,17 @@ impl Wanted {
         })
     }
 
-    /// Whether `If-Match` has nothing against a key that holds this version, or nothing.
+    /// Returns `true` if `If-Match` accepts this version. `None` stands for an absent key.
     pub fn matches(&self, version: Option<&str>) -> bool {
         match &self.one_of {
             None => true,
             Some(Tags::Any) => version.is_some(),
-            // A weak tag does not say that the bytes are the same.
+            // A weak tag does not guarantee identical bytes.
             Some(Tags::Listed(tags)) => tags.iter().any(|tag| !tag.weak && version == Some(&tag.name)),
         }
     }
 
-    /// Whether `If-None-Match` has nothing against it.
+    /// Returns `true` if `If-None-Match` accepts this version.
     pub fn differs(&self, version: Option<&str>) -> bool {
         match &self.none_of {
             None => true,
@@ -68,14 +67,14 @@ impl Wanted {
         }
     }
 
-    /// Whether a key that holds this version, or nothing, may be changed.
+    /// Returns `true` if both headers accept this version.
     pub fn allows(&self, version: Option<&str>) -> bool {
         self.matches(version) && self.differs(version)
     }
 
-    /// All of it, as a transaction compares.
+    /// Converts the whole precondition to a transaction's requirement.
     pub fn requirement(&self) -> Requirement {
-        // Nobody can name this one, so it stands for all that are not named.
+        // No header can contain this tag, so it represents all unlisted versions.
         let others = self.allows(Some("\""));
         let named = [&self.one_of, &self.none_of].into_iter().flatten().flat_map(|tags| match tags {
             Tags::Any => &[][..],
@@ -87,7 +86,7 @@ impl Wanted {
         if others { Requirement::NoneOf(versions.collect()) } else { Requirement::OneOf(versions.collect()) }
     }
 
-    /// The condition to write under first. Whatever meets it is wanted; what does not may be wanted all the same.
+    /// Returns the condition for the first write attempt. It implies the precondition, but may be stricter.
     pub fn guess(&self) -> Condition {
         match (&self.one_of, &self.none_of) {
             (None, None) => Condition::Always,
@@ -102,17 +101,17 @@ impl Wanted {
     }
 }
 
-/// That a key holds this very version, or nothing.
+/// Returns the condition that the key has exactly this version, or is absent for `None`.
 pub fn exactly(version: Option<&str>) -> Condition {
     version.map_or(Condition::Absent, |name| number(name).map_or(NEVER, Condition::Version))
 }
 
-/// The number that a version is, if it can be one of this store.
+/// Parses a version, if it has the form that this store issues.
 fn number(name: &str) -> Option<u64> {
     name.parse().ok().filter(|number: &u64| number.to_string() == name)
 }
 
-/// What a header names; several with the same name are one list.
+/// Parses a header. Repeated headers form one list.
 fn tags(headers: &HeaderMap, header: HeaderName, name: &str) -> Result<Option<Tags>, Refused> {
     let lines: Vec<_> = headers.get_all(header).iter().map(|line| String::from_utf8_lossy(line.as_bytes())).collect();
     if lines.is_empty() {
@@ -157,14 +156,14 @@ mod tests {
         Wanted::by(&map).map_err(|(status, _)| status)
     }
 
-    /// Which of no version, 1, 2 and 3 may be changed.
+    /// Returns whether the headers allow a write to an absent key, and to versions 1, 2 and 3.
     fn allowed(headers: &[(HeaderName, &'static str)]) -> [bool; 4] {
         let wanted = of(headers).expect("it can be understood");
         [None, Some("1"), Some("2"), Some("3")].map(|version| wanted.allows(version))
     }
 
     #[test]
-    fn both_headers_mean_what_http_says() {
+    fn if_match_and_if_none_match_follow_http_semantics() {
         assert_eq!(allowed(&[]), [true; 4]);
         assert_eq!(allowed(&[(IF_MATCH, " * ")]), [false, true, true, true]);
         assert_eq!(allowed(&[(IF_NONE_MATCH, "*")]), [true, false, false, false]);
@@ -181,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_list_of_tags_is_refused() {
+    fn a_malformed_tag_list_is_rejected() {
         for text in ["17", "", " ,", "\"17", "17\"", "w/\"17\"", "\"17\" \"18\"", "\"17\"18", "*, \"17\"", "\"17\", *"]
         {
             for name in [IF_MATCH, IF_NONE_MATCH] {
@@ -190,9 +189,9 @@ mod tests {
         }
     }
 
-    /// Otherwise a write could be done that is not wanted.
+    /// Otherwise a write could succeed although its precondition fails.
     #[test]
-    fn what_meets_the_guess_is_wanted() {
+    fn the_guessed_condition_implies_the_precondition() {
         let texts = ["*", "\"1\"", "\"2\"", "\"1\", \"2\"", "W/\"1\"", "\"+1\"", "\"0\""];
         let lists = || texts.iter().map(|text| Some(parse(text).expect("a list"))).chain([None]);
         let mut met = 0;

@@ -35,18 +35,17 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
-/// What is answered in any case: those who look after a node ask for it when something is wrong.
+/// The routes that are served even without a slot, because operators need them when something is wrong.
 const ALWAYS: [&str; 3] = ["/healthz", "/metrics", "/status"];
 
-/// What whoever asks for anything else is told when there is no place.
+/// The error for all other routes when no slot is free.
 const NO_PLACE: &str = "too many client connections; nothing was done";
 
-/// How many files a node needs itself: its store, and connections with up to 63 others, of which each may be made
-/// twice.
+/// The file descriptors that a node needs itself: its storage, and two connections to each of up to 63 peers.
 const OWN_FILES: usize = 192;
 
 impl Limits {
-    /// With no more connections than there is room for in a program that may have so many files open.
+    /// Lowers the connection limit to fit a process that may open `files` files.
     pub fn within(self, files: usize) -> Self {
         let left = files.saturating_sub(ROOM + OWN_FILES.min(files / 2));
         let connections = self.connections.min(NonZeroUsize::new(left).unwrap_or(NonZeroUsize::MIN));
@@ -63,8 +62,8 @@ pub struct Server {
     pub limits: Limits,
 }
 
-/// Serves until `end`; then accepts nobody any more, answers what is on its way, and returns when all clients have
-/// left. When this is dropped, every connection is cut.
+/// Serves until `end` completes. Then stops accepting, finishes the requests in flight, and returns once all
+/// connections are closed. Dropping the future closes every connection.
 pub async fn serve(web: TcpListener, server: Server, end: impl Future<Output = ()>) {
     let server = Arc::new(server);
     let (ending, ends) = watch::channel(false);
@@ -75,7 +74,7 @@ pub async fn serve(web: TcpListener, server: Server, end: impl Future<Output = (
         let stream = acceptor.next().await;
         let client = Client { server: server.clone(), seat: Arc::new(places.enter(room)), ends: ends.clone() };
         connections.spawn(client.converse(stream));
-        // Forgets those that have ended.
+        // Reap the finished tasks.
         while connections.try_join_next().is_some() {}
     };
     let accepting = async {
@@ -90,14 +89,14 @@ pub async fn serve(web: TcpListener, server: Server, end: impl Future<Output = (
         () = acceptor.tell_of_failures() => {}
         () = server.answers.tell_of_timeouts() => {}
     }
-    // Those that the system has let in already would be cut.
+    // Drain the accept backlog, whose connections would otherwise be reset.
     while accept().now_or_never().is_some() {}
     drop(acceptor);
     ending.send_replace(true);
     while connections.join_next().await.is_some() {}
 }
 
-/// Says when a client is to leave, to those whose answer has no end: they end it then.
+/// Signals a streaming response that it must end.
 #[derive(Clone)]
 pub struct Leave {
     told: watch::Receiver<bool>,
@@ -105,12 +104,12 @@ pub struct Leave {
 }
 
 impl Leave {
-    /// From now on the client is told what happens, and whoever asks for anything else may have its place.
+    /// Marks the connection as a watch stream, whose slot any other request may take.
     pub fn yields(&self) {
         self.seat.watch();
     }
 
-    /// Waits until it is to leave.
+    /// Waits until the stream must end.
     pub async fn told(&mut self) {
         let _ = self.told.wait_for(|leaves| *leaves).await;
     }
@@ -132,7 +131,7 @@ impl Drop for Connected<'_> {
     }
 }
 
-/// A client.
+/// A client connection.
 struct Client {
     server: Arc<Server>,
     seat: Arc<Seat>,
@@ -159,7 +158,7 @@ impl Client {
         }
     }
 
-    /// Serves the client from beginning to end.
+    /// Serves the connection until it closes.
     async fn converse(self, stream: TcpStream) {
         let Client { server, seat, ends } = &self;
         let _connected = Connected::new(&server.answers);
@@ -207,13 +206,13 @@ impl Client {
             http1::Builder::new()
                 .timer(TokioTimer::new())
                 .header_read_timeout(client_timeout)
-                // A client that has said all it has to say may close its side, and is answered.
+                // A client that shuts down its write side after the request still gets the response.
                 .half_close(true)
                 .serve_connection(TokioIo::new(stream), service)
         );
         let node_ends = async {
             let _ = ends.clone().wait_for(|ends| *ends).await;
-            // An answer without an end is over; a request that is on its way is answered, for the last time.
+            // Streams end now. A request in flight still gets its response, which is the last one.
             leave.send_replace(true);
             sleep(GRACE).await;
         };
@@ -224,7 +223,7 @@ impl Client {
                 connection.as_mut().graceful_shutdown();
                 tokio::select! {
                     ended = connection => ended,
-                    // What it still says or hears takes too long.
+                    // The grace period has expired.
                     () = seat.is_over() => return,
                 }
             }

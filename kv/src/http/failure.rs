@@ -4,7 +4,7 @@ use super::{Refused, refuse};
 use crate::backend::Failure;
 use axum::http::StatusCode;
 
-/// The answer to a request that has failed.
+/// Converts a failure to an HTTP error.
 pub fn refused(failure: Failure) -> Refused {
     match failure {
         Failure::NothingDone(why) => refuse(StatusCode::SERVICE_UNAVAILABLE, &format!("{why}; nothing was done")),

@@ -9,12 +9,12 @@ use axum::http::{HeaderMap, StatusCode};
 use serde::Serialize;
 use synod::service::key_value::keyspace::Identity;
 
-/// How many bytes the name has at most.
+/// The maximum length of an idempotency key, in bytes.
 const NAME_MAX: usize = 255;
 
 const HEADER: &str = "Idempotency-Key";
 
-/// What the header says.
+/// The parsed header.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Named {
     name: String,
@@ -22,7 +22,7 @@ pub struct Named {
 }
 
 impl Named {
-    /// The name of a request, if it has one.
+    /// Parses the header, if it is present.
     pub fn by(headers: &HeaderMap) -> Result<Option<Self>, Refused> {
         let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, &format!("{HEADER}: {why}"));
         let mut lines = headers.get_all(HEADER).iter();
@@ -53,14 +53,14 @@ impl Named {
         Ok(Some(Named { name, since }))
     }
 
-    /// The identity of a request for this.
+    /// Combines the idempotency key with a checksum of the request.
     pub fn of(self, asked: &impl Serialize) -> Identity {
         let asked = postcard::to_stdvec(asked).expect("it is written as it is in the log");
         Identity { name: self.name.into(), checksum: crc32fast::hash(&asked), since: self.since }
     }
 }
 
-/// The text up to the quote that ends it, and what follows.
+/// Splits at the closing quote, and returns the string's content and the rest.
 fn unquoted(text: &str) -> Option<(String, &str)> {
     let (mut name, mut characters) = (String::new(), text.char_indices());
     while let Some((place, character)) = characters.next() {
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_stands_in_quotes_or_by_itself() {
+    fn an_idempotency_key_may_be_quoted_or_unquoted() {
         let named = |name: &str, since| Ok(Some((name.to_string(), since)));
         assert_eq!(by(&[]), Ok(None));
         assert_eq!([by(&["a-1"]), by(&[" \"a-1\" "])], [named("a-1", None), named("a-1", None)]);

@@ -5,7 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 use synod::service::key_value::{Bytes, Held};
 
-/// A key and what it holds. Where that is nothing, its version and its value are null.
+/// Encodes a key with its version and value, which are null if the key is absent.
 pub fn entry(key: &str, held: Option<&Held>) -> Value {
     let Some(Held { version, value }) = held else { return json!({ "key": key, "version": null, "value": null }) };
     let version = version.to_string();
@@ -15,7 +15,7 @@ pub fn entry(key: &str, held: Option<&Held>) -> Value {
     }
 }
 
-/// The value that is meant by one of both.
+/// Decodes a value from exactly one of the two fields.
 pub fn value(text: Option<String>, base64: Option<String>) -> Result<Bytes, &'static str> {
     match (text, base64) {
         (Some(text), None) => Ok(Bytes::from(text)),

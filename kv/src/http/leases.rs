@@ -12,10 +12,10 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use synod::service::key_value::keyspace::{Action, Reply};
 
-/// How long a lease lasts from each renewal on, in seconds.
+/// The valid range of a lease's TTL, in seconds.
 const SECONDS: std::ops::RangeInclusive<f64> = 1.0..=86_400.0;
 
-/// The body.
+/// The request body.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Asked {
@@ -36,7 +36,7 @@ pub async fn grant<K: Backend>(State(context): State<Context<K>>, request: Reque
     act(&context, Action::Grant { identity, ttl }).await
 }
 
-/// Renews one: it lasts from now on as long as at first.
+/// Renews a lease, which restarts its TTL.
 pub async fn renew<K: Backend>(
     State(context): State<Context<K>>,
     Path(lease): Path<u64>,
@@ -44,7 +44,7 @@ pub async fn renew<K: Backend>(
     act(&context, Action::Renew { lease }).await
 }
 
-/// Ends one, with its keys.
+/// Revokes a lease, and deletes its keys.
 pub async fn end<K: Backend>(
     State(context): State<Context<K>>,
     Path(lease): Path<u64>,
@@ -52,7 +52,7 @@ pub async fn end<K: Backend>(
     act(&context, Action::End { lease, renewals: None }).await
 }
 
-/// How long one lasts from each renewal on, and which keys end with it.
+/// Returns the TTL of a lease, and its attached keys.
 pub async fn look<K: Backend>(
     State(Context { backend, .. }): State<Context<K>>,
     Path(lease): Path<u64>,

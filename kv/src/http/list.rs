@@ -12,21 +12,21 @@ use synod::service::key_value::KeyValue;
 use synod::service::key_value::keyspace::Gone;
 use tokio::task::spawn_blocking;
 
-/// How many keys a page has, unless it is said; and at most.
+/// The default and the maximum number of keys per page.
 const PAGE: usize = 100;
 const PAGE_MAX: usize = 1000;
 
-/// A page ends before the values in it have more bytes than this, unless there is but one.
+/// The maximum total size of a page's values, unless the page has only one.
 const BYTES_MAX: usize = 1 << 20;
 
-/// What is wanted of the keys.
+/// The parameters of a listing.
 struct Wanted {
     prefix: String,
     after: Option<String>,
     limit: usize,
 }
 
-/// A page, or a number.
+/// Returns a page of keys, or their count.
 pub async fn list<K: Backend>(
     State(Context { backend, .. }): State<Context<K>>,
     uri: Uri,
@@ -45,7 +45,7 @@ pub async fn list<K: Backend>(
     let at = at.map(|at| number("at", &at)).transpose()?;
     let wanted = Wanted { prefix: prefix.unwrap_or_default(), after, limit: limit as usize };
     let store = backend.view().await.map_err(failure::refused)?;
-    // To look through many keys takes a while.
+    // Scanning many keys takes a while.
     let listed = spawn_blocking(move || {
         let now = store.map().version();
         let at = at.unwrap_or(now);
@@ -67,7 +67,7 @@ fn counted(store: &KeyValue, Wanted { prefix, after, .. }: &Wanted) -> Value {
 }
 
 fn page(store: &KeyValue, Wanted { prefix, after, limit }: &Wanted) -> Value {
-    // The empty key is no client's.
+    // The empty key is internal.
     let mut keys = store.range(prefix, after.as_deref()).filter(|(key, _)| !key.is_empty()).peekable();
     let (mut page, mut bytes, mut last) = (Vec::new(), 0, None);
     while let Some((key, held)) =

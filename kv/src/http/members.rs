@@ -13,14 +13,14 @@ use serde::Deserialize;
 use synod::runtime::node::config::no_address;
 use synod::stateright::actor::Id;
 
-/// Where a node is reached.
+/// A request body with a peer address.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Reached {
     address: String,
 }
 
-/// Who is there.
+/// Lists the members.
 pub async fn list<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> Json<Membership> {
     let (founders, (version, addresses, leaving)) = (backend.members().founders(), backend.members().list());
     let replicated = backend.standing().replicated;
@@ -39,14 +39,14 @@ pub async fn list<K: Backend>(State(Context { backend, .. }): State<Context<K>>)
     Json(Membership { cluster, founders, next: addresses.len(), members, version, pending })
 }
 
-/// Lets a new node in.
+/// Adds a node.
 pub async fn add<K: Backend>(context: State<Context<K>>, body: Bytes) -> Result<String, Refused> {
     let address = address(&body)?;
     let Changed { node, .. } = change(context, Change::Add(address.clone())).await?;
     Ok(format!("node {node} added at {address}; it votes once it is running and has caught up\n"))
 }
 
-/// Tells everybody where a node is reached now.
+/// Changes a node's peer address.
 pub async fn relocate<K: Backend>(
     context: State<Context<K>>,
     Path(id): Path<usize>,
@@ -82,7 +82,7 @@ async fn change<K: Backend>(State(context): State<Context<K>>, change: Change) -
     context.backend.change_members(change).await.map_err(refused)
 }
 
-/// The address in a body.
+/// Parses the address in a request body.
 fn address(body: &[u8]) -> Result<String, Refused> {
     let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, why);
     let Reached { address } = serde_json::from_slice(body)

@@ -46,13 +46,13 @@ use tokio::net::TcpListener;
 use tokio::sync::watch::Receiver;
 use watchers::Watchers;
 
-/// How often what was measured is put together, so that it does not pile up while nobody asks for it.
+/// The interval of the metrics recorder's upkeep, without which samples pile up between scrapes.
 const UPKEEP: Duration = Duration::from_secs(5);
 
-/// What every answer says to caches.
+/// The `Cache-Control` value of every response.
 const NOT_KEPT: &str = "no-store";
 
-/// What handlers work with.
+/// The state that handlers share.
 struct Context<K> {
     backend: Arc<K>,
     integrity: Arc<Integrity>,
@@ -76,7 +76,7 @@ impl<K> Clone for Context<K> {
     }
 }
 
-/// Serves until it is told to end; requests that have begun are answered.
+/// Serves until shutdown. Requests in flight still get a response.
 pub async fn serve<K: Backend>(
     web: TcpListener,
     Api { limits, access, tls, quota, watchers }: Api,
@@ -122,17 +122,17 @@ fn router<K: Backend>(context: Context<K>) -> Router {
         .with_state(context)
 }
 
-/// What a client is told whose request comes to nothing: a sentence.
+/// An error response: a status and a one-line message.
 type Refused = (StatusCode, String);
 
-/// Tells a client in a sentence why not.
+/// Builds an error response.
 fn refuse(status: StatusCode, why: &str) -> Refused {
     (status, format!("{why}\n"))
 }
 
-/// All that the store holds at one moment, as a file that `synod restore` takes.
+/// Streams a snapshot of the store, in the file format that `synod restore` reads.
 async fn copy<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> Result<Response, Refused> {
-    // Whoever holds a lease does so in this cluster.
+    // Leases are valid only in this cluster, so their keys are omitted.
     let store = backend.view().await.map_err(failure::refused)?.lasting();
     let sections = backup_file::sections(&backend.node().status().cluster, &store);
     let body = Body::from_stream(futures_util::stream::iter(sections.map(Ok::<_, Infallible>)));

@@ -14,15 +14,15 @@ use std::time::{Duration, Instant};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::timeout;
 
-/// How many connections there may be beyond those that have a place.
+/// The number of overflow connections, which have no slot.
 pub const ROOM: usize = 64;
 
-/// How long a connection may have no place: a request that is on its way would be lost otherwise. Where many have none
-/// it is less.
+/// How long a connection stays open without a slot, so that a request in transit is not lost. The period is shorter
+/// while many connections have no slot.
 pub const GRACE: Duration = Duration::from_millis(800);
 const HASTE: Duration = Duration::from_millis(200);
 
-/// The places.
+/// The pool of slots.
 #[derive(Clone)]
 pub struct Places {
     free: Arc<Semaphore>,
@@ -36,31 +36,31 @@ struct Connections {
     by_number: HashMap<u64, Connection>,
 }
 
-/// What is known of a connection.
+/// The state of a connection.
 struct Connection {
     place: Option<OwnedSemaphorePermit>,
-    /// Whether it has one, for those who wait for that.
+    /// Publishes whether the connection has a slot.
     has_place: watch::Sender<bool>,
     use_of_it: Use,
 }
 
-/// What a connection does with its place. Who gives it up first comes first.
+/// How a connection uses its slot, in eviction order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Use {
-    /// Nothing, since then.
+    /// Idle since this time.
     Nothing(Instant),
-    /// It is told what happens, since then, and can go on elsewhere.
+    /// Streaming a watch since this time. The client can resume on another node.
     Watching(Instant),
-    /// It is being answered.
+    /// Serving a request.
     Answer,
 }
 
-/// Room for a connection.
+/// A permit to accept one connection.
 pub struct Room {
     _permit: OwnedSemaphorePermit,
 }
 
-/// What a connection has: a place, or only room. Both are free again when this is dropped.
+/// A connection's permit, and its slot if it has one. Both are released on drop.
 pub struct Seat {
     number: u64,
     places: Places,
@@ -75,12 +75,12 @@ impl Places {
         Places { free, room, connections: Arc::default() }
     }
 
-    /// Waits until there is room for another connection.
+    /// Waits until another connection may be accepted.
     pub async fn room(&self) -> Room {
         Room { _permit: self.room.clone().acquire_owned().await.expect("nobody closes it") }
     }
 
-    /// Lets a connection in, which has a place if one is free.
+    /// Registers a connection, and gives it a slot if one is free.
     pub fn enter(&self, room: Room) -> Seat {
         let place = self.free.clone().try_acquire_owned().ok();
         let (tell, has_place) = watch::channel(place.is_some());
@@ -96,14 +96,14 @@ impl Places {
         self.connections.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// How long a connection may have no place.
+    /// Returns how long a connection may stay open without a slot.
     fn grace(&self) -> Duration {
         if self.room.available_permits() < ROOM / 2 { HASTE } else { GRACE }
     }
 }
 
 impl Connections {
-    /// Takes the place of a connection that does not need it.
+    /// Takes the slot of a connection that is not serving a request.
     fn take_unused(&mut self) -> Option<OwnedSemaphorePermit> {
         let others =
             self.by_number.values_mut().filter(|other| other.place.is_some() && other.use_of_it != Use::Answer);
@@ -114,7 +114,7 @@ impl Connections {
 }
 
 impl Seat {
-    /// The client asks for something: it has a place from now on, unless all others are being answered.
+    /// Acquires a slot for a request. Returns `false` if every slot is serving another request.
     pub fn take_place(&self) -> bool {
         let mut connections = self.places.connections();
         let free = match self.has_place() {
@@ -136,12 +136,12 @@ impl Seat {
         *self.has_place.borrow()
     }
 
-    /// The client is answered.
+    /// Marks the connection as idle.
     pub fn rest(&self) {
         self.is_used_for(Use::Nothing(Instant::now()));
     }
 
-    /// The client is told what happens, for as long as nobody else needs its place.
+    /// Marks the connection as a watch stream, which lasts until another request needs its slot.
     pub fn watch(&self) {
         self.is_used_for(Use::Watching(Instant::now()));
     }
@@ -152,7 +152,7 @@ impl Seat {
         }
     }
 
-    /// Waits until the connection has had no place for as long as it may.
+    /// Waits until the connection has had no slot for the whole grace period.
     pub async fn is_over(&self) {
         let mut has_place = self.has_place.clone();
         while has_place.wait_for(|has_place| !has_place).await.is_ok() {
@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn whoever_asks_gets_the_place_that_is_unused_for_longest() {
+    async fn a_request_takes_the_longest_idle_slot() {
         let places = Places::new(NonZeroUsize::new(3).expect("a positive number"));
         let enter = async || places.enter(places.room().await);
         let [watching, idle, busy] = [enter().await, enter().await, enter().await];
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn there_is_room_for_a_few_more() {
+    async fn overflow_connections_are_bounded_and_released() {
         let places = Places::new(NonZeroUsize::MIN);
         let mut seats = Vec::new();
         for _ in 0..=ROOM {

@@ -4,7 +4,7 @@ use super::{Refused, refuse};
 use axum::http::{StatusCode, Uri};
 use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
-/// What is said under these names, in their order.
+/// Returns the values of the parameters `names`, in that order.
 pub fn said<const N: usize>(uri: &Uri, names: [&str; N]) -> Result<[Option<String>; N], Refused> {
     let wrong = |why: String| refuse(StatusCode::BAD_REQUEST, &why);
     let mut said = [const { None }; N];
@@ -13,7 +13,7 @@ pub fn said<const N: usize>(uri: &Uri, names: [&str; N]) -> Result<[Option<Strin
         let Some(place) = names.iter().position(|known| *known == name) else {
             return Err(wrong(format!("unknown query parameter {name:?}; expected one of {}", names.join(", "))));
         };
-        // As forms and browsers write a space.
+        // Forms and browsers encode a space as `+`.
         let text = text.replace('+', " ");
         let text = percent_decode_str(&text).decode_utf8().map_err(|_| wrong(format!("{name} must be valid UTF-8")))?;
         if said[place].replace(text.into_owned()).is_some() {
@@ -23,7 +23,7 @@ pub fn said<const N: usize>(uri: &Uri, names: [&str; N]) -> Result<[Option<Strin
     Ok(said)
 }
 
-/// The number of a version, or of a lease, with or without the quotes that `ETag` has.
+/// Parses a version or a lease ID, with or without the quotes of an `ETag`.
 pub fn number(name: &str, text: &str) -> Result<u64, Refused> {
     let bare = text.strip_prefix('"').and_then(|text| text.strip_suffix('"')).unwrap_or(text);
     let is_number = !bare.is_empty() && bare.bytes().all(|byte| byte.is_ascii_digit());
@@ -32,7 +32,7 @@ pub fn number(name: &str, text: &str) -> Result<u64, Refused> {
         .ok_or_else(|| refuse(StatusCode::BAD_REQUEST, &format!("{name} must be a non-negative integer, not {text:?}")))
 }
 
-/// Text as it stands behind `=`.
+/// Percent-encodes the value of a parameter.
 pub fn encoded(text: &str) -> String {
     utf8_percent_encode(text, NON_ALPHANUMERIC).to_string()
 }
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_known_and_texts_decoded() {
+    fn parameters_are_validated_and_decoded() {
         let of = |query: &str| said(&format!("/kv?{query}").parse().expect("a path"), ["prefix", "at"]);
         let text = "a/ä+b c&d=\"1\"";
         assert_eq!(of(&format!("at=1&&prefix={}", encoded(text))), Ok([Some(text.to_string()), Some("1".to_string())]));

@@ -11,7 +11,7 @@ use axum::response::{IntoResponse, Response};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// A snapshot. A store without a leader has no term and no log.
+/// Returns the node's status. A leaderless engine has no term and no log.
 pub async fn status<K: Backend>(State(Context { backend, integrity, .. }): State<Context<K>>) -> Json<Value> {
     let status = backend.node().status();
     let standing = backend.standing();
@@ -45,7 +45,7 @@ pub async fn status<K: Backend>(State(Context { backend, integrity, .. }): State
     }))
 }
 
-/// What Prometheus collects, of all nodes of the program.
+/// Returns the Prometheus metrics of all nodes in the process.
 pub async fn metrics<K: Backend>(State(Context { metrics, .. }): State<Context<K>>) -> Response {
     ([(CONTENT_TYPE, "text/plain; version=0.0.4")], metrics.render()).into_response()
 }

@@ -17,12 +17,12 @@ use synod::service::key_value::keyspace::{Branch, Change, Transaction};
 use synod::service::key_value::{Bytes, Command, Condition, Key};
 use tokio::time::Instant;
 
-/// With which lease a value ends.
+/// The header that attaches a key to a lease.
 const LEASE: &str = "Lease";
 
 type KeyOfPath = Result<Path<String>, PathRejection>;
 
-/// A write that a plain one cannot do.
+/// A write with an idempotency key or a lease, which needs a transaction.
 struct Special {
     named: Option<Named>,
     lease: Option<u64>,
@@ -37,7 +37,7 @@ impl AsRef<[u8]> for Shared {
     }
 }
 
-/// The value of a key: 200 and its version, 304 if the client has that, 412 if it wants another, or 404.
+/// Reads a key: 200 with its version, 304 if the client has that version, 412 if `If-Match` fails, or 404.
 pub async fn get<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, request: Request) -> Response {
     let (key, wanted) = match asked(key, request.uri(), request.headers()) {
         Ok(asked) => asked,
@@ -54,7 +54,7 @@ pub async fn get<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, 
     }
 }
 
-/// Gives a key a value: 200 and the new version, or 412 if it holds something else than it should.
+/// Writes a key: 200 with the new version, or 412 if the precondition fails.
 pub async fn put<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, request: Request) -> Response {
     let brought = async {
         let (key, wanted) = asked(key, request.uri(), request.headers())?;
@@ -67,12 +67,12 @@ pub async fn put<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, 
             let put = |condition| Command::Put { key: key.clone(), value: value.clone(), condition };
             answered(write(&context, &wanted, put).await)
         }
-        // The rest of the body is not read, and so no further request can be.
+        // The rest of the body is unread, so the connection cannot be reused.
         Err(refused) => ([(CONNECTION, "close")], refused).into_response(),
     }
 }
 
-/// Takes the value of a key away, if it has one: 200, or 412 if it holds something else than it should.
+/// Deletes a key if it exists: 200, or 412 if the precondition fails.
 pub async fn delete<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, request: Request) -> Response {
     let (head, _) = request.into_parts();
     let done = async {
@@ -90,7 +90,7 @@ pub async fn delete<K: Backend>(State(context): State<Context<K>>, key: KeyOfPat
 }
 
 impl Special {
-    /// What the headers of a write ask for, if it is more than a plain one.
+    /// Parses the headers. Returns `None` for a plain write.
     fn by(headers: &HeaderMap) -> Result<Option<Self>, Refused> {
         let named = Named::by(headers)?;
         let lease = headers.get(LEASE).map(|lease| number(LEASE, &String::from_utf8_lossy(lease.as_bytes())));
@@ -98,7 +98,7 @@ impl Special {
         Ok((named.is_some() || lease.is_some()).then_some(Special { named, lease }))
     }
 
-    /// Lets the key hold this, or nothing, if it holds what is wanted.
+    /// Writes `value`, or deletes the key for `None`, if the precondition holds.
     async fn write<K: Backend>(
         self,
         context: &Context<K>,
@@ -117,7 +117,7 @@ impl Special {
     }
 }
 
-/// The key that a request names, and what it wants the key to hold.
+/// Parses the key and the precondition of a request.
 fn asked(key: KeyOfPath, uri: &Uri, headers: &HeaderMap) -> Result<(Key, Wanted), Refused> {
     let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, why);
     let Path(key) = key.map_err(|error| wrong(&error.body_text()))?;
@@ -132,9 +132,8 @@ fn asked(key: KeyOfPath, uri: &Uri, headers: &HeaderMap) -> Result<(Key, Wanted)
     Ok((Key::from(key), Wanted::by(headers)?))
 }
 
-/// Writes if the key holds what is wanted. What it holds is compared when the store writes, so nothing comes between
-/// the two: where the key holds something else than was guessed, and that is wanted too, this very version is the next
-/// guess.
+/// Writes if the precondition holds. The store checks a guessed condition atomically with the write. If the guess fails
+/// but the key's actual version satisfies the precondition, the write is retried with exactly that version.
 async fn write<K: Backend>(
     context: &Context<K>,
     wanted: &Wanted,

@@ -14,20 +14,20 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep};
 use tokio_io_timeout::TimeoutStream;
 
-/// How many bytes are thrown away at most.
+/// The maximum number of bytes to discard.
 const REST_MAX: usize = 64 << 20;
 
 /// The stream of a client.
 pub struct Stream {
     inner: Pin<Box<TimeoutStream<Box<dyn Connection>>>>,
     turn: Turn,
-    /// What is to be written in place of what hyper has said by itself.
+    /// The bytes to write in place of hyper's own error response.
     own: Vec<u8>,
-    /// How long a client may take to take any of an answer, and to close when the node has.
+    /// The timeout for the client to read more of a response, and to close after the node has.
     client_timeout: Duration,
-    /// Runs once the node has closed its side.
+    /// The linger timer, which starts when the node closes its side.
     closing: Option<Pin<Box<Sleep>>>,
-    /// How many more bytes are thrown away.
+    /// The number of bytes that may still be discarded.
     rest: usize,
 }
 
@@ -38,7 +38,7 @@ impl Stream {
         Stream { inner, turn, own: Vec::new(), client_timeout, closing: None, rest: REST_MAX }
     }
 
-    /// Throws away what comes, until nothing comes any more or it has been enough.
+    /// Discards input until it ends, or the size or time limit is reached.
     fn poll_rest(&mut self, closing: &mut Pin<Box<Sleep>>, cx: &mut Context<'_>) -> Poll<()> {
         let mut piece = [0; 16 * 1024];
         while self.rest > 0 && closing.as_mut().poll(cx).is_pending() {
@@ -73,7 +73,7 @@ impl AsyncWrite for Stream {
         cx: &mut Context<'_>,
         pieces: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        // What hyper says by itself is a single piece.
+        // hyper writes its own error response as a single slice.
         if let Some((own, length)) = pieces.first().and_then(|piece| Some((self.turn.instead_of(piece)?, piece.len())))
         {
             self.own.extend(own);

@@ -21,13 +21,13 @@ use synod::service::key_value::keyspace::{
 };
 use synod::service::key_value::{Held, Key, KeyValue};
 
-/// How many conditions and steps a transaction must not exceed, all together.
+/// The maximum total number of conditions and steps in a transaction.
 const STEPS_MAX: usize = 128;
 
 const EXAMPLE: &str =
     r#"{"if": [{"key": "a", "version": "17"}], "then": [{"put": "b", "value": "1"}], "else": [{"get": "a"}]}"#;
 
-/// The body.
+/// The request body.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Asked {
@@ -62,12 +62,12 @@ struct Step {
     lease: Option<Value>,
 }
 
-/// Also `null` is something that is said.
+/// Distinguishes an explicit `null` from a missing field.
 fn there<'d, D: Deserializer<'d>>(deserializer: D) -> Result<Option<Value>, D::Error> {
     Value::deserialize(deserializer).map(Some)
 }
 
-/// Carries out a transaction: 200, and what has come of it.
+/// Executes a transaction: 200 with its result.
 pub async fn transact<K: Backend>(State(context): State<Context<K>>, request: Request) -> Result<Response, Refused> {
     let named = Named::by(request.headers())?;
     let body = text(request, context.client_timeout).await?;
@@ -79,7 +79,7 @@ pub async fn transact<K: Backend>(State(context): State<Context<K>>, request: Re
     let transaction = understood(asked)?;
     let gets = [&transaction.then.gets, &transaction.otherwise.gets].map(Clone::clone);
     if named.is_some() && gets.iter().any(|gets| !gets.is_empty()) {
-        // What is found would have to be kept with the answer.
+        // The values read would have to be stored with the response, for retries.
         return Err(wrong("a transaction with an Idempotency-Key cannot contain \"get\": read in a separate request"));
     }
     let conditions: Vec<Key> = transaction.conditions.iter().map(|(key, _)| key.clone()).collect();
@@ -94,7 +94,7 @@ pub async fn transact<K: Backend>(State(context): State<Context<K>>, request: Re
     Ok(answer(head, gets, found))
 }
 
-/// The whole answer, piece by piece: values may be large, and many.
+/// Streams the response, because it may have many large values.
 fn answer(head: String, gets: Vec<Key>, found: Vec<Option<Held>>) -> Response {
     let beginning = format!("{},\"found\":[", head.trim_end_matches('}'));
     let comma = once("").chain(std::iter::repeat(","));
@@ -105,7 +105,7 @@ fn answer(head: String, gets: Vec<Key>, found: Vec<Option<Held>>) -> Response {
     ([(CONTENT_TYPE, "application/json")], body).into_response()
 }
 
-/// Has a transaction carried out, once if the request has a name.
+/// Executes a transaction, at most once if the request has an idempotency key.
 pub async fn carry_out<K: Backend>(
     context: &Context<K>,
     named: Option<Named>,
@@ -144,7 +144,7 @@ fn is_unapplied(transaction: &Transaction, keys: &KeyValue) -> bool {
     branches.iter().all(|branch| branch.changes.is_empty() || branch.changes.iter().any(is_untouched))
 }
 
-/// What a client is told for whom nothing was done.
+/// Converts the reply to a rejected request into an HTTP error.
 pub fn declined(reply: Reply) -> Refused {
     match reply {
         Reply::NoLease { lease } => {
@@ -232,7 +232,7 @@ fn wrong(why: &str) -> Refused {
     refuse(StatusCode::BAD_REQUEST, why)
 }
 
-/// A key as clients may name it.
+/// Validates a key from a client.
 fn named(key: String) -> Result<Key, String> {
     match key.len() {
         1..=KEY_MAX => Ok(Key::from(key)),
@@ -240,7 +240,7 @@ fn named(key: String) -> Result<Key, String> {
     }
 }
 
-/// A number, which may stand in quotes.
+/// Parses a number, which may be quoted.
 fn numbered(name: &str, said: &Value) -> Result<u64, String> {
     let number = match said {
         Value::String(text) => number(name, text).ok(),
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn a_body_says_what_is_compared_and_done() {
+    fn a_body_parses_into_conditions_and_steps() {
         let held = |key: &str, requirement| (Key::from(key), requirement);
         let change = |key: &str, value: Option<&[u8]>, lease| Change {
             key: key.into(),
@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_named() {
+    fn errors_name_the_invalid_field() {
         for (body, why) in [
             (r#"{"then": [{"put": "a"}]}"#, "then[0]: a value is missing"),
             (r#"{"then": [{"put": "a", "value": "1"}, {"delete": "a"}]}"#, "then[1]: the key \"a\" is changed twice"),

@@ -15,17 +15,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::task::{Context, Poll, ready};
 
-/// How far a conversation is.
+/// The request state of one connection.
 #[derive(Clone)]
 pub struct Turn(Arc<Marks>);
 
 struct Marks {
     seat: Arc<Seat>,
-    /// There is a request whose answer may not be written yet.
+    /// Whether there is a request whose response may not be fully written yet.
     asked: AtomicBool,
-    /// All of the answer is given to hyper.
+    /// Whether the whole response has been passed to hyper.
     answered: AtomicBool,
-    /// More may come of the last request.
+    /// Whether more of the last request may arrive.
     unheard: AtomicBool,
 }
 
@@ -35,23 +35,23 @@ pub struct Heard {
     turn: Turn,
 }
 
-/// Held until the answer is given to hyper.
+/// A guard that is held until the response has been passed to hyper.
 pub struct Answering(Turn);
 
-/// The body of an answer.
+/// The body of a response.
 pub struct Said {
     body: Body,
     _answering: Answering,
 }
 
 impl Turn {
-    /// Of a client that has said nothing yet.
+    /// Creates the state of a connection that has had no request yet.
     pub fn new(seat: Arc<Seat>) -> Self {
         let [asked, answered, unheard] = [(); 3].map(|()| AtomicBool::new(false));
         Turn(Arc::new(Marks { seat, asked, answered, unheard }))
     }
 
-    /// The service is asked.
+    /// Marks the start of a request.
     pub fn begin(&self, request: Request<Incoming>) -> (Answering, Request<Heard>) {
         self.0.answered.store(false, Relaxed);
         self.0.asked.store(true, Relaxed);
@@ -59,14 +59,14 @@ impl Turn {
         (Answering(self.clone()), request.map(|body| Heard { body, turn: self.clone() }))
     }
 
-    /// All that hyper had to write is written.
+    /// Notes that hyper has written all of its output.
     pub fn written(&self) {
         if self.0.answered.load(Relaxed) && self.0.asked.swap(false, Relaxed) {
             self.0.seat.rest();
         }
     }
 
-    /// What is to be written in place of this, if it answers no request but is what hyper says by itself.
+    /// Returns the replacement for `bytes` if no request is in progress, so that they are hyper's own error response.
     pub fn instead_of(&self, bytes: &[u8]) -> Option<Vec<u8>> {
         if self.0.asked.load(Relaxed) {
             return None;
@@ -75,14 +75,14 @@ impl Turn {
         Some(explained(bytes))
     }
 
-    /// Whether more may come of what the client has begun to say.
+    /// Returns `true` if more of the current request may arrive.
     pub fn is_unheard(&self) -> bool {
         self.0.unheard.load(Relaxed)
     }
 }
 
 impl Answering {
-    /// With this answer.
+    /// Attaches the guard to the response body.
     pub fn with(self, answer: Response<Body>) -> Response<Said> {
         answer.map(|body| Said { body, _answering: self })
     }
@@ -132,7 +132,7 @@ impl HttpBody for Said {
     }
 }
 
-/// An answer that has nothing but a status, as hyper gives it by itself, with a sentence.
+/// Adds a one-line explanation to a bare error response from hyper.
 fn explained(answer: &[u8]) -> Vec<u8> {
     const EMPTY: &str = "content-length: 0\r\n";
     let answer = String::from_utf8_lossy(answer);

@@ -11,8 +11,7 @@ use synod::service::key_value::{Bytes, KeyValue};
 /// The key under which the changes are kept.
 pub const KEY: &str = "";
 
-/// Where a node is reached that was added or has moved; nothing for one that was removed. The founders that have not
-/// changed are not in it.
+/// The address of each added or moved node, and `None` for each removed one. Unchanged founders are omitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Changes {
@@ -28,7 +27,7 @@ impl FromIterator<(usize, Option<String>)> for Changes {
     }
 }
 
-/// What the cluster has changed about its members, if it has changed anything.
+/// Returns the membership changes in the store, if there are any.
 pub fn changes_in(store: &KeyValue) -> Option<Changes> {
     store.get(KEY).and_then(|held| Some(Changes::read(&held.value)?.at(held.version)))
 }
@@ -36,16 +35,16 @@ pub fn changes_in(store: &KeyValue) -> Option<Changes> {
 /// One change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// A new node is reached at this address, and has the next id.
+    /// Adds a node with this address and the next ID.
     Add(String),
-    /// A node is reached elsewhere.
+    /// Changes a node's address.
     Move(usize, String),
-    /// A node leaves. With `force`, that is recorded even if the other nodes have no reachable majority.
+    /// Removes a node. With `force`, the removal is recorded even if the other nodes have no reachable majority.
     Remove { node: usize, force: bool },
 }
 
 impl Changes {
-    /// Reads what the key holds.
+    /// Decodes the key's value.
     pub fn read(value: &[u8]) -> Option<Self> {
         serde_json::from_slice(value).ok()
     }
@@ -65,12 +64,12 @@ impl Changes {
         self.of(id) == Some(&None)
     }
 
-    /// As the key holds them.
+    /// Encodes the changes as the key's value.
     pub fn write(&self) -> Bytes {
         Bytes::from(serde_json::to_vec(self).expect("numbers and text can be written"))
     }
 
-    /// Where each node is reached, by its id; one that was removed has an empty address. These are the founders'.
+    /// Applies the changes to the founders' addresses, and returns the addresses by ID. A removed node's is empty.
     pub fn applied_to(&self, founders: &[String]) -> Vec<String> {
         let mut addresses = founders.to_vec();
         for (id, address) in &self.nodes {
@@ -82,12 +81,12 @@ impl Changes {
         addresses
     }
 
-    /// What has changed about a node.
+    /// Returns the change to a node, if there is one.
     pub fn of(&self, id: usize) -> Option<&Option<String>> {
         self.nodes.get(&id)
     }
 
-    /// Makes a change to the members that have these addresses; gives the id that it is about.
+    /// Applies a change to the members with these addresses, and returns the affected node's ID.
     pub fn make(&mut self, change: &Change, addresses: &[String]) -> Result<usize, Refused> {
         let there = |id: usize| match addresses.get(id) {
             Some(address) if !address.is_empty() => Ok(id),

@@ -33,7 +33,7 @@ use synod::stateright::actor::Id;
 /// The feature level of this build: which log entries it can decode. A build that adds a kind of entry increments it.
 pub const LEVEL: u64 = 1;
 
-/// Why something cannot be done with the members, in a sentence.
+/// The error message of a membership operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refused(pub String);
 
@@ -47,7 +47,7 @@ pub struct Members {
     saved: Mutex<Option<MembersFile>>,
     /// The newest view that a peer has sent.
     gossip: Mutex<Option<View>>,
-    /// Whether another node refuses this one for its store.
+    /// Whether a peer has rejected this node's storage.
     refused: AtomicBool,
 }
 
@@ -61,14 +61,14 @@ struct View {
 }
 
 impl Members {
-    /// The members of a new cluster with these founders, for a node that has a new store in `directory`; or, of a node
-    /// that joins, what it was told by the others.
+    /// Creates the members file for new storage in `directory`. A joining node passes the `changes` that the cluster
+    /// has reported.
     pub fn create(directory: &Path, founders: usize, configured: &[String], changes: Changes) -> Result<Self, Refused> {
         Self::saved(directory, MembersFile::new(founders, configured, changes), None)
     }
 
-    /// The members that the node in `directory` knows. The configuration has to name the same nodes; a store of an
-    /// earlier version knows none, and takes these.
+    /// Opens the members file in `directory`. The configuration must list the same nodes. Storage from an earlier
+    /// version has no such file, and adopts the configured nodes.
     pub fn open(directory: &Path, configured: &[String]) -> Result<Self, Refused> {
         let Some(saved) = MembersFile::read(&directory.join(FILE))? else {
             let mut book = MembersFile::new(configured.len(), configured, Changes::default());
@@ -125,12 +125,12 @@ impl Members {
         self.file.parent().unwrap_or(Path::new("."))
     }
 
-    /// The number of this node's store.
+    /// Returns this node's storage ID.
     pub fn store(&self) -> StoreNumber {
         self.book().store
     }
 
-    /// How many nodes have founded the cluster.
+    /// Returns the number of initial members.
     pub fn founders(&self) -> usize {
         self.book().founders
     }
@@ -141,7 +141,7 @@ impl Members {
         own < book.founders && book.initial_level >= LEVEL
     }
 
-    /// Where each node is reached, by its id; one that was removed has an empty address.
+    /// Returns the address of each node, by ID. A removed node's is empty.
     #[cfg(test)]
     fn addresses(&self) -> Vec<String> {
         self.book().addresses()
@@ -153,7 +153,7 @@ impl Members {
         (book.version, book.addresses(), book.leaving.clone())
     }
 
-    /// Where each node would be reached with these changes in place of those that are known.
+    /// Returns the addresses that would result from these changes instead of the known ones.
     pub fn addresses_with(&self, changes: &Changes) -> Vec<String> {
         self.book().addresses_with(changes)
     }
@@ -175,7 +175,7 @@ impl Members {
         self.with_gossip().changes.removes(id)
     }
 
-    /// Takes committed changes. Returns whether they are news, which the caller must have saved.
+    /// Applies committed changes. Returns `true` if they are new, in which case the caller must save them.
     pub fn learn(&self, changes: &Changes) -> bool {
         self.book().learn(changes)
     }
@@ -188,7 +188,7 @@ impl Members {
         leaving.len() < before
     }
 
-    /// Whether another node knows this one by another store, or by a later state of it.
+    /// Returns `true` if a peer has recorded another storage ID for this node, or a later position of its storage.
     pub fn is_refused(&self) -> bool {
         self.refused.load(Relaxed)
     }
@@ -264,7 +264,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// The nodes that are reached anywhere.
+/// Returns the IDs of the nodes that have an address.
 pub fn present(addresses: &[String]) -> Vec<usize> {
     (0..addresses.len()).filter(|id| !addresses[*id].is_empty()).collect()
 }

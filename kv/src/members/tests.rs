@@ -8,7 +8,7 @@ fn addresses(ports: &[u16]) -> Vec<String> {
 }
 
 #[test]
-fn a_configuration_changes_where_nodes_are_and_not_who_is_there() {
+fn the_configuration_changes_addresses_but_not_membership() {
     let directory = tempfile::tempdir().expect("a directory");
     let open = |ports: &[u16]| Members::open(directory.path(), &addresses(ports));
     let members = open(&[1, 2, 3]).expect("a store of an earlier version");
@@ -36,7 +36,7 @@ fn a_configuration_changes_where_nodes_are_and_not_who_is_there() {
 }
 
 #[test]
-fn whom_a_node_has_met_it_knows_after_a_restart() {
+fn peer_storage_ids_survive_a_restart() {
     let directory = tempfile::tempdir().expect("a directory");
     let open = || Members::open(directory.path(), &addresses(&[1, 2])).expect("a directory that can be written");
     let [first, second] = [7, 8].map(|number| StoreNumber::new(number).expect("a positive number"));

@@ -1,4 +1,4 @@
-//! Who may send requests: web pages, host names, tokens and TLS.
+//! Access control: web pages, host names, tokens and TLS.
 
 use crate::http::{Headers, ask};
 use crate::nodes::{Engine, Nodes, done, refused, synod};

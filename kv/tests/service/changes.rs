@@ -103,7 +103,7 @@ fn a_removal_that_leaves_no_majority_is_refused_and_waits_if_it_is_forced() {
 }
 
 #[test]
-fn a_node_that_never_starts_holds_up_nothing() {
+fn a_node_that_never_starts_blocks_nothing() {
     let mut nodes = Nodes::found(Engine::Raft, 3);
     let [first, _] = [0, 1].map(|id| nodes.resume(id));
     until("two of three serve", || is_healthy(first).then_some(()));

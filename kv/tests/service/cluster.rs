@@ -1,4 +1,4 @@
-//! `synod cluster`: what it prints can be tried, and what was written is there the next time.
+//! `synod cluster`: the printed example works, and data survives a restart.
 
 use crate::http::Client;
 use crate::nodes::{Running, free_port, refused, synod, tail};
@@ -11,7 +11,7 @@ use std::process::Command;
 struct Started {
     cluster: Running,
     addresses: Vec<SocketAddr>,
-    /// The line to try.
+    /// The printed example command.
     curl: String,
 }
 
@@ -25,12 +25,12 @@ fn start(directory: &Path, nodes: usize, more: &[&str]) -> Started {
 }
 
 #[test]
-fn what_it_prints_can_be_tried_and_the_next_start_has_the_data() {
+fn the_printed_example_works_and_data_survives_a_restart() {
     let directory = tempfile::tempdir().expect("a directory");
     let Started { mut cluster, addresses, curl } = start(directory.path(), 3, &[]);
     let [first, .., last] = addresses[..] else { panic!("three nodes") };
     assert_eq!(curl, format!("curl -X PUT -d hello http://{first}/kv/greeting && curl http://{last}/kv/greeting"));
-    // Where there is no curl, what it would do.
+    // Without curl, send the equivalent request.
     match Command::new("sh").args(["-c", &curl.replace("curl", "curl -sf")]).output() {
         Ok(ended) if ended.status.success() => assert_eq!(ended.stdout, b"hello"),
         _ => {

@@ -9,7 +9,7 @@ fn etag(answer: &Answer) -> String {
 }
 
 #[test]
-fn a_read_is_answered_as_its_conditions_say() {
+fn reads_honor_their_preconditions() {
     for engine in Engine::ALL {
         let mut nodes = Nodes::start(engine, 1);
         let mut client = Client::connect(nodes.addresses()[0]).expect("it serves");
@@ -35,7 +35,7 @@ fn a_read_is_answered_as_its_conditions_say() {
                 assert_eq!((answer.status, etag(&answer)), (status, new.clone()), "{method} {name}: {tags}");
                 assert_eq!(answer.text() == "2 pints", status == 200 && method == "GET", "{method} {name}: {tags}");
             }
-            // Where there is nothing, there is nothing to compare.
+            // Preconditions are ignored for a missing key.
             assert_eq!(client.ask("GET", "/kv/tea", &[(name, tags)], b"").expect("an answer").status, 404);
         }
         assert_eq!(client.ask("GET", "/kv/milk", &[("If-None-Match", "17")], b"").expect("an answer").status, 400);
@@ -43,7 +43,7 @@ fn a_read_is_answered_as_its_conditions_say() {
 }
 
 #[test]
-fn a_write_is_done_if_all_its_conditions_allow_it() {
+fn a_write_succeeds_only_if_all_preconditions_hold() {
     let mut nodes = Nodes::start(Engine::Raft, 1);
     let mut client = Client::connect(nodes.addresses()[0]).expect("it serves");
     let mut ask = |method: &str, headers: &[(&str, &str)]| {
@@ -68,9 +68,9 @@ fn a_write_is_done_if_all_its_conditions_allow_it() {
     assert_eq!(ask("PUT", &[("If-Match", &fourth)]), (412, String::new()), "there is nothing any more");
 }
 
-/// Conditions that the store cannot compare with at once are no less atomic.
+/// Preconditions that the store cannot check in one attempt are still atomic.
 #[test]
-fn no_write_is_lost_between_clients_that_compare_with_lists() {
+fn concurrent_writes_with_tag_lists_lose_no_update() {
     const CLIENTS: usize = 4;
     const TIMES: usize = 20;
     let (_nodes, address) = Nodes::single(Engine::Raft);
@@ -80,7 +80,7 @@ fn no_write_is_lost_between_clients_that_compare_with_lists() {
             loop {
                 let read = client.get("/kv/count").expect("an answer");
                 let next = read.text().parse::<usize>().unwrap_or(0) + 1;
-                // Who has read nothing wants nothing to be there, who has read something that and no other.
+                // Require the key to be absent after a 404, and otherwise to have the version that was read.
                 let condition = match read.status {
                     404 => ("If-None-Match", "*".to_string()),
                     _ => ("If-Match", format!("\"of another store\", {}", etag(&read))),

@@ -1,4 +1,4 @@
-//! Connections between the nodes are cut and slowed down while clients are at work: all that they see can be explained.
+//! Client histories stay linearizable while connections between the nodes are cut and delayed.
 
 use crate::load::{Load, Places};
 use crate::nodes::{Engine, Nodes, free_port};
@@ -11,17 +11,17 @@ use synod::random::Random;
 const NODES: usize = 3;
 const CHANGES: usize = 60;
 
-/// How long clients wait, in seconds: they soon try another node, when the one they ask hears nothing of a leader.
+/// The request timeout, in seconds. It is short, so that clients soon leave a node that has lost its leader.
 const TIMEOUT: f64 = 0.2;
 
 #[test]
-fn what_clients_see_of_servers_that_are_cut_off_can_be_explained() {
+fn raft_and_paxos_stay_linearizable_under_partitions() {
     cut_off(Engine::Raft);
     cut_off(Engine::Paxos);
 }
 
 #[test]
-fn what_clients_see_of_replicas_that_are_cut_off_can_be_explained() {
+fn abd_stays_linearizable_under_partitions() {
     cut_off(Engine::Abd);
 }
 

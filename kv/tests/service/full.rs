@@ -1,4 +1,4 @@
-//! A disk that is full for a while: here, a file that may not grow.
+//! A temporarily full disk, simulated with a file size limit.
 
 use crate::http::{Answer, Client};
 use crate::nodes::{Engine, Nodes};
@@ -6,7 +6,7 @@ use crate::until;
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
 use std::net::SocketAddr;
 
-/// As long as the file of a store may be, at most.
+/// Sets the node's file size limit.
 fn allow(node: Pid, bytes: Option<u64>) {
     let before = prlimit(Some(node), Resource::Fsize, Rlimit { current: bytes, maximum: None });
     before.expect("limits can be set");
@@ -16,7 +16,7 @@ fn health(address: SocketAddr) -> Answer {
     Client::connect(address).and_then(|mut client| client.get("/healthz")).expect("an answer")
 }
 
-/// Writes, in a connection of its own each time, until this is answered; gives how many writes were answered with 200.
+/// Writes, on a new connection each time, until the status is `wanted`. Adds the keys that got 200 to `written`.
 fn write_until(address: SocketAddr, wanted: u16, written: &mut Vec<usize>) -> Answer {
     until("the node answers otherwise", || {
         let number = written.len();
@@ -31,13 +31,13 @@ fn write_until(address: SocketAddr, wanted: u16, written: &mut Vec<usize>) -> An
 }
 
 #[test]
-fn a_server_without_room_says_so_loses_nothing_and_goes_on_when_there_is_room() {
+fn raft_and_paxos_report_a_full_disk_and_resume_without_loss() {
     fill_and_make_room(Engine::Raft);
     fill_and_make_room(Engine::Paxos);
 }
 
 #[test]
-fn a_replica_without_room_says_so_loses_nothing_and_goes_on_when_there_is_room() {
+fn abd_reports_a_full_disk_and_resumes_without_loss() {
     fill_and_make_room(Engine::Abd);
 }
 
@@ -48,7 +48,7 @@ fn fill_and_make_room(engine: Engine) {
     let store = nodes.data(0).join("synod.store").metadata().expect("there is a store").len();
     allow(nodes.node(0).pid(), Some(store));
 
-    // The first that finds no room is not answered in time; from then on they are refused.
+    // The first write that hits the limit times out. Later ones are rejected.
     let refused = write_until(address, 503, &mut written);
     assert_eq!(refused.text(), "this node cannot write to disk (see /status); nothing was done\n");
     let reading = Client::connect(address).and_then(|mut client| client.get("/kv/0")).expect("an answer");
@@ -82,9 +82,8 @@ fn fill_and_make_room(engine: Engine) {
     nodes.stop(0);
 }
 
-/// Nobody who was told that something is written has to fear for it.
 #[test]
-fn a_node_that_is_killed_without_room_has_what_it_acknowledged() {
+fn acknowledged_writes_survive_a_kill_on_a_full_disk() {
     for engine in Engine::ALL {
         let (mut nodes, address) = Nodes::single(engine);
         let mut written = Vec::new();

@@ -1,4 +1,4 @@
-//! As much of HTTP as the tests need: one connection, one request after the other.
+//! A minimal HTTP client: one connection, with one request at a time.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -10,7 +10,7 @@ pub struct Client {
     stream: BufReader<TcpStream>,
 }
 
-/// What a node answers.
+/// An HTTP response.
 #[derive(Debug)]
 pub struct Answer {
     pub status: u16,
@@ -66,17 +66,17 @@ impl Client {
         self.answer(method != "HEAD")
     }
 
-    /// Sends these bytes, whatever they are.
+    /// Sends raw bytes.
     pub fn say(&mut self, bytes: &[u8]) -> io::Result<()> {
         self.stream.get_mut().write_all(bytes)
     }
 
-    /// Closes the side of the client: it has said everything.
+    /// Shuts down the write side of the connection.
     pub fn finish(&mut self) -> io::Result<()> {
         self.stream.get_mut().shutdown(Shutdown::Write)
     }
 
-    /// The next answer; to `HEAD` there is none but its headers.
+    /// Reads the next response. A response to `HEAD` has no body.
     pub fn answer(&mut self, has_body: bool) -> io::Result<Answer> {
         let mut answer = self.head()?;
         if !has_body || answer.status < 200 || answer.status == 304 {
@@ -97,7 +97,7 @@ impl Client {
         Ok(answer)
     }
 
-    /// The next event of an answer that has no end: its lines, which are none at the end all the same.
+    /// Reads the next event of a stream. Returns an empty string at the end of the stream.
     pub fn event(&mut self) -> io::Result<String> {
         let mut event = String::new();
         loop {
@@ -109,7 +109,7 @@ impl Client {
         }
     }
 
-    /// The next piece of an answer whose length nobody knows before; empty at its end.
+    /// Reads the next chunk of a chunked response. The last one is empty.
     fn chunk(&mut self) -> io::Result<Vec<u8>> {
         let length = usize::from_str_radix(&self.line()?, 16).map_err(|_| wrong())?;
         let mut chunk = vec![0; length + 2];
@@ -118,7 +118,7 @@ impl Client {
         Ok(chunk)
     }
 
-    /// An answer up to its body.
+    /// Reads the status and headers of a response.
     pub fn head(&mut self) -> io::Result<Answer> {
         let status = self.line()?.split(' ').nth(1).and_then(|code| code.parse().ok()).ok_or_else(wrong)?;
         let mut headers = BTreeMap::new();

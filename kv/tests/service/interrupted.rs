@@ -120,7 +120,7 @@ fn a_killed_join_leaves_a_joiner_or_no_store() {
 }
 
 #[test]
-fn files_that_are_no_leftovers_are_never_removed() {
+fn files_other_than_leftovers_are_never_removed() {
     let nodes = blank(Engine::Abd, 1, "test");
     let data = nodes.data(0);
     fs::create_dir_all(data.join("synod.staging")).expect("a directory");

@@ -1,9 +1,8 @@
-//! Nodes are killed at random moments while clients are at work: nothing that was acknowledged is lost, and all that
-//! clients have seen can be explained.
+//! Kills nodes at random moments under load: no acknowledged write is lost, and the history is linearizable.
 //!
-//! Each node tells in its log when what it saves is durable, and when what rests on it begins to leave. A kill after
-//! the one and before the other is the most delicate: what is durable then, nobody has heard of. To meet such moments,
-//! some kills are aimed: the node is stopped at random moments until its log shows that it is in one, and killed then.
+//! Each node logs when a save becomes durable, and when it starts to release the effects that depend on it. A kill
+//! between the two is the critical case, because no other process knows of the durable state. To hit that window, some
+//! kills are targeted: the node is paused at random moments until its log shows that it is in the window.
 
 use crate::load::{Load, Places, Worked, locked};
 use crate::nodes::{Engine, Nodes, tail};
@@ -15,26 +14,26 @@ use synod::random::Random;
 
 const NODES: usize = 3;
 
-/// How many kills of all engines together, unless `SYNOD_KILLS` says otherwise.
+/// The total number of kills across all engines, unless `SYNOD_KILLS` is set.
 const KILLS: usize = 150;
 
-/// One kill of so many is aimed.
+/// One in `AIMED` kills is targeted.
 const AIMED: usize = 2;
 const AIMS: usize = 40;
 
 #[test]
-fn what_clients_see_of_servers_that_are_killed_can_be_explained() {
+fn raft_stays_linearizable_when_nodes_are_killed() {
     let worked = kill(Engine::Raft);
     assert!(worked.compared > 0, "no comparison has succeeded");
 }
 
 #[test]
-fn what_clients_see_of_replicas_that_are_killed_can_be_explained() {
+fn abd_stays_linearizable_when_nodes_are_killed() {
     kill(Engine::Abd);
 }
 
 #[test]
-fn what_clients_see_of_acceptors_that_are_killed_can_be_explained() {
+fn paxos_stays_linearizable_when_nodes_are_killed() {
     assert!(kill(Engine::Paxos).compared > 0, "no comparison has succeeded");
 }
 
@@ -76,7 +75,7 @@ fn kill(engine: Engine) -> Worked {
     worked
 }
 
-/// Stops the node at random moments until it has saved something that nobody has heard of; gives up after a while.
+/// Pauses the node at random moments until it has a durable save with unreleased effects, for up to `AIMS` tries.
 fn aim(nodes: &mut Nodes, victim: usize, random: &mut Random) {
     for _ in 0..AIMS {
         nodes.node(victim).signal(Signal::STOP);
@@ -88,7 +87,7 @@ fn aim(nodes: &mut Nodes, victim: usize, random: &mut Random) {
     }
 }
 
-/// Whether the last thing that the node told is that something is durable.
+/// Returns `true` if the node's last log line reports a durable save.
 fn is_delicate(nodes: &Nodes, node: usize) -> bool {
     tail(&nodes.log(node)).lines().next_back().is_some_and(|line| line.ends_with("durable"))
 }

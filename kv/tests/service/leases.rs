@@ -1,4 +1,4 @@
-//! Leases, and keys that end with them: a lock that is free again when its holder is gone.
+//! Leases and their attached keys: a lock that is released when its holder is gone.
 
 use crate::http::{Answer, Client};
 use crate::nodes::{Engine, Nodes};
@@ -24,7 +24,7 @@ fn lock(address: SocketAddr, lease: &str) -> Option<u64> {
 }
 
 #[test]
-fn a_lock_is_free_when_its_lease_has_ended_and_its_next_number_is_larger() {
+fn a_lock_is_released_with_its_lease_and_its_fencing_token_increases() {
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let addresses = nodes.addresses();
     let [short, long] = [1.0, 3600.0].map(|seconds| grant(addresses[0], seconds));
@@ -45,7 +45,7 @@ fn a_lock_is_free_when_its_lease_has_ended_and_its_next_number_is_larger() {
 }
 
 #[test]
-fn no_lease_ends_early_though_the_leader_does() {
+fn a_leader_crash_does_not_expire_a_lease_early() {
     const SECONDS: u64 = 3;
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let addresses = nodes.addresses();

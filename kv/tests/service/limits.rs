@@ -1,4 +1,4 @@
-//! Clients that do not do their part are cut off, and harm nobody; those that ask for too much are told so.
+//! Slow and idle clients are disconnected without affecting others, and oversized requests get an error.
 
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes};
@@ -7,17 +7,17 @@ use std::io::{ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
 
-/// How many connections there may be.
+/// The connection limit.
 const PLACES: usize = 4;
 
-/// A node whose clients have few places and little time.
+/// Starts a node with few slots and a short client timeout.
 fn strict() -> (Nodes, SocketAddr) {
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| format!("connections = {PLACES}\npatience = 0.5\n"));
     let address = nodes.addresses()[0];
     (nodes, address)
 }
 
-/// A connection on which this was said.
+/// Opens a connection, and sends these bytes.
 fn said(address: SocketAddr, bytes: &[u8]) -> TcpStream {
     let mut stream = TcpStream::connect(address).expect("it listens");
     stream.set_read_timeout(Some(Duration::from_secs(20))).expect("a time");
@@ -25,7 +25,7 @@ fn said(address: SocketAddr, bytes: &[u8]) -> TcpStream {
     stream
 }
 
-/// What a node says until it hangs up.
+/// Reads until the node closes the connection.
 fn heard(stream: &mut TcpStream) -> String {
     let mut bytes = Vec::new();
     match stream.read_to_end(&mut bytes) {
@@ -37,7 +37,7 @@ fn heard(stream: &mut TcpStream) -> String {
 }
 
 #[test]
-fn those_who_take_all_places_and_say_nothing_lose_them() {
+fn silent_clients_lose_their_slots() {
     let (_nodes, address) = strict();
     let half = b"GET /healthz HTTP/1.1\r\nHost: no";
     let mut loris: Vec<_> = (0..3 * PLACES).map(|place| said(address, &half[..half.len() * (place % 2)])).collect();
@@ -49,7 +49,7 @@ fn those_who_take_all_places_and_say_nothing_lose_them() {
 }
 
 #[test]
-fn a_body_that_comes_drop_by_drop_is_refused() {
+fn a_slow_request_body_times_out() {
     let (_nodes, address) = strict();
     let mut stream = said(address, b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nContent-Length: 100000\r\n\r\n");
     stream.set_read_timeout(Some(Duration::from_millis(20))).expect("a time");
@@ -71,7 +71,7 @@ fn a_body_that_comes_drop_by_drop_is_refused() {
 }
 
 #[test]
-fn whoever_does_not_take_answers_is_cut_off() {
+fn a_client_that_reads_no_responses_is_disconnected() {
     let (_nodes, address) = strict();
     let mut client = Client::connect(address).expect("it serves");
     assert_eq!(client.put("/kv/large", &vec![b'x'; 1 << 20]).expect("an answer").status, 200);
@@ -87,7 +87,7 @@ fn whoever_does_not_take_answers_is_cut_off() {
 }
 
 #[test]
-fn the_end_does_not_wait_for_clients_that_dawdle() {
+fn shutdown_does_not_wait_for_slow_clients() {
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "patience = 3600.0\n".to_string());
     let address = nodes.addresses()[0];
     let mut idle = said(address, b"");
@@ -118,15 +118,15 @@ fn a_value_that_is_too_long_is_refused_before_it_is_sent() {
     }
 }
 
-/// Most clients send all they have to send before they look for an answer.
+/// Most clients send the whole request before they read the response.
 #[test]
-fn who_sends_too_much_is_told_so_all_the_same() {
+fn a_client_that_sends_an_oversized_body_still_gets_the_error() {
     let (_nodes, address) = Nodes::single(Engine::Raft);
     let value = vec![b'x'; TOO_LONG];
     let refused = Client::connect(address).and_then(|mut client| client.put("/kv/milk", &value)).expect("an answer");
     assert_eq!((refused.status, refused.text().as_str()), (413, "the value must not exceed 1048576 bytes\n"));
 
-    // Nobody knows beforehand how long this one is.
+    // A chunked body, whose length is not known in advance.
     let mut client = Client::connect(address).expect("it serves");
     client.say(b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nTransfer-Encoding: chunked\r\n\r\n").expect("it listens");
     for piece in value.chunks(1 << 16) {
@@ -136,7 +136,7 @@ fn who_sends_too_much_is_told_so_all_the_same() {
     client.say(b"0\r\n\r\n").expect("it listens");
     assert_eq!(client.answer(true).expect("an answer").status, 413);
 
-    // Nor does a path that does not exist, or a method, keep anybody from it.
+    // The error also reaches the client for an unknown path, method or query.
     for (method, path, status) in [("PUT", "/elsewhere", 404), ("POST", "/kv/milk", 405), ("PUT", "/kv/milk?a=b", 400)]
     {
         let mut client = Client::connect(address).expect("it serves");
@@ -145,7 +145,7 @@ fn who_sends_too_much_is_told_so_all_the_same() {
 }
 
 #[test]
-fn who_has_said_everything_may_close_its_side_and_is_answered() {
+fn a_half_closed_connection_gets_its_response() {
     let (_nodes, address) = Nodes::single(Engine::Raft);
     let ask = |request: &[u8]| {
         let mut client = Client::connect(address).expect("it serves");
@@ -158,9 +158,9 @@ fn who_has_said_everything_may_close_its_side_and_is_answered() {
     assert_eq!(ask(b"GET /kv/milk HTTP/1.1\r\nHost: node\r\n\r\n").text(), "1");
 }
 
-/// Of these requests the service never hears.
+/// hyper rejects these requests before they reach the service.
 #[test]
-fn what_cannot_be_read_as_a_request_is_refused_in_a_sentence() {
+fn malformed_requests_get_a_one_line_error() {
     let (_nodes, address) = Nodes::single(Engine::Raft);
     let (long, many) = ("k".repeat(70_000), "A: b\r\n".repeat(101));
     let wrong = [
@@ -187,7 +187,7 @@ fn what_cannot_be_read_as_a_request_is_refused_in_a_sentence() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_node_without_descriptors_says_so_once_and_goes_on_when_there_are_some() {
+fn a_node_logs_descriptor_exhaustion_once_and_recovers() {
     use crate::nodes::{Running, synod};
     use rustix::process::{Resource, Rlimit, getrlimit, prlimit};
     let mut nodes = Nodes::start(Engine::Raft, 1);
@@ -208,7 +208,7 @@ fn a_node_without_descriptors_says_so_once_and_goes_on_when_there_are_some() {
     assert_eq!(told(), 1);
 }
 
-/// A client whose request is under way until it sends the rest of it, which is this.
+/// The rest of a body. The request stays in flight until the client sends this.
 const REST: &[u8] = b"0123456789";
 
 fn busy(address: SocketAddr) -> Client {
@@ -219,12 +219,12 @@ fn busy(address: SocketAddr) -> Client {
     client
 }
 
-/// Clients that keep a connection for later, or to hear what happens, do not keep out others.
+/// Idle keep-alive connections and watch streams do not lock out other clients.
 #[test]
-fn who_finds_no_place_gets_that_of_a_client_that_asks_for_nothing() {
+fn a_new_request_takes_the_slot_of_an_idle_or_watching_client() {
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "connections = 1\npatience = 3600.0\n".to_string());
     let address = nodes.addresses()[0];
-    // A client has its answer a moment before the node knows that, and lets another take its place.
+    // A client gets its response just before the node marks the slot as idle, so retry.
     let let_in = || {
         until("there is a place", || {
             let mut next = Client::connect(address).expect("the system lets clients in");
@@ -245,9 +245,9 @@ fn who_finds_no_place_gets_that_of_a_client_that_asks_for_nothing() {
     while !idle.event().expect("an end").is_empty() {}
 }
 
-/// Those who look after a node ask how it is when it has most to do.
+/// Operators need a node's status most when it is overloaded.
 #[test]
-fn while_all_places_are_in_use_a_node_says_how_it_is_and_others_are_refused() {
+fn only_status_routes_are_served_while_all_slots_are_busy() {
     let more = format!("connections = {PLACES}\npatience = 3600.0\n");
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| more.clone());
     let address = nodes.addresses()[0];
@@ -259,7 +259,7 @@ fn while_all_places_are_in_use_a_node_says_how_it_is_and_others_are_refused() {
         assert!(client.answer(true).is_err(), "there is room for the next");
         (answer.status, answer.text())
     };
-    // More than there is room for, if they stayed.
+    // More than the overflow connections could hold, if they stayed open.
     let silent: Vec<TcpStream> = (0..100).map(|_| said(address, b"")).collect();
     for _ in 0..50 {
         for path in ["/healthz", "/metrics", "/status"] {
@@ -278,10 +278,10 @@ fn while_all_places_are_in_use_a_node_says_how_it_is_and_others_are_refused() {
     assert_eq!(until("the slot is free", || Some(read()).filter(|answer| answer.status != 503)).body, REST);
 }
 
-/// Otherwise clients could take the files that a node needs to reach the others, and to save.
+/// Otherwise clients could use up the file descriptors that a node needs for its peers and its storage.
 #[cfg(target_os = "linux")]
 #[test]
-fn there_are_no_more_connections_than_files_that_may_be_open() {
+fn the_open_file_limit_caps_the_connection_limit() {
     use crate::nodes::Running;
     use std::process::Command;
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "patience = 3600.0\n".to_string());

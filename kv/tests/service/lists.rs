@@ -1,4 +1,4 @@
-//! Keys that begin alike: listed as they were at one moment, and followed from then on without a gap.
+//! Prefix listings from one snapshot, and watches that continue from it without a gap.
 
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes};
@@ -23,7 +23,7 @@ fn put(address: SocketAddr, key: &str, value: &[u8]) {
     assert_eq!(answer.expect("an answer").status, 200);
 }
 
-/// Follows what begins with "n/" after a version.
+/// Opens a watch stream, resuming after the event ID `last` if there is one.
 fn watch(address: SocketAddr, path: &str, last: Option<&str>) -> Client {
     let mut client = Client::connect(address).expect("it serves");
     let last = last.map_or(String::new(), |last| format!("Last-Event-ID: {last}\r\n"));
@@ -34,7 +34,7 @@ fn watch(address: SocketAddr, path: &str, last: Option<&str>) -> Client {
     client
 }
 
-/// What the next event says that is more than a sign of life, and its id.
+/// Returns the ID and data of the next event that is not a progress event.
 fn event(client: &mut Client) -> (String, Value) {
     loop {
         let event = client.event().expect("an event");
@@ -47,7 +47,7 @@ fn event(client: &mut Client) -> (String, Value) {
 }
 
 #[test]
-fn pages_are_of_one_moment_whatever_happens_meanwhile() {
+fn pages_come_from_one_snapshot_despite_later_writes() {
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let addresses = nodes.addresses();
     for (key, value) in [("n/1", &b"1"[..]), ("n/2", b"\xff"), ("n/%C3%A9%26", b"3"), ("m", b"4"), ("o", b"5")] {
@@ -78,10 +78,9 @@ fn pages_are_of_one_moment_whatever_happens_meanwhile() {
     }
 }
 
-/// Who lists and then follows knows all that there is, though it is cut off again and again, and asks another node each
-/// time.
+/// A client that lists and then watches sees every change, even if it repeatedly reconnects to different nodes.
 #[test]
-fn who_follows_misses_nothing() {
+fn a_watch_misses_no_change_across_reconnects() {
     const WRITES: usize = 200;
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let addresses = nodes.addresses();
@@ -99,7 +98,7 @@ fn who_follows_misses_nothing() {
         scope.spawn(|| {
             let mut client = Client::connect(addresses[1]).expect("it serves");
             for number in 0..WRITES {
-                // Two keys at a time, another that nobody follows, and one that goes.
+                // Write two keys atomically, one of them outside the watched prefix, and then delete a key.
                 let [one, other] = [number % 7, number % 5].map(|key| format!("n/{key}"));
                 let steps =
                     json!([{"put": one, "value": number.to_string()}, {"put": format!("m/{number}"), "value": ""}]);
@@ -136,10 +135,10 @@ fn who_follows_misses_nothing() {
 }
 
 #[test]
-fn who_is_too_late_is_told_how_to_go_on_and_nobody_keeps_a_node_from_ending() {
+fn a_late_watcher_learns_how_to_resume_and_no_watcher_blocks_shutdown() {
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "history_bytes = 8388608\n".to_string());
     let address = nodes.addresses()[0];
-    // It takes nothing of what it is sent for now, and so it is behind all the same.
+    // This watcher is connected but does not read yet, so it falls behind too.
     let mut slow = watch(address, "/watch", None);
     for number in 0..20_u8 {
         put(address, "large", &vec![number; 1 << 20]);

@@ -1,5 +1,5 @@
-//! Clients at work: each makes one request after the other, of any node, on any of sixteen keys, and all is written
-//! down. Where the store can, they also compare and set, with the version that they have seen last.
+//! A workload: each client sends one request at a time, to any node and for any of sixteen keys, and the history is
+//! recorded. If the engine supports it, clients also compare-and-set with the last version that they saw.
 
 use crate::http::{Answer, Client};
 use crate::nodes::Engine;
@@ -16,17 +16,17 @@ use synod::random::Random;
 pub const KEYS: usize = 16;
 const CLIENTS: u64 = 8;
 
-/// How long a client that finds nobody waits before it looks elsewhere.
+/// The delay before a client that cannot connect tries another node.
 const PAUSE: Duration = Duration::from_millis(2);
 
-/// Where the nodes are; those that are down are absent.
+/// The HTTP address of each node, or `None` while it is down.
 pub type Places = Arc<Mutex<Vec<Option<SocketAddr>>>>;
 
 /// Keys by number, values, and the versions that the store gives them.
 type Recorder = recorded::Recorder<usize, String, String>;
 type Record = recorded::Record<usize, String, String>;
 
-/// Clients at work.
+/// A running workload.
 pub struct Load {
     stop: Arc<AtomicBool>,
     started: Instant,
@@ -36,15 +36,15 @@ pub struct Load {
     clients: Vec<JoinHandle<()>>,
 }
 
-/// What came of it.
+/// The result of a workload.
 pub struct Worked {
-    /// Why what the clients have seen cannot be explained, if it cannot.
+    /// Why the history is not linearizable, if it is not.
     pub objection: Option<String>,
     /// How many operations may have had an effect.
     pub operations: usize,
-    /// How many comparisons have succeeded.
+    /// The number of successful compare-and-set operations.
     pub compared: usize,
-    /// How many were answered, in a second.
+    /// Completed operations per second.
     pub rate: f64,
     pub took: Duration,
 }
@@ -76,7 +76,7 @@ impl Load {
         crate::until("the clients make progress", || (self.completed.load(Relaxed) >= goal).then_some(()));
     }
 
-    /// Ends it, when every client has its answer or has given up, and judges what they have seen.
+    /// Stops the clients, waits for their last requests, and checks the history for linearizability.
     pub fn end(self) -> Worked {
         self.stop.store(true, Relaxed);
         let took = self.started.elapsed();
@@ -127,7 +127,7 @@ impl Worker {
         }
     }
 
-    /// Connects where the node is now.
+    /// Connects to the node's current address.
     fn connect(&mut self, node: usize) -> Option<(SocketAddr, Client)> {
         let place = locked(&self.places)[node]?;
         let connection = self.connections[node].take().filter(|(address, _)| *address == place);
@@ -155,7 +155,7 @@ impl Worker {
         if let Ok(answer) = &answer {
             self.connections[node] = Some((place, client));
             match answer.status {
-                // Also who is refused learns what the key holds.
+                // A 412 also reports the key's current version.
                 200 | 412 if method != "DELETE" => self.seen[key] = answer.headers.get("etag").cloned(),
                 404 => self.seen[key] = None,
                 _ => {}
@@ -172,7 +172,7 @@ impl Worker {
     }
 }
 
-/// What a client learns.
+/// The outcome of a request, as the client sees it.
 enum Told {
     Outcome(Outcome<String, String>),
     NothingDone,

@@ -1,4 +1,4 @@
-//! The service as its users meet it: real processes on loopback, HTTP from outside, killed and cut off at random.
+//! End-to-end tests of the service: real processes on loopback, driven over HTTP, killed and partitioned at random.
 
 #![cfg(unix)]
 
@@ -44,7 +44,7 @@ use std::hash::{BuildHasher, RandomState};
 /// The program under test.
 const PROGRAM: &str = env!("CARGO_BIN_EXE_synod-kv");
 
-/// What decides the random choices of a test: another at each run, unless `SYNOD_SEED` says which.
+/// Returns the seed of a test: a new one for each run, unless `SYNOD_SEED` is set.
 fn seed() -> u64 {
     let seed = match std::env::var("SYNOD_SEED") {
         Ok(seed) => seed.parse().expect("SYNOD_SEED is a number"),

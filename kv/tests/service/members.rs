@@ -1,4 +1,4 @@
-//! Members change while clients write; who has forgotten what it promised stays out; and a backup begins a new cluster.
+//! Membership changes under load, rejection of nodes that have lost their state, and restoring from a backup.
 
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes, done, free_port, is_healthy, refused, synod, tail};
@@ -25,7 +25,7 @@ pub fn write(at: SocketAddr, key: &str, value: &str) -> bool {
     answer.is_ok_and(|answer| answer.status == 200)
 }
 
-/// Says true when it is dropped, also because the test has failed: whoever waits for that would wait for ever.
+/// Sets the flag on drop, even if the test panics, so that threads waiting for it do not hang.
 pub struct End<'a>(pub &'a AtomicBool);
 
 impl Drop for End<'_> {
@@ -35,7 +35,7 @@ impl Drop for End<'_> {
 }
 
 #[test]
-fn one_node_becomes_five_and_one_again_while_clients_write() {
+fn a_cluster_grows_to_five_nodes_and_shrinks_to_one_under_load() {
     let mut nodes = Nodes::start(Engine::Raft, 1);
     let mut addresses = nodes.addresses();
     let (ends, written) = (AtomicBool::new(false), AtomicUsize::new(0));
@@ -45,7 +45,7 @@ fn one_node_becomes_five_and_one_again_while_clients_write() {
         scope.spawn(move || {
             while !ends.load(Relaxed) {
                 let next = written.load(Relaxed);
-                // What is not acknowledged is tried again.
+                // Unacknowledged writes are retried.
                 written.fetch_add(usize::from(write(first, &next.to_string(), &next.to_string())), Relaxed);
             }
         });
@@ -73,7 +73,7 @@ fn one_node_becomes_five_and_one_again_while_clients_write() {
 }
 
 #[test]
-fn a_node_that_does_not_name_all_others_does_not_join() {
+fn a_node_whose_configuration_omits_a_member_cannot_join() {
     let (nodes, address) = Nodes::single(Engine::Raft);
     let text = fs::read_to_string(nodes.config(0)).expect("it was written");
     let first = text.split('"').find(|part| part.starts_with("127.0.0.1:")).expect("an address");
@@ -87,7 +87,7 @@ fn a_node_that_does_not_name_all_others_does_not_join() {
 }
 
 #[test]
-fn a_new_node_takes_the_place_of_a_dead_one_which_stays_out() {
+fn a_new_node_replaces_a_dead_one_which_cannot_rejoin() {
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let addresses = nodes.addresses();
     assert!(write(addresses[0], "milk", "2 pints"));
@@ -106,7 +106,7 @@ fn a_new_node_takes_the_place_of_a_dead_one_which_stays_out() {
 }
 
 #[test]
-fn a_node_that_has_lost_its_store_is_refused_for_good() {
+fn a_node_that_has_lost_its_storage_is_rejected_permanently() {
     for engine in Engine::ALL {
         let mut nodes = Nodes::start(engine, 3);
         let addresses = nodes.addresses();
@@ -120,12 +120,12 @@ fn a_node_that_has_lost_its_store_is_refused_for_good() {
         let (config, data) = (nodes.config(2), nodes.data(2));
         nodes.kill(2);
         fs::remove_dir_all(&data).expect("it was there");
-        // Where somebody can say that it had one, it gets no other.
+        // While a peer that knows the node's old storage is up, the node cannot be initialized again.
         let said = refused(synod(["serve", "--config"]).arg(&config));
         assert!(said.contains("already knows node 2") && !said.contains("init --config"), "{said}");
         let said = refused(synod(["init", "--config"]).arg(&config));
         assert!(said.contains("already knows node 2") && !data.exists(), "{said}");
-        // Where nobody can, it is refused when they are back, after each restart, theirs included.
+        // With the peers down it can, but they reject it once they are back, also after all nodes restart.
         (0..2).for_each(|id| nodes.kill(id));
         done(synod(["init", "--config"]).arg(&config));
         for _ in 0..2 {
@@ -154,15 +154,15 @@ fn copy_files(from: &Path, to: &Path) {
 }
 
 #[test]
-fn an_old_copy_of_a_store_is_refused_and_the_store_itself_is_not() {
+fn an_old_copy_of_the_storage_is_rejected_and_the_original_accepted() {
     for engine in Engine::ALL {
         let mut nodes = Nodes::start(engine, 3);
         let addresses = nodes.addresses();
         let store = nodes.data(2);
         let [copy, last] = ["copy", "last"].map(|name| store.with_extension(name));
         assert!(write(addresses[0], "milk", "2 pints"));
-        // All files as they were at one moment, as a snapshot of a disk has them. (While a node writes, a copy made
-        // file by file may have an old log beside a new mark, which is refused as damage.)
+        // Copy the files of a stopped node, like a disk snapshot. (A file-by-file copy of a running node may pair an
+        // old log with a new commit marker, which is rejected as corrupt.)
         nodes.kill(2);
         copy_files(&store, &copy);
         let address = nodes.resume(2);
@@ -193,7 +193,7 @@ fn an_old_copy_of_a_store_is_refused_and_the_store_itself_is_not() {
 }
 
 #[test]
-fn a_node_that_moves_is_told_to_the_others_once() {
+fn one_move_command_updates_the_address_on_all_nodes() {
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let addresses = nodes.addresses();
     nodes.node(2).signal(Signal::TERM);
@@ -209,7 +209,7 @@ fn a_node_that_moves_is_told_to_the_others_once() {
     done(members(addresses[0]).args(["move", "2", &new]));
     let address = nodes.resume(2);
     until("it is reached", || is_healthy(address).then_some(()));
-    // The others know it without their configurations, also when they start anew.
+    // The peers learn the address without a configuration change, and keep it across restarts.
     until("node 1 has heard of it", || done(&mut members(addresses[1])).contains(&new).then_some(()));
     nodes.kill(1);
     nodes.kill(0);
@@ -238,7 +238,7 @@ fn a_configuration_with_other_members_is_refused_and_nothing_is_lost() {
 }
 
 #[test]
-fn registers_have_the_members_that_founded_them() {
+fn abd_rejects_membership_changes() {
     let (_nodes, address) = Nodes::single(Engine::Abd);
     let said = refused(members(address).args(["add", "127.0.0.1:1"]));
     assert!(said.contains("that needs consensus"), "{said}");
@@ -246,13 +246,13 @@ fn registers_have_the_members_that_founded_them() {
 }
 
 #[test]
-fn a_backup_begins_a_new_cluster_with_a_name_of_its_own() {
+fn a_backup_restores_into_a_cluster_with_a_new_name() {
     back_up_and_restore(Engine::Raft);
     back_up_and_restore(Engine::Paxos);
 }
 
 #[test]
-fn paxos_has_the_members_that_founded_it() {
+fn paxos_rejects_membership_changes() {
     let mut nodes = Nodes::start(Engine::Paxos, 1);
     let said = refused(members(nodes.addresses()[0]).args(["add", "127.0.0.1:1"]));
     assert!(said.contains("restore a backup into a new cluster"), "{said}");
@@ -303,7 +303,7 @@ fn back_up_and_restore(engine: Engine) {
     assert!(refused(&mut restore(&alone)).contains("the backup is truncated") && !restored.exists());
 }
 
-/// A node with this configuration has these values.
+/// Starts a node with this configuration, and asserts that it has these values.
 fn serves(config: &Path, log: &Path, values: &[(&str, &str)]) {
     let mut node = crate::nodes::Running::start(synod(["serve", "--config"]).arg(config), log);
     let address = node.address().unwrap_or_else(|| panic!("{}", tail(log)));
@@ -314,7 +314,7 @@ fn serves(config: &Path, log: &Path, values: &[(&str, &str)]) {
 }
 
 #[test]
-fn paths_begin_at_the_configuration_wherever_the_program_is_started() {
+fn paths_are_relative_to_the_configuration_file() {
     let [directory, elsewhere] = [(); 2].map(|()| tempfile::tempdir().expect("a directory"));
     let config = directory.path().join("node.toml");
     let port = free_port();

@@ -1,5 +1,5 @@
-//! Kills, slow links, hung disks, membership changes and a restore, overlapping while clients are at work. The history
-//! of each cluster is linearizable, and the restored cluster begins where the first one ended.
+//! Kills, slow links, hung disks, membership changes and a restore, overlapping under load. The history of each cluster
+//! is linearizable, and the restored cluster begins where the first one ended.
 //!
 //! `SYNOD_ROUNDS` sets the number of rounds before and after the restore. Each round has every kind of fault.
 

@@ -13,10 +13,10 @@ use std::thread;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
-/// How long anything may take that is expected to happen.
+/// The timeout for any expected event.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Looks until there is something, and gives up after [`WAIT_TIMEOUT`].
+/// Polls until `look` returns `Some`, and panics after [`WAIT_TIMEOUT`].
 #[track_caller]
 pub fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
     let deadline = Instant::now() + WAIT_TIMEOUT;
@@ -36,14 +36,14 @@ pub fn synod<I: IntoIterator<Item = S>, S: AsRef<std::ffi::OsStr>>(arguments: I)
     command
 }
 
-/// What a command prints that does what it is told.
+/// Runs a command that must succeed, and returns its output.
 pub fn done(command: &mut Command) -> String {
     let Output { status, stdout, stderr } = command.output().expect("the program starts");
     assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
     String::from_utf8(stdout).expect("text")
 }
 
-/// The line of a command that is refused.
+/// Runs a command that must fail, and returns its error line.
 pub fn refused(command: &mut Command) -> String {
     let ended = command.output().expect("the program starts");
     let text = String::from_utf8(ended.stderr).expect("text");
@@ -52,7 +52,7 @@ pub fn refused(command: &mut Command) -> String {
     text
 }
 
-/// A port that is free, below those which systems give to whoever connects: one that stays free while its node is down.
+/// Returns a free port below the ephemeral range, so that it stays free while its node is down.
 pub fn free_port() -> u16 {
     static NEXT: AtomicU16 = AtomicU16::new(0);
     const PORTS: std::ops::Range<u16> = 12_000..32_000;
@@ -67,26 +67,26 @@ pub fn free_port() -> u16 {
     panic!("no port is free");
 }
 
-/// A process of the program that serves. It is killed when this is dropped.
+/// A server process, which is killed on drop.
 pub struct Running {
     child: Child,
-    /// What it prints.
+    /// Its standard output.
     lines: Receiver<String>,
 }
 
 impl Running {
-    /// Starts the program; what it says goes to `log`.
+    /// Starts the program, and appends its standard error to `log`.
     pub fn start(command: &mut Command, log: &Path) -> Self {
         let log = OpenOptions::new().create(true).append(true).open(log).expect("the log is a new file");
         let mut child = command.stdout(Stdio::piped()).stderr(log).spawn().expect("the program starts");
         let printed = BufReader::new(child.stdout.take().expect("it is piped"));
         let (print, lines) = mpsc::channel();
-        // Ends with the program, or with whoever reads its lines.
+        // The thread ends when the program exits or the receiver is dropped.
         thread::spawn(move || printed.lines().map_while(Result::ok).try_for_each(|line| print.send(line)));
         Running { child, lines }
     }
 
-    /// The next line that it prints, if it prints another in time.
+    /// Returns the next line of output, if one arrives in time.
     pub fn line(&mut self) -> Option<String> {
         self.lines.recv_timeout(WAIT_TIMEOUT).ok()
     }
@@ -104,7 +104,7 @@ impl Running {
         kill_process(self.pid(), signal).expect("the process is there");
     }
 
-    /// Waits for its end.
+    /// Waits for the process to exit.
     pub fn ended(&mut self) -> ExitStatus {
         until("the program ends", || self.child.try_wait().expect("it is a child"))
     }
@@ -117,7 +117,7 @@ impl Drop for Running {
     }
 }
 
-/// What keeps a store.
+/// A replication engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Engine {
     Raft,
@@ -126,7 +126,6 @@ pub enum Engine {
 }
 
 impl Engine {
-    /// All, for what is the same with each.
     pub const ALL: [Engine; 3] = [Engine::Raft, Engine::Abd, Engine::Paxos];
 
     /// Its name in configurations and on command lines.
@@ -139,10 +138,10 @@ impl Engine {
     }
 }
 
-/// How many real seconds a second of the nodes' timers is: here, nobody waits long for a leader.
+/// The scale of the nodes' timers, which keeps elections short.
 const SCALE: f64 = 0.2;
 
-/// How long clients wait, in seconds, unless a test wants it otherwise.
+/// The default request timeout, in seconds.
 const TIMEOUT: f64 = 2.0;
 
 /// The nodes of a cluster, of which any may be down.
@@ -168,19 +167,19 @@ impl Nodes {
         (nodes, address)
     }
 
-    /// Nodes that reach one another directly, with more in their configurations: first of the table `[application]`.
+    /// Starts directly connected nodes. `more` is appended to each configuration, starting in `[application]`.
     pub fn configured(engine: Engine, count: usize, more: impl Fn(usize) -> String) -> Self {
         let own: Vec<u16> = (0..count).map(|_| free_port()).collect();
         Self::start_as((engine, TIMEOUT), &vec![own; count], more)
     }
 
-    /// Nodes of which each has its own view of the ports of all; its own is where it listens. Clients wait for so many
-    /// seconds.
+    /// Starts nodes that each have their own view of all ports, and listen on their own entry. `timeout` is the request
+    /// timeout in seconds.
     pub fn start_with(engine: Engine, views: &[Vec<u16>], timeout: f64) -> Self {
         Self::start_as((engine, timeout), views, |_| String::new())
     }
 
-    /// Nodes that reach one another directly, and of which none is started yet.
+    /// Initializes directly connected nodes, without starting them.
     pub fn found(engine: Engine, count: usize) -> Self {
         let own: Vec<u16> = (0..count).map(|_| free_port()).collect();
         Self::found_as((engine, TIMEOUT), &vec![own; count], |_| String::new())
@@ -244,14 +243,14 @@ impl Nodes {
         command
     }
 
-    /// Has a new node join the cluster of the one that serves there; returns its id.
+    /// Adds and starts a new node through the member at `through`, and returns its ID.
     pub fn join(&mut self, through: SocketAddr) -> usize {
         let id = self.invite(through, "");
         self.restart(id);
         id
     }
 
-    /// Has a new node join that is not started yet, with more in its configuration: first of the table `[application]`.
+    /// Adds a new node without starting it. `more` is appended to its configuration, starting in `[application]`.
     pub fn invite(&mut self, through: SocketAddr, more: &str) -> usize {
         let roll = Client::connect(through).and_then(|mut client| client.get("/members")).expect("it serves").json();
         let id = self.nodes.len();
@@ -291,7 +290,7 @@ impl Nodes {
         self.directory.path().join(format!("node-{id}.log"))
     }
 
-    /// Waits until the log of one of these nodes says this.
+    /// Waits until the log of one of these nodes contains `what`.
     pub fn tell(&self, ids: &[usize], what: &str) {
         let says = |id: &usize| fs::read_to_string(self.log(*id)).is_ok_and(|log| log.contains(what));
         until(what, || ids.iter().any(says).then_some(()));
@@ -313,7 +312,7 @@ impl Nodes {
         self.nodes[id].as_mut().expect("it is up")
     }
 
-    /// Waits until a node serves; returns where.
+    /// Waits until a node serves, and returns its address.
     pub fn address(&mut self, id: usize) -> SocketAddr {
         match self.node(id).address() {
             Some(address) => address,
@@ -321,7 +320,7 @@ impl Nodes {
         }
     }
 
-    /// Waits until all nodes serve and find nothing in the way of clients; returns where.
+    /// Waits until all nodes serve and are healthy, and returns their addresses.
     pub fn addresses(&mut self) -> Vec<SocketAddr> {
         let addresses: Vec<SocketAddr> = (0..self.nodes.len()).map(|id| self.address(id)).collect();
         for address in &addresses {
@@ -342,7 +341,7 @@ impl Nodes {
         assert_eq!(self.node(id).ended().code(), Some(0), "{}", tail(&self.log(id)));
     }
 
-    /// Ends a node as if its machine had lost power.
+    /// Kills a node, as if its machine had lost power.
     pub fn kill(&mut self, id: usize) {
         self.nodes[id] = None;
     }
@@ -362,7 +361,7 @@ fn renamed(configuration: &str, name: &str) -> String {
     configuration.replace("cluster = \"test\"", &format!("cluster = {name}"))
 }
 
-/// Whether a node says that it can answer clients.
+/// Returns `true` if the node reports that it is healthy.
 pub fn is_healthy(address: SocketAddr) -> bool {
     let answer = Client::connect(address).and_then(|mut client| client.get("/healthz"));
     answer.is_ok_and(|answer| answer.status == 200)

@@ -8,10 +8,10 @@ use std::sync::{Arc, Mutex};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-/// How often threads look whether anything has changed.
+/// The polling interval of the threads.
 const LOOK: Duration = Duration::from_millis(10);
 
-/// A way from one node to another.
+/// A link from one node to another.
 pub struct Proxy {
     pub port: u16,
     shared: Arc<Shared>,
@@ -22,13 +22,13 @@ pub struct Proxy {
 struct Shared {
     end: AtomicBool,
     cut: AtomicBool,
-    /// How long each piece is held up, in milliseconds.
+    /// The delay of each chunk, in milliseconds.
     delay: AtomicU64,
     carrying: Mutex<Vec<(TcpStream, TcpStream)>>,
 }
 
 impl Proxy {
-    /// A way to whoever listens on this port.
+    /// Creates a proxy to this port.
     pub fn to(target: u16) -> Self {
         let port = free_port();
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).expect("it was free");
@@ -41,7 +41,7 @@ impl Proxy {
         Proxy { port, shared, listening }
     }
 
-    /// Ends all connections, and takes none until it is [mended](Proxy::mend).
+    /// Closes all connections, and rejects new ones until [`mend`](Proxy::mend) is called.
     pub fn cut(&self) {
         self.shared.cut.store(true, Relaxed);
         for (one, other) in self.shared.carrying.lock().expect("nobody panics").drain(..) {
@@ -54,7 +54,7 @@ impl Proxy {
         self.shared.cut.store(false, Relaxed);
     }
 
-    /// Holds up each piece so long.
+    /// Sets the delay of each chunk.
     pub fn delay(&self, delay: Duration) {
         self.shared.delay.store(delay.as_millis() as u64, Relaxed);
     }
@@ -82,7 +82,7 @@ fn listen(listener: &TcpListener, target: u16, shared: &Arc<Shared>) {
     }
 }
 
-/// Carries what comes, both ways, until the connection ends or is cut.
+/// Forwards data in both directions until the connection closes or is cut.
 fn carry(one: TcpStream, target: u16, shared: &Arc<Shared>) {
     let Ok(other) = TcpStream::connect((Ipv4Addr::LOCALHOST, target)) else { return };
     let clones = || Some((one.try_clone().ok()?, other.try_clone().ok()?));

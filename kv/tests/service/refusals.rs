@@ -1,4 +1,4 @@
-//! What `init` and `serve` refuse, each in one line, and touch nothing.
+//! Errors of `init` and `serve`: each is one line, and nothing is modified.
 
 use crate::nodes::{Engine, Nodes, Running, free_port, refused, synod, tail};
 use crate::until;
@@ -6,7 +6,7 @@ use std::fs;
 use synod::runtime::Config;
 
 #[test]
-fn a_store_is_made_once_and_never_by_accident() {
+fn storage_is_created_once_and_only_by_init() {
     let mut nodes = Nodes::start(Engine::Raft, 1);
     nodes.addresses();
     let serve = |config| refused(synod(["serve", "--config"]).arg(config));
@@ -14,12 +14,12 @@ fn a_store_is_made_once_and_never_by_accident() {
     let config = nodes.config(0);
     let data = config.parent().expect("it is in a directory").join("data-0");
 
-    // Another process has it.
+    // Another process has the store open.
     serve(&config);
     nodes.stop(0);
-    // It is there already.
+    // The store already exists.
     assert!(init(&config).contains("data-0"));
-    // It has vanished.
+    // The store is missing.
     fs::remove_dir_all(&data).expect("it was there");
     let text = serve(&config);
     assert!(text.contains("synod-kv init --config"), "{text}");
@@ -27,12 +27,12 @@ fn a_store_is_made_once_and_never_by_accident() {
 }
 
 #[test]
-fn a_node_that_is_taken_for_another_is_named() {
+fn swapped_peer_addresses_are_logged() {
     let [zero, one, two] = [free_port(), free_port(), free_port()];
     let right = vec![zero, one, two];
     let mut nodes = Nodes::start_with(Engine::Raft, &[vec![zero, two, one], right.clone(), right], 1.0);
     nodes.kill(0);
-    // With what the log says when nobody asks for more.
+    // Restart at the default log level.
     let _node = Running::start(synod(["serve", "--config"]).arg(nodes.config(0)), &nodes.log(0));
     let said = format!("127.0.0.1:{two} is node 2, not 1: compare the IDs and addresses in the configurations");
     until("the log says it", || tail(&nodes.log(0)).contains(&said).then_some(()));
@@ -55,7 +55,7 @@ fn a_store_that_the_other_engine_has_written_is_refused() {
 }
 
 #[test]
-fn a_configuration_that_is_wrong_is_refused_with_the_key() {
+fn a_configuration_error_names_the_key() {
     let directory = tempfile::tempdir().expect("a directory");
     let (config, data) = (directory.path().join("node.toml"), directory.path().join("data"));
     let good = "cluster = \"c\"\nid = 0\naddresses = [\"127.0.0.1:0\"]\ndata = \"data\"\n[application]\nhttp = \
@@ -103,7 +103,7 @@ const ALIASES: [(&str, &str); 8] = [
     ("parts", "max_files"),
 ];
 
-/// The file that the help shows is one, and leaves out nothing that can be said.
+/// The configuration that the help shows is valid, and lists every key.
 #[test]
 fn the_help_shows_a_configuration_with_every_key() {
     let help = synod(["serve", "--help"]).output().expect("the program starts");

@@ -1,4 +1,4 @@
-//! Requests that come again; and who has to be there before anything is asked for that earlier versions do not know.
+//! Idempotent retries, and feature negotiation for requests that earlier versions do not support.
 
 use crate::http::{Answer, Client, Headers, ask};
 use crate::nodes::{Engine, Nodes, is_healthy};
@@ -10,9 +10,9 @@ fn told(answer: &Answer) -> (u16, Option<&String>) {
     (answer.status, answer.headers.get("etag"))
 }
 
-/// Who has heard nothing asks again, through another node, also after all have lost power.
+/// A client that got no response retries through another node, even after all nodes have crashed.
 #[test]
-fn a_write_that_comes_again_is_answered_as_before_and_not_done_again() {
+fn a_retried_write_gets_the_same_response_and_is_applied_once() {
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let mut addresses = nodes.addresses();
     let first: Headers<'_> = &[("If-None-Match", "*"), ("Idempotency-Key", "\"first\"")];
@@ -69,7 +69,7 @@ fn since_rejects_only_a_write_that_may_have_been_applied() {
 }
 
 #[test]
-fn registers_refuse_what_needs_more_than_single_keys() {
+fn abd_supports_only_single_key_requests() {
     let (_nodes, address) = Nodes::single(Engine::Abd);
     for (method, path, headers, body) in [
         ("PUT", "/kv/milk", &[("Idempotency-Key", "1")][..], "1"),
@@ -91,9 +91,9 @@ fn registers_refuse_what_needs_more_than_single_keys() {
     }
 }
 
-/// A node of an earlier version could not read it, and would stop there.
+/// A node of an earlier version could not decode the entry, and would stop at it.
 #[test]
-fn what_not_all_nodes_are_known_to_read_waits_for_them() {
+fn new_request_types_wait_until_all_nodes_confirm_support() {
     let mut nodes = Nodes::found(Engine::Raft, 3);
     for id in 0..2 {
         // Older builds do not record their feature level.

@@ -1,11 +1,11 @@
-//! What a request has to be, and what every answer says.
+//! Request validation, and the properties of every response.
 
 use crate::http::{Client, Headers, ask};
 use crate::nodes::{Engine, Nodes};
 
-/// Behind a cache that keeps answers, a read would give what was there before a write.
+/// Behind an HTTP cache, reads could otherwise be stale.
 #[test]
-fn no_answer_may_be_kept() {
+fn no_response_is_cacheable() {
     let (_nodes, address) = Nodes::single(Engine::Raft);
     let requests: [(&str, &str, Headers<'_>, u16); 12] = [
         ("PUT", "/kv/milk", &[], 200),
@@ -51,9 +51,9 @@ fn an_encoded_key_may_contain_dot_segments() {
     assert_eq!(ask(address, "GET", "/kv", &[], "").json()["keys"][0]["key"], "users/../../members/2");
 }
 
-/// Otherwise a part would be kept in place of the whole, or a write done that should not be.
+/// Otherwise a partial value could be stored, or a write could succeed that should fail.
 #[test]
-fn what_is_not_understood_changes_nothing() {
+fn unsupported_requests_have_no_effect() {
     for engine in Engine::ALL {
         let (_nodes, address) = Nodes::single(engine);
         assert_eq!(ask(address, "PUT", "/kv/milk", &[], b"2 pints").status, 200);

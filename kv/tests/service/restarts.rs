@@ -1,5 +1,5 @@
-//! Nodes end and start again, one after the other, as for a new version. Clients that go to the next node where one
-//! lets nobody in, as a load balancer does for them, do not notice.
+//! Rolling restarts, as for an upgrade. Clients that fail over to the next node when a connection is refused, as a load
+//! balancer does, see no errors.
 
 use crate::http::Client;
 use crate::load::locked;
@@ -14,7 +14,7 @@ use std::thread;
 const NODES: usize = 3;
 const CLIENTS: usize = 4;
 
-/// Writes, on a connection that it keeps for as long as the node wants, until `ends`; counts what is written.
+/// Writes until `ends` is set, and counts the writes. Reuses a connection until the node closes it.
 fn work(number: usize, places: &Mutex<Vec<SocketAddr>>, written: &AtomicUsize, ends: &AtomicBool) {
     let (mut node, mut connection) = (number, None);
     while !ends.load(Relaxed) {
@@ -32,7 +32,7 @@ fn work(number: usize, places: &Mutex<Vec<SocketAddr>>, written: &AtomicUsize, e
 }
 
 #[test]
-fn clients_do_not_notice_that_nodes_end_and_start_again() {
+fn a_rolling_restart_fails_no_request() {
     let mut nodes = Nodes::start(Engine::Raft, NODES);
     let places = Mutex::new(nodes.addresses());
     let (written, ends) = (AtomicUsize::new(0), AtomicBool::new(false));

@@ -1,4 +1,4 @@
-//! The script of the manual does what it says, with nothing but Python's own library.
+//! The manual's script works as documented, with only Python's standard library.
 
 use crate::nodes::{Engine, Nodes};
 use std::process::Command;

@@ -1,11 +1,11 @@
-//! What HTTP answers.
+//! Basic requests and responses of the HTTP API.
 
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes, is_healthy, tail};
 use crate::until;
 use std::net::SocketAddr;
 
-/// Asks, in a connection of its own.
+/// Sends a request on a new connection.
 fn ask(address: SocketAddr, method: &str, path: &str, header: Option<(&str, &str)>, body: &[u8]) -> (u16, String) {
     let mut client = Client::connect(address).expect("it serves");
     let answer = client.ask(method, path, header.as_slice(), body).expect("an answer");
@@ -33,7 +33,7 @@ fn a_value_is_written_through_one_node_read_through_another_and_deleted_through_
         assert_eq!(third.ask("DELETE", "/kv/milk", &[], b"").expect("an answer").status, 200);
         assert_eq!(first.get("/kv/milk").expect("an answer").status, 404);
 
-        // Any name will do, and any bytes; an empty value is one.
+        // Keys and values are arbitrary, and a value may be empty.
         for (key, value) in [("/kv/a/b%20c%2Fd", &[0, 159, 146, 150][..]), ("/kv/%C3%A9t%C3%A9", b"")] {
             assert_eq!(first.put(key, value).expect("an answer").status, 200);
             let read = second.get(key).expect("an answer");
@@ -43,12 +43,12 @@ fn a_value_is_written_through_one_node_read_through_another_and_deleted_through_
 }
 
 #[test]
-fn a_key_is_changed_only_if_it_holds_what_it_should() {
+fn a_key_changes_only_if_the_precondition_holds() {
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let addresses = nodes.addresses();
     let mut clients: Vec<_> = addresses.iter().map(|address| Client::connect(*address).expect("it serves")).collect();
     let mut turn = 0;
-    // Every node can be asked, whoever leads.
+    // Any node accepts requests, not only the leader.
     let mut ask = |method: &str, header: (&str, &str), body: &str| {
         turn += 1;
         let answer = clients[turn % 3].ask(method, "/kv/milk", &[header], body.as_bytes()).expect("an answer");
@@ -77,7 +77,7 @@ fn a_key_is_changed_only_if_it_holds_what_it_should() {
 }
 
 #[test]
-fn what_cannot_be_done_is_refused_in_a_sentence() {
+fn invalid_requests_get_a_one_line_error() {
     for engine in Engine::ALL {
         let (_nodes, address) = Nodes::single(engine);
         let largest = vec![b'x'; 1 << 20];
@@ -94,7 +94,7 @@ fn what_cannot_be_done_is_refused_in_a_sentence() {
 }
 
 #[test]
-fn registers_do_not_compare() {
+fn abd_rejects_compare_and_set() {
     let (_nodes, address) = Nodes::single(Engine::Abd);
     for header in [("If-Match", "\"0-1-1\""), ("If-None-Match", "*")] {
         for method in ["PUT", "DELETE"] {
@@ -107,7 +107,7 @@ fn registers_do_not_compare() {
 }
 
 #[test]
-fn a_node_tells_how_it_is_doing() {
+fn a_node_reports_status_metrics_and_health() {
     for engine in Engine::ALL {
         let mut nodes = Nodes::start(engine, 3);
         let addresses = nodes.addresses();
@@ -161,14 +161,14 @@ fn a_node_tells_how_it_is_doing() {
 }
 
 #[test]
-fn without_a_majority_nothing_is_done_and_that_is_said() {
+fn requests_without_a_majority_get_503_and_have_no_effect() {
     for engine in Engine::ALL {
         let mut nodes = Nodes::start(engine, 3);
         let addresses = nodes.addresses();
         let mut client = Client::connect(addresses[0]).expect("it serves");
         assert_eq!(client.put("/kv/milk", b"1").expect("an answer").status, 200);
         nodes.kill(1);
-        // If that was the leader, nobody is told anything until there is another.
+        // If that was the leader, requests fail until a new one is elected.
         until("two of three are enough", || {
             (client.put("/kv/milk", b"2").expect("an answer").status == 200).then_some(())
         });
@@ -186,9 +186,9 @@ fn without_a_majority_nothing_is_done_and_that_is_said() {
     }
 }
 
-/// Without that nobody leads until the others have missed it.
+/// Otherwise there would be no leader until an election timeout expires.
 #[test]
-fn a_leader_that_is_told_to_end_has_another_lead_first() {
+fn a_leader_transfers_leadership_before_shutdown() {
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let addresses = nodes.addresses();
     let leader_of = |address| {
@@ -203,7 +203,7 @@ fn a_leader_that_is_told_to_end_has_another_lead_first() {
 }
 
 #[test]
-fn nodes_that_all_lost_power_have_what_they_acknowledged() {
+fn acknowledged_writes_survive_a_crash_of_all_nodes() {
     for engine in Engine::ALL {
         let mut nodes = Nodes::start(engine, 3);
         let addresses = nodes.addresses();
@@ -220,8 +220,8 @@ fn nodes_that_all_lost_power_have_what_they_acknowledged() {
     }
 }
 
-/// Values of the largest size go through messages and logs as any other; the log is forgotten behind them; and who was
-/// away so long that the others have forgotten what it lacks is sent the store.
+/// Values of the maximum size are replicated like any other, the log is compacted, and a node that is behind the
+/// compacted log receives a snapshot.
 #[test]
 fn a_log_of_large_values_is_bounded_and_a_node_that_was_away_catches_up() {
     catch_up(Engine::Raft);
@@ -248,7 +248,7 @@ fn catch_up(engine: Engine) {
     until("the node is back", || is_healthy(address).then_some(()));
     let mut client = Client::connect(address).expect("it serves");
     for number in written - KEYS..written {
-        // It answers nobody while it writes down what it is sent.
+        // The node serves no requests while it saves the snapshot.
         let read = until("the node has caught up", || {
             let read = client.get(&format!("/kv/{}", number % KEYS)).expect("an answer");
             (read.status != 503).then_some(read)

@@ -1,4 +1,4 @@
-//! Nodes that know one another by their certificates.
+//! Mutual TLS between nodes.
 
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes, done, is_healthy, refused, synod};
@@ -8,7 +8,7 @@ use std::fs;
 use std::path::Path;
 use synod::runtime::transport::tcp::tls::certificate_name;
 
-/// Who signs for a cluster.
+/// A certificate authority.
 struct Authority(CertifiedIssuer<'static, KeyPair>, i32);
 
 impl Authority {
@@ -23,7 +23,7 @@ impl Authority {
         )
     }
 
-    /// Signs for a node, puts the files into the directory, and gives the table that names them.
+    /// Issues a node's certificate, writes the files to `directory`, and returns the TOML table that names them.
     fn table(&self, directory: &Path, node: usize, trusted: &Authority) -> String {
         let key = KeyPair::generate().expect("a key");
         let mut params = CertificateParams::new([certificate_name("test", node.into())]).expect("a name of DNS");
@@ -41,10 +41,10 @@ impl Authority {
 }
 
 #[test]
-fn a_cluster_talks_under_tls_and_does_not_believe_a_stranger() {
+fn a_tls_cluster_rejects_a_certificate_from_another_ca() {
     let (directory, ours, theirs) =
         (tempfile::tempdir().expect("a directory"), Authority::new(2100), Authority::new(2100));
-    // Node 2 trusts our authority, and is itself known to another alone.
+    // Node 2 trusts our CA, but its own certificate is from another CA.
     let table = |id: usize| match id {
         2 => theirs.table(directory.path(), id, &ours),
         _ => ours.table(directory.path(), id, &ours),
@@ -67,7 +67,7 @@ fn a_cluster_talks_under_tls_and_does_not_believe_a_stranger() {
 }
 
 #[test]
-fn what_is_wrong_with_a_file_is_said_in_one_line_that_names_it() {
+fn a_bad_file_gives_a_one_line_error_that_names_it() {
     let (directory, authority) = (tempfile::tempdir().expect("a directory"), Authority::new(2100));
     let (config, data) = (directory.path().join("node.toml"), directory.path().join("data"));
     let good = format!(

@@ -1,4 +1,4 @@
-//! Transactions, also while nodes are killed: all that clients see of keys that are changed together can be explained.
+//! Transactions are atomic and strictly serializable, even while nodes are killed.
 
 use crate::http::Client;
 use crate::load::{Places, locked};
@@ -21,7 +21,7 @@ const KEYS: [&str; 4] = ["a", "b", "c", "d"];
 type Found = Vec<(&'static str, Option<(u64, String)>)>;
 
 #[test]
-fn all_is_done_or_nothing() {
+fn a_transaction_is_atomic() {
     let mut nodes = Nodes::start(Engine::Raft, 1);
     let mut client = Client::connect(nodes.addresses()[0]).expect("it serves");
     let mut ask = |body: &str| {
@@ -62,22 +62,22 @@ fn all_is_done_or_nothing() {
     assert_eq!(answer(ask(sell))["found"], found, "nothing was done");
 }
 
-/// Clients at work.
+/// The state that the workload's clients share.
 struct Work {
     seed: u64,
     places: Places,
-    /// Counts events, for all.
+    /// A logical clock for all clients.
     clock: AtomicU64,
     transactions: Mutex<Vec<Transaction<&'static str, String>>>,
-    /// How many have changed something.
+    /// The number of transactions that changed something.
     changed: AtomicUsize,
-    /// How many were asked for again, and then answered.
+    /// The number of transactions that got a response after a retry.
     repeated: AtomicUsize,
     ends: AtomicBool,
 }
 
 impl Work {
-    /// Asks some node; nothing if it does not answer.
+    /// Sends a transaction to a random node. Returns `None` if it is unavailable or times out.
     fn ask(&self, random: &mut Random, name: Option<&str>, body: &Value) -> Option<Value> {
         let place = locked(&self.places)[random.below(NODES)]?;
         let name = name.map(|name| ("Idempotency-Key", name));
@@ -94,7 +94,7 @@ impl Work {
         self.clock.fetch_add(1, Relaxed)
     }
 
-    /// Reads some keys, and lets two of them hold something else if they still hold what was read.
+    /// Repeatedly reads the keys, and overwrites two of them if they are unchanged.
     fn work(&self, client: u64) {
         let mut random = Random::new(self.seed ^ (client + 1));
         for number in 0.. {
@@ -119,7 +119,7 @@ impl Work {
             let body = json!({ "if": conditions, "then": puts });
             let writes = seen.iter().map(|(key, _)| (*key, value.clone())).collect();
             let called = self.now();
-            // Half of them are asked for until they are answered, whatever becomes of the nodes.
+            // Half of the transactions are retried with an idempotency key until they get a response.
             let name = (random.below(2) == 0).then_some(value.as_str());
             let mut times = 0;
             let answer = loop {
@@ -150,7 +150,7 @@ fn found(answer: &Value) -> Found {
 }
 
 #[test]
-fn what_clients_see_of_keys_that_change_together_can_be_explained() {
+fn transactions_stay_strictly_serializable_when_nodes_are_killed() {
     let seed = crate::seed();
     let mut random = Random::new(seed);
     let mut nodes = Nodes::start(Engine::Raft, NODES);

@@ -1,5 +1,4 @@
-//! What operators see of nodes: metrics that the dashboard and the alerts of the manual can use, and a line for each
-//! thing that happens.
+//! Observability: the metrics that the manual's dashboard and alerts use, and a log line for each event.
 
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes, done, is_healthy, synod};
@@ -27,7 +26,7 @@ fn all<'a>(value: &'a Value, name: &str, found: &mut Vec<&'a str>) {
     }
 }
 
-/// The series that an expression names. What Prometheus itself knows of a node has no such beginning.
+/// Returns the series that an expression names. Prometheus's own series have other prefixes.
 fn series(expression: &str) -> impl Iterator<Item = &str> {
     let words = expression.split(|character: char| !character.is_ascii_alphanumeric() && character != '_');
     words.filter(|word| word.starts_with("synod_") || word.starts_with("process_"))
@@ -35,7 +34,7 @@ fn series(expression: &str) -> impl Iterator<Item = &str> {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn the_dashboard_and_the_alerts_ask_for_what_nodes_give() {
+fn the_dashboard_and_alerts_use_only_exported_metrics() {
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let address = nodes.addresses()[0];
     let written = Client::connect(address).and_then(|mut client| client.put("/kv/milk", b"1")).expect("an answer");
@@ -61,9 +60,9 @@ fn the_dashboard_and_the_alerts_ask_for_what_nodes_give() {
     });
 }
 
-/// As `promtool check metrics` wants it.
+/// Follows the rules of `promtool check metrics`.
 #[test]
-fn each_metric_has_a_description_and_a_name_by_the_rules() {
+fn each_metric_has_a_description_and_a_conventional_name() {
     for engine in Engine::ALL {
         let mut nodes = Nodes::start(engine, 2);
         let given = metrics(nodes.addresses()[0]);
@@ -85,9 +84,9 @@ fn each_metric_has_a_description_and_a_name_by_the_rules() {
     }
 }
 
-/// Of snapshots, which take more, it is tested where there are some.
+/// Snapshot events need more data, and are checked in the tests that create snapshots.
 #[test]
-fn a_node_tells_what_happens_to_it() {
+fn a_node_logs_leader_changes_membership_changes_and_timeouts() {
     let mut nodes = Nodes::start(Engine::Raft, 3);
     let mut addresses = nodes.addresses();
     let leader = |address| {
