@@ -5,7 +5,7 @@ use crate::time::leap::{self, LeapSeconds};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-/// The two clocks may diverge by this much between two looks, where only the system clock is slewed.
+/// The tolerated divergence of the two clocks between two reads, where only the system clock is slewed.
 const DIVERGENCE: Duration = Duration::from_millis(100);
 
 /// Returns the Unix time on the system clock.

@@ -37,7 +37,7 @@ use std::time::Duration;
 use synchronizer::Synchronizer;
 use tokio::time::sleep;
 
-/// How often a waiting caller looks at a clock that refuses to give the time.
+/// How often a waiting caller polls a clock that refuses to give the time.
 const RETRY: Duration = Duration::from_millis(10);
 /// The longest sleep. Timers stand still during a suspend, and a new sample may narrow the bounds.
 const LONGEST_SLEEP: Duration = Duration::from_secs(1);

@@ -77,7 +77,7 @@ impl File {
             let wanted = (bytes - read).min((self.chunk_bytes() - start) as usize).min(READ_BYTES_MAX);
             let range = (start as u32, (start as usize + wanted) as u32);
             if self.fetch(index, range, buffer).await? < range.1 {
-                // This is the end of the file, a hole, or a stale replica. Only a fresh look can tell.
+                // This is the end of the file, a hole, or a stale replica. Only fresh metadata can distinguish them.
                 let is_last = self.metadata().await?.chunks.saturating_sub(1) <= index;
                 buffer.truncate(first + read);
                 if self.fetch(index, range, buffer).await? < range.1 && is_last {

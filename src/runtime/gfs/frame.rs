@@ -1,4 +1,4 @@
-//! The framing of appended records, by which a reader tells them from padding and from fragments of failed appends.
+//! The framing of appended records, which distinguishes them from padding and from fragments of failed appends.
 //!
 //! A frame is a magic number, a CRC-32 of the file's ID and the rest of the frame, the length, the ID and the record.
 

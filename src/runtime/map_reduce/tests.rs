@@ -125,7 +125,7 @@ fn entries(directory: &Path) -> BTreeSet<String> {
 
 /// Example 10.1 and figure 2.52 of the source.
 #[tokio::test]
-async fn the_sources_word_count_and_set_difference() {
+async fn word_count_and_set_difference_match_the_source_examples() {
     let cluster = Cluster::start(|executor| {
         let documents = listing(|record, out| {
             let name = record.file.file_name().unwrap().display().to_string();
@@ -195,7 +195,7 @@ fn a_line_that_is_too_long_and_a_file_that_has_changed_are_named() {
     assert!(error().contains("the file has 2 bytes, but had 16777219"), "{}", error());
 }
 
-/// With no buffer every pair is a run, so a map has more runs than are merged at once. With small splits a reduce has.
+/// With no buffer every pair is a run, so a map exceeds the merge fan-in. With small splits, a reduce does.
 #[tokio::test]
 async fn spills_and_merges_keep_all_values_in_order() {
     let key = |line: usize| ["", "a", "a\0", "a long key, 1", "a long key, 2"][line * 7 % 5];

@@ -298,7 +298,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let peers = Peers::new(id, &config.addresses, expected);
         let mut members = peers.members();
         if expected > config.addresses.len() {
-            // The process is told before its next step.
+            // The process learns of the extra IDs before its next step.
             members.mark_changed();
         }
         let present = members.borrow().clone();
@@ -363,7 +363,7 @@ fn in_runtime() -> Result<(), Error> {
     tokio::runtime::Handle::try_current().map(drop).map_err(|_| Error::NoRuntime)
 }
 
-/// Refuses a configuration that asks for a record if the program cannot make one.
+/// Rejects a configuration that enables recording if the program does not support it.
 fn can_record(config: &Config, can: bool) -> Result<(), ConfigError> {
     if can || config.record.folder.is_none() {
         return Ok(());
@@ -375,7 +375,7 @@ fn can_record(config: &Config, can: bool) -> Result<(), ConfigError> {
 /// Refuses a store of another owner.
 fn is_own(config: &Config, owner: Option<&Owner>) -> Result<(), Error> {
     let Some(owner) = owner else { return Ok(()) };
-    // A program that names the cluster only where it makes the store has always been accepted.
+    // For compatibility, accept a program that names the cluster only when it creates the storage.
     let is_unnamed = config.cluster == Config::new(0, [""]).cluster;
     if usize::from(owner.node) == config.id && (is_unnamed || owner.cluster == config.cluster) {
         return Ok(());
@@ -389,7 +389,7 @@ fn can_restart<A: Module>(actor: &A, id: Id) -> Result<(), Error> {
     assumed.map_err(|panic| Error::Panicked(said(&*panic)))?.map(Error::CrashStop).map_or(Ok(()), Err)
 }
 
-/// Begins the record of this incarnation, if there is to be one.
+/// Starts the recording of this incarnation, if recording is enabled.
 fn begin_record<A: Module>(
     config: &Config,
     scribe: Option<Scribe<A>>,
@@ -421,7 +421,7 @@ fn first_step<A: Module>(
     Ok(Process::new(started, tape, early, durations, Random::new(own)))
 }
 
-/// Waits for the node's task to end, for whatever reason, and tells all that wait for it.
+/// Waits for the node's task to end, for any reason, and notifies all waiters.
 async fn watch_over<I>(
     mut running: JoinHandle<Result<(), Error>>,
     indications: Arc<Queue<I>>,
@@ -443,7 +443,7 @@ async fn watch_over<I>(
         Ok(outcome) => outcome,
         Err(error) => match error.try_into_panic() {
             Ok(panic) => Err(Error::Panicked(said(&*panic))),
-            // Tasks are cancelled only by the end of their runtime.
+            // Tasks are cancelled only when their runtime shuts down.
             Err(_) => Err(Error::RuntimeEnded),
         },
     };
@@ -455,7 +455,7 @@ async fn watch_over<I>(
     ended.send_replace(Some(outcome));
 }
 
-/// Closes the queue when the node has ended, also when that is because the runtime has.
+/// Closes the queue on drop, so that it is closed even if the runtime shuts down.
 struct Closing<I>(Arc<Queue<I>>);
 
 impl<I> Drop for Closing<I> {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use tokio::sync::oneshot;
 
-/// Tells whether an indication answers a request.
+/// Returns `true` if an indication answers a request.
 type Answers<R, I> = Box<dyn Fn(&R, &I) -> bool + Send>;
 
 /// Returns the number of the call that an indication answers.
@@ -32,28 +32,28 @@ struct Call<R, I> {
     caller: Caller<I>,
 }
 
-/// The calls whose answers one function numbers.
+/// The numbered calls that share one `number_of` function.
 struct Numbered<I> {
     number_of: NumberOf<I>,
     /// The callers by number and age.
     callers: BTreeMap<(u64, u64), Caller<I>>,
 }
 
-/// The calls that are not answered yet. The age of a call is its place in the order of their requests.
+/// The pending calls. The age of a call is its position in request order.
 ///
-/// A call whose caller has left is forgotten when it is met, or at the latest when as many again have been made: there
-/// are never more than twice as many as callers that wait, and [`FEW`].
+/// An abandoned call is removed when an indication reaches it, or at the latest when the number of calls has doubled.
+/// So there are never more than twice as many calls as waiting callers, plus [`FEW`].
 pub(super) struct Calls<R, I> {
     /// The calls with a predicate, by age.
     pending: BTreeMap<u64, Call<R, I>>,
     numbered: Vec<Numbered<I>>,
     /// The age of the next call.
     made: u64,
-    /// The number of calls at which those whose callers have left are removed.
+    /// The number of calls at which abandoned ones are removed.
     limit: usize,
 }
 
-/// The number of calls that are too few to be worth looking through.
+/// The number of calls below which a sweep is not worthwhile.
 const FEW: usize = 64;
 
 impl<R: Clone, I> Calls<R, I> {
@@ -75,7 +75,7 @@ impl<R: Clone, I> Calls<R, I> {
                 _ = self.pending.insert(age, Call { request: request.clone(), answers, caller })
             }
             Matcher::Number(number, number_of) => {
-                // A function with two addresses only makes two groups.
+                // If one function has two addresses, that only creates a second group.
                 match self.numbered.iter_mut().find(|group| std::ptr::fn_addr_eq(group.number_of, number_of)) {
                     Some(group) => _ = group.callers.insert((number, age), caller),
                     None => self.numbered.push(Numbered { number_of, callers: [((number, age), caller)].into() }),
@@ -87,7 +87,7 @@ impl<R: Clone, I> Calls<R, I> {
     /// Gives indication `number` to the oldest call that it answers; returns it when there is none.
     pub fn offer(&mut self, number: u64, mut indication: I) -> Option<I> {
         while let Some(caller) = self.take(number, &indication) {
-            // If the caller has left, the indication goes on as if the call had not been made.
+            // If the call was abandoned, the indication is passed on as if the call had not been made.
             indication = caller.answer.send(Ok(indication)).err()?.ok()?;
         }
         Some(indication)
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn an_indication_answers_the_first_call_that_it_fits() {
+    fn an_indication_answers_the_oldest_matching_call() {
         let mut calls = Calls::new();
         let (mut first, mut second) = (call(&mut calls, 1, 0), call(&mut calls, 1, 0));
         let mut other = call(&mut calls, 2, 0);
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_indicated_before_a_request_does_not_answer_it() {
+    fn an_indication_from_before_a_request_does_not_answer_it() {
         let mut calls = Calls::new();
         let mut answered = call(&mut calls, 1, 5);
         assert_eq!(calls.offer(4, 1), Some(1));
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_call_that_was_given_up_takes_nothing_and_no_room() {
+    fn an_abandoned_call_consumes_no_indication_and_is_removed() {
         let mut calls = Calls::new();
         drop(call(&mut calls, 1, 0));
         let mut second = call(&mut calls, 1, 0);
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_panicking_caller_hurts_nobody_else() {
+    fn a_panicking_predicate_fails_only_its_own_call() {
         let mut calls = Calls::new();
         let (answer, mut broken) = oneshot::channel();
         calls.add(&1, Matcher::Predicate(Box::new(|_: &u8, _: &u8| panic!("no idea"))), answer, 0);

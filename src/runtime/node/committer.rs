@@ -17,14 +17,13 @@ use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
 use tokio::time::timeout;
 
-/// The time before a save that has failed is tried again, the first time. It doubles each time.
+/// The delay before the first retry of a failed save. It doubles with each retry.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// The largest time before a save that has failed is tried again; or the time that the attempt took, if that is longer.
+/// The maximum delay before a retry, unless the failed attempt itself took longer.
 const PAUSE_MAX: Duration = Duration::from_secs(2);
 
-/// A store at work on a thread of its own. When the committer is dropped, the thread ends after the attempt that is
-/// under way.
+/// A store on a dedicated thread. When the committer is dropped, the thread exits after its current attempt.
 pub(super) struct Committer<A: Module> {
     commits: mpsc::Sender<Commit<A>>,
     trouble: watch::Sender<Trouble>,
@@ -41,7 +40,7 @@ struct Commit<A: Module> {
     durable: oneshot::Sender<Result<Work<A>, Error>>,
 }
 
-/// A batch, and the record that has to know of it before it is durable.
+/// A batch, and the recording that must be written before the batch is durable.
 pub(super) type Work<A> = (Batch<A>, Option<Tape<A>>);
 
 /// The number of this incarnation of the process, and the value that it had made durable.
@@ -60,7 +59,7 @@ impl<A: Module> Committer<A> {
         let trouble = watch::Sender::new(None);
         let tell = trouble.clone();
         let serve = move || {
-            // Declared before the store, so that the store can be opened anew as soon as this is dropped.
+            // Declared before the store, so that the store can be reopened as soon as this is dropped.
             let _closing: oneshot::Sender<()> = closing;
             let mut store = store;
             let past = store.start().map_err(failed);
@@ -119,7 +118,7 @@ impl<A: Module> Committer<A> {
         thread.map_or(Ok(()), outcome)
     }
 
-    /// Returns the reason why the thread has ended though there was work to do.
+    /// Returns the reason why the thread has exited with work pending.
     fn ended(&mut self) -> Error {
         let panicked = self.thread.take().and_then(|thread| outcome(thread).err());
         panicked.unwrap_or_else(|| Error::Panicked("the storage thread has already exited".to_string()))
@@ -153,9 +152,8 @@ fn serve<A: Module>(
     }
 }
 
-/// Waits for the next batch. Meanwhile the store does the work that it has put off; at least a part of it before each
-/// batch, since a busy node always has a next one. If that fails, the next batch gets the error, and there is no batch
-/// after it.
+/// Waits for the next batch. Meanwhile the store does its deferred work, and at least some before each batch, since a
+/// busy node is never idle. If that fails, the next batch gets the error and is the last one.
 fn next<A: Module>(store: &mut impl Store<A::Storage>, commits: &mpsc::Receiver<Commit<A>>) -> Option<Commit<A>> {
     loop {
         match store.catch_up() {
@@ -175,8 +173,7 @@ fn next<A: Module>(store: &mut impl Store<A::Storage>, commits: &mpsc::Receiver<
     }
 }
 
-/// Saves a value, again and again if it fails for a reason that may pass, until the node is `gone` for which it is
-/// done.
+/// Saves a value, and retries after transient failures until the node is `gone`.
 fn save<S, T: Store<S>>(
     store: &mut T,
     value: &S,

@@ -230,7 +230,7 @@ impl Config {
         })
     }
 
-    /// Checks that the parts of the configuration fit together, those that were set by hand included.
+    /// Checks that the settings are consistent, including those that were set in code.
     pub(super) fn consistent(&self) -> Result<(), ConfigError> {
         let wrong = |key: &str, reason: String| Err(wrong(key, reason));
         match self.addresses.get(self.id) {
@@ -302,7 +302,7 @@ fn wrong(key: &str, reason: String) -> ConfigError {
     ConfigError::Invalid { file: None, line: None, key: Some(key.to_string()), reason }
 }
 
-/// Returns the line of this place, counted from 1.
+/// Returns the line number, from 1, of this offset.
 fn line(text: &str, place: usize) -> usize {
     1 + text.as_bytes().iter().take(place).filter(|byte| **byte == b'\n').count()
 }

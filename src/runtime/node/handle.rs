@@ -14,10 +14,10 @@ use std::time::Duration;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::sleep;
 
-/// The time before a call is made again that came too early.
+/// The delay before a call that came too early is retried.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// The end of a node; `None` while it runs.
+/// The outcome of a node that has stopped; `None` while it runs.
 pub(super) type Outcome = Option<Result<(), Error>>;
 
 /// A handle to a running node.
@@ -355,7 +355,7 @@ fn ended(outcome: &watch::Receiver<Outcome>) -> Option<Error> {
     match &*outcome.borrow() {
         Some(Ok(())) => Some(Error::ShutDown),
         Some(Err(error)) => Some(error.clone()),
-        // No task is left that could tell.
+        // The task that would report the outcome is gone.
         None if outcome.has_changed().is_err() => Some(Error::RuntimeEnded),
         None => None,
     }

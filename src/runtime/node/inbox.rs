@@ -16,7 +16,7 @@ impl<W> Inbox<W> {
         Inbox { queue, taken: Vec::new() }
     }
 
-    /// Waits until there is a message, and takes up to `limit`. Returns false when none will ever come.
+    /// Waits for a message, and dequeues up to `limit`. Returns `false` if the queue is closed and empty.
     pub async fn arrives(&mut self, limit: usize) -> bool {
         if self.taken.is_empty() {
             self.queue.recv_many(&mut self.taken, limit).await;
@@ -40,7 +40,7 @@ impl<W> Inbox<W> {
         self.taken.len() + self.queue.len()
     }
 
-    /// Waits until the transport has let go of the queue; messages that still come are lost.
+    /// Waits until the transport has dropped its senders, and discards any further messages.
     pub async fn ends(mut self) {
         while self.queue.recv().await.is_some() {}
     }
@@ -59,7 +59,7 @@ mod tests {
         assert!(inbox.arrives(3).await);
         assert_eq!((inbox.taken(), inbox.len()), (3, 5));
         send(5).expect("there is room");
-        // What is there already is not taken anew.
+        // Nothing is dequeued while messages are still buffered.
         assert!(inbox.arrives(3).await);
         let numbers: Vec<_> = std::iter::from_fn(|| inbox.next()).map(|letter| letter.number).collect();
         assert_eq!(numbers, (0..6).collect::<Vec<_>>());

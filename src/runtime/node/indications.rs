@@ -14,7 +14,7 @@ use tokio::sync::Notify;
 pub(super) struct Queue<I> {
     bound: usize,
     content: Mutex<Content<I>>,
-    /// Tells the node that an indication was read.
+    /// Notifies the node that an indication was read.
     read: Notify,
 }
 

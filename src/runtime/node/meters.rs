@@ -117,7 +117,7 @@ fn labels(cluster: &str, id: usize) -> Vec<Label> {
     vec![Label::new("cluster", cluster.to_string()), Label::new("node", id.to_string())]
 }
 
-/// Reports the counters of a transport. That is so rare that the meters are looked up each time.
+/// Exports the counters of a transport. This is rare enough to look the metrics up each time.
 pub(super) struct TrafficMeters {
     labels: Vec<Label>,
     counters: Arc<Counters>,

@@ -24,14 +24,14 @@ pub struct Peers {
 /// The members, by id.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Members {
-    /// For each id that was ever given, whether it is still in use.
+    /// For each ID ever assigned, whether it is still in use.
     present: Vec<bool>,
-    /// The number of ids that the actor may name before the node is told of their processes.
+    /// The number of IDs that the actor may use before their processes are added as peers.
     expected: usize,
 }
 
 impl Members {
-    /// Returns the number of ids that were ever given.
+    /// Returns the number of IDs ever assigned.
     pub fn processes(&self) -> usize {
         self.present.len()
     }

@@ -14,7 +14,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use tokio::time::Instant;
 
-/// A function that is shown the state of the process.
+/// A callback that observes the state of the process.
 pub(super) type Watcher<A> = Box<dyn FnMut(&<A as Actor>::State) + Send>;
 
 /// The declaration of messages that need not wait for the disk.
@@ -24,7 +24,7 @@ pub(super) struct Early<A: Module> {
     pub durable: Option<A::Storage>,
 }
 
-/// The numbers of messages that timeouts have caused.
+/// The sequence numbers of the messages that timers have sent.
 #[derive(Default)]
 pub(super) struct Timed(VecDeque<Range<u64>>);
 
@@ -44,12 +44,11 @@ pub(super) struct Process<A: Module> {
     pub batch: Batch<A>,
     /// The messages in the batch that timeouts have caused.
     pub timed: Timed,
-    /// The record of the process, if it has one.
+    /// The recording of the process, if enabled.
     pub tape: Option<Tape<A>>,
     early: Option<Early<A>>,
     watcher: Option<Watcher<A>>,
-    /// Whether there are indications that may leave before the batch is durable, and the watcher was not shown the
-    /// state that belongs to them.
+    /// Whether some indications may be released before the batch is durable, and the watcher has not seen their state.
     unshown: bool,
     timers: Timers<A::Timer>,
     durations: Durations<A::Timer>,
@@ -125,8 +124,8 @@ impl<A: Module> Process<A> {
         let mut effects = Effects::none();
         self.core.step_into(input, &mut effects)?;
         if !effects.changes.is_empty() {
-            // All timers of a step start at one time, taken before any of them is armed, because arming thousands takes
-            // a while. It is the time at which the handler ends: from its beginning they would fire too early.
+            // All timers of a step start at the same instant, read before arming because arming thousands takes a
+            // while. It is read after the handler: measured from the handler's start, they would fire too early.
             let now = Instant::now();
             self.core.remember(&effects.changes);
             self.arm(&effects.changes, now);
@@ -135,7 +134,7 @@ impl<A: Module> Process<A> {
         Ok(())
     }
 
-    /// Makes the choices that are due, and those that come of them, until the batch has `limit` steps.
+    /// Resolves the pending random choices, and any that they cause, until the batch has `limit` steps.
     pub fn choose(&mut self, limit: usize) -> Result<(), Misuse> {
         while self.batch.steps() < limit
             && let Some(choice) = self.pick()
@@ -145,7 +144,7 @@ impl<A: Module> Process<A> {
         Ok(())
     }
 
-    /// Makes the first choice that is due.
+    /// Resolves the first pending choice.
     fn pick(&mut self) -> Option<InputOf<A>> {
         let Process { core, tape, random, .. } = self;
         if core.choices().is_empty() {
@@ -186,7 +185,7 @@ impl<A: Module> Process<A> {
         self.indications
     }
 
-    /// Applies the changes to the timers, whose time begins now.
+    /// Applies the timer changes. Durations count from `now`.
     fn arm(&mut self, changes: &[Change<A::Timer, A::Random>], now: Instant) {
         for change in changes {
             match change {
@@ -215,7 +214,7 @@ impl<A: Module> Process<A> {
         self.unshown |= tells && self.batch.saved().is_none();
     }
 
-    /// Shows the watcher the state of the process, all of which has to be durable.
+    /// Passes the state of the process to the watcher. All of the state must be durable.
     pub fn show(&mut self) {
         self.unshown = false;
         if let Some(watcher) = &mut self.watcher {

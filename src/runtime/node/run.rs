@@ -26,19 +26,19 @@ use std::time::Duration;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep, timeout};
 
-/// The time that a transport may take to let go of its resources.
+/// The timeout for the transport to release its resources.
 const FAREWELL: Duration = Duration::from_secs(5);
 
-/// The time that messages may take to leave when the node shuts down.
+/// The time allowed for sending the last messages at shutdown.
 const LINGER: Duration = Duration::from_secs(1);
 
 /// The bytes of requests after which a batch takes no further one.
 const BATCH_BYTES: u64 = 4 << 20;
 
-/// The time after which a node looks again whether the transport has room for what requests send.
+/// The interval at which a node with waiting requests polls a congested transport.
 const CONGESTED: Duration = Duration::from_millis(1);
 
-/// A request, and the reply for which its maker waits.
+/// A request, and the reply that its caller waits for.
 pub(super) struct Ask<R, I> {
     pub request: R,
     /// The estimated bytes of the request.
@@ -46,7 +46,7 @@ pub(super) struct Ask<R, I> {
     pub reply: Reply<R, I>,
 }
 
-/// The reply for which the maker of a request waits.
+/// The reply that the caller of a request waits for.
 pub(super) enum Reply<R, I> {
     /// The step of the request is durable.
     Durable(oneshot::Sender<Result<(), Error>>),
@@ -55,7 +55,7 @@ pub(super) enum Reply<R, I> {
 }
 
 impl<R, I> Reply<R, I> {
-    /// Returns whether the maker has stopped waiting.
+    /// Returns whether the caller has stopped waiting.
     fn is_closed(&self) -> bool {
         match self {
             Reply::Durable(reply) => reply.is_closed(),
@@ -63,7 +63,7 @@ impl<R, I> Reply<R, I> {
         }
     }
 
-    /// Tells the maker that nothing was done, if it still waits.
+    /// Reports to the caller, if it is still waiting, that the request had no effect.
     fn refuse(self, why: Error) {
         match self {
             Reply::Durable(reply) => _ = reply.send(Err(why)),
@@ -82,7 +82,7 @@ pub(super) struct Run<A: Module, O> {
     pub members: watch::Receiver<Members>,
     /// The members as the present batch knows them.
     pub present: Members,
-    /// Tells, by `true` or by its end, that the node is to stop.
+    /// Signals shutdown, by `true` or by being closed.
     pub stop: watch::Receiver<bool>,
     pub committer: Committer<A>,
     pub trouble: watch::Receiver<Trouble>,
@@ -92,7 +92,7 @@ pub(super) struct Run<A: Module, O> {
     pub calls: Calls<A::Request, A::Indication>,
     /// The bytes of the requests in the present batch.
     pub requested: u64,
-    /// The requests whose makers are told once the batch is durable.
+    /// The requests to acknowledge once the batch is durable.
     pub acknowledgements: Vec<oneshot::Sender<Result<(), Error>>>,
     pub progress: Progress,
     pub told: Arc<Told>,
@@ -102,17 +102,17 @@ pub(super) struct Run<A: Module, O> {
 /// The progress of the node in this incarnation.
 #[derive(Default)]
 pub(super) struct Progress {
-    /// The number of messages that were taken in.
+    /// The number of messages received.
     received: u64,
-    /// The number of letters that were taken from the inbox, by sender.
+    /// The number of messages taken from the inbox, by sender.
     letters: BTreeMap<Id, u64>,
-    /// The number of the next message that leaves.
+    /// The sequence number of the next message to release.
     sent: u64,
-    /// The number of the next indication that leaves.
+    /// The sequence number of the next indication to release.
     indicated: u64,
 }
 
-/// The moment at which something of a batch leaves.
+/// The point at which effects of a batch are released.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Moment {
     /// The disk is about to write the batch.
@@ -132,7 +132,7 @@ enum Woken<A: Module> {
 }
 
 impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
-    /// Runs until the node is told to stop, and closes everything; an error stops it as a crash would.
+    /// Runs until shutdown, and closes everything. An error stops the node like a crash.
     pub async fn run(mut self) -> Result<(), Error> {
         let outcome = self.go_on().await;
         if outcome.is_ok() && timeout(LINGER, all_sent(&self.counters)).await.is_err() {
@@ -201,8 +201,8 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         stop
     }
 
-    /// Handles the event that has woken the node and all others that are there, up to the limit of a batch: in turns a
-    /// timer, a request and a message, so that none of the three can keep the others waiting.
+    /// Handles the wakeup event and all other pending ones, up to the batch limit. Timers, requests and messages take
+    /// turns, so that none starves the others.
     fn handle(&mut self, woken: Woken<A>, now: Instant) -> Result<(), Error> {
         if self.members.has_changed().unwrap_or(false) {
             self.present = self.members.borrow_and_update().clone();
@@ -250,7 +250,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         self.process.receive(letter)
     }
 
-    /// Makes a request, unless its maker has stopped waiting.
+    /// Handles a request, unless its caller has stopped waiting.
     fn ask(&mut self, ask: Ask<A::Request, A::Indication>) -> Result<(), Misuse> {
         let Ask { request, size, reply } = ask;
         if reply.is_closed() {
@@ -268,9 +268,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         self.process.react(Input::Request(request))
     }
 
-    /// Makes the batch durable, and only then lets out what it has sent, indicated and acknowledged, but for what [need
-    /// not wait](Batch::release_early). A node with a record lets nothing out early: the record has to be written
-    /// first, and says of each message that its step was durable.
+    /// Makes the batch durable, and only then releases its messages, indications and acknowledgments, except those that
+    /// [need not wait](Batch::release_early). A recording node releases nothing early: the recording must be written
+    /// first, and implies that each message comes from a durable step.
     async fn commit(&mut self) -> Result<(), Error> {
         let Process { batch, tape, .. } = &mut self.process;
         let steps = batch.steps() as u64;
@@ -348,7 +348,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         }
         if moment == Moment::Durable {
             for reply in self.acknowledgements.drain(..) {
-                // The maker may have stopped waiting.
+                // The caller may have stopped waiting.
                 let _ = reply.send(Ok(()));
             }
         }
@@ -368,7 +368,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         self.meters.indications_waiting.set(self.indications.len() as f64);
     }
 
-    /// Closes the store and waits until the transport has let go of its resources.
+    /// Closes the store, and waits until the transport has released its resources.
     async fn close(self) -> Result<(), Error> {
         let Run { outbox, inbox, committer, .. } = self;
         drop(outbox);
@@ -404,7 +404,7 @@ async fn refuse<R, I>(
     }
 }
 
-/// Waits until nothing waits for a peer that is connected.
+/// Waits until the queues to all connected peers are drained.
 async fn all_sent(counters: &Counters) {
     while !counters.is_drained() {
         sleep(Duration::from_millis(1)).await;
@@ -413,6 +413,6 @@ async fn all_sent(counters: &Counters) {
 
 /// Waits until the node is to stop.
 async fn stopped(stop: &mut watch::Receiver<bool>) {
-    // When it is closed, every handle is gone.
+    // A closed channel means that every handle was dropped.
     let _ = stop.wait_for(|stop| *stop).await;
 }

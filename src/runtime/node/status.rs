@@ -68,7 +68,7 @@ pub struct Waiting {
     pub timers: usize,
 }
 
-/// The counts of the node's loop, for others to read at any time.
+/// The counters of the node's loop, which other tasks can read at any time.
 #[derive(Default)]
 pub(super) struct Told {
     pub steps: AtomicU64,

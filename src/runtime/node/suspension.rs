@@ -24,7 +24,7 @@ pub struct Suspension {
 /// A report of the store's thread about the present save: `Some` if it has failed and is going to be tried again.
 pub(super) type Trouble = Option<Failing>;
 
-/// A save that has failed until now.
+/// A save that has not succeeded yet.
 #[derive(Clone, Debug)]
 pub(super) struct Failing {
     since: SystemTime,
@@ -72,12 +72,12 @@ pub(super) async fn failing(trouble: &mut watch::Receiver<Trouble>) -> Cause {
     };
     match known {
         Some(cause) => cause,
-        // The caller that waits for the save is told about the end of the thread.
+        // The caller that waits for the save learns that the thread has exited.
         None => std::future::pending().await,
     }
 }
 
-/// Reports, as long as it lives, that the node is suspended.
+/// A guard that reports the node as suspended until it is dropped.
 pub(super) struct Suspended<'a>(&'a Meters);
 
 impl<'a> Suspended<'a> {

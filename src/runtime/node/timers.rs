@@ -15,7 +15,7 @@ const LONGEST: Duration = Duration::from_secs(100 * 365 * 24 * 60 * 60);
 /// The precision of tokio's clock, which counts whole milliseconds.
 const TICK: Duration = Duration::from_millis(1);
 
-/// Returns the durations of a timer, given those that it would have otherwise.
+/// Maps a timer and its default range of durations to the range to use.
 pub(super) type Override<T> = Box<dyn Fn(&T, Range<Duration>) -> Range<Duration> + Send>;
 
 /// The durations of timers.
@@ -27,8 +27,7 @@ pub(super) struct Durations<T> {
 }
 
 impl<T> Durations<T> {
-    /// Draws the duration of `timer` for this time. A range that is empty or reversed stands for the durations between
-    /// its ends.
+    /// Draws a duration for `timer`. An empty or reversed range stands for the durations between its ends.
     pub fn draw(&self, timer: &T, nominal: Range<Duration>, random: &mut Random) -> Duration {
         let scaled = scale(nominal.start, self.scale)..scale(nominal.end, self.scale);
         let range = match &self.special {
@@ -68,8 +67,7 @@ pub(super) async fn passed(deadline: Instant) {
     }
 }
 
-/// The armed timers, by their deadlines. They take no more room than there are armed timers; every operation costs the
-/// logarithm of their number.
+/// The armed timers, ordered by deadline. Memory is linear in their number, and every operation is logarithmic.
 pub(super) struct Timers<T> {
     deadlines: BTreeMap<T, Instant>,
     order: BTreeSet<(Instant, T)>,
@@ -80,7 +78,7 @@ impl<T: Clone + Ord> Timers<T> {
         Timers { deadlines: BTreeMap::new(), order: BTreeSet::new() }
     }
 
-    /// Arms a timer, or arms it anew: an earlier deadline is forgotten. A timer lasts a hundred years at most.
+    /// Arms a timer, replacing any previous deadline. Durations are capped at a hundred years.
     pub fn arm(&mut self, timer: T, now: Instant, lasts: Duration) {
         let deadline = now + lasts.min(LONGEST);
         if let Some(earlier) = self.deadlines.insert(timer.clone(), deadline) {
@@ -146,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn the_deployment_scales_durations_and_overrides_single_ones() {
+    fn durations_can_be_scaled_and_overridden_per_timer() {
         let half = Durations { scale: 0.5, special: None };
         assert!(drawn(&half, SECOND..SECOND).iter().all(|lasts| *lasts == SECOND / 2));
         assert!(drawn(&half, Duration::MAX..Duration::MAX).iter().all(|lasts| *lasts == LONGEST));
@@ -173,9 +171,9 @@ mod tests {
         assert_eq!((timers.len(), timers.next()), (0, None));
     }
 
-    /// Whatever parts of a tick the moment and the deadline are.
+    /// Covers different offsets of the current time and the deadline within a tick.
     #[tokio::test(start_paused = true)]
-    async fn a_deadline_is_passed_by_less_than_a_tick() {
+    async fn a_sleep_overshoots_its_deadline_by_less_than_a_tick() {
         for tenths in 0..50 {
             tokio::time::advance(TICK * 7 / 10).await;
             let deadline = Instant::now() + TICK * tenths / 10;
@@ -186,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn arming_anew_and_disarming_leave_nothing_behind() {
+    fn rearming_and_disarming_leave_no_stale_entries() {
         let start = Instant::now();
         let mut timers = Timers::new();
         for second in 1..1000 {

@@ -7,7 +7,7 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-/// The files that one life of a node writes.
+/// The files that one incarnation of a node writes.
 #[derive(Debug)]
 pub(super) struct Parts {
     directory: PathBuf,
@@ -62,7 +62,7 @@ impl Parts {
     }
 }
 
-/// A new part, with its head, and how long that is.
+/// Creates a part and writes its header. Returns the file and its length.
 fn part(directory: &Path, head: &Head) -> io::Result<(File, u64)> {
     let name = format!("node-{}.life-{}.part-{}.ndjson", head.node, head.incarnation, head.part);
     let mut file = private_file().append(true).create_new(true).open(directory.join(name))?;
@@ -72,7 +72,7 @@ fn part(directory: &Path, head: &Head) -> io::Result<(File, u64)> {
     Ok((file, line.len() as u64))
 }
 
-/// Which life and which part of the node's record a file is, by its name.
+/// Parses the incarnation and part numbers from the name of one of the node's files.
 fn place(name: &str, node: usize) -> Option<(u64, u64)> {
     let rest = name.strip_prefix(&format!("node-{node}.life-"))?.strip_suffix(".ndjson")?;
     let (life, part) = rest.split_once(".part-")?;
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_written_over() {
+    fn an_existing_part_is_never_overwritten() {
         let directory = tempfile::tempdir().unwrap();
         Parts::begin(directory.path(), &Settings::default(), head(0, 1)).unwrap();
         let again = Parts::begin(directory.path(), &Settings::default(), head(0, 1));

@@ -117,7 +117,7 @@ impl Subscribers {
         let mut state = self.state();
         state.last = index;
         state.streams.retain_mut(|stream| {
-            // Without room a gap begins. It is reported at its end, which bounds the number of reports that wait.
+            // A full stream starts a gap. It is reported when it ends, which bounds the number of queued reports.
             if let Ok(room) = stream.room.clone().try_acquire_many_owned(command.weight() as u32) {
                 stream.skip_to(index - 1);
                 stream.last = index;
@@ -133,7 +133,7 @@ impl Subscribers {
         state.last = state.last.max(index);
     }
 
-    /// Reports their gaps to the streams that have read all before, and would otherwise wait for the next command.
+    /// Reports gaps to the drained streams, which would otherwise not learn of them until the next command.
     pub fn report_gaps(&self) {
         let State { last, streams, .. } = &mut *self.state();
         let drained = streams.iter_mut().filter(|stream| stream.room.available_permits() == self.limit as usize);

@@ -24,13 +24,13 @@ pub(super) struct Call<O> {
     pub claim: Claim,
     /// Takes the output; a membership change has none.
     pub reply: oneshot::Sender<Result<Option<O>, Error>>,
-    /// Held until the call is answered, even if its caller has left.
+    /// Held until the call is answered, even if the caller has stopped waiting.
     pub _room: OwnedSemaphorePermit,
 }
 
 impl<O> Call<O> {
     pub fn answer(self, answer: Result<Option<O>, Error>) {
-        // The caller may have left.
+        // The caller may have stopped waiting.
         let _ = self.reply.send(answer);
     }
 }

@@ -60,7 +60,7 @@ pub(super) struct Content {
 
 impl Content {
     pub fn new(options: &Options, origin: u32) -> Self {
-        // The smallest number is for replicas that only ask whether they are known.
+        // The smallest storage ID is reserved for queries.
         let store = (RandomState::new().hash_one(origin) as u32).max(2);
         Content {
             format: FORMAT,
@@ -147,7 +147,7 @@ impl Directory {
         self.content().awaited(self.id)
     }
 
-    /// Returns whether the file says that the replica is admitted. So one that has voted is admitted after a crash too.
+    /// Returns whether the admission is saved, so that a replica that has voted is still admitted after a crash.
     pub fn is_admitted(&self) -> bool {
         self.saved.try_lock().is_ok_and(|saved| saved.as_ref().is_some_and(|content| content.is_admitted))
     }

@@ -232,7 +232,7 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
         let next = view.caught_up.and_then(|mut ready| {
             ready.insert(leader);
             let next = |ready| view.roster.next_configuration(view.configuration, ready);
-            // The first call spares the usual batch a look at the connections.
+            // The first call avoids checking the connections in the common case.
             next(ProcessSet::all(ProcessSet::LIMIT)).and_then(|_| next(ready.intersection(self.shared.reachable())))
         });
         if let Some(configuration) = next.filter(|next| self.reconfiguring.is_none_or(|(_, asked)| asked != *next)) {

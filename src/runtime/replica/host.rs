@@ -33,7 +33,7 @@ pub(super) struct Host<E, M> {
     pub application: PhantomData<M>,
 }
 
-/// How far the parts of the replica outside the actor are.
+/// The progress of the replica's components outside the actor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Readiness {
     /// Whether the replica may take part in consensus.
@@ -76,7 +76,7 @@ pub(super) enum Indication<O> {
 /// A message between replicas that is not the engine's. It may be lost.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(super) enum Note {
-    /// A committed roster. A replica that has missed the addition of the current leader learns its address so.
+    /// A committed roster, from which a replica that has missed the current leader's addition learns its address.
     Roster(Arc<Roster>),
     Transfer(Transfer),
 }

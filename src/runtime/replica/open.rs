@@ -31,7 +31,7 @@ use tokio::time::Instant;
 /// The name of the log's directory within the replica's.
 const LOG: &str = "log";
 
-/// The time that a peer may take to say whether it knows this replica.
+/// The timeout for a peer to report whether it knows this replica.
 const INQUIRY: Duration = Duration::from_secs(2);
 
 /// The bytes of commands that may wait in a stream of applied commands.

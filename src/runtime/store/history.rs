@@ -29,14 +29,14 @@ pub struct History(Arc<Mutex<Past>>);
 
 #[derive(Debug, Default)]
 struct Past {
-    /// The moments at which incarnations began, in order.
+    /// The starting positions of the incarnations, in order.
     beginnings: Vec<Moment>,
     /// The number of the last durable record.
     last: u64,
 }
 
 impl History {
-    /// Creates the history of a store with these beginnings and this number of records.
+    /// Creates the history of a store with these starting positions and `last` records.
     pub(super) fn new(beginnings: Vec<Moment>, last: u64) -> Self {
         History(Arc::new(Mutex::new(Past { beginnings, last })))
     }
@@ -46,7 +46,7 @@ impl History {
     pub fn begin(&self, incarnation: u64) -> Vec<Moment> {
         let mut past = self.past();
         let record = past.last + 1;
-        // No peer has heard of an incarnation that began before and did not become durable.
+        // Drop any earlier start that never became durable: no peer has seen it.
         past.beginnings.retain(|before| before.incarnation < incarnation);
         past.beginnings.push(Moment { incarnation, mark: RandomState::new().hash_one(record) as u32, record });
         let forgotten = past.beginnings.len().saturating_sub(REMEMBERED);
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_store_has_been_through_is_in_its_past_and_not_in_that_of_an_old_copy() {
+    fn a_history_contains_past_positions_that_an_old_copy_lacks() {
         let (store, beginnings) = started(&[], 0, 1);
         store.reach(10);
         let copied = store.now().expect("it has begun");
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_start_that_was_not_durable_is_none_and_the_last_are_remembered() {
+    fn a_non_durable_start_is_dropped_and_only_the_latest_starts_are_kept() {
         let history = History::default();
         history.begin(1);
         let beginnings = history.begin(1);

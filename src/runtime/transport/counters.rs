@@ -134,7 +134,7 @@ impl Counters {
         2 * connected().filter(|line| line.is_filling.load(Relaxed)).count() > connected().count()
     }
 
-    /// Counts what was refused; gives how often it was.
+    /// Counts a rejection, and returns the total for this reason.
     pub(super) fn refuse(&self, why: Refusal) -> u64 {
         self.refused[why as usize].fetch_add(1, Relaxed) + 1
     }
@@ -157,13 +157,13 @@ impl Counters {
     }
 }
 
-/// Whether something is worth a line in the log that has happened so often: the first, second, fourth, eighth … time.
-/// Whoever floods a node cannot flood its log.
+/// Returns `true` if an event that has occurred `times` times should be logged: at powers of two, so that flooding a
+/// node cannot flood its log.
 pub(super) fn worth_telling(times: u64) -> bool {
     times.is_power_of_two()
 }
 
-/// What is counted for one peer.
+/// The counters of one peer.
 #[derive(Debug, Default)]
 pub(super) struct Line {
     pub(super) connected: AtomicBool,
@@ -184,8 +184,8 @@ pub(super) struct Line {
     pub(super) confirmed: AtomicU64,
 }
 
-/// Messages and bytes. Whoever counts is alone at that: the one connection that sends, the one that receives. So it
-/// costs no atomic addition, of which there would be several for each message.
+/// Counts of messages and bytes. Each has a single writer, the sending or the receiving connection, which saves several
+/// atomic additions per message.
 #[derive(Debug, Default)]
 pub(super) struct Flow {
     messages: AtomicU64,
@@ -298,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peer_is_reached_when_both_ways_are_open() {
+    fn a_peer_is_reachable_when_connected_in_both_directions() {
         let counters = Counters::default();
         for (id, connected, heard) in [(0, true, true), (1, true, false), (2, false, true), (3, true, true)] {
             let line = counters.line(Id::from(id));
@@ -309,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn only_ever_rarer_events_are_told() {
+    fn repeated_events_are_logged_at_powers_of_two() {
         let told = (1..=1_000).filter(|&times| worth_telling(times)).count();
         assert_eq!(told, 10);
     }

@@ -135,7 +135,7 @@ impl<W: Send + 'static> Transport<W> for Memory<W> {
     }
 }
 
-/// What waits for one node.
+/// The messages queued for one node.
 #[derive(Debug)]
 struct Mailbox<W> {
     incarnation: u64,
@@ -147,7 +147,7 @@ struct Mailbox<W> {
     counters: Arc<Counters>,
 }
 
-/// The messages of each sender, and whose turn it was last.
+/// The queue of each sender, and the sender that was served last.
 #[derive(Debug)]
 struct Waiting<W> {
     queues: BTreeMap<Id, VecDeque<(Inbound<W>, Arc<Line>)>>,
@@ -161,7 +161,7 @@ impl<W> Default for Waiting<W> {
 }
 
 impl<W> Mailbox<W> {
-    /// Hands over what waits, as long as the node has room.
+    /// Delivers queued messages while the node's inbox has space.
     async fn deliver(&self, inbox: mpsc::Sender<Inbound<W>>) {
         while let Ok(place) = inbox.reserve().await {
             let letter = loop {
@@ -176,7 +176,7 @@ impl<W> Mailbox<W> {
         }
     }
 
-    /// Takes a letter, whose sender counts on `line`.
+    /// Queues a message. `line` holds the sender's counters.
     fn put(&self, letter: Inbound<W>, line: Arc<Line>) {
         let mut waiting = lock(&self.waiting);
         let queue = waiting.queues.entry(letter.from).or_default();
@@ -190,7 +190,7 @@ impl<W> Mailbox<W> {
 }
 
 impl<W> Waiting<W> {
-    /// The oldest letter of the sender whose turn it is.
+    /// Returns the oldest message of the next sender, round-robin.
     fn next(&mut self) -> Option<Inbound<W>> {
         let after = self.last.map_or(0, |last| usize::from(last) + 1);
         let turn = |(&id, queue): (&Id, &VecDeque<_>)| (!queue.is_empty()).then_some(id);
@@ -203,7 +203,7 @@ impl<W> Waiting<W> {
     }
 }
 
-/// The way out within one program.
+/// The outbox of the in-memory transport.
 struct MemoryOutbox<W> {
     identity: Identity,
     hub: Hub<W>,

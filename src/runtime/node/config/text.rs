@@ -4,10 +4,10 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-/// The largest size of a file, in bytes: some hundred times what the largest cluster needs.
+/// The maximum file size in bytes: several hundred times what the largest cluster needs.
 const LIMIT: u64 = 1 << 20;
 
-/// Reads a file of UTF-8, or of UTF-16 that says so at its beginning.
+/// Reads a file in UTF-8, or in UTF-16 with a byte order mark.
 pub fn read(file: &Path) -> io::Result<String> {
     let mut bytes = Vec::new();
     File::open(file)?.take(LIMIT + 1).read_to_end(&mut bytes)?;
@@ -26,7 +26,7 @@ fn decoded(bytes: Vec<u8>) -> Option<String> {
     match bytes[..] {
         [0xFF, 0xFE, ..] => wide(u16::from_le_bytes),
         [0xFE, 0xFF, ..] => wide(u16::from_be_bytes),
-        // UTF-16 that does not say so is UTF-8 with a zero in every other place.
+        // UTF-16 without a byte order mark parses as UTF-8 in which every other byte is zero.
         _ => String::from_utf8(bytes).ok().filter(|text| !text.contains('\0')),
     }
 }

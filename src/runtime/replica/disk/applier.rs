@@ -47,7 +47,7 @@ impl<M: DiskStateMachine> Applier<M> {
         Applier { senders: BTreeMap::new(), machine, applied, unflushed: 0, directory, shared, mailbox }
     }
 
-    /// Works until the driver hangs up, or the machine fails.
+    /// Runs until the driver disconnects, or the machine fails.
     pub fn run(mut self) -> Result<(), Error> {
         Sender::remove_leftovers(&self.directory);
         loop {

@@ -14,8 +14,7 @@ pub(super) const UNFINISHED: &str = "synod.store.unfinished";
 /// The only entry of a freshly formatted volume.
 const LOST_AND_FOUND: &str = "lost+found";
 
-/// Creates a store and opens it. The file is locked from the beginning, so nobody else can open it before or after it
-/// is whole.
+/// Creates and opens a store. The file is locked from the start, so no other process can open it, complete or not.
 pub(super) fn create<T>(
     directory: &Path,
     owner: &Owner,
@@ -24,7 +23,7 @@ pub(super) fn create<T>(
     let head = head::encode(owner)?;
     let mut made = Made::default();
     made.directory(directory)?;
-    // Named before any other file of a store, by which fewer people would know it.
+    // Report the main file in preference to the others, since users recognize it.
     if directory.join(FILE).exists() {
         return Err(Fault::NotEmpty { found: FILE.into() });
     }
@@ -106,8 +105,8 @@ impl Made {
             }
         }
         if let (true, Some(above)) = (self.directories.is_empty(), directory.parent()) {
-            // Another process may have created the directory just now. If it has always existed, the directory above it
-            // may refuse.
+            // Another process may have just created the directory. If it existed before, syncing its parent may fail,
+            // which is harmless.
             sync_directory(above).ok();
         }
         Ok(())
@@ -124,7 +123,7 @@ impl Drop for Made {
             fs::remove_file(file).ok();
         }
         for directory in self.directories.iter().rev() {
-            // The directory stays if somebody else has put a file there.
+            // The directory stays if another process has put a file there.
             fs::remove_dir(directory).ok();
         }
     }

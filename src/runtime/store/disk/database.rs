@@ -38,13 +38,12 @@ impl Contained {
         let unclosed = Rehearsal::new(medium.clone())?;
         let mut flags = [0];
         unclosed.read(FLAGS_AT, &mut flags)?;
-        // One that was opened and not closed since may have a commit after it that was cut off.
+        // A database that was not closed may also have a later, incomplete commit.
         if flags[0] & (VERIFIED_WHEN_WRITTEN | RECOVERY_REQUIRED) == VERIFIED_WHEN_WRITTEN {
             unclosed.write(FLAGS_AT, &[flags[0] & !VERIFIED_WHEN_WRITTEN | RECOVERY_REQUIRED])?;
             let body = Body(Arc::new(unclosed));
             let mut builder = Builder::new();
-            // redb has found that the last commit is not whole. Only a crash justifies going back to the one before,
-            // and there was none.
+            // redb has found the last commit incomplete. Only a crash justifies a rollback, and there was none.
             builder.set_repair_callback(|repair| {
                 if (0.2..0.5).contains(&repair.progress()) {
                     repair.abort()

@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_system_that_cannot_sync_directories_is_no_error_and_a_broken_disk_is() {
+    fn an_unsupported_directory_sync_is_ignored_but_an_io_error_is_not() {
         let synced = |code| unless_impossible(Err(io::Error::from_raw_os_error(code)));
         const EIO: i32 = 5;
         const EINVAL: i32 = 22;

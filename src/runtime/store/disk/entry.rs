@@ -6,17 +6,17 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Display;
 
-/// The longest body of a record, in bytes. The database gives each record that is not short a place of its own, which
-/// has a power of two of bytes and is held in memory at once: with this one it is just filled, and has 256 KiB.
+/// The maximum record body, in bytes. The database gives each large record its own allocation, whose size is a power of
+/// two and which is held in memory at once. This length just fills 256 KiB.
 pub(super) const LONGEST: usize = (1 << 18) - 64;
 
 /// The weight of an entry without its body.
 pub(super) const ENTRY: usize = 64;
 
-/// Changes of less weight are never folded, however small the value.
+/// Changes below this weight are never compacted, however small the value.
 const LIGHT: usize = 1 << 16;
 
-/// Changes of less weight to a value in pieces are never folded: as a rule the value gets new pieces before.
+/// Changes below this weight to a value in pieces are never compacted: it usually gets new pieces first.
 const HEAVY: usize = 64 << 20;
 
 /// The position and the weight of the journal, which are known without reading it.

@@ -54,12 +54,12 @@ const BEGINNINGS_LENGTH: usize = WITNESSES_AT[0] - BEGINNINGS_AT;
 const WITNESSES_AT: [usize; 2] = [2048, 3072];
 const WITNESS_LENGTH: usize = 12;
 
-/// The identity of a boot: of the time from one start of the machine to the next, for which its memory lasts.
+/// A boot ID, which identifies the period between two restarts of the machine, and so the lifetime of its memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Boot(pub u128);
 
 impl Boot {
-    /// The boot of a system that does not identify its boots.
+    /// The ID on systems that have no boot IDs.
     pub const UNNAMED: Boot = Boot(0);
 }
 
@@ -72,7 +72,7 @@ pub(super) struct Head {
     pub witnessed: u64,
     /// The boot of the machine in which a sync has failed, if one has.
     pub unsynced: Option<Boot>,
-    /// The beginnings of processes that are remembered.
+    /// The starting positions of the latest incarnations.
     pub beginnings: Vec<Moment>,
 }
 
@@ -122,7 +122,7 @@ pub(super) fn decode(page: &[u8]) -> Result<Head, Fault> {
     Ok(Head { format, owner, witnessed: witnessed.unwrap_or(0), unsynced, beginnings })
 }
 
-/// Returns the beginning of every store, in any format: the mark, and the number of the format.
+/// Returns the prefix of every store, in any format: the magic bytes and the format version.
 fn mark(format: u32) -> [u8; OWNER_AT] {
     let mut mark = [0; OWNER_AT];
     mark[..FORMAT_AT].copy_from_slice(&MAGIC);
@@ -161,7 +161,7 @@ pub(super) fn note_unsynced(medium: &dyn StorageBackend, boot: Option<Boot>) -> 
     medium.write(UNSYNCED_AT as u64, &bytes)
 }
 
-/// Writes the beginnings of processes, which become durable with the next commit.
+/// Writes the starting positions of incarnations, which become durable with the next commit.
 pub(super) fn note_beginnings(medium: &dyn StorageBackend, beginnings: &[Moment]) -> io::Result<()> {
     let mut bytes = [0; BEGINNINGS_LENGTH];
     postcard::to_slice(beginnings, &mut bytes[..BEGINNINGS_LENGTH - 4]).map_err(io::Error::other)?;
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_head_says_what_was_written() {
+    fn a_header_round_trips_and_rejects_long_names() {
         let page = encode(&owner()).expect("the longest name fits");
         assert_eq!(
             decode(&page).expect("a head"),
@@ -219,16 +219,16 @@ mod tests {
         }
     }
 
-    /// Every version of synod must find these where they are, to know which format it is.
+    /// Every version of Synod must find these at the same offsets, to identify the format.
     #[test]
-    fn the_mark_and_the_format_are_at_fixed_places() {
+    fn the_magic_bytes_and_format_version_are_at_fixed_offsets() {
         let page = encode(&owner()).expect("the longest name fits");
         assert_eq!(page[..16], *b"synod store\n\x01\x00\x00\x00");
         assert_eq!(page[16..20], crc32fast::hash(&page[..16]).to_le_bytes());
     }
 
     #[test]
-    fn a_later_format_is_told_from_damage() {
+    fn a_later_format_is_distinguished_from_corruption() {
         let page = encode(&owner()).expect("the longest name fits");
         let newer = with(&page, |page| {
             page[FORMAT_AT] = 5;
@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_may_get_the_latest_format() {
+    fn a_header_can_be_upgraded_to_the_latest_format() {
         let medium = InMemoryBackend::new();
         medium.set_len(LENGTH).expect("there is memory");
         let mut page = encode(&owner()).expect("the longest name fits");
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn the_latest_witness_counts_and_a_torn_one_says_nothing() {
+    fn the_latest_witness_counts_and_a_torn_one_is_ignored() {
         let medium = InMemoryBackend::new();
         medium.set_len(LENGTH).expect("there is memory");
         medium.write(0, &encode(&owner()).expect("the longest name fits")).expect("there is memory");
@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_sync_is_noted_and_the_note_is_taken_back() {
+    fn the_failed_sync_marker_is_set_and_cleared() {
         let medium = InMemoryBackend::new();
         medium.set_len(LENGTH).expect("there is memory");
         medium.write(0, &encode(&owner()).expect("the longest name fits")).expect("there is memory");
@@ -284,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_past_fits_and_a_torn_one_is_none() {
+    fn the_longest_history_fits_and_a_torn_one_is_ignored() {
         let medium = InMemoryBackend::new();
         medium.set_len(LENGTH).expect("there is memory");
         medium.write(0, &encode(&owner()).expect("the longest name fits")).expect("there is memory");
@@ -301,7 +301,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn arbitrary_bytes_are_no_head(bytes in proptest::collection::vec(any::<u8>(), 0..5000)) {
+        fn arbitrary_bytes_are_not_a_valid_header(bytes in proptest::collection::vec(any::<u8>(), 0..5000)) {
             prop_assert!(decode(&bytes).is_err());
         }
 

@@ -43,7 +43,7 @@ pub(super) fn create(database: &Database) -> Result<(), Fault> {
     })
 }
 
-/// Names a new log. The journal has all entries of the one before.
+/// Records the name of a new log. The journal must have all entries of the previous one.
 pub(super) fn name_log(database: &Database, name: Name) -> Result<(), Fault> {
     guarded(|| {
         let transaction = database.begin_write()?;
@@ -52,7 +52,7 @@ pub(super) fn name_log(database: &Database, name: Name) -> Result<(), Fault> {
     })
 }
 
-/// Takes over records of the log, durably, with one `fsync`.
+/// Checkpoints records of the log, durably, with one `fsync`.
 pub(super) fn take_over(database: &Database, logged: &[Sealed]) -> Result<(), Fault> {
     guarded(|| {
         let transaction = database.begin_write()?;

@@ -60,7 +60,7 @@ impl Log {
             medium.set_len(LENGTH)?;
         }
         if !is_named {
-            // Written once, so that no later sync has to wait for the file system to find room.
+            // Preallocate by writing, so that no later sync has to wait for block allocation.
             medium::write_again(&medium)?;
         }
         // Also if it is named: earlier versions named a log whose creation was interrupted before its sync.
@@ -138,19 +138,19 @@ impl Log {
         medium::sync(&self.medium, &self.store)?;
         self.end += padded(&record, SECTOR);
         if record.kind == Kind::Whole {
-            // Nobody needs the entries before it.
+            // A whole value supersedes the earlier entries.
             self.waiting.clear();
         }
         self.waiting.push(record);
         Ok(true)
     }
 
-    /// Returns whether it is time for the journal to take over the records, which goes on until it has all.
+    /// Returns whether a checkpoint is due. Once started, it continues until the journal has all records.
     pub fn is_long(&self) -> bool {
         self.end > self.name.1 / 4 * 3
     }
 
-    /// Returns the first waiting records. The next save waits while the journal takes them over, so they are not many.
+    /// Returns the next records to checkpoint. They are few, because the next save waits for the checkpoint.
     pub fn first(&self) -> &[Sealed] {
         let mut before = 0;
         let count = self.waiting.iter().take_while(|record| {
@@ -161,7 +161,7 @@ impl Log {
         &self.waiting[..count.count()]
     }
 
-    /// Notes that the journal has the first records, so many of them. If these are all, the log begins anew.
+    /// Notes that the first `count` records are checkpointed. If none remain, the log restarts at its beginning.
     pub fn taken(&mut self, count: usize) {
         self.waiting.drain(..count);
         self.begin_anew_if_empty();

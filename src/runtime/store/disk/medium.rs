@@ -156,7 +156,7 @@ fn behind_head(offset: u64) -> io::Result<u64> {
     offset.checked_add(head::LENGTH).ok_or_else(|| io::ErrorKind::InvalidInput.into())
 }
 
-/// A copy for trial: writes stay in memory, and the medium beneath is only read.
+/// A copy-on-write overlay: writes stay in memory, and the underlying medium is only read.
 #[derive(Debug)]
 pub(super) struct Rehearsal {
     beneath: Medium,
@@ -166,7 +166,7 @@ pub(super) struct Rehearsal {
 #[derive(Debug)]
 struct Written {
     len: u64,
-    /// The length of the medium beneath that is still visible: bytes that were cut off do not come back.
+    /// The length of the underlying medium that is still visible: truncated bytes do not come back.
     beneath: u64,
     pages: BTreeMap<u64, Vec<u8>>,
 }
@@ -317,9 +317,9 @@ mod tests {
     }
 
     proptest! {
-        /// Against a plain vector of bytes.
+        /// Compares with a plain vector of bytes.
         #[test]
-        fn a_rehearsal_is_like_the_medium_and_leaves_it_alone(
+        fn a_rehearsal_behaves_like_the_medium_without_modifying_it(
             length in 0..20_000usize,
             steps in proptest::collection::vec(step(), 0..20),
         ) {

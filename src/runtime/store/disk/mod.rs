@@ -162,8 +162,8 @@ pub struct Disk<S, F = Whole> {
     is_latest: bool,
     /// The log, once the process has started.
     log: Option<Log>,
-    /// Whether the disk had no room for what the database was to take over from the log. Then the log gets longer,
-    /// until a save needs the room and reports the error.
+    /// Whether a checkpoint has failed on a full disk. The log then grows until a save needs the space and reports the
+    /// error.
     is_crowded: bool,
     /// The pieces that the journal names.
     places: Vec<Place>,
@@ -317,7 +317,7 @@ impl<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>> Store<S> for 
                 }
             }
         }
-        // Also while the log is long: what is put off has to be written before the saves need it.
+        // Even while the log is long: deferred pieces must be written before a save needs them.
         match self.do_some() {
             Ok(true) => Ok(true),
             Ok(false) if is_long => Ok(true),
@@ -354,7 +354,7 @@ fn existing(directory: &Path, is_writable: bool) -> Result<Medium, Fault> {
     }
 }
 
-/// Returns the medium of a file, locked so that nobody else can open it until it is closed.
+/// Returns the medium of a file, locked against other opens until it is closed.
 fn locked(file: File, directory: &Path, is_writable: bool) -> Result<Medium, Fault> {
     match file.try_lock() {
         Ok(()) => Ok(Arc::new(InDirectory::new(file, directory.into(), is_writable)?)),

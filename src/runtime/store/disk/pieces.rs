@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn pieces_lie_where_there_is_room_and_are_found_again() {
+    fn pieces_reuse_free_space_and_survive_a_reopen() {
         let store = store();
         let mut pieces = Pieces::open(&store, &[]).expect("there is memory");
         let bytes = |byte: u8, blocks: usize| vec![byte; blocks * BLOCK as usize - 1];

@@ -11,8 +11,7 @@ use super::record::{Kind, Record};
 use redb::{Database, ReadableDatabase, ReadableTable, TableError};
 use serde::de::DeserializeOwned;
 
-/// The limit on the numbers of entries and incarnations, which nobody can reach by saving or starting. So each has a
-/// successor.
+/// The limit on entry and incarnation numbers. Normal use cannot reach it, so incrementing never overflows.
 const MOST: u64 = u64::MAX / 2;
 
 /// The content of a journal.
@@ -143,7 +142,7 @@ impl<S: DeserializeOwned> Reader<S> {
         let number = numbers.1;
         let is_first = self.extent.last == 0;
         match (kind, &mut self.value) {
-            // One that is not the first comes from the log, and the entries before it are still to be removed.
+            // A whole value after the first entry comes from the log; the earlier entries are not removed yet.
             (Kind::Whole, value) => *value = decode(body)?,
             (Kind::Start, _) if !is_first => {}
             (Kind::Change, Some(value)) if !is_first => F::apply(value, decode(body)?),
@@ -181,7 +180,7 @@ mod tests {
 
     /// Around the lengths at which one more record is needed.
     #[test]
-    fn an_entry_of_any_length_is_read_as_it_was_written() {
+    fn an_entry_of_any_length_round_trips() {
         for length in (0..3).flat_map(|parts| parts * LONGEST..parts * LONGEST + 2).chain(2 * LONGEST - 6..2 * LONGEST)
         {
             let value = "x".repeat(length);

@@ -86,7 +86,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn arbitrary_bytes_are_no_record(number: u64, bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
+        fn arbitrary_bytes_are_not_a_record(number: u64, bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
             prop_assert_eq!(Record::read(number, &bytes), None);
         }
 
@@ -103,7 +103,7 @@ mod tests {
         }
 
         #[test]
-        fn a_record_is_read_as_it_was_written_and_no_other_way(
+        fn a_record_round_trips_and_any_change_is_detected(
             number: u64, other: u64, incarnation: u64, at: usize, by in 1..=255u8,
             kind in prop_oneof![Just(Kind::Whole), Just(Kind::Change), Just(Kind::Start), Just(Kind::Part)],
             body in proptest::collection::vec(any::<u8>(), 0..50),

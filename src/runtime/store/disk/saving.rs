@@ -24,7 +24,7 @@ const PACE: usize = 16;
 const MOST: usize = 32 * UNIT;
 
 impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
-    /// Writes an entry, durably: to the log, or to the database if it is no entry for the log.
+    /// Writes an entry durably: to the log if it qualifies, and otherwise to the database.
     fn write(&mut self, database: &Database, entry: Entry) -> Result<(), Fault> {
         self.ahead += entry.body().len();
         if !self.append(&entry)? {
@@ -44,8 +44,8 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         self.reached()
     }
 
-    /// Appends an entry to the log, and returns whether it is one for the log and there is room. The journal names the
-    /// pieces until it has a whole value itself.
+    /// Appends an entry to the log if it qualifies and fits, and returns whether it did. A whole value that replaces
+    /// pieces does not qualify: the journal references the pieces until it holds a whole value itself.
     fn append(&mut self, entry: &Entry) -> Result<bool, Fault> {
         if self.log.is_some() {
             // The log may be of an earlier format, if the value is saved without a start.
@@ -68,7 +68,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         self.is_crowded = false;
     }
 
-    /// Lets the database take over some entries of the log, and returns whether there are more.
+    /// Checkpoints some entries of the log into the database, and returns whether more remain.
     pub(super) fn take_over(&mut self, database: &Database) -> Result<bool, Fault> {
         let Some(log) = &mut self.log else { return Ok(false) };
         let logged = log.first();
@@ -102,7 +102,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         Ok((incarnation, value))
     }
 
-    /// Begins a log that has nothing of the incarnation before.
+    /// Starts a log that has no records of the previous incarnation.
     fn begin_log(&mut self, database: &Database) -> Result<(), Fault> {
         self.note_format()?;
         let key = RandomState::new().hash_one(self.extent.incarnation);

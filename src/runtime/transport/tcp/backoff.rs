@@ -3,7 +3,7 @@
 use crate::random::Random;
 use std::time::Duration;
 
-/// The pauses between attempts.
+/// The delays between attempts.
 #[derive(Debug)]
 pub(super) struct Backoff {
     first: Duration,
@@ -18,14 +18,14 @@ impl Backoff {
         Backoff { first, limit, next: first, random: Random::new(seed) }
     }
 
-    /// The next pause: between half of its length and all of it.
+    /// Returns the next delay, with jitter: between half and all of the current backoff.
     pub(super) fn pause(&mut self) -> Duration {
         let half = self.next / 2;
         self.next = self.next.saturating_mul(2).min(self.limit);
         half + half.mul_f64(self.random.below(1_001) as f64 / 1_000.0)
     }
 
-    /// An attempt has succeeded.
+    /// Resets the backoff after a successful attempt.
     pub(super) fn reset(&mut self) {
         self.next = self.first;
     }
@@ -36,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_double_up_to_the_limit_and_differ() {
+    fn delays_double_up_to_the_limit_with_jitter() {
         let milliseconds = Duration::from_millis;
         let pauses = |seed| {
             let mut backoff = Backoff::new(milliseconds(50), milliseconds(300), seed);
@@ -51,7 +51,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_success_it_begins_anew() {
+    fn reset_restores_the_first_delay() {
         let mut backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(60), 0);
         for _ in 0..5 {
             backoff.pause();

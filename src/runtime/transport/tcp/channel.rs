@@ -10,9 +10,9 @@ use tokio::net::tcp::OwnedWriteHalf;
 #[cfg(feature = "nodes-tls")]
 use super::tls::{Authenticated, Reloading, Secured};
 
-/// Bytes both ways.
+/// A bidirectional byte stream.
 pub(super) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {
-    /// The way in and the way out.
+    /// Splits the stream into its read and write halves.
     fn halves(self: Box<Self>) -> (Box<dyn AsyncRead + Send + Unpin>, Writer);
 }
 
@@ -31,9 +31,9 @@ impl Stream for tokio_rustls::TlsStream<TcpStream> {
     }
 }
 
-/// The way out.
+/// The write half of a stream.
 pub(super) enum Writer {
-    /// Bytes can also be handed to the operating system by somebody who cannot wait.
+    /// Plaintext, which also allows non-blocking writes from synchronous code.
     Clear(OwnedWriteHalf),
     /// Bytes pass through TLS.
     #[cfg(feature = "nodes-tls")]
@@ -41,7 +41,7 @@ pub(super) enum Writer {
 }
 
 impl Writer {
-    /// For somebody who can wait.
+    /// Returns the writer for async use.
     pub(super) fn waiting(&mut self) -> &mut (dyn AsyncWrite + Send + Unpin) {
         match self {
             Writer::Clear(writer) => writer,
@@ -54,14 +54,14 @@ impl Writer {
 /// How connections are protected.
 #[derive(Debug)]
 pub(super) enum Protection {
-    /// Not at all: whoever reaches the port is believed.
+    /// No encryption or authentication: any client that reaches the port is trusted.
     None,
-    /// By TLS with certificates on both sides.
+    /// Mutual TLS.
     #[cfg(feature = "nodes-tls")]
     Tls(Reloading<Secured>),
 }
 
-/// A connection, and what its other side has proved.
+/// A connection, and the credentials of its remote side.
 pub(super) struct Channel {
     pub(super) stream: Box<dyn Stream>,
     pub(super) proof: Proof,
@@ -74,17 +74,17 @@ impl Channel {
     }
 }
 
-/// What the other side has proved.
+/// The verified credentials of the remote side.
 pub(super) enum Proof {
-    /// Nothing, and nothing is asked.
+    /// None, and none are required.
     None,
-    /// That it has the key of this certificate, which our authority has signed.
+    /// It holds the key of this certificate, which our CA has signed.
     #[cfg(feature = "nodes-tls")]
     Certificate(tokio_rustls::rustls::pki_types::CertificateDer<'static>),
 }
 
 impl Protection {
-    /// What is accepted from `stream`.
+    /// Secures an accepted connection.
     pub(super) async fn accept(&self, stream: TcpStream) -> Result<Channel, Failure> {
         match self {
             Protection::None => Ok(Channel { stream: Box::new(stream), proof: Proof::None }),
@@ -93,7 +93,7 @@ impl Protection {
         }
     }
 
-    /// What dialling `peer` on `stream` gives. The other side has proved that it is `peer`.
+    /// Secures a dialed connection. With TLS, the remote side must prove that it is `peer`.
     pub(super) async fn connect(&self, stream: TcpStream, identity: &Identity, peer: Id) -> Result<Channel, Failure> {
         match self {
             Protection::None => {
@@ -107,7 +107,7 @@ impl Protection {
 }
 
 impl Proof {
-    /// Whether the other side may say that it is `peer` of this cluster.
+    /// Returns `true` if the remote side may claim to be `peer` of this cluster.
     pub(super) fn allows(&self, identity: &Identity, peer: Id) -> bool {
         match self {
             Proof::None => {

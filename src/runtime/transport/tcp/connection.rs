@@ -28,23 +28,23 @@ use tokio::sync::{OwnedMutexGuard, watch};
 /// A connection whose other side is a peer.
 pub(super) struct Connection {
     pub(super) stream: Box<dyn Stream>,
-    /// In which of its lives the peer is.
+    /// The peer's incarnation.
     pub(super) incarnation: u64,
-    /// Leave to take in messages of the peer. A connection that was accepted has it from the beginning; one that this
-    /// node has dialled has to wait for it, if messages come on it at all.
+    /// The lock for receiving the peer's messages. An accepted connection holds it from the start. A dialed one must
+    /// wait for it, if it receives messages at all.
     pub(super) turn: Option<OwnedMutexGuard<()>>,
     /// Whether the peer knows [control frames](super::control). On an accepted connection, its first frame shows that.
     pub(super) knows_control: Option<bool>,
 }
 
 impl<W> Shared<W> {
-    /// Whether the common connection with this peer is this node's to make.
+    /// Returns `true` if this node opens the common connection to `peer`.
     pub(super) fn leads(&self, peer: Id) -> bool {
         self.identity.node < peer
     }
 }
 
-/// Carries messages and signs of life until the connection ends. `place` is where the other side is.
+/// Carries messages and keepalives until the connection closes. `place` is the remote address.
 pub(super) async fn serve<W>(shared: &Shared<W>, peer: &Peer, connection: Connection, place: impl Display)
 where
     W: DeserializeOwned + Send,
@@ -94,7 +94,7 @@ where
     tracing::info!(node, peer = id, %place, dialled, "connection lost: {ended}");
 }
 
-/// Sends what waits for the peer, when nobody else does. A connection that is not the common one gives way to that.
+/// Sends the peer's queued messages, once no other connection does. A one-way connection yields to the common one.
 async fn write_messages<W>(
     shared: &Shared<W>,
     peer: &Peer,
@@ -110,8 +110,8 @@ async fn write_messages<W>(
     };
     let mut given_way = tokio::select! {
         biased;
-        // The common one was there first, and has the pen for as long as it lasts: the peer waits for the end of this
-        // one.
+        // The common connection came first and holds the write lock while it lasts. The peer is waiting for this one to
+        // end.
         () = peer.has_common(true), if !is_common => {
             return match send::end(writer, shared.settings.stall).await {
                 Ok(()) => std::future::pending().await,

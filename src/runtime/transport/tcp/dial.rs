@@ -19,7 +19,7 @@ use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
-/// Makes the peers those that `addresses` has now, starts dialing the new ones, and returns all of them.
+/// Updates the peers to match `addresses`, starts dialing the new ones, and returns all of them.
 pub(super) fn follow<W: DeserializeOwned + Send + 'static>(
     shared: &Arc<Shared<W>>,
     addresses: &mut watch::Receiver<Addresses>,
@@ -36,7 +36,7 @@ pub(super) fn follow<W: DeserializeOwned + Send + 'static>(
     })
 }
 
-/// Keeps a connection to the peer, for as long as nobody refuses this node for its store.
+/// Maintains a connection to the peer, until any peer rejects this node's storage.
 async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &Peer) {
     let (settings, leads) = (&shared.settings, shared.leads(peer.id));
     let seed = [shared.identity.node, peer.id].map(number);
@@ -54,7 +54,7 @@ async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &P
         if pauses {
             tokio::select! {
                 () = sleep(backoff.pause()) => {}
-                // It has started anew, and is there.
+                // The peer has restarted, so it is reachable.
                 _ = latest.changed(), if leads => backoff.reset(),
                 _ = address.changed() => backoff.reset(),
             }
@@ -76,7 +76,7 @@ async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &P
                             false
                         }
                     };
-                    // Who takes connections only to break them is not dialled more often than who takes none.
+                    // A peer that accepts connections and then drops them gets the same backoff as one that is down.
                     if since.elapsed() > settings.backoff_limit {
                         backoff.reset();
                     }
@@ -117,7 +117,7 @@ fn failed<W>(shared: &Shared<W>, peer: &Peer, target: &str, failures: u64, failu
     }
 }
 
-/// Connects to the first address behind the name at which the peer answers.
+/// Connects to the first resolved address at which the peer responds.
 async fn connect<W>(shared: &Shared<W>, peer: &Peer, target: &str) -> Result<Connection, Failure> {
     let late = |_| Failure::from(io::Error::new(io::ErrorKind::TimedOut, "connection attempt timed out"));
     let handshake_timeout = shared.settings.handshake;

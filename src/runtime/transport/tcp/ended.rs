@@ -11,11 +11,11 @@ pub(super) enum Ended {
     Closed,
     /// It broke.
     Broken(io::Error),
-    /// We gave it up.
+    /// This node aborted it.
     Refused(Refusal),
-    /// The peer has started anew since.
+    /// The peer has restarted.
     Outlived,
-    /// This node is refused, by this peer or another.
+    /// This peer or another has rejected this node.
     Outcast,
 }
 

@@ -52,7 +52,7 @@ impl Error for Oversized {}
 pub struct Frames {
     limit: usize,
     bytes: Vec<u8>,
-    /// Where the next frame begins.
+    /// The offset of the next frame.
     start: usize,
 }
 
@@ -101,7 +101,7 @@ impl Frames {
         self.bytes.capacity()
     }
 
-    /// How long the next frame says it is.
+    /// Returns the length prefix of the next frame.
     fn announced(&self) -> Option<usize> {
         let header = self.bytes[self.start..].first_chunk::<HEADER>()?;
         Some(u32::from_be_bytes(*header) as usize)
@@ -235,9 +235,9 @@ mod tests {
         assert!(!encode_keyed(0, &(1_u64, 'm'), 100, &mut Vec::new()).expect("it is short").1);
     }
 
-    /// The peer would take `Yes` for `No`.
+    /// The peer would decode `Yes` as `No`.
     #[test]
-    fn a_message_that_would_be_read_as_another_is_not_written() {
+    fn a_message_that_does_not_round_trip_is_rejected() {
         let mut frame = Vec::new();
         encode_tried(1, &Vote::Open, 10, &mut frame).expect("it is read as what it is");
         assert_eq!(decode(&frame[HEADER..]).ok(), Some((1, Vote::Open)));

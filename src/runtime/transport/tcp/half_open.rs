@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio_util::sync::CancellationToken;
 
-/// The connections in their handshake, by their number.
+/// The connections with a handshake in progress, by number.
 #[derive(Debug)]
 pub(super) struct HalfOpen {
     limit: usize,
@@ -20,7 +20,7 @@ struct Waiting {
     connections: BTreeMap<u64, CancellationToken>,
 }
 
-/// Leave to be half open, until it is dropped.
+/// A permit for one handshake, released on drop.
 #[derive(Debug)]
 pub(super) struct Pass {
     half_open: Arc<HalfOpen>,
@@ -32,7 +32,7 @@ impl HalfOpen {
         HalfOpen { limit, waiting: Mutex::default() }
     }
 
-    /// Lets one more in. The token is cancelled when it has to go.
+    /// Admits a handshake. The token is cancelled if it is evicted.
     pub(super) fn enter(self: &Arc<Self>) -> (Pass, CancellationToken) {
         let mut waiting = self.lock();
         while waiting.connections.len() >= self.limit {
@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_oldest_has_to_go_and_those_who_left_do_not_count() {
+    fn the_oldest_handshake_is_evicted_and_finished_ones_do_not_count() {
         let half_open = Arc::new(HalfOpen::new(2));
         let (first, first_goes) = half_open.enter();
         let (_second, second_goes) = half_open.enter();

@@ -21,10 +21,10 @@ const MAGIC: [u8; 6] = *b"SYNOD\n";
 /// The version of the wire protocol.
 pub const VERSION: u16 = 2;
 
-/// How long the name of a cluster may be, in bytes.
+/// The maximum length of a cluster name, in bytes.
 pub(super) const NAME_LIMIT: usize = 200;
 
-/// How much is read of what the other says, in bytes.
+/// The maximum length of a handshake payload, in bytes.
 const LIMIT: usize = 256;
 
 /// The bit that is set in every byte of an encoded number but the last.
@@ -55,7 +55,7 @@ pub(super) fn with_origin(cluster: &str, origin: Option<u64>) -> String {
     origin.map_or_else(|| cluster.to_owned(), |origin| format!("{cluster}{BEFORE_ORIGIN}{origin:016x}"))
 }
 
-/// What the node says that is dialled.
+/// The reply of the accepting node.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Answer {
     Welcome {
@@ -64,10 +64,10 @@ pub(super) enum Answer {
         incarnation: u64,
     },
     Refused(Refusal),
-    /// Nothing is wrong, but there is a connection already, for the messages of both.
+    /// The handshake is valid, but a common connection already exists.
     Connected,
-    /// This is another node than the one that is looked for. Said to those alone who name their store: earlier versions
-    /// do not know it.
+    /// The accepting node is not the expected one. Sent only to nodes that send a storage ID, because earlier versions
+    /// cannot decode it.
     Mistaken {
         node: u64,
     },
@@ -84,7 +84,7 @@ pub enum Failure {
     RefusedByPeer(Refusal),
     /// There is a connection already.
     Connected,
-    /// What is dialled is this node, and not the one that is looked for.
+    /// The dialed address belongs to `node`, not to the expected peer.
     Mistaken { node: u64 },
 }
 
@@ -114,7 +114,7 @@ where
     present_to(stream, identity, (peer, number(peer)), None).await.map(|(incarnation, _)| incarnation)
 }
 
-/// As [`present`], to a peer that is looked for under this number. Also returns whether it knows control frames.
+/// Like [`present`], with `to` as the ID field to send. Also returns whether the peer supports control frames.
 pub(super) async fn present_to<S>(
     stream: &mut S,
     identity: &Identity,
@@ -155,7 +155,7 @@ where
     }
 }
 
-/// The dialled side: answers.
+/// Sends the accepting node's positive reply.
 pub(super) async fn welcome<S: AsyncWrite + Unpin>(stream: &mut S, identity: &Identity) -> io::Result<()> {
     let (cluster, node, incarnation) = (identity.cluster.clone(), number(identity.node), identity.incarnation);
     let mut answer = postcard::to_stdvec(&Answer::Welcome { cluster, node, incarnation }).map_err(io::Error::other)?;
@@ -170,7 +170,7 @@ fn end_of_length(welcome: &[u8]) -> usize {
     1 + welcome.iter().skip(1).take_while(|&byte| byte & CONTINUES != 0).count()
 }
 
-/// The dialled side: says why not, and hangs up. Those who do not speak the protocol are told nothing.
+/// Sends the reason for a rejection, unless the client does not speak the protocol, and shuts the stream down.
 pub(super) async fn refuse<S: AsyncWrite + Unpin>(stream: &mut S, failure: &Failure) -> io::Result<()> {
     match failure {
         Failure::Refused(Refusal::Garbage) | Failure::RefusedByPeer(_) | Failure::Broken(_) => {}
@@ -195,7 +195,7 @@ pub(super) fn number(id: Id) -> u64 {
 }
 
 impl Identity {
-    /// The node's id as a number, for people: an [`Id`] shows itself as an address.
+    /// Returns the node's ID as a number for logs, since an [`Id`] is displayed as an address.
     pub(super) fn number(&self) -> u64 {
         number(self.node)
     }
@@ -224,8 +224,8 @@ async fn hear_bytes<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, Fai
     }
     let version = stream.read_u16().await?;
     let length = stream.read_u16().await? as usize;
-    // What follows is read even in another version, where it is short: whoever hangs up on bytes that were not read may
-    // keep its answer from arriving.
+    // Read a short payload even if the version differs: closing a socket with unread data may keep the reply from
+    // arriving.
     let mut what = vec![0; if length > LIMIT { 0 } else { length }];
     stream.read_exact(&mut what).await?;
     if version != VERSION {

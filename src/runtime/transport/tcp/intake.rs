@@ -41,7 +41,7 @@ impl Intake {
             progress.bytes += bytes;
         }
         match (progress.marks.back_mut(), mark) {
-            // A node that is held up gets the same frame again and again.
+            // A stalled node receives the same frame repeatedly.
             (Some((at, Mark::Query(last))), Mark::Query(position))
             | (Some((at, Mark::Confirm(last))), Mark::Confirm(position))
                 if *at == received =>

@@ -17,11 +17,11 @@ use tokio::sync::OwnedMutexGuard;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
-/// How long to wait when the operating system cannot accept a connection, for want of descriptors mostly.
+/// The delay after a failed `accept`, which usually means that file descriptors have run out.
 const BREATH: Duration = Duration::from_millis(100);
 
-/// Accepts connections until the transport ends. The port is free before the inbox is let go of, by which a node sees
-/// that.
+/// Accepts connections until the transport stops. The port is released before the inbox is dropped, which is how the
+/// node learns that it is free.
 pub(super) async fn accept<W: DeserializeOwned + Send + 'static>(shared: Arc<Shared<W>>, listener: TcpListener) {
     let half_open = Arc::new(HalfOpen::new(shared.settings.half_open));
     loop {
@@ -40,7 +40,7 @@ pub(super) async fn accept<W: DeserializeOwned + Send + 'static>(shared: Arc<Sha
     }
 }
 
-/// Serves one connection from beginning to end.
+/// Serves one connection until it closes.
 async fn receive<W: DeserializeOwned + Send>(
     shared: Arc<Shared<W>>,
     stream: TcpStream,
@@ -54,7 +54,7 @@ async fn receive<W: DeserializeOwned + Send>(
     }
 }
 
-/// Finds out who is there, in time; nobody, if it is nobody who is welcome.
+/// Performs the handshake within its timeout. Returns `None` if it fails or the remote side is rejected.
 async fn greet<W>(shared: &Shared<W>, stream: TcpStream, address: SocketAddr, half_open: Arc<HalfOpen>) -> Option<Met> {
     let (pass, crowded) = half_open.enter();
     let met = tokio::select! {
@@ -83,7 +83,7 @@ struct Met {
     end: CancellationToken,
 }
 
-/// Finds out who is there, and answers.
+/// Identifies the remote node, and replies.
 async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> {
     stream.set_nodelay(true)?;
     let Channel { mut stream, proof } = shared.protection.accept(stream).await?;
@@ -95,7 +95,7 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
             Ok(Met { connection: Connection { stream, incarnation, turn: Some(turn), knows_control: None }, peer, end })
         }
         Err(failure) => {
-            // Who is refused may have gone already.
+            // The rejected side may have disconnected already.
             let _ = handshake::refuse(&mut stream, &failure).await;
             Err(failure)
         }
@@ -109,7 +109,7 @@ enum Caller {
     Peer(Known),
 }
 
-/// A peer whose messages are the next to be taken in.
+/// A peer whose connection holds the lock for receiving its messages.
 struct Known {
     peer: Arc<Peer>,
     incarnation: u64,
@@ -117,7 +117,7 @@ struct Known {
     end: CancellationToken,
 }
 
-/// Whether the other side is a peer, in its latest incarnation, and needs a connection.
+/// Checks that the remote side is a peer in its latest incarnation, and needs a connection.
 async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Caller, Failure> {
     let hello @ Hello { from, to, incarnation, .. } = handshake::listen(stream, &shared.identity).await?;
     let id = usize::try_from(from).map(Id::from).map_err(|_| Failure::Refused(Refusal::Stranger))?;
@@ -130,7 +130,7 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
         return if may_gossip { Ok(Caller::Gossip(id)) } else { Err(Failure::Refused(Refusal::Stranger)) };
     };
     if shared.is_refused() {
-        // Whoever were refused by this node would take itself for the one that has lost something.
+        // A rejection from this node would make the peer conclude that it has lost its own storage.
         return Err(Failure::RefusedByPeer(Refusal::Store));
     }
     if shared.known.as_ref().is_some_and(|known| !known.is_meant(id, to)) {
@@ -143,8 +143,8 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
     let end = peer.replace(incarnation).ok_or(Failure::Refused(Refusal::Incarnation))?;
     let turn = tokio::select! {
         biased;
-        // It has dialled while it was dialled. Or it has lost that connection and this node has not: a sign of life
-        // will tell.
+        // Both nodes dialed at once, or only the peer has seen the common connection break. A keepalive will detect
+        // that.
         () = peer.has_common(true), if shared.leads(id) => return Err(Failure::Connected),
         turn = peer.turn.clone().lock_owned() => turn,
     };

@@ -178,7 +178,7 @@ impl Tcp {
     }
 }
 
-/// How connections are protected, as the settings say.
+/// Returns the connection security that the settings select.
 fn protection(settings: &Settings, identity: &Identity) -> Result<Protection, Error> {
     #[cfg(feature = "nodes-tls")]
     if let Some(TlsFiles { authorities, certificate, key }) = settings.tls.clone() {

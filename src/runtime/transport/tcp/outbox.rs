@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::watch;
 
-/// The way out over TCP. The transport ends when it is dropped.
+/// The outbox of the TCP transport, which stops when this is dropped.
 pub(super) struct TcpOutbox<W> {
     shared: Arc<Shared<W>>,
     addresses: watch::Receiver<Addresses>,
@@ -36,7 +36,7 @@ impl<W: DeserializeOwned + Send + 'static> TcpOutbox<W> {
         outbox
     }
 
-    /// Makes the recipients those that have an address now.
+    /// Updates the recipients to match the current addresses.
     fn follow(&mut self) {
         self.flush_all();
         let peers = dial::follow(&self.shared, &mut self.addresses);
@@ -53,7 +53,7 @@ impl<W: DeserializeOwned + Send + 'static> TcpOutbox<W> {
 
 impl<W: Serialize + DeserializeOwned + Send + 'static> TcpOutbox<W> {
     fn queue(&mut self, to: Id, number: u64, message: W, repeats: Repeats) {
-        // Whoever has just given a peer an address may send to it at once.
+        // A caller may send to a peer immediately after giving it an address.
         if self.addresses.has_changed().unwrap_or(false) {
             self.follow();
         }

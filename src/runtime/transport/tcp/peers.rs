@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 /// What all tasks of one transport share.
 pub(super) struct Shared<W> {
-    /// With the number of the store in its incarnation, where the node has one.
+    /// The incarnation includes the storage ID, if the node has one.
     pub(super) identity: Identity,
     pub(super) known: Option<Known>,
     pub(super) settings: Settings,
@@ -51,10 +51,10 @@ pub(super) struct Peer {
     /// How many [common](super::connection) connections there are: more than one only while one takes the place of
     /// another.
     pub(super) common: watch::Sender<usize>,
-    /// Held while messages of the peer are taken in: those of a new connection come after those of the one before.
+    /// Held while the peer's messages are received, so that those of a new connection follow those of the previous one.
     pub(super) turn: Arc<tokio::sync::Mutex<()>>,
-    /// Held while messages are sent to the peer, so that one connection at a time takes them from the queue. Says
-    /// whether the connection before has given way to the next, which then is not one that had to be made again.
+    /// Held while sending to the peer, so that one connection at a time drains the queue. The value is `true` if the
+    /// previous connection yielded to the next, which then does not count as a reconnection.
     pub(super) pen: tokio::sync::Mutex<bool>,
     /// Cancels the connection that the peer has dialled.
     incoming: Mutex<CancellationToken>,
@@ -87,14 +87,14 @@ impl<W> Shared<W> {
         })
     }
 
-    /// Makes the peers those that `addresses` has now, and returns them. Calls `added` with each new one.
+    /// Updates the peers to match `addresses`, and returns them. Calls `added` with each new one.
     pub(super) fn reconcile(
         &self,
         addresses: &mut watch::Receiver<Addresses>,
         added: impl Fn(&Arc<Peer>),
     ) -> BTreeMap<Id, Arc<Peer>> {
         let mut peers = lock(&self.peers);
-        // Read under the lock: whoever comes last has the newest.
+        // Read under the lock, so that the last caller applies the newest addresses.
         let now = addresses.borrow_and_update().clone();
         peers.retain(|id, peer| {
             let stays = now.contains_key(id);
@@ -143,7 +143,7 @@ impl<W> Shared<W> {
         lock(&self.peers).get(&id).cloned()
     }
 
-    /// Fails if the peer has another store than it had, or if its store cannot be recorded.
+    /// Fails if the peer's storage ID has changed, or cannot be recorded.
     pub(super) async fn check_store(&self, id: Id, incarnation: u64) -> Result<(), Failure> {
         let Some(known) = &self.known else { return Ok(()) };
         let is_accepted = match known.others.store_of(id) {
@@ -162,7 +162,7 @@ impl<W> Shared<W> {
         }
     }
 
-    /// Waits until a peer refuses this node for its store.
+    /// Waits until a peer rejects this node's storage.
     pub(super) async fn refused(&self) {
         match &self.known {
             Some(known) => known.refused().await,
@@ -170,12 +170,12 @@ impl<W> Shared<W> {
         }
     }
 
-    /// Whether a peer has refused this node for its store.
+    /// Returns `true` if a peer has rejected this node's storage.
     pub(super) fn is_refused(&self) -> bool {
         self.known.as_ref().is_some_and(Known::is_refused)
     }
 
-    /// Finds out whether the stores of this node and of the peer are what the other has seen, if both have one.
+    /// Checks the storage of both nodes for a rollback, if both have storage IDs.
     pub(super) async fn compare(
         &self,
         stream: &mut Box<dyn Stream>,
@@ -186,13 +186,13 @@ impl<W> Shared<W> {
         let Some(known) = self.known.as_ref().filter(|_| names_store) else { return Ok(()) };
         let compared = known.compare(stream, peer.id).await;
         if compared.is_err() {
-            // However often an old copy was started, the store itself may come back.
+            // The original storage may return with a lower incarnation than the old copy has reached.
             peer.latest.send_replace(0);
         }
         compared
     }
 
-    /// Counts a refusal, and tells it if it is worth it.
+    /// Counts a rejection, and logs it with rate limiting.
     pub(super) fn refuse(&self, who: impl std::fmt::Display, why: Refusal) {
         let times = self.counters.refuse(why);
         if worth_telling(times) {
@@ -202,7 +202,7 @@ impl<W> Shared<W> {
 }
 
 impl Peer {
-    /// Whether this may be the peer's incarnation: it is none before the latest that was seen.
+    /// Records an incarnation of the peer, and returns `true` unless a later one has been seen.
     pub(super) fn is_current(&self, incarnation: u64) -> bool {
         self.latest.send_if_modified(|latest| {
             let is_later = *latest < incarnation;
@@ -222,8 +222,8 @@ impl Peer {
         let _ = self.common.subscribe().wait_for(|connections| (*connections > 0) == is_there).await;
     }
 
-    /// Lets a new connection that this incarnation has dialled take the place of the one before, unless a later
-    /// incarnation has been seen. The new one lasts until the token is cancelled.
+    /// Replaces the incoming connection with a new one from this incarnation, unless a later incarnation has been seen.
+    /// The new connection lasts until the token is cancelled.
     pub(super) fn replace(&self, incarnation: u64) -> Option<CancellationToken> {
         let mut incoming = lock(&self.incoming);
         if !self.is_current(incarnation) {
@@ -235,7 +235,7 @@ impl Peer {
     }
 }
 
-/// Says, for as long as it lives, that something is the case.
+/// A guard that keeps a flag set until it is dropped.
 pub(super) struct Holds<'a>(&'a AtomicBool);
 
 impl<'a> Holds<'a> {
@@ -251,7 +251,7 @@ impl Drop for Holds<'_> {
     }
 }
 
-/// Counts one, for as long as it lives.
+/// A guard that adds one to a counter until it is dropped.
 pub(super) struct Counted<'a>(&'a watch::Sender<usize>);
 
 impl<'a> Counted<'a> {

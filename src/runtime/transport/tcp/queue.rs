@@ -69,21 +69,21 @@ struct Waiting {
     /// Whether a retransmission was dropped since the last flush. It may be needed as soon as the original is handled.
     has_dropped_copy: bool,
     carries: Carries,
-    /// The connection, while nobody writes on it.
+    /// The connection, while its task is not writing.
     lent: Option<OwnedWriteHalf>,
-    /// What is left of a frame that is half written on it.
+    /// The rest of a frame that was partially written to it.
     cut: Option<Cut>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {
     length: usize,
-    /// A control frame has the end of the message before it.
+    /// A control frame has the end position of the message before it.
     sent: Sent,
     is_message: bool,
 }
 
-/// A message that leaves in fragments.
+/// A message that is sent in fragments.
 #[derive(Debug)]
 struct Large {
     frame: Vec<u8>,
@@ -92,10 +92,10 @@ struct Large {
     next: usize,
 }
 
-/// A frame of which the operating system has taken a part.
+/// A partially written frame.
 #[derive(Debug)]
 pub(super) struct Cut {
-    /// What it has not taken.
+    /// The unwritten bytes.
     pub(super) rest: Vec<u8>,
     /// What counts as sent once that is written.
     pub(super) taken: Taken,
@@ -115,8 +115,8 @@ impl Queue {
         Queue { waiting: Mutex::default(), flushed: Notify::new(), messages, bytes, fragment, line }
     }
 
-    /// Appends a frame, which fits into an empty queue, and gives how many were dropped for it. A queue that has enough
-    /// for a write does not wait for [`Queue::flush`].
+    /// Appends a frame, which must fit into an empty queue, and returns the number of messages dropped for it. A queue
+    /// with enough for a full write does not wait for [`Queue::flush`].
     pub(super) fn push(&self, frame: &[u8], key: Key, repeats: Repeats) -> usize {
         let mut waiting = self.lock();
         let Some(sent) = waiting.admit(key, repeats, frame.len(), &self.line) else { return 0 };
@@ -162,7 +162,7 @@ impl Queue {
         dropped
     }
 
-    /// What was appended so far is to leave. Never waits.
+    /// Starts sending the frames appended so far. Never blocks.
     pub(super) fn flush(&self) {
         let mut waiting = self.lock();
         let unqueried = waiting.flight.end() - waiting.queried;
@@ -238,7 +238,7 @@ impl Queue {
         self.count(waiting);
     }
 
-    /// Lends a connection, on which nobody writes until it is [taken back](Queue::take_back).
+    /// Lends a connection to the queue, which is its only writer until it is [taken back](Queue::take_back).
     pub(super) fn lend(&self, connection: OwnedWriteHalf) {
         self.lock().lent = Some(connection);
     }
@@ -249,7 +249,7 @@ impl Queue {
         (waiting.lent.take(), waiting.cut.take())
     }
 
-    /// Waits until something is to leave that was not handed over at once.
+    /// Waits until there is data to send that a flush could not write directly.
     pub(super) async fn ready(&self) {
         while !self.lock().is_ready() {
             self.flushed.notified().await;
@@ -277,7 +277,7 @@ impl Queue {
         taken
     }
 
-    /// Drops everything: the peer is no longer one.
+    /// Drops all frames, because the peer was removed.
     pub(super) fn clear(&self) {
         let mut waiting = self.lock();
         *waiting = Waiting { lent: waiting.lent.take(), cut: waiting.cut.take(), ..Waiting::default() };
@@ -398,13 +398,13 @@ impl Waiting {
         }
     }
 
-    /// Hands over what the operating system takes at once, if nobody else writes.
+    /// Writes as much as the operating system accepts without blocking, if the connection is lent.
     fn hand_over(&mut self, line: &Line) {
         while self.cut.is_none()
             && let Some(connection) = &self.lent
             && !self.frames.is_empty()
             && self.large.is_empty()
-            // An error is met again by the task that keeps the connection.
+            // The connection's task will get the same error, and handle it.
             && let Ok(written @ 1..) = connection.try_write(self.bytes.as_slices().0)
         {
             self.handed_over(written, line);
@@ -412,7 +412,7 @@ impl Waiting {
         self.shrink();
     }
 
-    /// The oldest of these bytes are with the operating system.
+    /// Removes the first `written` bytes, which the operating system has accepted.
     fn handed_over(&mut self, written: usize, line: &Line) {
         self.bytes.drain(..written);
         let (mut taken, mut bytes) = (Taken::default(), 0);
@@ -431,7 +431,7 @@ impl Waiting {
         line.sent.add(taken.messages, taken.bytes);
     }
 
-    /// Gives back what much has taken that is gone.
+    /// Frees the memory of a large backlog once it has drained.
     fn shrink(&mut self) {
         if self.bytes.is_empty() && self.bytes.capacity() > 16 * CHUNK {
             (self.bytes, self.frames) = Default::default();
@@ -471,7 +471,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_has_whole_frames_in_order_and_one_at_least() {
+    fn a_write_takes_at_least_one_whole_frame_in_order() {
         let queue = queue(10, 10 * CHUNK, Arc::default());
         let frames = [vec![1; CHUNK + 1], vec![2; CHUNK / 2], vec![3; CHUNK / 2], vec![4; 1]];
         for frame in &frames {
@@ -482,7 +482,7 @@ mod tests {
     }
 
     #[test]
-    fn large_messages_keep_their_place_and_have_a_bound_of_their_own() {
+    fn large_messages_keep_their_order_and_have_a_separate_limit() {
         let queue = queue(10, 4, Arc::default());
         let large = |byte| queue.push_large(vec![byte; HEADER + 30], byte.into(), Repeats::Yes);
         push(&queue, b"ab");
@@ -503,7 +503,7 @@ mod tests {
     }
 
     #[test]
-    fn the_end_of_a_connection_takes_its_control_frames_and_lets_copies_pass() {
+    fn closing_a_connection_drops_its_control_frames_and_allows_retransmissions() {
         let queue = queue(10, 100, Arc::default());
         let numbered = |frame: &[u8]| queue.push(frame, frame[0].into(), Repeats::Yes);
         queue.open(Carries::Everything);
@@ -519,7 +519,7 @@ mod tests {
         assert_eq!(taken(&queue), (3, b"bca".to_vec()));
     }
 
-    /// Both ends of a connection on which little fits, whatever the system is set to.
+    /// Returns both ends of a connection with small buffers, whatever the system's defaults.
     async fn connection() -> (OwnedWriteHalf, TcpStream) {
         let socket = || {
             let socket = TcpSocket::new_v4().expect("there is a socket");
@@ -535,7 +535,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_flushed_leaves_at_once_while_the_connection_is_lent() {
+    async fn a_flush_writes_directly_while_the_connection_is_lent() {
         let line = Arc::new(Line::default());
         let queue = queue(10, 10 * CHUNK, line.clone());
         let (writing, mut other) = connection().await;
@@ -555,9 +555,9 @@ mod tests {
         assert!(queue.take_back().0.is_none());
     }
 
-    /// Whatever the system takes of it, what was handed over and what is left are the whole, in order.
+    /// However much the operating system accepts, the written bytes and the rest add up to all frames, in order.
     #[tokio::test]
-    async fn a_frame_that_is_cut_off_goes_on_where_it_was_cut() {
+    async fn a_partially_written_frame_resumes_at_its_offset() {
         let line = Arc::new(Line::default());
         let queue = queue(10_000, 256 << 20, line.clone());
         let (writing, mut other) = connection().await;

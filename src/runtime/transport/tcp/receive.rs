@@ -16,9 +16,8 @@ use tokio::io::{AsyncRead, AsyncReadExt};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
-/// Hands messages to the node. Reads only when everything read before has found room there, and less than
-/// `queue_bytes` of it are not handled. The first frame shows whether the peer `knows_control`, if the handshake has
-/// not.
+/// Passes messages to the node. Reads only when all earlier messages are in the inbox, and less than `queue_bytes` of
+/// them are unhandled. The first frame shows whether the peer `knows_control`, if the handshake has not.
 pub(super) async fn messages<W: DeserializeOwned + Send>(
     shared: &Shared<W>,
     peer: &Peer,
@@ -101,8 +100,8 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
                     Ok(0) => return Ended::Closed,
                     Ok(_) => break,
                 },
-                // One clock for all reads: to wind one up for each would cost more than the read. It may have been
-                // wound up for an earlier one.
+                // All reads share one timer, because resetting it for each would cost more than the read. It may
+                // therefore have been set for an earlier read.
                 () = &mut idle_timeout => match since + silence {
                     late if late <= Instant::now() => return Ended::Refused(Refusal::Silent),
                     late => idle_timeout.as_mut().reset(late),
@@ -112,7 +111,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
     }
 }
 
-/// Sees to it that the other side lives, where it has nothing else to say.
+/// Reads keepalives from a remote side that sends no messages, and enforces the idle timeout.
 pub(super) async fn signs(settings: &Settings, mut reader: impl AsyncRead + Unpin) -> Ended {
     let mut signs = [0; 64];
     loop {

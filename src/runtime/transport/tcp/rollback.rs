@@ -14,23 +14,23 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use tokio::io::{AsyncRead, AsyncWrite};
 
-/// The number of no message: what follows is a moment.
+/// The reserved sequence number of a frame that carries a storage position.
 const MOMENT: u64 = u64::MAX;
 
-/// How a frame begins whose number is [`MOMENT`].
+/// The prefix of a frame whose number is [`MOMENT`].
 const MOMENT_BEGINS: [u8; 9] = [0xff; 9];
 
-/// What each says of the two.
+/// The storage positions that each node sends.
 #[derive(Debug, Serialize, Deserialize)]
 struct Meeting {
-    /// Where its own store is.
+    /// The current position of its own storage.
     now: Option<Moment>,
-    /// Where it last saw the other's.
+    /// The last position that it saw of the peer's storage.
     seen: Option<Moment>,
 }
 
 impl Known {
-    /// Finds out whether both stores are still what the other has seen.
+    /// Checks that neither node's storage is older than the other node last saw it.
     pub(super) async fn compare<S>(&self, stream: &mut S, peer: Id) -> Result<(), Failure>
     where
         S: AsyncRead + AsyncWrite + Unpin,
@@ -53,7 +53,7 @@ impl Known {
         Ok(())
     }
 
-    /// The frame that says where this node's store is, if that is elsewhere than it was `told`.
+    /// Returns a frame with the position of this node's storage, if it differs from the last one sent, `told`.
     pub(super) fn news(&self, told: &mut Option<Moment>) -> Option<Vec<u8>> {
         let now = self.history.now();
         let is_news = now != *told;
@@ -63,7 +63,7 @@ impl Known {
         Some(bytes)
     }
 
-    /// Whether a frame says where the peer's store is: then that is remembered.
+    /// Returns `true` if the frame carries the peer's storage position or digest, and records it.
     pub(super) fn takes_news(&self, peer: Id, frame: &[u8]) -> bool {
         let is_news = frame.starts_with(&MOMENT_BEGINS);
         if let Some((MOMENT, now)) = is_news.then(|| frame::decode(frame).ok()).flatten() {

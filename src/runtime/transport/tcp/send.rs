@@ -15,8 +15,7 @@ use std::time::Duration;
 use tokio::io::{AsyncWrite, AsyncWriteExt};
 use tokio::time::{Interval, MissedTickBehavior, interval, timeout};
 
-/// Messages that were taken from the queue and are not with the operating system yet. They are lost with the
-/// connection.
+/// Messages that were dequeued but not written yet. They are lost if the connection breaks.
 struct Flight<'a> {
     peer: &'a Peer,
     messages: usize,
@@ -32,9 +31,9 @@ impl Drop for Flight<'_> {
     }
 }
 
-/// Writes what waits and is not handed over at once, many messages at a time, and signs of life, until the connection
-/// `gives_way`: then nothing more is written, nothing was cut off, and `None` is returned. A peer that names its store
-/// is told of what is `known`.
+/// Writes keepalives and, in batches, the queued messages that a flush has not written directly. Once the connection
+/// `gives_way`, stops at a frame boundary and returns `None`. A peer that sends a storage ID also gets the position and
+/// digest from `known`.
 pub(super) async fn messages(
     settings: &Settings,
     (peer, known): (&Peer, Option<&Known>),
@@ -103,7 +102,7 @@ pub(super) async fn announce(writer: &mut Writer, stall: Duration) -> Result<(),
     write(writer.waiting(), &frame, stall).await
 }
 
-/// Lets the other side know that this one lives, also while the node takes nothing in.
+/// Sends keepalives, even while the node is not reading.
 pub(super) async fn signs(settings: &Settings, writer: &mut (dyn AsyncWrite + Send + Unpin)) -> Ended {
     let mut beat = beat(settings);
     loop {
@@ -114,14 +113,14 @@ pub(super) async fn signs(settings: &Settings, writer: &mut (dyn AsyncWrite + Se
     }
 }
 
-/// When a sign of life is due.
+/// Returns the keepalive timer.
 fn beat(settings: &Settings) -> Interval {
     let mut beat = interval(settings.keep_alive);
     beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
     beat
 }
 
-/// Lends the connection to the queue, where that can use it; gives it back where it cannot.
+/// Lends a plaintext connection to the queue. Returns a TLS connection, which the queue cannot use.
 fn lend(peer: &Peer, writer: Writer) -> Option<Writer> {
     match writer {
         Writer::Clear(connection) => {
@@ -133,7 +132,7 @@ fn lend(peer: &Peer, writer: Writer) -> Option<Writer> {
     }
 }
 
-/// Writes all of it, as long as the other side takes a byte from time to time.
+/// Writes all of `bytes`. Fails if the remote side accepts nothing for `stall`.
 async fn write(writer: &mut (dyn AsyncWrite + Send + Unpin), mut bytes: &[u8], stall: Duration) -> Result<(), Ended> {
     let stalled = |_| Ended::Refused(Refusal::Stalled);
     while !bytes.is_empty() {
@@ -145,7 +144,7 @@ async fn write(writer: &mut (dyn AsyncWrite + Send + Unpin), mut bytes: &[u8], s
     Ok(timeout(stall, writer.flush()).await.map_err(stalled)??)
 }
 
-/// Says that nothing more is written.
+/// Shuts down the write side.
 pub(super) async fn end(mut writer: Writer, stall: Duration) -> Result<(), Ended> {
     let stalled = |_| Ended::Refused(Refusal::Stalled);
     Ok(timeout(stall, writer.waiting().shutdown()).await.map_err(stalled)??)

@@ -144,7 +144,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_defaults_are_fine_and_a_queue_too_small_for_a_message_is_not() {
+    fn the_defaults_are_valid_and_a_queue_smaller_than_a_frame_is_not() {
         assert!(Settings::default().check().is_ok());
         let small = Settings { queue_bytes: 1_000, ..Settings::default() };
         assert_eq!(

@@ -62,28 +62,28 @@ pub trait PeerRegistry: Debug + Send + Sync + 'static {
     }
 }
 
-/// A store, and whom it knows.
+/// This node's storage, and its registry of peers.
 #[derive(Clone, Debug)]
 pub(super) struct Known {
     pub(super) store: StoreNumber,
     pub(super) history: History,
     pub(super) others: Arc<dyn PeerRegistry>,
     pub(super) fingerprints: Fingerprints,
-    /// Whether anybody refuses this node.
+    /// Whether any peer has rejected this node.
     is_refused: watch::Sender<bool>,
 }
 
-/// What a handshake calls the incarnation.
+/// Packs the storage ID and the incarnation number into the handshake's incarnation field.
 pub(super) fn incarnation(store: StoreNumber, life: u64) -> u64 {
     u64::from(store.get()) << BELOW | life
 }
 
-/// Whom the one that dials looks for: the peer, with this store.
+/// Packs the peer's ID and its expected storage ID into the field that the dialing node sends.
 pub(super) fn addressee(peer: Id, store: Option<StoreNumber>) -> u64 {
     u64::from(store.map_or(0, StoreNumber::get)) << BELOW | number(peer)
 }
 
-/// The number of the store above that of a life or an id, if there is one.
+/// Extracts the storage ID, if any, from the bits above an incarnation number or a node ID.
 pub(super) fn store(number: u64) -> Option<StoreNumber> {
     StoreNumber::new((number >> BELOW) as u32)
 }
@@ -93,7 +93,7 @@ impl Known {
         Known { store, history, others, fingerprints: Fingerprints::default(), is_refused: watch::Sender::new(false) }
     }
 
-    /// A peer refuses this node, because of its store.
+    /// Records that a peer has rejected this node's storage.
     pub(super) fn refused_by(&self, peer: Id) {
         self.is_refused.send_replace(true);
         self.others.refused_by(peer);
@@ -109,17 +109,17 @@ impl Known {
         let _ = self.is_refused.subscribe().wait_for(|is_refused| *is_refused).await;
     }
 
-    /// Whether a peer may be who says this of itself. One that names no store is of an earlier version.
+    /// Returns `true` unless the peer's storage ID conflicts with the recorded one. Earlier versions send none.
     pub(super) fn accepts(&self, peer: Id, incarnation: u64) -> bool {
         let Some(store) = store(incarnation) else { return true };
         match self.others.store_of(peer) {
             Some(known) => known == store,
-            // Who only asks has no life yet.
+            // A query has incarnation 0, and records nothing.
             None => life(incarnation) == 0 || self.others.meet(peer, store),
         }
     }
 
-    /// Whether this node is the one that a peer looks for, which may know it by another store.
+    /// Returns `true` unless the peer expects this node to have another storage ID.
     pub(super) fn is_meant(&self, peer: Id, addressee: u64) -> bool {
         let is_meant = store(addressee).is_none_or(|store| store == self.store);
         if !is_meant {
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peer_is_known_by_the_store_with_which_it_was_met_first() {
+    fn a_peer_is_pinned_to_its_first_storage_id() {
         let [first, second] = [7, u32::MAX].map(|store| StoreNumber::new(store).expect("a positive number"));
         let (others, peer) = (Arc::new(Book::default()), Id::from(1));
         let known = Known::new(first, History::default(), others.clone());

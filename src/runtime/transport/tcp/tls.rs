@@ -46,7 +46,7 @@ pub struct Tls {
     authorities: Vec<CertificateDer<'static>>,
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
-    /// What people call the three.
+    /// The names of the three inputs, for error messages.
     names: [String; 3],
 }
 
@@ -99,7 +99,7 @@ impl Tls {
         })
     }
 
-    /// Gets ready to speak as this node, whose certificate must be its own.
+    /// Builds the TLS configurations for this node. The certificate must be valid for its identity.
     pub(super) fn secure(&self, identity: &Identity) -> Result<Secured, Error> {
         let name = certificate_name(&identity.cluster, identity.node);
         if ServerName::try_from(name.as_str()).is_err() {
@@ -151,7 +151,7 @@ impl Tls {
         Ok(client)
     }
 
-    /// The certificate and the key cannot be used together.
+    /// Returns the error for a certificate and key that cannot be used together.
     fn unmatched(&self, error: tokio_rustls::rustls::Error) -> Error {
         let [_, chain, key] = &self.names;
         unusable(format!("{chain} with {key}: {error}"))
@@ -169,7 +169,7 @@ fn unusable(source: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> Erro
     Error::Certificate { source: source.into() }
 }
 
-/// Both sides of TLS, as one node.
+/// The server and client TLS configurations of one node.
 #[derive(Clone)]
 pub(super) struct Secured {
     acceptor: TlsAcceptor,
@@ -186,7 +186,7 @@ impl Debug for Secured {
 pub(super) type Authenticated = (TlsStream<TcpStream>, CertificateDer<'static>);
 
 impl Secured {
-    /// The dialled side. Which node the other is has still to be compared with its certificate.
+    /// Accepts a connection. The caller must still check the remote node's ID against its certificate.
     pub(super) async fn accept(&self, stream: TcpStream) -> Result<Authenticated, Failure> {
         let stream = self.acceptor.accept(stream).await.map_err(failure)?;
         let certificates = stream.get_ref().1.peer_certificates();
@@ -194,7 +194,7 @@ impl Secured {
         Ok((stream.into(), own))
     }
 
-    /// The dialling side: the other is `peer`, or this fails.
+    /// Connects, and fails unless the remote side is `peer`.
     pub(super) async fn connect(
         &self,
         stream: TcpStream,
@@ -210,7 +210,7 @@ impl Secured {
     }
 }
 
-/// A handshake that TLS itself refuses; anything else is a broken connection.
+/// Maps a TLS error to an authentication failure, and any other error to a broken connection.
 fn failure(error: std::io::Error) -> Failure {
     match error.get_ref().is_some_and(|inner| inner.is::<tokio_rustls::rustls::Error>()) {
         true => Failure::Refused(Refusal::Identity),

@@ -4,7 +4,7 @@ use super::simulated::Faults;
 use super::*;
 use crate::random::Random;
 
-/// The number of steps of the script that crashes: a start, and enough saves for two folds.
+/// The number of steps of the script that crashes: a start, and enough saves for two compactions.
 const STEPS: u8 = 12;
 
 /// Returns the store that the script is run on: that of a node that has run before.
@@ -67,19 +67,19 @@ fn check<F: Form<Map>>(seed: u64) {
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn whole_values_outlast_a_crash_at_any_moment() {
+fn whole_values_survive_a_crash_at_any_moment() {
     check::<Whole>(1);
 }
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn changes_outlast_a_crash_at_any_moment() {
+fn changes_survive_a_crash_at_any_moment() {
     check::<Changes>(2);
 }
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn a_start_that_crashes_is_never_counted_twice_and_a_second_crash_harms_no_more_than_one() {
+fn a_crash_during_recovery_loses_nothing_and_repeats_no_incarnation() {
     let mut random = Random::new(3);
     let (running, _) = changes::<Changes>();
     let (told, medium) = crashed::<Changes>(running / 2);
@@ -100,7 +100,7 @@ fn a_start_that_crashes_is_never_counted_twice_and_a_second_crash_harms_no_more_
 /// An entry of several records.
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn a_long_entry_is_there_whole_or_not_at_all() {
+fn a_long_entry_is_written_atomically() {
     let of = |step| Map::from([(0, vec![step; 600_000])]);
     let mut random = Random::new(4);
     let (mut lost, mut after) = (0, 0);
@@ -125,10 +125,10 @@ fn a_long_entry_is_there_whole_or_not_at_all() {
     assert!(lost > 5, "{lost}");
 }
 
-/// Small saves, of which the database takes over many at once, a part of them at a time.
+/// Small saves, which are checkpointed in bulk, a part of the log at a time.
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn what_only_the_log_has_outlasts_a_crash_at_any_moment() {
+fn entries_not_yet_checkpointed_survive_a_crash_at_any_moment() {
     let of = |step: u8| -> Map {
         (0..30).map(|key| (key, vec![step.saturating_sub((step + 30 - key) % 30); 4000])).collect()
     };
@@ -172,7 +172,7 @@ fn what_only_the_log_has_outlasts_a_crash_at_any_moment() {
 /// The store of an earlier version has no log yet, and gets one of the full length.
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn a_log_that_is_being_created_outlasts_a_crash_at_any_moment() {
+fn a_crash_during_log_creation_loses_nothing() {
     let mut random = Random::new(6);
     let medium = new_medium();
     let mut store = open::<Changes>(&medium).expect("it opens");

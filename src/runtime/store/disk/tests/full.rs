@@ -90,7 +90,7 @@ fn check_with_room_made<F: Form<Map>>(room: usize) -> usize {
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn a_store_goes_on_when_there_is_room_again() {
+fn a_store_resumes_when_disk_space_is_freed() {
     let mut failures = 0;
     for room in (0..200_000).step_by(4096 * 3 + 100) {
         failures += check_with_room_made::<Whole>(room) + check_with_room_made::<Changes>(room);
@@ -118,9 +118,9 @@ fn a_sync_that_fails_when_the_store_is_closed_is_noticed_as_well() {
     assert_eq!(found::<Changes>(&restarted::<Changes>(&medium)).expect("it opens"), (2, told.saved));
 }
 
-/// A restart of the machine cannot be recognised, so all that is read is written to the disk once more.
+/// A reboot cannot be detected, so the whole store is rewritten and synced.
 #[test]
-fn where_boots_have_no_names_a_failed_sync_is_made_up_for() {
+fn without_boot_ids_a_failed_sync_is_repaired_by_rewriting() {
     for failing in 1..=8 {
         let medium = made_on(Simulated::of_unnamed_boot());
         medium.fail(Faults { failing_sync: Some(failing + 6), ..Faults::default() });

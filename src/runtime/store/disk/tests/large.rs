@@ -114,7 +114,7 @@ fn found_book(medium: &Simulated) -> Result<Option<Book>, Fault> {
 }
 
 #[test]
-fn a_large_value_is_there_again() {
+fn a_large_value_survives_a_reopen() {
     let medium = new_medium();
     for lines in [0..1, 1..4, 4..23, 23..41] {
         let last = lines.end - 1;
@@ -129,7 +129,7 @@ fn a_large_value_is_there_again() {
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn a_large_value_outlasts_a_crash_at_any_moment() {
+fn a_large_value_survives_a_crash_at_any_moment() {
     let mut random = Random::new(5);
     let before = || {
         let medium = new_medium();
@@ -164,7 +164,7 @@ fn a_large_value_outlasts_a_crash_at_any_moment() {
 /// There are four long pages, which are written one at a time, and then a save that needs them.
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn a_save_does_not_wait_for_what_was_announced() {
+fn a_save_does_not_wait_for_announced_pieces() {
     let medium = new_medium();
     let mut store = open_books(&medium).expect("it opens");
     let (old, new) = (vec![1, 3, 2, 7], vec![4, 3, 6, 8, 10]);
@@ -197,7 +197,7 @@ fn a_save_does_not_wait_for_what_was_announced() {
 
 /// The announced pieces need more room than there is. That is no error until a save needs them, and that save can wait.
 #[test]
-fn a_disk_that_is_full_puts_off_what_comes() {
+fn a_full_disk_defers_announced_pieces() {
     let medium = new_medium();
     let mut store = open_books(&medium).expect("it opens");
     let of =
@@ -230,7 +230,7 @@ fn a_sync_that_fails_between_two_saves_stops_the_store() {
 }
 
 #[test]
-fn pieces_that_are_not_what_was_written_are_refused() {
+fn corrupt_or_missing_pieces_are_rejected() {
     let medium = new_medium();
     read_on(&medium, 0..9).2.expect("nothing fails");
     let pieces = medium.file(PIECES_FILE).content();
@@ -261,7 +261,7 @@ fn pieces_that_are_not_what_was_written_are_refused() {
 /// In the first format a large value is an entry of the journal. It stays one until the value has other pieces,
 /// also when the store has got the latest format.
 #[test]
-fn a_large_value_of_the_first_format_gets_into_pieces() {
+fn a_large_value_of_the_first_format_migrates_to_pieces() {
     let medium = new_medium();
     let database = Contained::open(Arc::new(medium.clone())).expect("it opens");
     let mut extent = Extent::default();

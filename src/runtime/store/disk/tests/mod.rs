@@ -1,4 +1,4 @@
-//! Tests of stores that crash, rot, fill up, or belong to others.
+//! Tests of stores under crashes, corruption, full disks and wrong owners.
 
 mod crash;
 mod full;
@@ -15,7 +15,7 @@ use crate::runtime::round_trip;
 use simulated::Simulated;
 use std::collections::BTreeMap;
 
-/// A key-value store with values large enough that its journal is folded now and then.
+/// A key-value store with values large enough that its journal is occasionally compacted.
 type Map = BTreeMap<u8, Vec<u8>>;
 
 fn owner() -> Owner {
@@ -87,7 +87,7 @@ fn found<F: Form<Map>>(medium: &Simulated) -> Result<(u64, Option<Map>), Fault> 
 }
 
 #[test]
-fn a_script_saves_what_differs_from_step_to_step() {
+fn each_step_of_the_script_saves_a_different_value() {
     let values: Vec<_> = (0..20).map(value).collect();
     assert!(values.windows(2).all(|pair| pair[0] != pair[1]));
 }
@@ -112,7 +112,7 @@ fn both_forms_keep_the_last_value_and_count_the_starts() {
 }
 
 #[test]
-fn changes_are_written_alone_and_folded_now_and_then() {
+fn changes_are_written_incrementally_and_compacted_periodically() {
     let medium = new_medium();
     let mut store = open::<Changes>(&medium).expect("it opens");
     let small =

@@ -9,10 +9,10 @@ use tempfile::{TempDir, tempdir};
 
 type Maps = Disk<Map, Whole>;
 
-/// The variable that tells a process that it is the second, and the directory of the store.
+/// The environment variable that marks the second process, and holds the store's directory.
 const SECOND: &str = "SYNOD_TEST_STORE_IN_USE";
 
-/// The variable that tells a process that the size of its files is limited, and the directory of the store.
+/// The environment variable that marks the process with a file size limit, and holds the store's directory.
 #[cfg(unix)]
 const LIMITED: &str = "SYNOD_TEST_STORE_LIMITED";
 
@@ -39,7 +39,7 @@ fn refused(directory: &TempDir, owner: &Owner) -> Fault {
 }
 
 #[test]
-fn a_store_is_found_again() {
+fn a_store_can_be_reopened() {
     let directory = made();
     let mut store = Maps::open(directory.path().join("store"), &owner()).expect("it opens");
     assert_eq!(store.incarnation(), 1);
@@ -63,7 +63,7 @@ fn another_nodes_store_is_refused() {
 }
 
 #[test]
-fn whose_a_store_is_can_be_shown() {
+fn displaying_an_owner_escapes_control_characters() {
     let strange = Owner { cluster: "bell\u{7}".into(), algorithm: "two\nlines".into(), ..owner() };
     assert_eq!(strange.to_string(), r#"node 1 of cluster "bell\u{7}" (two\nlines)"#);
 }
@@ -79,7 +79,7 @@ fn a_later_format_is_refused() {
     assert!(matches!(refused(&directory, &owner()), Fault::Newer { found: 5, known: 4 }));
 }
 
-/// Linux names its boots.
+/// Only Linux has boot IDs.
 #[cfg(target_os = "linux")]
 #[test]
 fn a_store_whose_disk_has_failed_to_sync_is_refused_until_the_machine_is_restarted() {
@@ -118,7 +118,7 @@ fn a_store_that_has_vanished_is_not_replaced() {
 }
 
 #[test]
-fn a_store_is_made_in_an_empty_directory_only() {
+fn a_store_is_created_only_in_an_empty_directory() {
     let directory = made();
     let store = directory.path().join("store");
     let before = content(&directory);
@@ -154,7 +154,7 @@ fn a_stopped_store_is_read_without_a_write() {
 }
 
 #[test]
-fn a_store_that_was_never_finished_is_none() {
+fn an_unfinished_store_counts_as_missing() {
     let directory = tempdir().expect("a directory for the test");
     let nobody = Owner { cluster: "x".repeat(256), ..owner() };
     let error = Maps::create(directory.path(), &nobody).expect_err("the name is too long");
@@ -168,7 +168,7 @@ fn a_store_that_was_never_finished_is_none() {
 
 /// `Yes` would be read back as `No`.
 #[test]
-fn what_would_be_read_back_as_something_else_is_not_saved() {
+fn a_value_that_does_not_round_trip_is_not_saved() {
     fn check<S, F: Form<S>>(good: S, bad: S)
     where
         S: Clone + Debug + PartialEq + Serialize + DeserializeOwned + Send + 'static,
@@ -207,7 +207,7 @@ fn a_store_that_cannot_be_made_leaves_nothing_behind() {
 /// The limit is reached at the beginning of the file or in the middle.
 #[cfg(unix)]
 #[test]
-fn a_limit_on_the_size_of_files_is_a_sentence_and_leaves_nothing_behind() {
+fn a_file_size_limit_gives_a_clear_error_and_leaves_nothing_behind() {
     let directory = tempdir().expect("a directory for the test");
     let program = std::env::current_exe().expect("a program knows where it is");
     for blocks in ["1", "8", "64", "100"] {
@@ -260,7 +260,7 @@ fn the_second_process_is_refused() {
 }
 
 #[test]
-fn a_store_remembers_its_past_and_an_old_copy_does_not() {
+fn the_history_distinguishes_a_store_from_an_old_copy() {
     let directory = made();
     let store = directory.path().join("store");
     let files = || fs::read_dir(&store).expect("it is there").map(|file| file.expect("it is there").path());

@@ -23,7 +23,7 @@ fn judge(medium: &Simulated, what: &str) -> bool {
         }
         Err(fault @ (Fault::Torn { .. } | Fault::Newer { .. } | Fault::Mistyped { .. })) => {
             assert_eq!(medium.changes(), 0, "{what}");
-            // Panics of redb are caught, and must not be the explanation that a person gets.
+            // Panics of redb are caught, but must not be the error that the user sees.
             assert!(!fault.to_string().contains("gave up"), "{what}: {fault}");
             false
         }
@@ -72,8 +72,8 @@ fn a_flipped_bit_is_an_error_or_harmless() {
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn the_byte_on_which_the_database_hangs_is_guarded() {
-    // This byte tells which of redb's two commits is the last. The other one is whole, too.
+fn a_corrupt_redb_god_byte_is_an_error_or_harmless() {
+    // This byte selects the latest of redb's two commits. The other one is intact too.
     let god_byte = head::LENGTH as usize + 9;
     for (name, store) in stores() {
         for byte in 0..=255 {
@@ -98,7 +98,7 @@ fn a_lost_page_is_an_error_or_harmless() {
 
 #[test]
 #[ignore = "slow; the gate runs it"]
-fn a_store_that_is_cut_off_is_refused() {
+fn a_truncated_store_is_rejected() {
     for (name, store, file, image) in files() {
         for length in (0..image.len()).step_by(4096).chain([1, 19, 1000, 4095, 4097, 5000]) {
             let cut = store.with(file, image[..length].to_vec());
@@ -109,7 +109,7 @@ fn a_store_that_is_cut_off_is_refused() {
 
 /// The log belongs to a store as it was at one moment.
 #[test]
-fn another_log_is_not_taken_for_the_stores_own() {
+fn a_log_of_another_incarnation_is_rejected() {
     let medium = new_medium();
     let steps = |steps| run::<Changes>(&medium, steps).1.map(drop).expect("nothing fails");
     steps(0..3);
@@ -137,7 +137,7 @@ fn an_older_commit_in_place_of_the_last_is_refused() {
 }
 
 #[test]
-fn values_of_another_type_are_told_from_damage() {
+fn a_type_mismatch_is_distinguished_from_corruption() {
     let medium = new_medium();
     run::<Changes>(&medium, 0..7).1.expect("nothing fails");
     let before = medium.content();
@@ -148,9 +148,9 @@ fn values_of_another_type_are_told_from_damage() {
     assert_eq!(medium.content(), before);
 }
 
-/// The entries have right checksums, and numbers that leave no next one.
+/// The entries have valid checksums, but numbers that would overflow.
 #[test]
-fn counts_without_a_next_are_refused() {
+fn counters_near_overflow_are_rejected() {
     for (last, incarnation) in [(u64::MAX - 1, 1), (u64::MAX - 2, 1), (4, u64::MAX), (u64::MAX - 1, u64::MAX)] {
         let medium = new_medium();
         let database = Contained::open(Arc::new(medium.clone())).expect("it opens");

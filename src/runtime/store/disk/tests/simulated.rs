@@ -281,7 +281,7 @@ impl StorageBackend for Simulated {
         if fails {
             file.durable = file.reached(&mut random);
             file.unsynced.clear();
-            // The kind of error that may pass: even then, a failed sync must not be taken for one that does.
+            // This kind of error is normally transient, but a failed sync must never be treated as transient.
             return Err(io::ErrorKind::StorageFull.into());
         }
         let Content { durable, unsynced, .. } = file;
