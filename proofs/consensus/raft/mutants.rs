@@ -83,7 +83,7 @@ fn an_append_without_its_previous_entry_must_not_be_acknowledged() {
 }
 
 #[test]
-fn a_late_message_takes_nothing_away() {
+fn a_delayed_append_must_not_truncate_the_log() {
     assert_refuted("entries of the leader's are gone", || {
         a_merge_keeps_logs_matching(|log, previous, entries| {
             if log.conflict(previous).is_none() {
