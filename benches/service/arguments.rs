@@ -7,47 +7,47 @@ use std::num::{NonZeroU64, NonZeroUsize};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Measures the key-value store of `synod` beside etcd: puts and linearizable gets, three nodes on loopback.
+/// Benchmarks the Synod key-value store against etcd: puts and linearizable gets, three nodes on loopback.
 #[derive(Debug, clap::Parser)]
 #[command(after_help = "\
 Examples:
-  service-bench                                  a look, in about a minute
-  service-bench --seconds 30 --rounds 3          a longer run, in about twenty
-  service-bench --only synod --connections 16    one side
+  service-bench                                  a quick comparison, in about a minute
+  service-bench --seconds 30 --rounds 3          a longer run, in about 20 minutes
+  service-bench --only synod --connections 16    Synod only
   service-bench --keys 60000 --value 5000 --connections 16 --seconds 60
-                                                 how long anybody waits while 300 MB are held
-  service-bench --engine abd                     our store without a leader
+                                                 maximum latency with 300 MB stored
+  service-bench --engine abd                     Synod with the leaderless ABD engine
 
 etcd must be installed: Debian has it as etcd-server. Without it, only Synod is measured.")]
 pub struct Arguments {
-    /// Measures each row for so long in each round
+    /// Seconds to measure each row in each round
     #[arg(long, value_name = "S", default_value = "4")]
     pub seconds: NonZeroU64,
-    /// How many rounds, of which the median is shown
+    /// Number of rounds; the median is reported
     #[arg(long, value_name = "N", default_value = "1")]
     pub rounds: NonZeroUsize,
-    /// Numbers of connections
+    /// Connection counts to measure
     #[arg(long, value_name = "N,…", value_delimiter = ',', default_value = "1,16,64", value_parser = connections)]
     pub connections: Vec<usize>,
-    /// How many keys there are
+    /// Number of keys
     #[arg(long, value_name = "N", default_value = "1000")]
     pub keys: NonZeroUsize,
-    /// How long a value is
+    /// Value size
     #[arg(long, value_name = "BYTES", default_value = "100")]
     pub value: NonZeroUsize,
-    /// What keeps our store
+    /// Replication engine of the Synod store
     #[arg(long, value_name = "ENGINE", default_value = "raft", value_parser = ["raft", "abd"])]
     pub engine: String,
-    /// Measures one side alone
+    /// Measure only this side
     #[arg(long, value_name = "SIDE")]
     only: Option<Side>,
-    /// The program of our side [default: the one beside this, after it was built]
+    /// Path of the synod-kv binary [default: build it, and use the one in the target directory]
     #[arg(long, value_name = "FILE")]
     synod: Option<PathBuf>,
-    /// The program of the other side
+    /// Path of the etcd binary
     #[arg(long, value_name = "FILE", default_value = "etcd")]
     etcd: PathBuf,
-    /// Keeps the data beneath this directory while it runs [default: the one of this program]
+    /// Parent directory for the nodes' temporary data [default: the directory of this executable]
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
 }
@@ -61,17 +61,17 @@ fn connections(text: &str) -> Result<usize, String> {
 }
 
 impl Arguments {
-    /// How long each row is measured in a round.
+    /// Returns the measurement time per row and round.
     pub fn span(&self) -> Duration {
         Duration::from_secs(self.seconds.get())
     }
 
-    /// How long it runs before it is measured.
+    /// Returns the warm-up time before each measurement.
     pub fn warm_up(&self) -> Duration {
         (self.span() / 10).max(Duration::from_millis(500))
     }
 
-    /// The sides that are measured, in the order in which they take turns.
+    /// Returns the programs to measure, in the order in which they run in each round.
     pub fn programs(&self) -> Result<Vec<Program>, Error> {
         let mut programs = Vec::new();
         if self.only != Some(Side::Etcd) {
@@ -90,7 +90,7 @@ impl Arguments {
         Ok(programs)
     }
 
-    /// Where the data is kept.
+    /// Returns the parent directory for the nodes' data.
     pub fn directory(&self) -> Result<PathBuf, Error> {
         let own = || -> Result<PathBuf, Error> {
             let program = std::env::current_exe()?;
@@ -99,7 +99,7 @@ impl Arguments {
         self.data.clone().map_or_else(own, Ok)
     }
 
-    /// What is measured, and where.
+    /// Returns a one-line description of the settings and the data directory.
     pub fn summary(&self, directory: &Path) -> Result<String, Error> {
         let Arguments { seconds, rounds, keys, value, engine, .. } = self;
         let medium =

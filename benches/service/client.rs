@@ -12,27 +12,25 @@ use std::time::Duration;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-/// How long a node may take to answer.
+/// The request timeout.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A connection.
 pub struct Connection {
     sender: SendRequest<Full<Bytes>>,
     host: HeaderValue,
 }
 
 impl Connection {
-    /// Connects to a node.
     pub async fn open(address: SocketAddr) -> Result<Self, Error> {
         let stream = TcpStream::connect(address).await?;
         stream.set_nodelay(true)?;
         let (sender, connection) = handshake(TokioIo::new(stream)).await?;
-        // Ends with the connection, whose errors the next request meets.
+        // The task ends when the connection closes. A connection error surfaces on the next request.
         tokio::spawn(connection);
         Ok(Connection { sender, host: address.to_string().parse()? })
     }
 
-    /// Makes a request; gives all of the answer.
+    /// Sends a request, and returns the status and the full body of the response.
     pub async fn ask(&mut self, mut request: Request<Full<Bytes>>) -> Result<(StatusCode, Bytes), Error> {
         request.headers_mut().insert(HOST, self.host.clone());
         let answer = async {

@@ -17,21 +17,20 @@ use tokio::time::{Instant, sleep};
 
 const NODES: usize = 3;
 
-/// How long the nodes may take until they serve.
+/// The timeout for all nodes to become healthy after startup.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Nodes that run.
 pub struct Cluster {
     pub side: Side,
-    /// Where clients are served.
+    /// The client address of each node.
     addresses: Vec<SocketAddr>,
     nodes: Vec<Process>,
-    /// Removed when it is dropped, after the nodes.
+    /// Deleted on drop. It is declared after `nodes`, so that they are killed first.
     _directory: TempDir,
 }
 
 impl Cluster {
-    /// Makes a cluster, and waits until each of its nodes serves.
+    /// Starts a cluster, and waits until every node is healthy.
     pub async fn start(Program { side, file, .. }: &Program, engine: &str, data: &Path) -> Result<Self, Error> {
         let directory = tempfile::Builder::new().prefix("service-bench-").tempdir_in(data)?;
         let ports = free_ports(2 * NODES)?;
@@ -50,7 +49,7 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// Waits until each node says that clients are served.
+    /// Waits until every node passes its health check.
     async fn serves(&mut self) -> Result<(), Error> {
         let deadline = Instant::now() + TIMEOUT;
         for (node, address) in self.nodes.iter_mut().zip(&self.addresses) {
@@ -74,7 +73,7 @@ impl Cluster {
         Ok(endpoints)
     }
 
-    /// What the nodes have spent since they started.
+    /// Returns the nodes' resource usage since they started.
     pub async fn spent(&self) -> Result<Spent, Error> {
         let mut spent = Spent::default();
         for (node, address) in self.nodes.iter().zip(&self.addresses) {
@@ -85,7 +84,7 @@ impl Cluster {
         Ok(spent)
     }
 
-    /// Ends the nodes in good order.
+    /// Shuts the nodes down gracefully.
     pub fn stop(mut self) -> Result<(), Error> {
         self.nodes.iter_mut().try_for_each(Process::end)?;
         self.nodes.drain(..).try_for_each(Process::ended)
@@ -97,7 +96,7 @@ async fn is_healthy(side: Side, address: SocketAddr) -> bool {
     connection.ask(side.health()).await.is_ok_and(|(status, _)| status == StatusCode::OK)
 }
 
-/// A node of ours: its configuration and its store are made, then it serves.
+/// Writes a Synod node's configuration, initializes its storage, and sets up `command` to run it.
 fn synod(
     command: &mut Command,
     (program, engine): (&Path, &str),
@@ -121,7 +120,7 @@ fn synod(
     Ok(())
 }
 
-/// A node of etcd, as it is unless told otherwise.
+/// Sets up `command` to run an etcd node with default tuning.
 fn etcd(command: &mut Command, directory: &Path, (clients, peers): (&[SocketAddr], &[SocketAddr]), id: usize) {
     let (client, peer) = (format!("http://{}", clients[id]), format!("http://{}", peers[id]));
     let members: Vec<String> = peers.iter().enumerate().map(|(id, peer)| format!("node-{id}=http://{peer}")).collect();
@@ -132,9 +131,9 @@ fn etcd(command: &mut Command, directory: &Path, (clients, peers): (&[SocketAddr
     command.args(["--initial-cluster", &members.join(","), "--initial-cluster-state", "new"]);
 }
 
-/// Addresses that nobody listens at.
+/// Returns `count` unused loopback addresses.
 fn free_ports(count: usize) -> Result<Vec<SocketAddr>, Error> {
-    // All are held until all are known, so no two are the same.
+    // All listeners stay open until every port is known, so the ports are distinct.
     let held: Result<Vec<_>, _> = (0..count).map(|_| TcpListener::bind((Ipv4Addr::LOCALHOST, 0))).collect();
     Ok(held?.iter().map(TcpListener::local_addr).collect::<Result<_, _>>()?)
 }

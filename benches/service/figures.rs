@@ -4,29 +4,28 @@ use crate::load::Load;
 use crate::meters::Spent;
 use std::time::Duration;
 
-/// What came of a load on a cluster.
+/// The results of running one load against a cluster.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Figures {
     /// Operations per second.
     pub rate: f64,
-    /// What half of them took at most, in milliseconds.
+    /// Median latency, in milliseconds.
     pub p50: f64,
-    /// What 99 in 100 took at most, in milliseconds.
+    /// 99th percentile latency, in milliseconds.
     pub p99: f64,
-    /// What the longest took that was answered, in milliseconds: for so long, somebody had to wait for the store.
+    /// Maximum latency of a successful operation, in milliseconds.
     pub longest: f64,
-    /// Syncs for each operation, of all nodes together.
+    /// Disk syncs per operation, summed over all nodes.
     pub syncs: f64,
-    /// Processor time for each operation, of all nodes together, in microseconds.
+    /// CPU time per operation, summed over all nodes, in microseconds.
     pub processor: f64,
-    /// What the largest node has had in memory at most, in megabytes.
+    /// The highest peak resident memory of any node, in megabytes.
     pub memory: f64,
-    /// How many failed.
+    /// The number of failed operations.
     pub errors: f64,
 }
 
 impl Figures {
-    /// What came of a load, which cost so much.
     pub fn new(mut load: Load, spent: Spent) -> Self {
         load.latencies.sort_unstable();
         let count = load.latencies.len() as f64;
@@ -43,13 +42,13 @@ impl Figures {
     }
 }
 
-/// The least value that such a share of the sorted values does not exceed; zero if there are none.
+/// Returns the nearest-rank quantile `share` (0 to 1) of `sorted`, or zero if it is empty.
 fn quantile(sorted: &[Duration], share: f64) -> Duration {
     let place = (sorted.len() as f64 * share).ceil() as usize;
     sorted.get(place.saturating_sub(1)).copied().unwrap_or_default()
 }
 
-/// The median of each figure; of the longest, and of the memory, the most. Errors are added up.
+/// Combines rounds: the maximum of `longest` and `memory`, the sum of `errors`, and the median of every other figure.
 pub fn median(rounds: &[Figures]) -> Figures {
     let of = |figure: fn(&Figures) -> f64| {
         let mut values: Vec<f64> = rounds.iter().map(figure).collect();

@@ -17,7 +17,7 @@ use tokio::net::TcpListener;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-/// Requests per second over so many connections.
+/// Returns the requests per second that the client reaches over `connections` connections.
 pub async fn rate(connections: usize, value: usize, span: Duration) -> Result<f64, Error> {
     let (tell, told) = oneshot::channel();
     let (_end, ended) = oneshot::channel();
@@ -47,7 +47,7 @@ async fn ask(mut connection: Connection, value: usize, until: Instant) -> Result
     Ok(answered)
 }
 
-/// Serves until nobody wants it any more.
+/// Sends the listening address on `tell`, and serves until the sender of `ended` is dropped.
 async fn serve(tell: oneshot::Sender<SocketAddr>, mut ended: oneshot::Receiver<()>) -> Result<(), Error> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
     let _ = tell.send(listener.local_addr()?);

@@ -7,36 +7,36 @@ use fastrand::Rng;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// How long a connection waits that has found nobody.
+/// The delay before a client reconnects after an error.
 const PAUSE: Duration = Duration::from_millis(10);
 
-/// What is asked for.
+/// The parameters of a load.
 #[derive(Clone, Copy, Debug)]
 pub struct Plan {
     pub operation: Operation,
     pub connections: usize,
     pub keys: usize,
-    /// How long a value is, in bytes.
+    /// The value size, in bytes.
     pub value: usize,
-    /// Counted from 0.
+    /// The zero-based round number.
     pub round: usize,
 }
 
-/// What came of it.
+/// The raw measurements of a load.
 #[derive(Debug, Default)]
 pub struct Load {
-    /// From the first request to the last answer.
+    /// The time from the first request to the last response.
     pub took: Duration,
-    /// How long each operation took that was answered.
+    /// The latency of each successful operation.
     pub latencies: Vec<Duration>,
     pub errors: usize,
     pub first_error: Option<String>,
 }
 
-/// How many connections fill a store.
+/// The number of concurrent writers in [`fill`].
 const FILLING: usize = 16;
 
-/// Gives each key a value of so many bytes, and makes sure that another node has it.
+/// Writes `value` bytes to each key, and verifies each write by reading it from another node.
 pub async fn fill(nodes: &[Endpoint], keys: usize, value: usize) -> Result<(), Error> {
     let mut workers = Vec::new();
     for first in 0..FILLING.min(keys) {
@@ -65,7 +65,7 @@ async fn fill_some(
     Ok(())
 }
 
-/// Works according to plan for so long; requests that are under way then are answered.
+/// Runs `plan` for the duration `span`, and then waits for the requests that are still in flight.
 pub async fn run(nodes: &[Endpoint], plan: Plan, span: Duration) -> Result<Load, Error> {
     let started = Instant::now();
     let mut workers = Vec::new();
@@ -141,7 +141,7 @@ fn key(number: usize) -> String {
     format!("key-{number:06}")
 }
 
-/// Text, of which little is drawn: to draw each letter would take the client longer than to send it.
+/// Returns text that repeats a short random prefix: generating every byte would take longer than sending it.
 fn value(random: &mut Rng, length: usize) -> Vec<u8> {
     const DRAWN: usize = 100;
     let drawn: Vec<u8> = (0..length.min(DRAWN)).map(|_| random.alphanumeric() as u8).collect();

@@ -1,4 +1,4 @@
-//! Compares the key-value store with etcd: throughput, latency and disk usage of puts and linearizable gets.
+//! Compares the key-value store with etcd: throughput, latency and resource usage of puts and linearizable gets.
 //!
 //! ```text
 //! # A quick comparison, in about a minute.
@@ -42,10 +42,9 @@ use std::process::ExitCode;
 use tokio::signal::ctrl_c;
 use tokio::signal::unix::{SignalKind, signal};
 
-/// What goes wrong, in a sentence.
 type Error = Box<dyn std::error::Error + Send + Sync>;
 
-/// What is measured: a row of the table.
+/// Identifies a row of the result table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Cell {
     operation: Operation,
@@ -56,7 +55,7 @@ struct Cell {
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    // Whoever ends it leaves no node behind: they are ended when what is measured is dropped.
+    // A signal drops the `measure` future, which kills the nodes, so that none is left running.
     let outcome = tokio::select! {
         outcome = measure(&arguments) => outcome,
         ended = ended() => ended.and(Err("interrupted".into())),
@@ -70,7 +69,7 @@ async fn main() -> ExitCode {
     }
 }
 
-/// Waits until somebody ends it: by Ctrl-C, or as `timeout` does.
+/// Waits for Ctrl-C or SIGTERM, which `timeout` sends.
 async fn ended() -> Result<(), Error> {
     let mut terminate = signal(SignalKind::terminate())?;
     tokio::select! {
@@ -104,7 +103,7 @@ async fn measure(arguments: &Arguments) -> Result<(), Error> {
     Ok(())
 }
 
-/// One round on one side.
+/// Runs one round against one cluster.
 async fn on(cluster: &Cluster, arguments: &Arguments, round: usize) -> Result<Vec<(Cell, Figures)>, Error> {
     let mut cells = Vec::new();
     let nodes = cluster.endpoints().await?;

@@ -12,28 +12,28 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
 
-/// What all nodes of a cluster have spent.
+/// The resource usage of all nodes of a cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Spent {
-    /// How often they have waited for the disk to have what they wrote.
+    /// The number of disk syncs.
     pub syncs: f64,
-    /// Processor time.
+    /// CPU time.
     pub processor: Duration,
-    /// What the largest of them has had in memory at most, in megabytes.
+    /// The highest peak resident memory of any node, in megabytes.
     pub memory: f64,
 }
 
 impl Spent {
-    /// What was spent since then.
+    /// Returns the syncs and CPU time used since `before`. Peak memory is not a difference.
     pub fn since(&self, before: &Spent) -> Spent {
         Spent { syncs: self.syncs - before.syncs, processor: self.processor - before.processor, ..*self }
     }
 }
 
-/// How often a node has synced, from its own metrics.
+/// Returns a node's number of disk syncs, from its metrics endpoint.
 pub async fn syncs(side: Side, node: SocketAddr) -> Result<f64, Error> {
     let names: &[&str] = match side {
-        // Each commit is one sync. Those for a snapshot, which nobody waits for, are not counted.
+        // Each commit is one sync. Snapshot syncs, which block no request, are not counted.
         Side::Synod => &["synod_commit_seconds_count"],
         Side::Etcd => {
             &["etcd_disk_wal_fsync_duration_seconds_count", "etcd_disk_backend_commit_duration_seconds_count"]
@@ -45,7 +45,7 @@ pub async fn syncs(side: Side, node: SocketAddr) -> Result<f64, Error> {
     names.iter().map(|name| metric(&text, name).ok_or_else(|| format!("{node} has no metric {name}").into())).sum()
 }
 
-/// The sum of what a metric says under all its labels.
+/// Returns the sum of a Prometheus metric over all its label sets.
 fn metric(text: &str, name: &str) -> Option<f64> {
     let value = |line: &str| {
         let rest = line.strip_prefix(name)?;
@@ -54,7 +54,7 @@ fn metric(text: &str, name: &str) -> Option<f64> {
     text.lines().filter_map(value).reduce(|sum, value| sum + value)
 }
 
-/// How much a process has had in memory at most, in megabytes.
+/// Returns the peak resident memory of a process, in megabytes.
 pub fn memory(process: u32) -> Result<f64, Error> {
     let text = fs::read_to_string(format!("/proc/{process}/status"))?;
     peak(&text).ok_or_else(|| format!("cannot parse /proc/{process}/status").into())
@@ -66,7 +66,7 @@ fn peak(status: &str) -> Option<f64> {
     Some(kibibytes * 1024.0 / 1e6)
 }
 
-/// The processor time that a process has used, all its threads together.
+/// Returns the CPU time of a process, summed over its threads.
 pub fn processor_time(process: u32) -> Result<Duration, Error> {
     let text = fs::read_to_string(format!("/proc/{process}/stat"))?;
     processor_ticks(&text)
@@ -74,19 +74,19 @@ pub fn processor_time(process: u32) -> Result<Duration, Error> {
         .ok_or_else(|| format!("cannot parse /proc/{process}/stat").into())
 }
 
-/// The user's and the system's: the fields 14 and 15, of which the second, a name in brackets, may hold anything.
+/// Returns `utime + stime`, fields 14 and 15. Field 2, the command name in parentheses, may contain any character.
 fn processor_ticks(stat: &str) -> Option<u64> {
     let fields: Vec<&str> = stat.rsplit_once(") ")?.1.split(' ').collect();
     Some(fields.get(11)?.parse::<u64>().ok()? + fields.get(12)?.parse::<u64>().ok()?)
 }
 
-/// How many processes want to run, on average of the last minute.
+/// Returns the one-minute load average.
 pub fn machine_load() -> String {
     let text = fs::read_to_string("/proc/loadavg").unwrap_or_default();
     text.split(' ').next().unwrap_or_default().to_string()
 }
 
-/// Whether a directory is in memory, and not on a disk.
+/// Returns `true` if the directory is on tmpfs.
 pub fn is_in_memory(directory: &Path) -> Result<bool, Error> {
     const TMPFS: FsWord = 0x0102_1994;
     let there = statfs(directory).map_err(|error| format!("{}: {error}", directory.display()))?;
@@ -106,13 +106,13 @@ mod tests {
     }
 
     #[test]
-    fn the_peak_is_in_megabytes() {
+    fn peak_memory_is_parsed_as_megabytes() {
         assert_eq!(peak("Name:\tsynod\nVmHWM:\t  125000 kB\nVmRSS:\t   10 kB\n"), Some(128.0));
         assert_eq!(peak("Name:\tsynod\n"), None);
     }
 
     #[test]
-    fn the_name_of_a_program_may_hold_anything() {
+    fn stat_parsing_allows_parentheses_in_the_command_name() {
         let stat = "12 (a) b) S 1 2 3 4 5 6 7 8 9 10 250 17 0 0";
         assert_eq!(processor_ticks(stat), Some(267));
         assert_eq!(processor_ticks("12 (a"), None);

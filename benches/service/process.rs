@@ -8,17 +8,16 @@ use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// How long a node may take to end.
+/// The timeout for a graceful shutdown.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// A process.
 pub struct Process {
     child: Child,
     log: PathBuf,
 }
 
 impl Process {
-    /// Starts a program; what it says goes to a file.
+    /// Spawns `command`, with its standard output and standard error appended to `log`.
     pub fn start(command: &mut Command, log: &Path) -> Result<Self, Error> {
         let file = OpenOptions::new().create(true).append(true).open(log)?;
         let child = command.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file).spawn();
@@ -26,12 +25,11 @@ impl Process {
         Ok(Process { child, log: log.into() })
     }
 
-    /// Its number.
     pub fn id(&self) -> u32 {
         self.child.id()
     }
 
-    /// An error if it has ended, with the last thing that it said.
+    /// Returns an error with the last log line if the process has exited.
     pub fn is_up(&mut self) -> Result<(), Error> {
         match self.child.try_wait()? {
             None => Ok(()),
@@ -43,12 +41,12 @@ impl Process {
         }
     }
 
-    /// Asks it to end.
+    /// Sends SIGTERM.
     pub fn end(&mut self) -> Result<(), Error> {
         Ok(kill_process(Pid::from_child(&self.child), Signal::TERM)?)
     }
 
-    /// Waits until it has ended.
+    /// Waits for the process to exit, and kills it after [`TIMEOUT`].
     pub fn ended(mut self) -> Result<(), Error> {
         let deadline = Instant::now() + TIMEOUT;
         while self.child.try_wait()?.is_none() {

@@ -9,30 +9,28 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Who keeps the data.
+/// The store under test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, clap::ValueEnum)]
 pub enum Side {
-    /// Ours
+    /// The Synod key-value store
     Synod,
     /// etcd
     Etcd,
 }
 
-/// What a client asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Operation {
-    /// To write a value.
     Put,
-    /// To read one, linearizably.
+    /// A linearizable read.
     Get,
 }
 
-/// The program of a side.
+/// The executable of a side.
 #[derive(Clone, Debug)]
 pub struct Program {
     pub side: Side,
     pub file: PathBuf,
-    /// Its name and version.
+    /// The first line of its `--version` output.
     pub says: String,
 }
 
@@ -55,7 +53,7 @@ impl Display for Operation {
 }
 
 impl Side {
-    /// The request that asks whether clients are served.
+    /// Returns the health check request.
     pub fn health(self) -> Request<Full<Bytes>> {
         let path = match self {
             Side::Synod => "/healthz",
@@ -74,7 +72,7 @@ pub fn request(method: Method, path: &str, body: Vec<u8>) -> Request<Full<Bytes>
 }
 
 impl Program {
-    /// Our side, as it is built from the sources as they stand.
+    /// Builds `synod-kv` in release mode from the current sources.
     pub fn built() -> Result<Self, Error> {
         let own = std::env::current_exe()?;
         let directory = own.parent().ok_or("cannot find the directory of this program")?;
@@ -88,20 +86,18 @@ impl Program {
         Program::synod(&directory.with_file_name("release").join("synod-kv"))
     }
 
-    /// Our side.
     pub fn synod(file: &Path) -> Result<Self, Error> {
         let says = version(file)?.ok_or_else(|| format!("{} not found", file.display()))?;
         Ok(Program { side: Side::Synod, file: file.into(), says })
     }
 
-    /// The other side.
     pub fn etcd(file: &Path) -> Result<Self, Error> {
         let says = version(file)?.ok_or("etcd is not installed (apt-get install etcd-server)")?;
         Ok(Program { side: Side::Etcd, file: file.into(), says })
     }
 }
 
-/// The first line that a program says of its version; none if it is not there.
+/// Returns the first line of a program's `--version` output, or `None` if the program is not found.
 fn version(file: &Path) -> Result<Option<String>, Error> {
     match Command::new(file).arg("--version").output() {
         Ok(output) => Ok(Some(String::from_utf8_lossy(&output.stdout).lines().next().unwrap_or("").to_string())),

@@ -6,17 +6,16 @@ use crate::side::Side;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-/// What the columns are.
 const HEAD: &str = "operation connections  side    per second   p50 ms   p99 ms  longest    fsyncs  processor µs     \
  MB  errors   × etcd\n";
 
-/// What they mean.
+/// The legend below the table.
 const FOOT: &str = "\
 longest: what the slowest answer took, in ms; MB: what the largest node has had in memory at most
 fsyncs and processor time: for each operation, of the three nodes together
 ";
 
-/// The figures of all rows, ours beside etcd's.
+/// Formats the table. Each Synod row includes its throughput relative to etcd.
 pub fn whole(cells: &BTreeMap<Cell, Figures>) -> String {
     let mut text = format!("\n{HEAD}");
     for (cell, figures) in cells {
@@ -26,7 +25,7 @@ pub fn whole(cells: &BTreeMap<Cell, Figures>) -> String {
     text + FOOT
 }
 
-/// One row, and how it compares.
+/// Formats one row. `ratio` is its throughput relative to etcd.
 pub fn line(cell: &Cell, figures: &Figures, ratio: Option<f64>) -> String {
     let Cell { operation, connections, side } = cell;
     let Figures { rate, p50, p99, longest, syncs, processor, memory, errors } = figures;
