@@ -6,7 +6,7 @@ use std::hint::black_box;
 use synod::broadcast::causal::is_ready;
 use synod::time::vector::VectorClock;
 
-/// A message that need not wait: every entry is compared.
+/// Measures a message that is ready for delivery, so every entry of its vector clock is compared.
 fn delivery_condition(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("causal/is_ready");
     for processes in [3, 30, 300] {

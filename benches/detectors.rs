@@ -13,9 +13,9 @@ use synod::runtime::{Handle, Node};
 use synod::stateright::actor::Id;
 use tokio::time::sleep;
 
-/// A round of the detector. After a mistake it gets longer, up to the second one.
+/// The detector's initial and maximum round length. A false suspicion lengthens the round.
 const ROUNDS: [Duration; 2] = [Duration::from_millis(50), Duration::from_secs(1)];
-/// How long each thing is looked at.
+/// The duration of each measurement.
 const LOOK: Duration = Duration::from_secs(5);
 
 type Detector = Handle<Request, Indication>;
@@ -38,7 +38,7 @@ async fn messages_per_second(nodes: &[Detector]) -> f64 {
     (sent() - before) as f64 / began.elapsed().as_secs_f64()
 }
 
-/// Forgets what the detectors have told: at the beginning they suspect who has not started yet.
+/// Discards pending indications: at startup, detectors suspect the nodes that have not started yet.
 fn forget(nodes: &[Detector]) {
     for node in nodes {
         let mut told = node.indications();
@@ -61,7 +61,7 @@ async fn time_to_notice(nodes: &mut Vec<Detector>) -> Duration {
     noticed
 }
 
-/// Returns how often somebody is suspected, while there are twice as many busy threads as processors.
+/// Returns the number of false suspicions while twice as many threads as CPUs are spinning.
 fn mistakes(nodes: &[Detector]) -> usize {
     forget(nodes);
     let busy = AtomicBool::new(true);

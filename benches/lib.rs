@@ -15,10 +15,10 @@ use std::num::NonZeroUsize;
 use synod::check::{Options, Verdict};
 use synod_models::{Algorithm, Case, Expectation, Explorable, StaterightChecker, algorithms};
 
-/// Someone who explores a system.
+/// A model checker under comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Explorer {
-    /// The engine, on one thread.
+    /// Synod's checker, on one thread.
     Engine,
     /// stateright, breadth first.
     StaterightBfs,
@@ -27,10 +27,10 @@ pub enum Explorer {
 }
 
 impl Explorer {
-    /// All of them; the first is ours.
+    /// All checkers, with Synod's first.
     pub const ALL: [Explorer; 3] = [Explorer::Engine, Explorer::StaterightBfs, Explorer::StaterightDfs];
 
-    /// A short name.
+    /// Returns the name used in benchmark IDs.
     pub fn name(self) -> &'static str {
         match self {
             Explorer::Engine => "engine",
@@ -39,11 +39,11 @@ impl Explorer {
         }
     }
 
-    /// Explores completely; gives the unique and the generated states.
+    /// Explores the whole state space, and returns the numbers of unique and generated states.
     ///
     /// # Panics
     ///
-    /// When the engine does not verify the system: then the sides would do different work.
+    /// Panics if Synod's checker does not verify the system, because the checkers would then do different work.
     pub fn explore(self, case: &Case) -> (u64, u64) {
         match self {
             Explorer::Engine => {
@@ -57,29 +57,29 @@ impl Explorer {
     }
 }
 
-/// The algorithm of that name.
+/// Returns the algorithm named `name`.
 ///
 /// # Panics
 ///
-/// When there is none.
+/// Panics if there is no such algorithm.
 pub fn algorithm(name: &str) -> Algorithm {
     let mut algorithms = algorithms().into_iter();
     algorithms.find(|algorithm| algorithm.name == name).expect("the algorithm exists")
 }
 
-/// The system of that name.
+/// Returns the system of `algorithm` named `name`.
 ///
 /// # Panics
 ///
-/// When there is none.
+/// Panics if there is no such system.
 pub fn system<'a>(algorithm: &'a Algorithm, name: &str) -> &'a Case {
     algorithm.systems.iter().find(|case| case.name == name).expect("the system exists")
 }
 
-/// Systems with more states take stateright too long to be explored again and again.
+/// stateright takes too long to explore larger systems repeatedly.
 const STATES_MAX: u64 = 100_000;
 
-/// The two largest systems of an algorithm that all explorers explore completely, and find to be the same.
+/// Returns an algorithm's two largest systems that all checkers explore exhaustively, with equal state counts.
 fn compared(algorithm: &Algorithm) -> impl Iterator<Item = &Case> {
     let reduces = |line: &String| line.contains("normal form") || line.contains("dead messages");
     let assumes_nothing = |case: &&Case| !case.system.assumptions().iter().any(reduces);

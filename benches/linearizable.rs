@@ -42,7 +42,7 @@ fn judged(criterion: &mut Criterion) {
     group.finish();
 }
 
-/// Gives a late read the answer of an early one on the same key.
+/// Replaces the result of a late read with that of an early read of the same key.
 fn with_a_stale_read(mut records: Vec<Record<u64, u64>>) -> Vec<Record<u64, u64>> {
     let found = |record: &Record<u64, u64>| matches!(record.answered, Some((_, Outcome::Found { .. })));
     let late = (90_000..).find(|place| found(&records[*place])).expect("a read");

@@ -5,29 +5,29 @@ use std::fs;
 use std::process::Command;
 use std::time::Instant;
 
-/// How often each exploration is measured; the median counts.
+/// The number of runs of each exploration; the median is reported.
 pub const RUNS: usize = 5;
 
-/// What an exploration has cost.
+/// The state counts and resource usage of an exploration.
 #[derive(Clone, Copy, Debug)]
 pub struct Cost {
     pub unique: f64,
     pub generated: f64,
-    /// Processor time of the exploration, of all threads, in the program and in the kernel, in seconds.
+    /// User and system CPU time of all threads, in seconds.
     pub seconds: f64,
-    /// Time on the wall, in seconds.
+    /// Wall-clock time, in seconds.
     pub wall: f64,
-    /// Peak of resident memory less what was resident before, in bytes.
+    /// The increase in peak resident memory during the exploration, in bytes.
     pub bytes: f64,
 }
 
-/// The cost with the median of the processor times.
+/// Returns the run with the median CPU time.
 pub fn median(mut costs: Vec<Cost>) -> Cost {
     costs.sort_by(|a, b| a.seconds.total_cmp(&b.seconds));
     costs[costs.len() / 2]
 }
 
-/// Runs this program anew with these arguments, whereupon it has to call [`measured`].
+/// Runs this executable as a child process with `arguments`. The child must call [`measured`].
 pub fn run(arguments: &[&str]) -> Cost {
     let myself = std::env::current_exe().expect("a program knows where it is");
     let output = Command::new(myself).args(arguments).output().expect("the program can run itself");
@@ -39,7 +39,7 @@ pub fn run(arguments: &[&str]) -> Cost {
     Cost { unique, generated, seconds, wall, bytes }
 }
 
-/// Measures an exploration, which gives its unique and its generated states, and tells the process that waits for it.
+/// Measures `explore`, which returns its unique and generated state counts, and prints the cost for the parent process.
 pub fn measured(explore: impl FnOnce() -> (u64, u64)) {
     let (ticks, resident, started) = (ticks(), kibibytes("VmHWM:"), Instant::now());
     let (unique, generated) = explore();
@@ -48,11 +48,11 @@ pub fn measured(explore: impl FnOnce() -> (u64, u64)) {
     println!("{unique} {generated} {seconds} {wall} {}", (kibibytes("VmHWM:") - resident) * 1024.0);
 }
 
-/// Processor time of this process, in the kernel's units of a hundredth of a second.
+/// Returns the CPU time of this process, in clock ticks of 10 ms.
 fn ticks() -> f64 {
     let stat = fs::read_to_string("/proc/self/stat").expect("a kernel that tells what a process has used");
     let fields: Vec<&str> = stat.rsplit(')').next().unwrap_or_default().split_whitespace().collect();
-    // The twelfth and thirteenth field after the name: in user mode, and in the kernel.
+    // `utime` and `stime` are the 12th and 13th fields after the command name.
     fields[11..13].iter().filter_map(|field| field.parse::<f64>().ok()).sum()
 }
 

@@ -18,10 +18,10 @@ use synod::runtime::transport::tcp::Tcp;
 use synod::stateright::actor::{Id, spawn};
 use volley::Volley;
 
-/// How long each side is measured, after a start of a quarter of that.
+/// The measurement time for each side. A warm-up of a quarter of this precedes it.
 const SPAN: Duration = Duration::from_secs(4);
 
-/// Messages per second, once it has got going.
+/// Returns the messages per second after the warm-up.
 fn rate(returned: &AtomicU64) -> f64 {
     std::thread::sleep(SPAN / 4);
     let (before, started) = (returned.load(Ordering::Relaxed), Instant::now());
@@ -54,7 +54,7 @@ fn nodes(balls: u64) -> f64 {
     rate
 }
 
-/// Never ends: the program does.
+/// Measures stateright's runtime. Its threads run until the process exits.
 fn spawned(balls: u64) -> f64 {
     let returned = Arc::<AtomicU64>::default();
     let port = || {
@@ -63,7 +63,7 @@ fn spawned(balls: u64) -> f64 {
         Id::from(SocketAddrV4::new(Ipv4Addr::LOCALHOST, port))
     };
     let (one, other) = (port(), port());
-    // Who serves starts last, so that the other is there.
+    // The actor that sends first starts last, so that its peer is already listening.
     for (id, serves) in [(other, None), (one, Some((other, balls)))] {
         let actor = Volley { serves, returned: returned.clone() };
         std::thread::spawn(move || {
@@ -84,7 +84,7 @@ fn main() {
     println!("{:>8}{:>16}{:>16}{:>8}", "balls", "nodes, msg/s", "spawn, msg/s", "ratio");
     let arguments: Vec<u64> = std::env::args().filter_map(|argument| argument.parse().ok()).collect();
     let balls = arguments.first().copied();
-    // What is spawned never ends, so each number of balls is a program of its own.
+    // stateright's actors cannot be stopped, so each number of messages in flight runs in a separate process.
     let Some(balls) = balls else {
         for balls in ["1", "16", "64", "512"] {
             let program = std::env::current_exe().expect("this program");

@@ -21,13 +21,13 @@ use tempfile::tempdir_in;
 use tokio::runtime::Runtime;
 use volley::Volley;
 
-/// Messages are counted in such numbers, so that looking at the count costs nothing.
+/// The messages per iteration: enough to make the cost of polling the counter negligible.
 const MESSAGES: u64 = 10_000;
 
-/// How often to look.
+/// The interval at which the counter is polled.
 const LOOK_AGAIN: Duration = Duration::from_micros(200);
 
-/// Two nodes, between which so many balls fly until they are shut down.
+/// Two nodes that echo a fixed number of in-flight messages (`balls`) until they are shut down.
 struct Match {
     runtime: Runtime,
     returned: Arc<AtomicU64>,
@@ -35,7 +35,7 @@ struct Match {
 }
 
 impl Match {
-    /// What they do is recorded in the directory, if one is named.
+    /// Starts the nodes. If `record` is given, they record into that directory.
     fn begin(balls: u64, record: Option<&Path>) -> Self {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
         let runtime = runtime.expect("there are threads");
@@ -47,12 +47,12 @@ impl Match {
             let node = record.into_iter().fold(node, |node, directory| node.recorded_as("volley").record_in(directory));
             node.start().await.expect("a node starts")
         };
-        // Who serves starts last, so that the other is there.
+        // The node that sends first starts last, so that its peer is already running.
         let nodes = runtime.block_on(async { vec![start(0).await, start(1).await] });
         Match { runtime, returned, nodes }
     }
 
-    /// How long it takes to send so many messages.
+    /// Returns the time that the nodes take to exchange `messages` messages.
     fn time(&self, messages: u64) -> Duration {
         let count = || self.returned.load(Ordering::Relaxed);
         let (started, before) = (Instant::now(), count());
@@ -72,7 +72,7 @@ impl Match {
     }
 }
 
-/// Measures; gives the messages per second, of all samples together.
+/// Runs the benchmark, and returns the messages per second over all samples.
 fn rate(group: &mut BenchmarkGroup<'_, WallTime>, name: &str, balls: u64, record: Option<&Path>) -> f64 {
     let playing = Match::begin(balls, record);
     let (mut sent, mut took) = (0, Duration::ZERO);

@@ -20,7 +20,7 @@ use synod::system::{Faults, Limit, Network, Observation, System};
 
 type Acceptor = Paxos<u64, Majority>;
 
-/// What has been decided: the first value, and whether another was too.
+/// The first decided value, and whether a different value was also decided.
 type Decided = (Option<u64>, bool);
 
 const EVENTS: u64 = 2_000_000;

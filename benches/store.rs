@@ -12,7 +12,7 @@ use synod::runtime::store::{Disk, Owner, Store};
 use synod::stateright::actor::Id;
 use tempfile::{TempDir, tempdir_in};
 
-/// Keys of the map that is saved.
+/// The number of keys in the large map.
 const KEYS: u64 = 1000;
 
 type Map = BTreeMap<u64, Vec<u8>>;
@@ -22,7 +22,7 @@ fn directory() -> TempDir {
     tempdir_in(program.parent().expect("it lies in a directory")).expect("a directory beside the program")
 }
 
-/// The least that durability costs: a page that was there before is written and synced.
+/// The minimum cost of durability: overwriting an existing page and syncing it.
 fn page(group: &mut BenchmarkGroup<'_, WallTime>) {
     let directory = directory();
     let file = File::create(directory.path().join("page")).expect("it can be made");
@@ -36,7 +36,7 @@ fn page(group: &mut BenchmarkGroup<'_, WallTime>) {
     });
 }
 
-/// Saves of a map of [`KEYS`] values of 100 bytes, of which one changes each time.
+/// Measures saves of a map of `keys` 100-byte values, of which one changes before each save.
 fn map<F: Form<Map>>(group: &mut BenchmarkGroup<'_, WallTime>, name: &str, keys: u64) {
     let directory = directory();
     let mut store = create::<Map, F>(directory.path());

@@ -12,17 +12,17 @@ use synod::runtime::transport::memory::Hub;
 use synod::stateright::actor::{Actor, Id, Out};
 
 const TIMERS: u32 = 10_000;
-/// How many firings are looked at, of all timers together, where they are armed anew.
+/// The total number of firings to measure when timers are rearmed.
 const FIRINGS: usize = 50_000;
-/// Timer number n lasts so long, and n times so much longer.
+/// Timer `n` lasts `SHORTEST + n * STEP`.
 const SHORTEST: Duration = Duration::from_millis(500);
 const STEP: Duration = Duration::from_micros(100);
 
-/// Arms the timers that it is asked to arm, all in that step. Unlike any other actor it looks at a clock.
+/// Arms all requested timers in one step. Unlike a normal actor, it reads the real clock.
 #[derive(Clone)]
 struct Alarm {
     seen: Arc<Mutex<Seen>>,
-    /// Whether a timer is armed anew when it fires.
+    /// Whether a timer is rearmed when it fires.
     again: bool,
 }
 
@@ -33,7 +33,7 @@ struct Seen {
 }
 
 impl Alarm {
-    /// Arms these, whose time begins with the step.
+    /// Arms `timers`, and records their deadlines relative to the start of the step.
     fn arm(&self, timers: &[u32], out: &mut Out<Self>) {
         let (began, mut seen) = (Instant::now(), self.seen.lock().unwrap());
         for timer in timers {
@@ -71,7 +71,7 @@ impl Actor for Alarm {
     }
 }
 
-/// Arms the timers of each of these lists in a step, waits until so many have fired, and tells how late they were.
+/// Arms each list of timers in its own step, waits for `firings` firings, and prints their lateness.
 async fn lateness(how: &str, steps: impl Iterator<Item = Vec<u32>>, firings: usize) {
     let alarm = Alarm { seen: Arc::default(), again: firings > TIMERS as usize };
     let hub = Hub::new();

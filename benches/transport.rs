@@ -11,10 +11,10 @@ use synod::runtime::transport::{Addresses, Identity, Inbound, Outbox, Transport}
 use synod::stateright::actor::Id;
 use tokio::sync::{mpsc, watch};
 
-/// What a message says: 16 bytes, no more than a vote.
+/// A 16-byte payload, no larger than a vote.
 type Message = (u64, u64);
 
-/// How many messages are on their way at a time, back and forth.
+/// The number of messages in flight in the round-trip benchmark.
 const WINDOW: u64 = 64;
 
 type Outlet = Box<dyn Outbox<Message>>;
@@ -27,7 +27,7 @@ async fn node(transport: impl Transport<Message>, id: usize, addresses: &watch::
     (Box::new(outbox), letters)
 }
 
-/// Sends from 0 to 1 for so long; gives what has arrived per second. No more is on its way than the queue holds.
+/// Sends from node 0 to 1 for `span`, and returns the messages received per second. Those in flight fit in the queue.
 async fn one_way((mut outbox, _zero): (Outlet, Inlet), (_one, mut letters): (Outlet, Inlet), span: Duration) -> f64 {
     let (taken, mut progress) = watch::channel(0_u64);
     let reader = tokio::spawn(async move {
@@ -53,7 +53,7 @@ async fn one_way((mut outbox, _zero): (Outlet, Inlet), (_one, mut letters): (Out
     rate
 }
 
-/// Sends back what comes, all that has arrived at a time.
+/// Echoes messages, with one flush per received batch.
 async fn echo(mut outbox: Outlet, mut letters: Inlet) {
     let mut many = Vec::new();
     let mut number = 0;
@@ -66,7 +66,7 @@ async fn echo(mut outbox: Outlet, mut letters: Inlet) {
     }
 }
 
-/// Sends back and forth for so long; gives the messages per second, both ways counted.
+/// Runs round trips for `span`, and returns the messages per second, counting both directions.
 async fn back_and_forth((mut outbox, mut letters): (Outlet, Inlet), other: (Outlet, Inlet), span: Duration) -> f64 {
     let echo = tokio::spawn(echo(other.0, other.1));
     for number in 0..WINDOW {

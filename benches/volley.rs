@@ -6,12 +6,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use synod::event::{Emit, Event};
 use synod::stateright::actor::{Actor, Id, Out};
 
-/// Sends back what it gets.
+/// Echoes every message to its sender.
 #[derive(Clone)]
 pub struct Volley {
-    /// To whom it serves, and how many balls; nobody waits for one that is lost.
+    /// The peer and the number of messages to send to it at startup. Lost messages are not retransmitted.
     pub serves: Option<(Id, u64)>,
-    /// How many have come: the bench looks at it from outside.
+    /// The number of messages received, which the benchmark reads.
     pub returned: Arc<AtomicU64>,
 }
 

@@ -46,15 +46,15 @@ use synod::transaction::{Placement, commit_wait::CommitWait, optimistic::Optimis
 
 /// An algorithm with its workload.
 pub struct Algorithm {
-    /// The name of its module, and after a slash that of a variant.
+    /// The module name, optionally followed by a slash and the variant.
     pub name: &'static str,
-    /// Whether a process can have many open operations.
+    /// Whether a process can have several operations in flight.
     pub is_concurrent: bool,
     /// Whether the workload makes progress while a process is down.
     pub tolerates_a_crash: bool,
     /// Whether messages carry the whole history, so that the documentation allows only short runs.
     pub is_short_lived: bool,
-    /// Measures it.
+    /// Runs the measurement.
     pub run: fn(Load) -> Option<Cost>,
 }
 
@@ -87,7 +87,7 @@ pub fn all() -> Vec<Algorithm> {
 const TIMEOUT: Duration = Duration::from_secs(1);
 const INTERVAL: Duration = Duration::from_millis(100);
 
-/// More proposals than any load keeps open.
+/// More proposals than any load has in flight.
 const WINDOW: usize = 1 << 14;
 
 fn majority() -> Majority {
@@ -133,7 +133,7 @@ impl StateMachine for Sum {
     }
 }
 
-/// The same as an actor.
+/// [`Sum`] as an actor.
 struct Adder;
 
 impl Actor for Adder {
@@ -164,11 +164,11 @@ fn replication() -> Vec<Algorithm> {
         finishes: |_, answer| matches!(answer, view::Indication::Answered(..)).into(),
     };
     const SNAPSHOTS: Compaction = Compaction { after: 10_000, keep: 1_000, ahead: 0 };
-    /// The members are those that are up.
+    /// Returns a view of the processes that are up.
     fn view(load: Load) -> View {
         View::new(1, 0..N - usize::from(load.peer_down))
     }
-    /// A process refuses further requests as busy, so the client holds them back.
+    /// Caps the load at the request window, beyond which a process rejects requests as busy.
     fn admitted(load: Load) -> Load {
         Load { in_flight: load.in_flight.min(synod::replication::primary_backup::WINDOW as u64), ..load }
     }
@@ -419,7 +419,7 @@ fn registers() -> Vec<Algorithm> {
         Algorithm::new("abd_fast_reads", |load| {
             run(|_| over_links(Announcing::one_writer(majority(), 0.into())), InTurn::default(), whole, load)
         }),
-        // Three processes tolerate no Byzantine one, and the signatures are ideal: these two show the protocols alone.
+        // Three processes tolerate no Byzantine fault, and signatures are ideal: these two measure only the protocols.
         Algorithm::new("masking", |load| {
             run(
                 |_| over_links(Masking::new(N, 0, 0.into()).expect("the quorums exist")),

@@ -1,4 +1,4 @@
-//! MapReduce. An operation is one map task, and the open operations form one job with one partition.
+//! MapReduce. An operation is one map task, and the operations in flight form one job with one partition.
 
 use crate::Value;
 use crate::workloads::{Clients, Workload};
@@ -29,7 +29,7 @@ pub(crate) struct Jobs {
 impl Workload<Request, Indication> for Jobs {
     fn start(&mut self, number: u64, clients: &mut Clients<Request>) {
         self.splits.push(Value(number));
-        // Operations start together, and every load has a multiple of its open operations.
+        // Operations start together, and every load's operation count is a multiple of `in_flight`.
         if self.splits.len() as u64 == clients.in_flight {
             let job = Job { program: (), splits: self.splits.drain(..).collect(), partitions: 1 };
             clients.requests.push_back((0, Either::First(coordinator::Request::Submit(job))));

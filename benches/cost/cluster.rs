@@ -21,13 +21,13 @@ const DELAY: Duration = Duration::from_micros(100);
 /// The time for elections and failure detection before the first operation.
 const SETTLING: Duration = Duration::from_secs(3);
 
-/// One in so many saves is measured. A prime, so that the sample has all steps of an operation.
+/// One in `SAMPLE` saves is measured. It is prime, so that the sample covers every step of an operation.
 const SAMPLE: u64 = 61;
 
 /// The conditions of a measurement.
 #[derive(Clone, Copy, Debug)]
 pub struct Load {
-    /// The number of operations that clients keep open.
+    /// The number of operations that clients keep in flight.
     pub in_flight: u64,
     /// Whether a process is down from the start.
     pub peer_down: bool,
@@ -35,7 +35,7 @@ pub struct Load {
     pub earlier: u64,
     /// The number of operations that are measured.
     pub measured: u64,
-    /// The CPU time after which the measurement is given up.
+    /// The CPU time after which the measurement is aborted.
     pub limit: Duration,
 }
 
@@ -159,7 +159,7 @@ impl<'w, A: Module> Cluster<'w, A> {
         })
     }
 
-    /// Runs so many operations to their end, and delivers the messages that they leave in flight.
+    /// Runs `operations` operations to completion, and delivers the messages that they leave in flight.
     fn operate(&mut self, operations: u64) -> Option<()> {
         let end = self.started + operations;
         while self.clients.finished < end || !self.network.is_empty() || !self.clients.requests.is_empty() {
@@ -175,8 +175,8 @@ impl<'w, A: Module> Cluster<'w, A> {
         Some(())
     }
 
-    /// Lets the delay of a message pass, or the time until the next timer. Returns `false` if nothing can happen any
-    /// more, and `None` if the CPU time is used up.
+    /// Advances time by one message delay, or to the next timer. Returns `false` if no event is pending, and `None` if
+    /// the CPU time limit is exceeded.
     fn tick(&mut self) -> Option<bool> {
         let is_busy = !self.network.is_empty() || !self.clients.requests.is_empty();
         match self.timers.first() {

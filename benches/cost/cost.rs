@@ -21,7 +21,7 @@ const LOADS: [(&str, Load); 5] = [
 const OF_FIRST_LOAD: f64 = 3.0;
 const OF_RAFT: f64 = 10.0;
 
-/// The cost, relative to the first load, at which a measurement is given up.
+/// The cost, relative to the first load, at which a measurement is aborted.
 const GIVE_UP: f64 = 10.0;
 
 enum Cell {

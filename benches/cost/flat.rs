@@ -53,7 +53,7 @@ fn short_lived_algorithms_finish_a_short_run() {
 }
 
 #[test]
-fn linear_work_is_noticed() {
+fn linear_growth_is_detected() {
     let plain = algorithms::all().into_iter().find(|algorithm| algorithm.name == "two_phase").unwrap();
     let lines = growth(&plain);
     for kind in ["bytes allocated", "bytes per save"] {

@@ -25,7 +25,7 @@ pub(crate) fn process(id: usize) -> Role<Server<Value, u64, Log>, Client<Value, 
     Server::new(config.clone(), id).map_or(Role::Second(Client::new(config)), Role::First)
 }
 
-/// Supplies the readings too, from an exact clock.
+/// The commit workload. It also supplies the clock readings, from an exact clock.
 #[derive(Default)]
 pub(crate) struct Commits {
     now: Duration,

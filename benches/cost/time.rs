@@ -25,7 +25,7 @@ pub(crate) struct Polls {
 
 impl Workload<Request, Either<ntp::Indication, Query>> for Polls {
     fn start(&mut self, _number: u64, clients: &mut Clients<Request>) {
-        // The request itself is answered, and so is the timestamp of each response.
+        // Three responses are expected: one to this request, and one to the timestamp of each server's reply.
         (self.now, self.unanswered) = (self.now + POLL, 3);
         clients.requests.push_back((0, Either::First(ntp::Request::Read(self.now))));
     }
@@ -54,7 +54,7 @@ pub(crate) fn lease_process(_id: usize) -> Stack<Clock<lease::Request, lease::In
     Stack::new(Clock::new(TICK..TICK, u32::MAX), Leases::new(0.into(), 6 * TICK))
 }
 
-/// An operation is one renewal. Its cost includes the readings of all processes since the last one.
+/// An operation is one renewal. Its cost includes all processes' clock readings since the previous renewal.
 pub(crate) struct Renewals;
 
 impl Workload<lease::Request, lease::Indication> for Renewals {

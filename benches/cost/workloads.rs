@@ -53,7 +53,7 @@ pub trait Workload<R, I> {
     /// Handles an indication of process `id`.
     fn indicated(&mut self, id: usize, indication: I, clients: &mut Clients<R>);
 
-    /// Returns the largest number of open operations that the interface allows among `up` processes.
+    /// Returns the maximum number of operations in flight that the interface allows among `up` processes.
     fn concurrency(&self, _up: usize) -> u64 {
         u64::MAX
     }
@@ -142,9 +142,9 @@ impl Workload<commit::Request, commit::Indication> for Commits {
     }
 }
 
-/// Each transaction reads and writes a key on each of two shards. The shard of a key is its remainder.
+/// Each transaction reads and writes a key on each of two shards. A key's shard is the key modulo `PROCESSES`.
 pub enum Transfers {
-    /// Open transactions have different keys.
+    /// Concurrent transactions use different keys.
     Disjoint,
     /// All transactions share a few keys.
     Contended,
@@ -172,7 +172,7 @@ impl Workload<Submit<Value, u64>, Ended<Value, u64>> for Transfers {
 
 type Timed = Either<Submit<Value, u64>, Reading>;
 
-/// Each transaction writes one key. A layer gives the readings of the clock.
+/// Each transaction writes one key. A clock layer supplies the clock readings.
 pub struct TimedWrites;
 
 impl Workload<Timed, Either<Ended<Value, u64>, Note>> for TimedWrites {
@@ -187,7 +187,7 @@ impl Workload<Timed, Either<Ended<Value, u64>, Note>> for TimedWrites {
     }
 }
 
-/// A workload in which each process has at most one open operation.
+/// A workload in which each process has at most one operation in flight.
 #[derive(Default)]
 pub struct InTurn {
     is_busy: [bool; PROCESSES],
@@ -321,7 +321,7 @@ impl Workload<release::Request<Value>, release::Response<Value>> for CriticalSec
     }
 }
 
-/// All processes read and write many registers. Open operations have different keys.
+/// All processes read and write many registers. Concurrent operations use different keys.
 #[derive(Default)]
 pub struct Keys {
     free: VecDeque<u64>,

@@ -41,7 +41,7 @@ async fn start<A: Runnable<Storage: synod::patch::Patch> + Clone>(actor: A, dire
     nodes
 }
 
-/// Returns the operations per second of so many clients at each node. `operate` makes the one with a number.
+/// Returns the operations per second with `clients` clients per node. `operate` runs the operation with a given number.
 async fn rate<A, F>(actor: A, clients: usize, operate: fn(Handle<A::Request, A::Indication>, u64) -> F) -> f64
 where
     A: Runnable<Storage: synod::patch::Patch> + Clone,
@@ -78,7 +78,7 @@ fn value() -> Bytes {
 }
 
 async fn deliveries(clients: usize) -> f64 {
-    // The same election timeout as the store's servers have, and about as long a log.
+    // The election timeout equals that of the store's servers, and the log is about as long.
     let actor = Agreed::forgetting(SERVERS, 100_000, 100_000)
         .election_timeout(Duration::from_secs(1)..Duration::from_secs(2))
         .heartbeat_interval(Duration::from_millis(100));

@@ -17,31 +17,31 @@ pub mod synod;
 
 use std::ops::Range;
 
-/// How many servers each side has.
+/// The number of servers in each cluster.
 pub const SERVERS: usize = 3;
-/// Who leads.
+/// The index of the leader.
 const LEADER: usize = 0;
-/// How many commands are proposed together.
+/// The batch sizes: the numbers of commands that are proposed together.
 pub const BATCHES: [usize; 4] = [1, 16, 256, 4096];
 
-/// The command with this number.
+/// Returns the command with this number.
 pub fn command(number: u64) -> [u8; 16] {
     let mut bytes = [7; 16];
     bytes[..8].copy_from_slice(&number.to_le_bytes());
     bytes
 }
 
-/// Three servers of one side.
+/// A three-server cluster of one implementation.
 pub trait Cluster {
-    /// Three servers, one of which has been elected.
+    /// Creates the servers and elects a leader.
     fn new() -> Self;
-    /// Has the leader propose commands, delivers all messages, and sees to it that the leader has committed all.
+    /// Proposes `commands` at the leader, delivers all messages, and asserts that the leader has committed them all.
     fn commit(&mut self, commands: Range<u64>);
-    /// Sees to it that all servers have the same commands from this one on.
+    /// Asserts that all servers' logs hold the same commands, starting at command `from`.
     fn compare(&self, from: u64);
 }
 
-/// The median of some measurements.
+/// Returns the median of `rates`.
 pub fn median(mut rates: Vec<f64>) -> f64 {
     rates.sort_by(f64::total_cmp);
     rates[rates.len() / 2]

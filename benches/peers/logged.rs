@@ -102,7 +102,7 @@ impl Server for OnLog {
     }
 }
 
-/// Delivers messages and their answers among the servers that are there; returns their bytes.
+/// Delivers messages and their replies, dropping those to absent servers. Returns the total bytes sent.
 fn settle(servers: &mut [impl Server], from: usize, sent: Sent) -> usize {
     let (mut flying, mut bytes) = (VecDeque::from([(from, sent)]), 0);
     while let Some((from, sent)) = flying.pop_front() {
@@ -121,7 +121,7 @@ fn measure<S: Server>() -> [f64; 4] {
     let type_letter = |servers: &mut [S], turn: usize| {
         let id = turn % servers.len();
         let mut transaction = documents[id].transact_mut();
-        // At the beginning, so that yrs spends no time on finding the place.
+        // Insert at the start, so that yrs spends no time finding the position.
         texts[id].insert(&mut transaction, 0, ["a", "b", "c"][id]);
         let update = transaction.encode_update_v1();
         drop(transaction);

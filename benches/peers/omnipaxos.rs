@@ -9,11 +9,11 @@ use omnipaxos_storage::memory_storage::MemoryStorage;
 use std::collections::VecDeque;
 use std::ops::Range;
 
-/// Sixteen bytes.
+/// A 16-byte command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Entry)]
 struct Command([u8; 16]);
 
-/// Three servers.
+/// A three-server omnipaxos cluster.
 pub struct Servers {
     servers: Vec<OmniPaxos<Command, MemoryStorage<Command>>>,
     leaving: Vec<Message<Command>>,

@@ -26,15 +26,15 @@ use std::time::Duration;
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 
-/// How long anything may take that takes no time worth mentioning.
+/// A generous timeout for waits that should end almost immediately.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Sixteen bytes.
+/// A 16-byte command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Command([u8; 16]);
 
 openraft::declare_raft_types!(
-    /// What the servers are made of.
+    /// The type configuration for openraft.
     pub Types:
         D = Command,
         R = (),
@@ -46,14 +46,14 @@ openraft::declare_raft_types!(
 type Stored<T> = Result<T, StorageError<u64>>;
 type Answer<T, E = RaftError<u64>> = Result<T, RPCError<u64, EmptyNode, E>>;
 
-/// What a server stores. Nothing is ever purged, so entries stand at their index.
+/// A server's stored state. The log is never purged, so an entry's position equals its index.
 #[derive(Default)]
 struct Storage {
     vote: Option<Vote<u64>>,
     log: Vec<Entry<Types>>,
 }
 
-/// Clones share it.
+/// A shared handle to a [`Storage`].
 #[derive(Clone, Default)]
 struct Store(Arc<Mutex<Storage>>);
 
@@ -177,7 +177,7 @@ impl RaftSnapshotBuilder<Types> for Count {
     }
 }
 
-/// All servers, as soon as they have been started.
+/// The servers, each set once it has started.
 #[derive(Clone, Default)]
 struct Network(Arc<[OnceLock<Raft<Types>>; SERVERS]>);
 
@@ -195,7 +195,7 @@ impl RaftNetworkFactory<Types> for Network {
     }
 }
 
-/// The way to one server: to send is to call.
+/// A connection to one server. Sending a message is a direct call.
 struct Link {
     network: Network,
     to: u64,
@@ -229,7 +229,7 @@ impl RaftNetwork<Types> for Link {
     }
 }
 
-/// Three servers.
+/// A three-server openraft cluster.
 pub struct Servers {
     runtime: Runtime,
     network: Network,
@@ -237,7 +237,7 @@ pub struct Servers {
 }
 
 impl Servers {
-    /// Waits until every server has stored what the leader has.
+    /// Waits until every server's log is as long as the leader's.
     async fn catch_up(&self) {
         let ends = || self.stores.iter().map(|store| store.lock().log.len());
         while ends().min() < ends().max() {
@@ -286,7 +286,7 @@ impl Cluster for Servers {
     fn compare(&self, from: u64) {
         let in_time = self.runtime.block_on(async { timeout(TIMEOUT, self.catch_up()).await });
         in_time.expect("a server does not hear of all");
-        // Before the commands are the configuration and the entry with which the leader began its term.
+        // The first two entries are the configuration and the leader's no-op.
         let log = |server: usize| self.stores[server].lock().log[from as usize + 2..].to_vec();
         let expected = log(LEADER);
         let is_in_order = |(number, entry): (u64, &Entry<Types>)| match entry.payload {

@@ -6,15 +6,15 @@
 use std::time::{Duration, Instant};
 use synod_peers::{BATCHES, Cluster, median, omnipaxos, openraft, raft_rs, synod};
 
-/// How long one measurement takes, at least.
+/// The minimum duration of a measurement.
 const TIME: Duration = Duration::from_millis(500);
-/// After so many rounds the clock is looked at.
+/// The number of rounds between clock reads.
 const LOOK: usize = 16;
-/// After so many rounds the logs are compared.
+/// The number of rounds between log comparisons.
 const COMPARED: usize = 1000;
 const RUNS: usize = 5;
 
-/// What measures each side, by name. The first is the one with which all are compared.
+/// The name and benchmark function of each implementation. The first is the baseline.
 const SIDES: [(&str, fn(usize) -> f64); 5] = [
     ("omnipaxos", rate::<omnipaxos::Servers>),
     ("synod raft", rate::<synod::RaftServers>),
@@ -47,7 +47,7 @@ fn rate<C: Cluster>(batch: usize) -> f64 {
         cluster.commit(committed..committed + batch as u64);
         committed += batch as u64;
         if round % COMPARED == 0 {
-            // Each side reads its logs back in its own way, which is no part of committing.
+            // Exclude the comparison from the time: each side reads its logs differently, and that is not commit work.
             let paused = Instant::now();
             cluster.compare(compared);
             (compared, began) = (committed, began + paused.elapsed());

@@ -3,7 +3,7 @@
 
 use synod_peers::{BATCHES, Cluster, SERVERS, omnipaxos, openraft, raft_rs, synod};
 
-/// How many rounds are counted.
+/// The number of measured rounds.
 const ROUNDS: u64 = 100;
 
 fn main() {
@@ -17,7 +17,7 @@ fn main() {
     }
 }
 
-/// Allocations for each command and server.
+/// Returns the allocations per command and server.
 fn allocations<C: Cluster>(batch: usize) -> f64 {
     let mut cluster = C::new();
     let batch = batch as u64;

@@ -9,7 +9,7 @@ use slog::{Discard, Logger, o};
 use std::collections::VecDeque;
 use std::ops::Range;
 
-/// Three servers.
+/// A three-server raft-rs cluster.
 pub struct Servers {
     servers: Vec<RawNode<MemStorage>>,
     flying: VecDeque<Message>,
@@ -18,7 +18,7 @@ pub struct Servers {
 }
 
 impl Servers {
-    /// Does what a server has made ready, until there is nothing.
+    /// Handles a server's `Ready` states until none remains.
     fn put_out(&mut self, server: usize) {
         let node = &mut self.servers[server];
         while node.has_ready() {
@@ -54,7 +54,7 @@ impl Servers {
     }
 }
 
-/// A leader begins its term with an entry that says nothing.
+/// Returns `false` for the empty no-op entry with which a leader begins its term.
 fn is_command(entry: &Entry) -> bool {
     !entry.data.is_empty()
 }
@@ -63,7 +63,7 @@ impl Cluster for Servers {
     fn new() -> Self {
         let voters: Vec<u64> = (1..=SERVERS as u64).collect();
         let server = |id: &u64| {
-            // What is proposed together travels together, as it does on the other sides.
+            // Commands that are proposed together are sent in one message, as in the other implementations.
             let config = Config {
                 id: *id,
                 batch_append: true,
@@ -94,7 +94,7 @@ impl Cluster for Servers {
     }
 
     fn compare(&self, from: u64) {
-        // The first entry is the one with which the leader began its term.
+        // The first entry is the leader's no-op.
         let first = from + 2;
         for server in 0..SERVERS {
             let stored = self.servers[server].store();

@@ -17,7 +17,7 @@ use synod::runtime::Core;
 use synod::stateright::actor::Id;
 use synod::step::{Effects, Input, InputOf};
 
-/// A state machine that only counts, for a library whose log is all that the other side has.
+/// A state machine that only counts commands, to match implementations that have only a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Count(u64);
 
@@ -46,15 +46,15 @@ pub trait Consensus: Module<Request = Request<[u8; 16]>, Indication = Indication
     /// The index of the first command.
     const FIRST: u64;
 
-    /// A server. What is proposed while a message is on the way travels with the next.
+    /// Creates a server. Commands proposed while a message is in flight are batched into the next one.
     fn server() -> Self;
-    /// The part of what is stored that has the log.
+    /// Returns the part of the storage that holds the log.
     fn durable(stored: &Self::Storage) -> &DurableOf<Count>;
 }
 
 impl Consensus for Raft<Count> {
     const ELECTION: Timer = Timer::Election;
-    /// The leader begins its term with an entry of its own.
+    /// The leader begins its term with a no-op entry.
     const FIRST: u64 = 2;
 
     fn server() -> Self {
@@ -85,21 +85,21 @@ impl Consensus for MultiPaxos<Count, Majority> {
     }
 }
 
-/// Three servers of Raft.
+/// A three-server Raft cluster.
 pub type RaftServers = Servers<Raft<Count>>;
-/// Three servers of Multi-Paxos.
+/// A three-server Multi-Paxos cluster.
 pub type PaxosServers = Servers<MultiPaxos<Count, Majority>>;
 
-/// Three servers.
+/// A three-server cluster.
 // rustdoc 1.95 panics when it looks for the auto traits of this type.
 #[doc(hidden)]
 pub struct Servers<A: Consensus> {
     servers: Vec<Core<A>>,
     stored: Vec<A::Storage>,
     flying: VecDeque<(usize, usize, A::Wire)>,
-    /// What came of the last step; the next takes its room over.
+    /// The effects of the last step. The next step reuses the buffers.
     effects: Effects<A>,
-    /// How many proposals the leader's application was told of.
+    /// The number of proposals that the leader has reported as applied.
     told: u64,
 }
 

@@ -15,7 +15,7 @@ const LENGTH: usize = 100_000;
 const EDITS: usize = 10_000;
 const RUNS: usize = 7;
 
-/// The copy of a writer. Writer 3 has typed the first text.
+/// One writer's replica. Writer 3 typed the initial text.
 trait Side: Sized {
     fn new(text: &str) -> Self;
     fn edit(&mut self, writer: usize, splice: &Splice) -> Vec<u8>;
@@ -90,7 +90,7 @@ impl Side for Yrs {
     }
 }
 
-/// cola keeps no characters, so they are in a string beside it.
+/// cola does not store the characters, so they are kept in a separate string.
 struct Cola(cola::Replica, String);
 
 type ColaUpdate<'a> = synod::stack::Either<(cola::Insertion, &'a str), cola::Deletion>;
@@ -163,8 +163,8 @@ fn timed<T>(work: impl FnOnce() -> T) -> (T, f64) {
     (work(), began.elapsed().as_secs_f64() * 1e3)
 }
 
-/// Returns a row of the table, and the letters of the merged text, sorted: each side orders concurrent ones in its own
-/// way.
+/// Returns a row of the table, and the characters of the merged text. They are sorted, because each library orders
+/// concurrent insertions differently.
 fn measure<S: Side>() -> ([f64; 6], Vec<u8>) {
     let mut random = Random::new(3);
     let first = S::new(&String::from_iter((0..LENGTH).map(|_| letter(&mut random)))).save();

@@ -12,7 +12,7 @@ use measure::{Cost, RUNS, median, run};
 use synod::check::Verdict;
 use synod_stateright::{Explorer, Found, examples, explore, two_phase_commit};
 
-/// An exploration of stateright's that takes minutes, as it was measured.
+/// The recorded result of a stateright run that takes minutes.
 struct Recorded {
     cost: Cost,
     date: &'static str,
@@ -21,13 +21,13 @@ struct Recorded {
 /// A row of the table: the same system, explored by both sides.
 struct Row {
     name: &'static str,
-    /// stateright's side, and ours, with the words that follow `--explore`.
+    /// The arguments after `--explore` for stateright's run and, in `engine`, for each of Synod's runs.
     stateright: &'static str,
     engine: &'static [&'static str],
-    /// Whether it takes seconds.
+    /// Whether the row takes only seconds, and so is part of `--quick`.
     quick: bool,
     recorded: Option<Recorded>,
-    /// Whether stateright takes different states for the same: by its hashes of timers, and by the example's own.
+    /// Whether stateright conflates distinct states, through its hash of timers and the example's own hash.
     conflated: bool,
 }
 
@@ -69,8 +69,8 @@ const ROWS: [Row; 5] = [
         stateright: "abd dfs",
         engine: &["abd declared", "abd declared two-threads"],
         quick: false,
-        // On a busy machine, so that only the processor time says something; the engine took 29.4 s in that hour.
-        // Breadth first takes more than thirty gigabytes.
+        // Measured on a busy machine, so only the CPU time is meaningful; Synod's checker took 29.4 s in that hour.
+        // Breadth-first search needs more than 30 GB.
         recorded: Some(Recorded {
             cost: Cost { unique: 41_138_199.0, generated: 194_646_243.0, seconds: 289.5, wall: f64::NAN, bytes: 644e6 },
             date: "2026-11-20",
@@ -79,7 +79,7 @@ const ROWS: [Row; 5] = [
     },
 ];
 
-/// How deep Raft is explored, whose initial state is at depth 1.
+/// The depth limit for Raft. The initial state is at depth 1.
 const DEPTH: usize = 10;
 
 fn main() {
@@ -105,7 +105,7 @@ fn compare(row: &Row, one_thread: bool, anew: bool) {
     if recorded.is_none() {
         sides.insert(0, (row.stateright.to_string(), Vec::new()));
     }
-    // What takes minutes is measured once.
+    // Rows that take minutes are measured only once.
     for _ in 0..if row.recorded.is_some() { 1 } else { RUNS } {
         for (words, costs) in &mut sides {
             let arguments: Vec<&str> = ["--explore"].into_iter().chain(words.split(' ')).collect();
@@ -146,7 +146,7 @@ fn grouped(count: f64) -> String {
     }
 }
 
-/// Explores; gives the unique and the generated states.
+/// Runs the exploration that `words` describe, and returns the numbers of unique and generated states.
 fn counts(words: &[String]) -> (u64, u64) {
     let is_said = |word: &str| words.iter().any(|said| said == word);
     let explorer = match words[1].as_str() {
@@ -163,14 +163,14 @@ fn counts(words: &[String]) -> (u64, u64) {
         unknown => panic!("there is no system {unknown}"),
     };
     if let Some(report) = found.report {
-        // There is no end to Raft's terms.
+        // Raft's terms are unbounded, so its search is never complete.
         let expected = if words[0] == "raft" { Verdict::Incomplete } else { Verdict::Verified };
         assert_eq!(report.verdict, expected, "{report}");
     }
     (found.unique, found.generated)
 }
 
-/// stateright explores its own example; the engine, the same protocol as actors.
+/// stateright explores its own example, and Synod's checker explores the same protocol written as actors.
 fn two_phase(managers: usize, explorer: Explorer) -> Found {
     match explorer {
         Explorer::Engine { threads, .. } => explore(&two_phase_commit::system(managers), threads),

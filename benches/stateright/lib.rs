@@ -14,21 +14,21 @@ use std::hash::Hash;
 use synod::check::{History, Report, Shareable, Subject, check};
 use synod::system::Reads;
 
-/// stateright's examples. What they define is private to them, so each explores itself.
+/// stateright's examples. Their items are private, so each module has its own `explore` function.
 pub mod examples {
     include!(concat!(env!("OUT_DIR"), "/examples.rs"));
 }
 
 pub mod two_phase_commit;
 
-/// Who explores.
+/// A model checker and its settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Explorer {
-    /// The engine.
+    /// Synod's checker.
     Engine {
-        /// With what the properties read declared, or not.
+        /// Whether to declare which part of the state each property reads.
         declared: bool,
-        /// On so many threads.
+        /// The number of threads.
         threads: usize,
     },
     /// stateright, breadth first, on one thread.
@@ -37,14 +37,14 @@ pub enum Explorer {
     Dfs,
 }
 
-/// What an exploration has found.
+/// The result of an exploration.
 #[derive(Clone, Debug)]
 pub struct Found {
-    /// Different states.
+    /// The number of distinct states.
     pub unique: u64,
-    /// The first state, and the steps that were taken.
+    /// The number of generated states: the initial state plus one per transition.
     pub generated: u64,
-    /// The engine's report.
+    /// The report of Synod's checker, or `None` for stateright.
     pub report: Option<Report>,
 }
 
@@ -54,7 +54,7 @@ impl From<Report> for Found {
     }
 }
 
-/// Explores one of the register examples, which all claim the same two properties.
+/// Explores one of the register examples, which all have the same two properties.
 pub fn explore_actors<A, C, H>(model: ActorModel<A, C, H>, explorer: Explorer) -> Found
 where
     A: Shareable + 'static,
@@ -71,12 +71,12 @@ where
     }
 }
 
-/// Lets the engine explore.
+/// Explores `subject` with Synod's checker.
 pub fn explore<S: Subject>(subject: &S, threads: usize) -> Found {
     check(subject).threads(threads).run().into()
 }
 
-/// Finds the states of a model down to a depth, with properties that read the actors' states alone.
+/// Explores a model up to `depth`. The `properties` must read only the actors' states.
 pub fn explore_down_to<A, C, H, const N: usize>(
     model: ActorModel<A, C, H>,
     depth: usize,
@@ -91,7 +91,7 @@ where
     let Explorer::Engine { declared, threads } = explorer else {
         return with_stateright(model, Some(depth), explorer);
     };
-    // The engine performs the steps of all states that are this deep, stateright of none of them.
+    // Synod's checker expands the states at its depth limit; stateright does not.
     let mut check = check(&model).max_depth(depth - 1).threads(threads);
     for property in properties.into_iter().filter(|_| declared) {
         check = check.reads(property, Reads::Processes);
@@ -99,11 +99,11 @@ where
     check.run().into()
 }
 
-/// Lets one of stateright's checkers explore.
+/// Explores `model` with one of stateright's checkers.
 ///
 /// # Panics
 ///
-/// When it is to be the engine.
+/// Panics if `checker` is [`Explorer::Engine`].
 pub fn explore_with_stateright<M>(model: M, checker: Explorer) -> Found
 where
     M: Model + Send + Sync + 'static,

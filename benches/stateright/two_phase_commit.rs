@@ -14,13 +14,13 @@ use synod::rename::Rename;
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::{Limit, Network, Observation, ObservationOf, System};
 
-/// A resource manager, or the coordinator, who is the last of them.
+/// A resource manager, or the coordinator, which has the highest ID.
 #[derive(Clone, Debug)]
 pub struct Party {
     managers: usize,
 }
 
-/// What parties say to each other.
+/// A message between a manager and the coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub enum Message {
     /// A manager has prepared.
@@ -31,7 +31,7 @@ pub enum Message {
     Abort,
 }
 
-/// What parties do by themselves.
+/// A spontaneous action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub enum Timer {
     /// A manager prepares.
@@ -42,25 +42,25 @@ pub enum Timer {
     Abort,
 }
 
-/// What a manager tells the application above it.
+/// The decision that a manager reports to its application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub enum Outcome {
-    /// It has committed.
+    /// The manager has committed.
     Committed,
-    /// It has aborted.
+    /// The manager has aborted.
     Aborted,
 }
 
-/// How far a party is.
+/// The protocol state of a party.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub enum State {
-    /// A manager works.
+    /// A manager has neither prepared nor decided.
     Working,
     /// A manager has prepared.
     Prepared,
-    /// A manager has come to an end.
+    /// A manager has committed or aborted.
     Decided(Outcome),
-    /// The coordinator's decision, if it has taken one, and who it knows has prepared.
+    /// The coordinator's decision, if any, and the managers that it knows have prepared.
     Coordinator(Option<Message>, BTreeSet<Id>),
 }
 
@@ -116,7 +116,7 @@ fn arm(out: &mut Out<Party>, timer: Timer) {
     out.set_timer(timer, Duration::ZERO..Duration::ZERO);
 }
 
-/// Whoever leaves a state does by itself no more.
+/// Enters the state `next` and cancels all timers, which disables the party's spontaneous actions.
 fn finish(state: &mut Cow<'_, State>, next: State, out: &mut Out<Party>) {
     *state.to_mut() = next;
     for timer in [Timer::Prepare, Timer::Commit, Timer::Abort] {
@@ -129,8 +129,8 @@ fn decide(me: Id, state: &mut Cow<'_, State>, outcome: Outcome, out: &mut Out<Pa
     out.indicate(me, outcome);
 }
 
-/// How many managers have committed, and how many have aborted. That follows from their states, so it makes no more
-/// states; but it is a small part of them, and the properties read no more.
+/// The numbers of managers that have committed and aborted. They follow from the managers' states, so they do not
+/// enlarge the state space, and the properties need to read only this small summary.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Decided {
     committed: usize,
@@ -145,7 +145,7 @@ fn observe(decided: &mut Decided, seen: &ObservationOf<Party>) {
     }
 }
 
-/// The system: so many managers, and the properties that stateright's example claims.
+/// Returns a system of `managers` resource managers and a coordinator, with the properties of stateright's example.
 pub fn system(managers: usize) -> System<Party, Decided> {
     System::new(vec![Party { managers }; managers + 1])
         .network(Network::unordered().duplication(Limit::Unlimited))

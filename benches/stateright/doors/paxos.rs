@@ -1,4 +1,4 @@
-/// Explores single-decree Paxos with three servers and so many clients.
+/// Explores single-decree Paxos with three servers and `clients` clients.
 pub fn explore(clients: usize, explorer: crate::Explorer) -> crate::Found {
     let network = Network::new_unordered_nonduplicating([]);
     let configuration = PaxosModelCfg { client_count: clients, server_count: 3, network };

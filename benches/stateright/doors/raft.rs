@@ -1,6 +1,6 @@
-/// Explores Raft with three servers, of which one at a time may crash, down to a depth: there is no end to its terms.
-/// Whoever crashes forgets its vote, so there may be two leaders; the engine would end where it finds that, and so it
-/// is not asked.
+/// Explores Raft with three servers, at most one of them crashed at a time, up to `depth` because terms are unbounded.
+/// A crashed server forgets its vote, so two leaders are possible. Synod's checker would stop at that violation, so
+/// "Election Safety" is not checked.
 pub fn explore(depth: usize, explorer: crate::Explorer) -> crate::Found {
     let network = Network::new_unordered_nonduplicating([]);
     let configuration = RaftModelCfg { server_count: 3, network };

@@ -1,4 +1,4 @@
-/// Explores a register of which each server keeps a copy of its own.
+/// Explores a register of which each server keeps an independent copy.
 pub fn explore(clients: usize, servers: usize, explorer: crate::Explorer) -> crate::Found {
     let network = Network::new_unordered_nonduplicating([]);
     let configuration = SingleCopyModelCfg { client_count: clients, server_count: servers, network };

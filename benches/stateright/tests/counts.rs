@@ -10,7 +10,7 @@ const ENGINE: [Explorer; 4] = [
     Explorer::Engine { declared: false, threads: 2 },
 ];
 
-/// The engine verifies, and counts what stateright counts, breadth first and depth first.
+/// Asserts that Synod's checker verifies the model, with the same counts as stateright's BFS and DFS.
 #[track_caller]
 fn agreed(unique: u64, generated: Option<u64>, explore: impl Fn(Explorer) -> Found) {
     let stateright = explore(Explorer::Bfs);
@@ -43,20 +43,20 @@ fn a_single_copy_register_with_one_server() {
 #[test]
 fn two_single_copies_are_not_linearizable() {
     for engine in ENGINE {
-        // Written to one, read from the other: put, its answer, get, its answer.
+        // The four steps are a put to one server, its response, a get from the other, and its response.
         let report = examples::single_copy_register::explore(2, 2, engine).report.expect("the engine's");
         assert!(report.violates("linearizable", 4), "{report}");
     }
 }
 
 #[test]
-fn a_linearizable_register_on_channels() {
+fn a_linearizable_register_on_fifo_channels() {
     let found = examples::linearizable_register::explore(2, 3, true, ENGINE[0]);
     assert_eq!((found.unique, found.generated), (1_212_979, 4_730_934));
 }
 
-/// The exact counts were found by comparing states whole. stateright finds fewer, and not always as many: its hash of
-/// timers, and the example's of a server, take different states for the same.
+/// The exact counts come from comparing whole states. stateright finds fewer, and its count varies: its hash of timers
+/// and the example's hash of a server conflate distinct states.
 #[test]
 fn raft_has_more_states_than_stateright_tells_apart() {
     for (depth, unique) in [(8, 73_408), (9, 277_096)] {
