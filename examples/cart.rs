@@ -140,7 +140,7 @@ fn bulk(servers: &mut [Process], command: &str, keys: Range<usize>) -> Fallible 
     Ok(servers.iter_mut().try_for_each(|server| server.receive().map(drop))?)
 }
 
-/// Points servers 0 and 1 and the other servers at each other, or at the address of a port that never answers.
+/// Connects servers 0 and 1 with the other servers, or partitions them by routing to the unresponsive port `instead`.
 fn route(servers: &mut [Process], instead: Option<&str>) -> Fallible {
     for (from, to) in (0..2).flat_map(|left| (2..5).flat_map(move |right| [(left, right), (right, left)])) {
         let line = format!("route {to} {}", instead.unwrap_or(&servers[to].address));

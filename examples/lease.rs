@@ -71,7 +71,7 @@ type File = (Fence, Vec<u64>);
 
 fn system(writer: Writer) -> System<Stack<Clock<Reading, u64>, Stack<Writer, Leases>>, File> {
     let leases = Leases::new(Id::from(0), 4 * SECOND);
-    // By the clock of process 1, a second takes up to two.
+    // One second on the clock of process 1 takes up to two real seconds.
     let clocks = [1, 2, 1].map(|slowest| Clock::new(SECOND..slowest * SECOND, 8));
     System::new(clocks.map(|clock| Stack::new(clock, Stack::new(writer, leases))))
         .timing(Timing::Ticks { unit: SECOND }) // a message takes up to a second

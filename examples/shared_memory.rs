@@ -20,10 +20,10 @@ type Fallible<T = ()> = Result<T, Box<dyn Error>>;
 type Memory = Handle<Request<u64>, Response<u64>>;
 
 const PROCESSES: usize = 3;
-/// The address of the total, and its lock. The word and the lock of a process have the number of the process.
+/// The address of the total, and the ID of its lock. A process's own word and lock use its process ID.
 const TOTAL: u64 = PROCESSES as u64;
 
-/// Executes an operation. A process has one open request at a time, so all can have the same number.
+/// Executes an operation. A process has one request in flight at a time, so all can use the same request number.
 async fn run(memory: &Memory, operation: Operation<u64>) -> Fallible<u64> {
     Ok(memory.call(Request { number: 0, operation }, Request::is_answered_by).await?.result?.unwrap_or(0))
 }

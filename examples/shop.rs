@@ -26,7 +26,7 @@ enum Step {
 /// The status of each order at the payment service and the warehouse. A late command has no effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 struct Books {
-    /// Whether the order is paid; if not, the money went back.
+    /// Whether the order is paid; if not, it was refunded.
     paid: BTreeMap<Order, bool>,
     /// Whether the order was dispatched; if not, it was sold out.
     dispatched: BTreeMap<Order, bool>,

@@ -151,7 +151,7 @@ async fn run(transactions: usize, directory: &Path) -> Fallible {
             leader = 3 * shard + (leader + 1) % 3;
         }
         drop(servers.remove(leader));
-        // The shard must go on without it.
+        // The shard must stay available without its old leader.
         banks[0].transact(async |transaction| transaction.read(shard).await).await?;
         let server = Process::node(&[leader], directory)?;
         let address = server.address.clone();

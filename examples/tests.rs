@@ -40,7 +40,7 @@ fn protocols_are_checked() {
 }
 
 #[test]
-fn a_lease_outlives_its_holder_and_its_grantor_despite_wrong_clocks() {
+fn a_lease_fails_over_after_holder_and_grantor_crash_despite_clock_skew() {
     let output = run(env!("CARGO_BIN_EXE_clocks"));
     assert!(output.starts_with("process 1 has outvoted server 5"), "{output}");
     assert!(output.ends_with("a fence admits the new token: true; then the old one: false\n"), "{output}");
@@ -70,7 +70,7 @@ fn ntp_has_no_default_server() {
 }
 
 #[test]
-fn a_ticket_office_goes_on_where_it_was() {
+fn ticket_numbers_continue_after_a_restart() {
     let said = run(env!("CARGO_BIN_EXE_ticket_office"));
     assert!(said.ends_with("start 1: ticket 0\nstart 2: ticket 1\nstart 3: ticket 2\n"), "{said}");
 }
@@ -117,7 +117,7 @@ fn the_counter_survives_the_death_of_all_replicas() {
 /// Without arguments the example stores ten times its memory, which takes too long here.
 #[cfg(target_os = "linux")]
 #[test]
-fn a_machine_on_disk_is_larger_than_its_memory() {
+fn an_on_disk_state_machine_can_exceed_the_memory_limit() {
     let ended = Command::new(env!("CARGO_BIN_EXE_archive")).args(["48", "64"]).output().expect("it starts");
     assert!(ended.stdout.ends_with(b"the third has caught up\n"), "{}", String::from_utf8_lossy(&ended.stderr));
 }
@@ -150,7 +150,7 @@ fn a_bank_on_spanner_survives_the_loss_of_each_leader() {
 }
 
 #[test]
-fn a_cart_survives_a_partition_and_a_sixth_server_takes_a_sixth() {
+fn a_cart_survives_a_partition_and_a_sixth_server_takes_its_share_of_keys() {
     let output = run(env!("CARGO_BIN_EXE_cart"));
     assert!(
         output.contains("the cart has siblings: ") && output.ends_with("all 1100 keys have their values\n"),
@@ -163,7 +163,7 @@ fn a_cart_survives_a_partition_and_a_sixth_server_takes_a_sixth() {
 }
 
 #[test]
-fn a_replicated_lock_server_survives_its_replicas() {
+fn a_replicated_lock_server_survives_replica_crashes() {
     let output = run(env!("CARGO_BIN_EXE_replicated_lock"));
     assert!(output.lines().map(|line| line.rsplit(' ').next()).eq(["0", "1", "2"].map(Some)), "{output}");
 }
@@ -237,7 +237,7 @@ fn the_topic_index_names_go_programs_that_exist() {
 }
 
 #[test]
-fn replicated_data_survives_its_servers() {
+fn replicated_data_survives_server_restarts() {
     assert_eq!(run(env!("CARGO_BIN_EXE_document")), "after six kills, all three have the same 480 characters\n");
     assert_eq!(run(env!("CARGO_BIN_EXE_likes")), "165 likes\n".repeat(3));
     assert_eq!(run(env!("CARGO_BIN_EXE_bank")), "[-30, -30, -30, 30, 30, 30]\n");
@@ -246,7 +246,7 @@ fn replicated_data_survives_its_servers() {
 
 /// Every Rust block in the docs must be a complete program from this directory.
 #[test]
-fn programs_on_pages_are_those_that_run() {
+fn programs_in_the_docs_match_the_examples() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the project's directory");
     let sources = |directory: &Path, extension: &str| -> Vec<(String, String)> {
         let files = fs::read_dir(directory).expect("a directory").map(|entry| entry.expect("a file").path());

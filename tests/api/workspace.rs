@@ -96,7 +96,7 @@ impl Workspace {
         let used = Vec::from_iter(self.packages.iter().filter(is_used).filter(|it| it.library().is_some()));
 
         self.claim_target()?;
-        // Without its output, cargo cannot take the documentation for other features for fresh.
+        // Delete the output, so that cargo cannot treat documentation built with other features as up to date.
         let output = self.target.join("doc");
         if output.exists() {
             fs::remove_dir_all(&output)?;
@@ -107,7 +107,7 @@ impl Workspace {
     }
 
     /// Removes what another checkout has built of the workspace's packages. Cargo identifies them by their relative
-    /// paths and compares only modification times, so it would take those builds for this checkout's.
+    /// paths and compares only modification times, so it would mistake those builds for this checkout's.
     fn claim_target(&self) -> Result<()> {
         let (marker, owner) = (self.target.join("built-from"), self.directory.to_string_lossy());
         if fs::read_to_string(&marker).is_ok_and(|previous| previous == owner) {
