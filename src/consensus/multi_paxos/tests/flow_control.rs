@@ -1,6 +1,7 @@
 //! Flow control, message by message.
 
 use super::*;
+use crate::consensus::replicated_log::tests::Large;
 
 type Sent = Body<u64, PieceOf<Journal>>;
 
@@ -134,28 +135,6 @@ fn lost_proposals_are_retransmitted_after_an_election_timeout_while_others_are_a
         cluster.settle();
     }
     assert_eq!(cluster.told[1].len(), 10);
-}
-
-/// A machine without state that reports a size, and has a snapshot of many parts.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Large;
-
-impl StateMachine for Large {
-    type Command = ();
-    type Output = ();
-    type Part = ();
-
-    fn apply(&mut self, (): &()) {}
-
-    fn size(&self) -> u64 {
-        40
-    }
-
-    fn snapshot(&self) -> Vec<()> {
-        vec![(); 8]
-    }
-
-    fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
 }
 
 /// A snapshot is due after 20 commands.
