@@ -5,7 +5,6 @@
 //! stateright minutes are recorded with their date; `--anew` measures them again. With `--quick`, the output has
 //! the figures of `docs/assurance/performance.md`: the smaller examples, on one thread.
 
-#[path = "../measure.rs"]
 mod measure;
 
 use measure::{Cost, RUNS, median, run};
