@@ -7,6 +7,11 @@ groups:
         for: 30s
         annotations:
           summary: "The node at {{ $labels.instance }} is unreachable."
+      - alert: SynodNodeUnhealthy
+        expr: synod_healthy == 0
+        for: 30s
+        annotations:
+          summary: "Node {{ $labels.node }} of {{ $labels.cluster }} cannot serve clients; see its /healthz for the cause."
       - alert: SynodNoLeader
         expr: max by (cluster) (synod_leader) == 0
         for: 10s

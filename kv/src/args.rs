@@ -76,6 +76,9 @@ pub enum MemberChange {
         /// The node's peer address
         #[arg(value_name = "HOST:PORT")]
         address: String,
+        /// Accept the change even if the cluster has no majority until the node runs at that address
+        #[arg(long)]
+        force: bool,
     },
 }
 
@@ -172,6 +175,7 @@ Each node has its own configuration file, with its own id:
   # These keys show examples. Without hosts, origins, tokens or tls, only web pages are refused.
   quota_bytes = 2147483648          # writes get 507 past it; default: 1/4 of memory (abd: 1/16)
   history_bytes = 67108864          # changes kept for watches and pages; default: up to this
+  buffer_bytes = 1073741824         # for large requests and responses; default: 1/8 of memory
   hosts = [\"kv.example.com\"]        # the only public DNS names that Host may have
   origins = [\"http://example.com\"]  # web pages that may send requests through a proxy
   token_file = \"client.token\"       # bearer tokens of clients, one per line

@@ -102,8 +102,9 @@ pub async fn remove(place: &str, id: usize, force: bool) -> Result<String, Refus
 }
 
 /// Changes a node's peer address, and returns the response text.
-pub async fn relocate(place: &str, id: usize, address: &str) -> Result<String, Refusal> {
-    tell(place, Method::PUT, &format!("/members/{id}"), Some(address)).await
+pub async fn relocate(place: &str, id: usize, address: &str, force: bool) -> Result<String, Refusal> {
+    let query = if force { "?force=true" } else { "" };
+    tell(place, Method::PUT, &format!("/members/{id}{query}"), Some(address)).await
 }
 
 /// The `/status` of the node that serves at `place`.

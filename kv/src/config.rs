@@ -1,10 +1,14 @@
 //! The configuration of a node.
 
+mod paths;
+
 use super::backend::{Engine, KEY_MAX, VALUE_MAX};
 use super::{memory, refusal};
 use crate::exit::Refusal;
+use paths::Paths;
 use serde::Deserialize;
 use std::num::{NonZeroU64, NonZeroUsize};
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use synod::quorum::Majority;
@@ -32,6 +36,8 @@ pub struct Settings {
     pub history: u64,
     /// The access rules.
     pub security: Security,
+    /// Warnings about the configuration file.
+    pub warnings: Vec<String>,
 }
 
 /// The limits on clients.
@@ -43,6 +49,8 @@ pub struct Limits {
     pub client_timeout: Duration,
     /// The request timeout.
     pub timeout: Duration,
+    /// The memory that all connections share for large requests and responses, in bytes.
+    pub buffer_bytes: u64,
 }
 
 /// The keys of `[application]` that restrict access.
@@ -78,6 +86,7 @@ struct Application {
     client_timeout: f64,
     quota_bytes: Option<NonZeroU64>,
     history_bytes: Option<u64>,
+    buffer_bytes: Option<u64>,
     hosts: Option<Vec<String>>,
     #[serde(default)]
     origins: Vec<String>,
@@ -87,8 +96,8 @@ struct Application {
 }
 
 impl Application {
-    /// Validates the access settings, and resolves their paths relative to the configuration `file`.
-    fn security(&self, file: &Path) -> Result<Security, String> {
+    /// Validates the access settings, and resolves their paths.
+    fn security(&self, paths: &mut Paths<'_>) -> Result<Security, String> {
         if let Some(host) = self.hosts.iter().flatten().find(|host| *host != "*" && host.contains([':', '/', '*'])) {
             return Err(format!("application.hosts: {host:?} must be a DNS name without scheme or port, or \"*\""));
         }
@@ -96,12 +105,12 @@ impl Application {
         if let Some(origin) = self.origins.iter().find(|origin| !is_origin(origin)) {
             return Err(format!("application.origins: {origin:?} must have the form https://HOST[:PORT]"));
         }
-        let path = |path: &PathBuf| at(file, path);
+        let mut path = |path: &PathBuf| paths.input(path);
         Ok(Security {
             hosts: self.hosts.clone(),
             origins: self.origins.clone(),
-            token_file: self.token_file.as_ref().map(path),
-            admin_token_file: self.admin_token_file.as_ref().map(path),
+            token_file: self.token_file.as_ref().map(&mut path),
+            admin_token_file: self.admin_token_file.as_ref().map(&mut path),
             tls: self.tls.as_ref().map(|tls| ClientTls { certificate: path(&tls.certificate), key: path(&tls.key) }),
         })
     }
@@ -118,6 +127,20 @@ fn quota(memory: u64, engine: Engine) -> u64 {
 fn history(memory: u64) -> u64 {
     (memory / 16).clamp(HISTORY, 64 << 20)
 }
+
+/// The default size of the connections' shared buffers on a node with this much memory.
+fn buffers(memory: u64) -> u64 {
+    (memory / 8).max(BUFFERS_MIN)
+}
+
+/// The smallest size of the shared buffers, of which each part must hold the largest request.
+const BUFFERS_MIN: u64 = 8 << 20;
+
+/// The range of timeouts, in seconds: from the resolution of timers to about 30 years.
+const TIMEOUTS: RangeInclusive<f64> = 0.001..=1e9;
+
+/// The range of `timers.scale`, which gives election timeouts from a millisecond to hours.
+const SCALES: RangeInclusive<f64> = 0.001..=10_000.0;
 
 /// The smallest history, which holds the keys of any lease when it expires.
 const HISTORY_MIN: u64 = 4 << 20;
@@ -145,10 +168,11 @@ impl Settings {
     pub fn load(file: &Path) -> Result<Self, Refusal> {
         let wrong = |reason: String| Refusal(format!("{}: {reason}", file.display()));
         let mut node = Config::load(file).map_err(refusal)?;
-        node.record.folder = node.record.folder.map(|directory| at(file, &directory));
+        let mut paths = Paths::new(file);
+        node.record.folder = node.record.folder.map(|directory| paths.recordings(&directory, node.id));
         if let Some(tls) = &mut node.transport.tls {
             for pem in [&mut tls.authorities, &mut tls.certificate, &mut tls.key] {
-                *pem = at(file, pem);
+                *pem = paths.input(pem);
             }
         }
         let application: Application = node.of_application().map_err(|error| match error {
@@ -156,39 +180,49 @@ impl Settings {
             error => wrong(error.to_string()),
         })?;
         let time = |key: &str, seconds: f64| {
-            let time = Duration::try_from_secs_f64(seconds).ok().filter(|time| !time.is_zero());
-            time.ok_or_else(|| wrong(format!("application.{key}: must be a positive number of seconds, not {seconds}")))
+            let time = TIMEOUTS.contains(&seconds).then(|| Duration::from_secs_f64(seconds));
+            let (least, most) = TIMEOUTS.into_inner();
+            let rule = format!("must be a positive number of seconds, from {least} to {most}");
+            time.ok_or_else(|| wrong(format!("application.{key}: {rule}, not {seconds:?}")))
         };
         let timeout = time("timeout", application.timeout)?;
         let client_timeout = time("client_timeout (alias: patience)", application.client_timeout)?;
-        let limits = Limits { connections: application.connections, client_timeout, timeout };
         let data =
             node.data.clone().ok_or_else(|| wrong("data: missing; set it to the node's data directory".to_string()))?;
-        let data = at(file, &data);
+        let data = paths.data(&data, &node);
         if node.transport.frame_limit < FRAME_MIN {
             let limit = node.transport.frame_limit;
             return Err(wrong(format!(
                 "transport.frame_limit: must be at least {FRAME_MIN} to fit the largest value, not {limit}"
             )));
         }
-        let (security, memory) = (application.security(file).map_err(wrong)?, memory::limit());
+        if !SCALES.contains(&node.timers.scale) {
+            let (least, most) = SCALES.into_inner();
+            return Err(wrong(format!("timers.scale: must be from {least} to {most}, not {:?}", node.timers.scale)));
+        }
+        let (security, memory) = (application.security(&mut paths).map_err(wrong)?, memory::limit());
         let quota = application.quota_bytes.map_or(quota(memory, application.engine), NonZeroU64::get);
         let history = application.history_bytes.unwrap_or(history(memory));
         if history < HISTORY_MIN {
             return Err(wrong(format!("application.history_bytes: must be at least {HISTORY_MIN}, not {history}")));
         }
+        let buffer_bytes = application.buffer_bytes.unwrap_or(buffers(memory));
+        if buffer_bytes < BUFFERS_MIN {
+            return Err(wrong(format!("application.buffer_bytes: must be at least {BUFFERS_MIN}, not {buffer_bytes}")));
+        }
+        let limits = Limits { connections: application.connections, client_timeout, timeout, buffer_bytes };
         let defaults = Settings::new(node, data, application.http, application.engine)?;
-        Ok(Settings { limits, quota, history, security, ..defaults })
+        Ok(Settings { limits, quota, history, security, warnings: paths.warnings, ..defaults })
     }
 
     /// Returns the defaults, for a node that shares its process with the other nodes.
     pub fn new(node: Config, data: PathBuf, http: String, engine: Engine) -> Result<Self, Refusal> {
         Majority::try_from(node.addresses.len()).map_err(refusal)?;
         let [client_timeout, timeout] = [client_timeout(), timeout()].map(Duration::from_secs_f64);
-        let limits = Limits { connections: connections(), client_timeout, timeout };
         let memory = memory::limit() / node.addresses.len() as u64;
+        let limits = Limits { connections: connections(), client_timeout, timeout, buffer_bytes: buffers(memory) };
         let (quota, history, security) = (quota(memory, engine), history(memory), Security::default());
-        Ok(Settings { node, data, http, limits, engine, quota, history, security })
+        Ok(Settings { node, data, http, limits, engine, quota, history, security, warnings: Vec::new() })
     }
 
     /// Returns the scheme of the node's URL.
@@ -207,12 +241,4 @@ impl Settings {
         let own = self.node.addresses.get(self.node.id);
         self.node.listen.as_ref().or(own).map_or("", String::as_str)
     }
-}
-
-/// Makes a path from the configuration file absolute. It is relative to the file's directory, unless it exists only
-/// relative to the working directory.
-fn at(file: &Path, path: &Path) -> PathBuf {
-    let whole = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
-    let (beside, here) = (whole(&file.parent().unwrap_or(Path::new("")).join(path)), whole(path));
-    if !beside.exists() && here.exists() { here } else { beside }
 }

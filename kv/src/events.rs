@@ -168,6 +168,7 @@ impl Answers {
 
 /// Registers the descriptions of the service's metrics. Call it after installing the recorder.
 pub fn describe() {
+    describe_gauge!("synod_healthy", "1 if /healthz returns 200, otherwise 0");
     describe_gauge!("synod_leader", "1 if this node is the leader, otherwise 0");
     describe_gauge!("synod_term", "Current term of this node");
     describe_gauge!("synod_committed_index", "Highest log index known to be committed");

@@ -68,14 +68,16 @@ pub enum Command {
 impl Command {
     /// Runs the command. `serve` and `cluster` block until the process gets SIGINT or SIGTERM.
     pub fn run(&self, out: &mut Output<'_>) -> Result<Exit, Refusal> {
-        match self {
+        let result = match self {
             Command::Init(args) => init::run(args, out),
             Command::Serve(args) => serve::run(args, out),
             Command::Cluster(args) => cluster::run(args, out),
             Command::Members(args) => membership::run(args, out),
             Command::Backup(args) => backup::save(args, out),
             Command::Restore(args) => backup::restore(args, out),
-        }
+        };
+        // Reporting the error on a blocked standard error would keep the process alive.
+        if log::drain() { result } else { result.or(Ok(Exit::NotSo)) }
     }
 }
 

@@ -26,8 +26,8 @@ pub fn run(args: &Members, out: &mut Output<'_>) -> Result<Exit, Refusal> {
             Some(MemberChange::Remove { node, force }) => {
                 out.line(format_args!("{}", client::remove(place, *node, *force).await?));
             }
-            Some(MemberChange::Move { node, address }) => {
-                out.line(format_args!("{}", client::relocate(place, *node, address).await?));
+            Some(MemberChange::Move { node, address, force }) => {
+                out.line(format_args!("{}", client::relocate(place, *node, address, *force).await?));
             }
         }
         Ok(Exit::Fine)

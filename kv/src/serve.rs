@@ -24,6 +24,8 @@ pub fn run(args: &Serve, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 
 fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     log::tell("warn")?;
+    signals::ignore_hangup()?;
+    settings.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
     let store = match Store::<K>::open(&settings.data, &settings.owner()) {
         Ok(store) => store,
         Err(error) if matches!(error.fault, Fault::Vanished) => return Err(block_on(vanished(args, &settings))?),
@@ -79,7 +81,10 @@ async fn run_until_told<K: Backend>(
             member.end().await.map(|()| Exit::Fine)
         }
         error = member.stopped() => {
-            out.remark(format_args!("error: {error}"));
+            // If the runtime's own report cannot be written, this one would block, and keep a stopped node's process alive.
+            if log::drain() {
+                out.remark(format_args!("error: {error}"));
+            }
             Ok(Exit::NotSo)
         }
     }

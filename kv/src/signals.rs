@@ -1,4 +1,4 @@
-//! Signal handling: shuts down on Ctrl-C or `SIGTERM`, and survives `SIGXFSZ`.
+//! Signal handling: shuts down on Ctrl-C or `SIGTERM`, and survives `SIGHUP` and `SIGXFSZ`.
 
 use super::refusal;
 use crate::exit::Refusal;
@@ -55,6 +55,14 @@ fn enforce_deadline() -> std::io::Result<()> {
 pub fn outlive_file_limits() -> Result<(), Refusal> {
     #[cfg(unix)]
     signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default()).map_err(refusal)?;
+    Ok(())
+}
+
+/// Ignores `SIGHUP`, which comes from a closed terminal, from log rotation, or as a request to reload. Certificates are
+/// reloaded without it.
+pub fn ignore_hangup() -> Result<(), Refusal> {
+    #[cfg(unix)]
+    signal_hook::flag::register(signal_hook::consts::SIGHUP, Arc::default()).map_err(refusal)?;
     Ok(())
 }
 

@@ -6,7 +6,7 @@
 //! has stopped waiting. It may be lost if the node stops first. The outcome of a write that times out is therefore
 //! unknown, unless it has an idempotency key and the client retries it.
 
-use super::membership::{is_gone, objection};
+use super::membership::{is_gone, objection_to_move, objection_to_removal};
 use super::quorum::{LOOK_AGAIN, NO_MAJORITY, Reach, unhindered};
 use super::reconciler::Reconciler;
 use super::{
@@ -196,10 +196,18 @@ impl<A: Consensus> Backend for Log<A> {
             if let Some((node, _)) = tried.take_if(|(_, made)| made == changes) {
                 break node;
             }
-            let node = changes.make(&change, &self.members.addresses_with(changes));
+            let before = self.members.addresses_with(changes);
+            let node = changes.make(&change, &before);
             let node = node.map_err(|Refused(why)| Failure::Senseless(why))?;
-            if let Change::Remove { force: false, .. } = change {
-                self.may_remove(node, &self.members.addresses_with(changes), deadline).await?;
+            match &change {
+                Change::Remove { force: false, .. } => {
+                    let after = self.members.addresses_with(changes);
+                    self.keeps_majority(|now, up| objection_to_removal(now, node, &after, up), deadline).await?;
+                }
+                Change::Move { address, force: false, .. } if *address != before[node] => {
+                    self.keeps_majority(|now, up| objection_to_move(now, node, up), deadline).await?;
+                }
+                _ => {}
             }
             let put = Command::Put { key: KEY.into(), value: changes.write(), condition };
             match self.perform(put).await {
@@ -318,12 +326,16 @@ impl<A: Consensus> Log<A> {
         }
     }
 
-    /// Fails if the nodes with these addresses, which remain without `node`, have no reachable majority.
-    async fn may_remove(&self, node: usize, addresses: &[String], deadline: Instant) -> Result<(), Failure> {
+    /// Fails if there is still an objection to a membership change after the running nodes have had time to connect.
+    async fn keeps_majority(
+        &self,
+        objection: impl Fn(&Replicated, ProcessSet) -> Option<String>,
+        deadline: Instant,
+    ) -> Result<(), Failure> {
         let until = deadline.min(Instant::now() + RECONNECTION);
         loop {
             let reachable = self.reach.all();
-            let why = self.standing().replicated.and_then(|now| objection(&now, node, addresses, reachable));
+            let why = self.standing().replicated.and_then(|now| objection(&now, reachable));
             match why {
                 None => return Ok(()),
                 Some(why) if Instant::now() >= until => return Err(Failure::Senseless(why)),

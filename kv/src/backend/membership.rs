@@ -12,7 +12,12 @@ pub fn wanted(addresses: &[String]) -> ProcessSet {
 }
 
 /// Returns why `node` must not be removed, which would leave the nodes with these `addresses`.
-pub fn objection(replicated: &Replicated, node: usize, addresses: &[String], reachable: ProcessSet) -> Option<String> {
+pub fn objection_to_removal(
+    replicated: &Replicated,
+    node: usize,
+    addresses: &[String],
+    reachable: ProcessSet,
+) -> Option<String> {
     let voters = replicated.configuration.voters();
     let remaining = voters.intersection(wanted(addresses));
     if !voters.contains(Id::from(node)) || has_majority(remaining, reachable) {
@@ -26,6 +31,22 @@ pub fn objection(replicated: &Replicated, node: usize, addresses: &[String], rea
     };
     Some(format!(
         "removing node {node} would leave no majority, because {cause}: {remedy} first, or use --force (?force=true)"
+    ))
+}
+
+/// Returns why `node` must not get another address, at which it is unreachable until it has been restarted there.
+pub fn objection_to_move(replicated: &Replicated, node: usize, reachable: ProcessSet) -> Option<String> {
+    let (configuration, mut others) = (replicated.configuration, reachable);
+    others.remove(Id::from(node));
+    let is_alone = configuration.voters() == ProcessSet::from_iter([Id::from(node)]);
+    if is_alone || configuration.is_quorum(others) || !reachable.contains(Id::from(node)) {
+        return None;
+    }
+    let down = Vec::from_iter(configuration.voters().difference(reachable).iter().map(usize::from));
+    let down = if down.is_empty() { String::new() } else { format!(" (unreachable: {})", in_words(&down)) };
+    Some(format!(
+        "node {node} is running at its current address, and the cluster has no majority without it{down}: check the \
+         ID, or use --force (?force=true)"
     ))
 }
 

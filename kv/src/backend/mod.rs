@@ -2,6 +2,7 @@
 
 mod abd;
 mod clock;
+mod fallback;
 mod lag;
 mod log;
 mod membership;

@@ -4,6 +4,7 @@
 //! membership file to match. The leader also changes the log's configuration step by step until it lists the same
 //! nodes, so a new leader resumes a change that is in progress.
 
+use super::fallback::Fallback;
 use super::membership::{is_gone, wanted};
 use super::quorum::Reach;
 use super::{Replicated, Standing};
@@ -19,7 +20,7 @@ use synod::service::key_value::keyspace::{Action, Reply};
 use synod::stateright::actor::Id;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 /// The least time between two rounds, and before a refused request is repeated.
 const PAUSE: Duration = Duration::from_millis(50);
@@ -53,6 +54,7 @@ impl Reconciler {
     /// Runs until the node stops.
     pub async fn work(mut self) {
         let (own, mut goal, mut is_removed) = (usize::from(self.reach.own()), None, false);
+        let mut fallback = Fallback::new(Instant::now());
         while !matches!(timeout(IDLE, self.standing.changed()).await, Ok(Err(_))) {
             let standing = self.standing.borrow_and_update().clone();
             let Some(replicated) = &standing.replicated else { continue };
@@ -64,7 +66,12 @@ impl Reconciler {
                     self.members.save_in_background();
                 }
             }
-            self.update_peers(own);
+            let (reachable, has_majority) = (self.reach.all(), self.reach.is_quorum(replicated.configuration));
+            let (addresses, configured) = (self.members.peer_addresses(), self.members.configured());
+            self.update_peers(
+                own,
+                &fallback.addresses(addresses, &configured, reachable, has_majority, Instant::now()),
+            );
             if !is_removed && self.members.is_removed(own) {
                 tracing::warn!(
                     "this node was removed from the cluster; stop it once the other nodes no longer list it"
@@ -98,10 +105,10 @@ impl Reconciler {
     }
 
     /// Lets the node talk to the members, and to removed nodes that may still vote.
-    fn update_peers(&self, own: usize) {
+    fn update_peers(&self, own: usize, addresses: &[String]) {
         let peers = self.node.peers();
         let known = peers.addresses();
-        for (id, address) in self.members.peer_addresses().iter().enumerate() {
+        for (id, address) in addresses.iter().enumerate() {
             let updated = match known.get(&Id::from(id)) {
                 Some(before) if before == address || id == own => continue,
                 Some(_) if address.is_empty() => peers.remove(id),

@@ -11,6 +11,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 use synod::consensus::raft::StateMachine;
+use synod::runtime::Config;
 use synod::runtime::transport::tcp::tls::{Reloading, export_expiry};
 use synod::stateright::actor::Actor;
 use tokio_rustls::TlsAcceptor;
@@ -20,6 +21,7 @@ use tokio_rustls::rustls::{ServerConfig, crypto::ring};
 
 /// The state of the HTTP API that exists before the node starts.
 pub struct Api {
+    pub(super) config: Arc<Config>,
     pub(super) limits: Limits,
     pub(super) access: Access,
     pub(super) tls: Option<Reloading<TlsAcceptor>>,
@@ -53,7 +55,14 @@ impl Api {
             Reloading::start(vec![tls.certificate.clone(), tls.key.clone()], move || acceptor(&tls, &cluster, node))
         });
         let tls = tls.transpose().map_err(|why| Refusal(format!("application.tls: {why}")))?;
-        Ok(Api { limits: settings.limits, access, tls, quota, watchers: Arc::default() })
+        Ok(Api {
+            config: Arc::new(settings.node.clone()),
+            limits: settings.limits,
+            access,
+            tls,
+            quota,
+            watchers: Arc::default(),
+        })
     }
 
     pub fn observer(&self) -> Observer {

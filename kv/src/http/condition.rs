@@ -8,6 +8,7 @@
 use super::{Refused, refuse};
 use axum::http::header::{HeaderName, IF_MATCH, IF_NONE_MATCH};
 use axum::http::{HeaderMap, StatusCode};
+use std::ops::Range;
 use synod::service::key_value::Condition;
 use synod::service::key_value::keyspace::Requirement;
 
@@ -25,15 +26,41 @@ pub struct Wanted {
 enum Tags {
     /// `*`: any version.
     Any,
-    Listed(Vec<Tag>),
+    Listed(List),
 }
 
-/// An entity tag.
+/// A list of entity tags. A header can have 100,000, so they are compact and sorted by name. Of two tags
+/// with the same name, only the stronger is kept.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct List {
+    text: String,
+    tags: Vec<Tag>,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Tag {
     /// Whether the tag is weak, as in `W/"17"`. This store never issues weak tags.
     weak: bool,
-    name: String,
+    /// The position of the name in the list's text.
+    name: Range<u32>,
+}
+
+impl Tag {
+    fn name<'a>(&self, text: &'a str) -> &'a str {
+        &text[self.name.start as usize..self.name.end as usize]
+    }
+}
+
+impl List {
+    fn names(&self) -> impl Iterator<Item = &str> {
+        self.tags.iter().map(|tag| tag.name(&self.text))
+    }
+
+    fn find(&self, version: Option<&str>) -> Option<&Tag> {
+        let version = version?;
+        let index = self.tags.binary_search_by_key(&version, |tag| tag.name(&self.text)).ok()?;
+        Some(&self.tags[index])
+    }
 }
 
 /// A condition that always fails, since no value has version 0.
@@ -54,7 +81,7 @@ impl Wanted {
             None => true,
             Some(Tags::Any) => version.is_some(),
             // A weak tag does not guarantee identical bytes.
-            Some(Tags::Listed(tags)) => tags.iter().any(|tag| !tag.weak && version == Some(&tag.name)),
+            Some(Tags::Listed(tags)) => tags.find(version).is_some_and(|tag| !tag.weak),
         }
     }
 
@@ -63,7 +90,7 @@ impl Wanted {
         match &self.none_of {
             None => true,
             Some(Tags::Any) => version.is_none(),
-            Some(Tags::Listed(tags)) => tags.iter().all(|tag| version != Some(&tag.name)),
+            Some(Tags::Listed(tags)) => tags.find(version).is_none(),
         }
     }
 
@@ -76,11 +103,11 @@ impl Wanted {
     pub fn requirement(&self) -> Requirement {
         // No header can contain this tag, so it represents all unlisted versions.
         let others = self.allows(Some("\""));
-        let named = [&self.one_of, &self.none_of].into_iter().flatten().flat_map(|tags| match tags {
-            Tags::Any => &[][..],
-            Tags::Listed(tags) => &tags[..],
+        let lists = [&self.one_of, &self.none_of].into_iter().flatten().filter_map(|tags| match tags {
+            Tags::Any => None,
+            Tags::Listed(tags) => Some(tags),
         });
-        let versions = named.map(|tag| Some(tag.name.as_str())).chain([None]);
+        let versions = lists.flat_map(List::names).map(Some).chain([None]);
         let versions = versions.filter(|version| self.allows(*version) != others);
         let versions = versions.filter_map(|version| version.map_or(Some(None), |name| number(name).map(Some)));
         if others { Requirement::NoneOf(versions.collect()) } else { Requirement::OneOf(versions.collect()) }
@@ -92,7 +119,7 @@ impl Wanted {
             (None, None) => Condition::Always,
             (Some(Tags::Any), None) => Condition::Present,
             (Some(Tags::Listed(tags)), _) => {
-                let wanted = tags.iter().map(|tag| tag.name.as_str()).find(|name| self.allows(Some(name)));
+                let wanted = tags.names().find(|name| self.allows(Some(name)));
                 wanted.map_or(NEVER, |name| exactly(Some(name)))
             }
             (_, Some(_)) if self.allows(None) => Condition::Absent,
@@ -130,11 +157,15 @@ fn parse(text: &str) -> Option<Tags> {
     loop {
         rest = rest.trim_start_matches([' ', '\t', ',']);
         if rest.is_empty() {
-            return (!tags.is_empty()).then_some(Tags::Listed(tags));
+            tags.sort_unstable_by_key(|tag: &Tag| (tag.name(text), tag.weak));
+            tags.dedup_by_key(|tag| tag.name(text));
+            tags.shrink_to_fit();
+            return (!tags.is_empty()).then(|| Tags::Listed(List { text: text.to_string(), tags }));
         }
         let strong = rest.strip_prefix("W/");
         let (name, after) = strong.unwrap_or(rest).strip_prefix('"')?.split_once('"')?;
-        tags.push(Tag { weak: strong.is_some(), name: name.to_string() });
+        let end = text.len() - after.len() - 1;
+        tags.push(Tag { weak: strong.is_some(), name: (end - name.len()) as u32..end as u32 });
         rest = after.trim_start_matches(SPACE);
         if !rest.is_empty() && !rest.starts_with(',') {
             return None;
@@ -172,6 +203,7 @@ mod tests {
         assert_eq!(allowed(&[(IF_MATCH, "\"1\""), (IF_MATCH, "\"3\"")]), [false, true, false, true]);
         assert_eq!(allowed(&[(IF_NONE_MATCH, "\"1\",\"3\"")]), [true, false, true, false]);
         assert_eq!(allowed(&[(IF_MATCH, "W/\"1\", \"2\"")]), [false, false, true, false], "weak tags prove nothing");
+        assert_eq!(allowed(&[(IF_MATCH, "\"3\", W/\"1\", \"1\", W/\"3\"")]), [false, true, false, true]);
         assert_eq!(allowed(&[(IF_NONE_MATCH, "W/\"1\"")]), [true, false, true, true], "weak tags are enough");
         assert_eq!(allowed(&[(IF_MATCH, "*"), (IF_NONE_MATCH, "\"1\"")]), [false, false, true, true]);
         assert_eq!(allowed(&[(IF_MATCH, "\"1\",\"2\""), (IF_NONE_MATCH, "\"1\"")]), [false, false, true, false]);

@@ -6,6 +6,7 @@
 
 use super::acceptor::Acceptor;
 use super::access::Access;
+use super::buffers::Buffers;
 use super::places::{GRACE, Places, ROOM, Seat};
 use super::stream::Stream;
 use super::turn::Turn;
@@ -60,6 +61,7 @@ pub struct Server {
     pub tls: Option<Reloading<TlsAcceptor>>,
     pub answers: Answers,
     pub limits: Limits,
+    pub buffers: Arc<Buffers>,
 }
 
 /// Serves until `end` completes. Then stops accepting, finishes the requests in flight, and returns once all
@@ -164,7 +166,7 @@ impl Client {
         let _connected = Connected::new(&server.answers);
         let Some(stream) = self.secure(stream).await else { return };
         let (turn, client_timeout) = (Turn::new(seat.clone()), server.limits.client_timeout);
-        let stream = Stream::new(stream, turn.clone(), client_timeout);
+        let stream = Stream::new(stream, turn.clone(), &server.buffers, client_timeout);
         let router = TowerToHyperService::new(server.router.clone());
         let (leave, leaves) = watch::channel(false);
         let service = service_fn(|request| {
@@ -179,6 +181,8 @@ impl Client {
             if is_watch {
                 request.extensions_mut().insert(Leave { told: leaves.clone(), seat: seat.clone() });
             }
+            // Only closing the connection frees the buffer of large headers.
+            let has_large_head = turn.has_large_head();
             let answer = admitted.map(|()| router.call(request));
             async move {
                 let is_admitted = answer.is_ok();
@@ -196,7 +200,7 @@ impl Client {
                     answer.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
                 }
                 answer.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static(NOT_KEPT));
-                if !is_admitted || !seat.has_place() || *ends.borrow() {
+                if !is_admitted || has_large_head || !seat.has_place() || *ends.borrow() {
                     answer.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
                 }
                 Ok::<_, Infallible>(answering.with(answer))

@@ -1,19 +1,8 @@
-//! The JSON encoding of values: text as a string, and any other bytes in base64.
+//! Decodes the values in JSON requests: text as a string, and any other bytes in base64.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Value, json};
-use synod::service::key_value::{Bytes, Held};
-
-/// Encodes a key with its version and value, which are null if the key is absent.
-pub fn entry(key: &str, held: Option<&Held>) -> Value {
-    let Some(Held { version, value }) = held else { return json!({ "key": key, "version": null, "value": null }) };
-    let version = version.to_string();
-    match std::str::from_utf8(value) {
-        Ok(text) => json!({ "key": key, "version": version, "value": text }),
-        Err(_) => json!({ "key": key, "version": version, "base64": STANDARD.encode(&value[..]) }),
-    }
-}
+use synod::service::key_value::Bytes;
 
 /// Decodes a value from exactly one of the two fields.
 pub fn value(text: Option<String>, base64: Option<String>) -> Result<Bytes, &'static str> {

@@ -1,6 +1,6 @@
 //! `/leases`: leases, whose attached keys are deleted unless the client keeps renewing them.
 
-use super::body::text;
+use super::encoder::Encoder;
 use super::identity::Named;
 use super::transaction::declined;
 use super::{Context, Refused, failure, refuse};
@@ -8,6 +8,7 @@ use crate::backend::Backend;
 use axum::Json;
 use axum::extract::{Path, Request, State};
 use axum::http::StatusCode;
+use axum::response::Response;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use synod::service::key_value::keyspace::{Action, Reply};
@@ -25,7 +26,7 @@ struct Asked {
 /// Grants a lease.
 pub async fn grant<K: Backend>(State(context): State<Context<K>>, request: Request) -> Result<Json<Value>, Refused> {
     let named = Named::by(request.headers())?;
-    let body = text(request, context.client_timeout).await?;
+    let body = context.bodies.json(request).await?;
     let asked = serde_json::from_slice(&body).ok().filter(|Asked { seconds }| SECONDS.contains(seconds));
     let Some(Asked { seconds }) = asked else {
         let why = "the body must give the lease's TTL, from 1 to 86400 seconds: {\"seconds\": 10}";
@@ -53,14 +54,11 @@ pub async fn end<K: Backend>(
 }
 
 /// Returns the TTL of a lease, and its attached keys.
-pub async fn look<K: Backend>(
-    State(Context { backend, .. }): State<Context<K>>,
-    Path(lease): Path<u64>,
-) -> Result<Json<Value>, Refused> {
-    let store = backend.view().await.map_err(failure::refused)?;
+pub async fn look<K: Backend>(State(context): State<Context<K>>, Path(lease): Path<u64>) -> Result<Response, Refused> {
+    let store = context.backend.view().await.map_err(failure::refused)?;
     let found = store.lease(lease).ok_or_else(|| gone(lease))?;
-    let keys: Vec<&str> = found.keys.iter().map(|key| &**key).collect();
-    Ok(Json(json!({ "lease": lease.to_string(), "seconds": seconds(found.ttl), "keys": keys })))
+    let after = format!(r#","lease":"{lease}","seconds":{}}}"#, json!(seconds(found.ttl)));
+    Ok(context.responses().json(Encoder::keys(r#"{"keys":"#.into(), found.keys.iter().cloned(), after)))
 }
 
 async fn act<K: Backend>(context: &Context<K>, action: Action) -> Result<Json<Value>, Refused> {

@@ -1,13 +1,13 @@
 //! `GET /kv`: lists or counts the keys with a prefix. The pages of a listing come from one consistent snapshot.
 
-use super::json::entry;
+use super::encoder::Encoder;
 use super::query::{encoded, number, said};
 use super::{Context, Refused, failure, refuse};
 use crate::backend::{Backend, Failure};
-use axum::Json;
 use axum::extract::State;
 use axum::http::{StatusCode, Uri};
-use serde_json::{Value, json};
+use axum::response::Response;
+use serde_json::json;
 use synod::service::key_value::KeyValue;
 use synod::service::key_value::keyspace::Gone;
 use tokio::task::spawn_blocking;
@@ -27,10 +27,7 @@ struct Wanted {
 }
 
 /// Returns a page of keys, or their count.
-pub async fn list<K: Backend>(
-    State(Context { backend, .. }): State<Context<K>>,
-    uri: Uri,
-) -> Result<Json<Value>, Refused> {
+pub async fn list<K: Backend>(State(context): State<Context<K>>, uri: Uri) -> Result<Response, Refused> {
     let [prefix, after, limit, at, count] = said(&uri, ["prefix", "after", "limit", "at", "count"])?;
     let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, why);
     let limit = limit.map_or(Ok(PAGE as u64), |limit| number("limit", &limit))?;
@@ -44,7 +41,7 @@ pub async fn list<K: Backend>(
     };
     let at = at.map(|at| number("at", &at)).transpose()?;
     let wanted = Wanted { prefix: prefix.unwrap_or_default(), after, limit: limit as usize };
-    let store = backend.view().await.map_err(failure::refused)?;
+    let store = context.backend.view().await.map_err(failure::refused)?;
     // Scanning many keys takes a while.
     let listed = spawn_blocking(move || {
         let now = store.map().version();
@@ -58,15 +55,15 @@ pub async fn list<K: Backend>(
         })?;
         Ok(if counts { counted(&store, &wanted) } else { page(&store, &wanted) })
     });
-    listed.await.map_err(|_| failure::refused(Failure::Unknown))?.map(Json)
+    listed.await.map_err(|_| failure::refused(Failure::Unknown))?.map(|encoder| context.responses().json(encoder))
 }
 
-fn counted(store: &KeyValue, Wanted { prefix, after, .. }: &Wanted) -> Value {
+fn counted(store: &KeyValue, Wanted { prefix, after, .. }: &Wanted) -> Encoder {
     let keys = store.range(prefix, after.as_deref()).filter(|(key, _)| !key.is_empty());
-    json!({ "version": store.version().to_string(), "count": keys.count() })
+    Encoder::literal(json!({ "version": store.version().to_string(), "count": keys.count() }).to_string())
 }
 
-fn page(store: &KeyValue, Wanted { prefix, after, limit }: &Wanted) -> Value {
+fn page(store: &KeyValue, Wanted { prefix, after, limit }: &Wanted) -> Encoder {
     // The empty key is internal.
     let mut keys = store.range(prefix, after.as_deref()).filter(|(key, _)| !key.is_empty()).peekable();
     let (mut page, mut bytes, mut last) = (Vec::new(), 0, None);
@@ -74,7 +71,7 @@ fn page(store: &KeyValue, Wanted { prefix, after, limit }: &Wanted) -> Value {
         keys.next_if(|(_, held)| page.is_empty() || page.len() < *limit && bytes + held.value.len() <= BYTES_MAX)
     {
         bytes += held.value.len();
-        page.push(entry(key, Some(held)));
+        page.push((key.clone(), Some(held.clone())));
         last = Some(key);
     }
     let version = store.version().to_string();
@@ -82,5 +79,5 @@ fn page(store: &KeyValue, Wanted { prefix, after, limit }: &Wanted) -> Value {
         let [prefix, last] = [prefix.as_str(), &**last].map(encoded);
         format!("/kv?prefix={prefix}&limit={limit}&at={version}&after={last}")
     });
-    json!({ "version": version, "keys": page, "next": next })
+    Encoder::entries(r#"{"keys":"#.into(), page, format!(r#","next":{},"version":"{version}"}}"#, json!(next)))
 }

@@ -10,7 +10,11 @@ use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::{StatusCode, Uri};
 use serde::Deserialize;
+use std::time::Duration;
+use synod::quorum::ProcessSet;
+use synod::runtime::Config;
 use synod::runtime::node::config::no_address;
+use synod::runtime::transport::tcp::{StoreNumber, Tcp};
 use synod::stateright::actor::Id;
 
 /// A request body with a peer address.
@@ -50,10 +54,12 @@ pub async fn add<K: Backend>(context: State<Context<K>>, body: Bytes) -> Result<
 pub async fn relocate<K: Backend>(
     context: State<Context<K>>,
     Path(id): Path<usize>,
+    uri: Uri,
     body: Bytes,
 ) -> Result<String, Refused> {
     let address = address(&body)?;
-    change(context, Change::Move(id, address.clone())).await?;
+    let force = force(&uri)? || answers_at(&context.config, id, &address).await;
+    change(context, Change::Move { node: id, address: address.clone(), force }).await?;
     Ok(format!("node {id} now has the address {address}\n"))
 }
 
@@ -63,19 +69,29 @@ pub async fn remove<K: Backend>(
     Path(node): Path<usize>,
     uri: Uri,
 ) -> Result<String, Refused> {
-    let force = match query::said(&uri, ["force"])? {
-        [None] => false,
-        [Some(text)] => text
-            .parse()
-            .map_err(|_| refuse(StatusCode::BAD_REQUEST, &format!("force must be true or false, not {text:?}")))?,
-    };
-    Ok(match change(context, Change::Remove { node, force }).await? {
+    Ok(match change(context, Change::Remove { node, force: force(&uri)? }).await? {
         Changed { done: true, .. } => format!("node {node} is removed\n"),
         Changed { done: false, .. } => format!(
             "node {node} will be removed as soon as a majority of the old and of the new members agrees; keep it \
              running while the other nodes list it as pending\n"
         ),
     })
+}
+
+/// Returns `true` if that peer already answers at this address, so that moving it there cannot cost the majority.
+async fn answers_at(config: &Config, peer: usize, address: &str) -> bool {
+    let (own, timeout) = ((config.cluster.as_str(), Id::from(config.id)), Duration::from_secs(1));
+    // A peer that has met this node knows it by a storage ID other than the reserved one.
+    peer < ProcessSet::LIMIT
+        && matches!(
+            Tcp::knows_another(&config.transport, own, StoreNumber::MIN, (Id::from(peer), address), timeout).await,
+            Ok(true)
+        )
+}
+
+fn force(uri: &Uri) -> Result<bool, Refused> {
+    let [Some(text)] = query::said(uri, ["force"])? else { return Ok(false) };
+    text.parse().map_err(|_| refuse(StatusCode::BAD_REQUEST, &format!("force must be true or false, not {text:?}")))
 }
 
 async fn change<K: Backend>(State(context): State<Context<K>>, change: Change) -> Result<Changed, Refused> {

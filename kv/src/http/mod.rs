@@ -4,14 +4,17 @@ mod acceptor;
 mod access;
 mod api;
 mod body;
+mod buffers;
 mod condition;
 mod connections;
+mod encoder;
 mod failure;
 mod identity;
 mod json;
 mod leases;
 mod list;
 mod members;
+mod outgoing;
 mod places;
 mod query;
 mod quota;
@@ -30,20 +33,22 @@ use super::backup_file;
 use super::digest::Integrity;
 use super::events::Answers;
 use axum::Router;
-use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::middleware::map_request_with_state;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post, put};
+use body::Bodies;
+use buffers::Buffers;
 use metrics_exporter_prometheus::PrometheusHandle;
 use quota::Quota;
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
+use synod::runtime::Config;
 use tokio::net::TcpListener;
 use tokio::sync::watch::Receiver;
+use tokio::time::timeout;
 use watchers::Watchers;
 
 /// The interval of the metrics recorder's upkeep, without which samples pile up between scrapes.
@@ -55,21 +60,28 @@ const NOT_KEPT: &str = "no-store";
 /// The state that handlers share.
 struct Context<K> {
     backend: Arc<K>,
+    config: Arc<Config>,
     integrity: Arc<Integrity>,
     metrics: PrometheusHandle,
-    /// How long a client may take to send a body.
-    client_timeout: Duration,
+    bodies: Bodies,
     quota: Arc<Quota>,
     watchers: Arc<Watchers>,
+}
+
+impl<K> Context<K> {
+    fn responses(&self) -> &outgoing::Responses {
+        &self.bodies.buffers.responses
+    }
 }
 
 impl<K> Clone for Context<K> {
     fn clone(&self) -> Self {
         Context {
             backend: self.backend.clone(),
+            config: self.config.clone(),
             integrity: self.integrity.clone(),
             metrics: self.metrics.clone(),
-            client_timeout: self.client_timeout,
+            bodies: self.bodies.clone(),
             quota: self.quota.clone(),
             watchers: self.watchers.clone(),
         }
@@ -79,7 +91,7 @@ impl<K> Clone for Context<K> {
 /// Serves until shutdown. Requests in flight still get a response.
 pub async fn serve<K: Backend>(
     web: TcpListener,
-    Api { limits, access, tls, quota, watchers }: Api,
+    Api { config, limits, access, tls, quota, watchers }: Api,
     (backend, integrity): (Arc<K>, Arc<Integrity>),
     metrics: PrometheusHandle,
     mut ending: Receiver<bool>,
@@ -88,17 +100,21 @@ pub async fn serve<K: Backend>(
     let end = async move { _ = ending.wait_for(|end| *end).await };
     let status = backend.node().status();
     let answers = Answers::new(&status.cluster, status.id, limits.timeout);
-    let context = Context { backend, integrity, metrics, client_timeout: limits.client_timeout, quota, watchers };
-    let server = connections::Server { router: router(context.clone()), access, tls, answers, limits };
+    let buffers = Arc::new(Buffers::new(limits.buffer_bytes));
+    let bodies = Bodies { buffers: buffers.clone(), client_timeout: limits.client_timeout };
+    let context = Context { backend, config, integrity, metrics, bodies, quota, watchers };
+    let server = connections::Server { router: router(context.clone()), access, tls, answers, limits, buffers };
     tokio::select! {
         () = connections::serve(web, server, end) => {}
         () = watch::end_during_outages(&*context.backend, &context.watchers) => {}
+        () = context.responses().limit_stale_data() => {}
+        () = status::export_health(&*context.backend, &context.integrity) => {}
     }
     upkeep.abort();
 }
 
 fn router<K: Backend>(context: Context<K>) -> Router {
-    let buffered = map_request_with_state(context.client_timeout, body::buffered);
+    let buffered = map_request_with_state(context.bodies.clone(), body::buffered);
     Router::new()
         .route("/kv/{*key}", get(store::get::<K>).put(store::put::<K>).delete(store::delete::<K>))
         .route("/kv", get(list::list::<K>))
@@ -131,11 +147,16 @@ fn refuse(status: StatusCode, why: &str) -> Refused {
 }
 
 /// Streams a snapshot of the store, in the file format that `synod restore` reads.
-async fn copy<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> Result<Response, Refused> {
+async fn copy<K: Backend>(State(Context { backend, bodies, .. }): State<Context<K>>) -> Result<Response, Refused> {
+    let busy = |_| refuse(StatusCode::SERVICE_UNAVAILABLE, "other backups are in progress; try again later");
+    let permit = timeout(bodies.client_timeout, bodies.buffers.backup()).await.map_err(busy)?;
     // Leases are valid only in this cluster, so their keys are omitted.
     let store = backend.view().await.map_err(failure::refused)?.lasting();
     let sections = backup_file::sections(&backend.node().status().cluster, &store);
-    let body = Body::from_stream(futures_util::stream::iter(sections.map(Ok::<_, Infallible>)));
+    let body = outgoing::throttled(futures_util::stream::iter(sections.map(move |section| {
+        let _held_until_the_end = &permit;
+        Ok(section)
+    })));
     Ok(([(CONTENT_TYPE, "application/octet-stream")], body).into_response())
 }
 

@@ -10,6 +10,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 /// Returns the node's status. A leaderless engine has no term and no log.
 pub async fn status<K: Backend>(State(Context { backend, integrity, .. }): State<Context<K>>) -> Json<Value> {
@@ -52,9 +53,23 @@ pub async fn metrics<K: Backend>(State(Context { metrics, .. }): State<Context<K
 
 /// 200 when requests can be answered, 503 when they cannot.
 pub async fn healthz<K: Backend>(State(Context { backend, integrity, .. }): State<Context<K>>) -> (StatusCode, String) {
+    health(&*backend, &integrity)
+}
+
+/// Exports the result of [`healthz`] as the gauge `synod_healthy`. Never returns.
+pub async fn export_health<K: Backend>(backend: &K, integrity: &Integrity) {
+    let status = backend.node().status();
+    let healthy = metrics::gauge!("synod_healthy", "cluster" => status.cluster, "node" => status.id.to_string());
+    loop {
+        healthy.set(f64::from(health(backend, integrity).0 == StatusCode::OK));
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+}
+
+fn health<K: Backend>(backend: &K, integrity: &Integrity) -> (StatusCode, String) {
     let status = backend.node().status();
     let unhealthy = |why: String| (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n"));
-    let (foreign, comparison) = (foreign(&integrity), integrity.comparison().clone());
+    let (foreign, comparison) = (foreign(integrity), integrity.comparison().clone());
     match (status.stopped, status.suspended, backend.hindrance()) {
         (Some(why), ..) => unhealthy(format!("the node has stopped: {why}")),
         (None, Some(suspension), _) => unhealthy(format!("the node cannot write to disk: {}", suspension.why)),

@@ -1,16 +1,17 @@
 //! `/kv/KEY`: reads, writes and deletes.
 
-use super::body::value;
 use super::condition::{Wanted, exactly};
+use super::encoder::Encoder;
 use super::failure::refused;
 use super::identity::Named;
+use super::outgoing::Responses;
 use super::query::number;
 use super::transaction::carry_out;
 use super::{Context, Refused, refuse};
 use crate::backend::{Answer, Backend, KEY_MAX};
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, Request, State};
-use axum::http::header::{CONNECTION, ETAG};
+use axum::http::header::{CONNECTION, CONTENT_LENGTH, CONTENT_TYPE, ETAG};
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 use synod::service::key_value::keyspace::{Branch, Change, Transaction};
@@ -28,15 +29,6 @@ struct Special {
     lease: Option<u64>,
 }
 
-/// Lends a stored value to a response without copying it.
-struct Shared(Bytes);
-
-impl AsRef<[u8]> for Shared {
-    fn as_ref(&self) -> &[u8] {
-        &self.0
-    }
-}
-
 /// Reads a key: 200 with its version, 304 if the client has that version, 412 if `If-Match` fails, or 404.
 pub async fn get<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, request: Request) -> Response {
     let (key, wanted) = match asked(key, request.uri(), request.headers()) {
@@ -45,12 +37,12 @@ pub async fn get<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, 
     };
     match perform(&context, Command::Get { key }).await {
         Ok(Answer::Holds(version, _)) if !wanted.matches(Some(&version)) => {
-            answered(Ok(Answer::Differs(Some(version))))
+            answered(context.responses(), Ok(Answer::Differs(Some(version))))
         }
         Ok(Answer::Holds(version, _)) if !wanted.differs(Some(&version)) => {
             (StatusCode::NOT_MODIFIED, [(ETAG, tag(&version))]).into_response()
         }
-        answer => answered(answer),
+        answer => answered(context.responses(), answer),
     }
 }
 
@@ -59,13 +51,16 @@ pub async fn put<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, 
     let brought = async {
         let (key, wanted) = asked(key, request.uri(), request.headers())?;
         let special = Special::by(request.headers())?;
-        Ok::<_, Refused>((key, wanted, special, Bytes::from(value(request, context.client_timeout).await?)))
+        Ok::<_, Refused>((key, wanted, special, context.bodies.value(request).await?))
     };
     match brought.await {
-        Ok((key, wanted, Some(special), value)) => answered(special.write(&context, key, &wanted, Some(value)).await),
-        Ok((key, wanted, None, value)) => {
+        Ok((key, wanted, Some(special), body)) => {
+            answered(context.responses(), special.write(&context, key, &wanted, Some(Bytes::from(&body))).await)
+        }
+        Ok((key, wanted, None, body)) => {
+            let value = Bytes::from(&body);
             let put = |condition| Command::Put { key: key.clone(), value: value.clone(), condition };
-            answered(write(&context, &wanted, put).await)
+            answered(context.responses(), write(&context, &wanted, put).await)
         }
         // The rest of the body is unread, so the connection cannot be reused.
         Err(refused) => ([(CONNECTION, "close")], refused).into_response(),
@@ -86,7 +81,7 @@ pub async fn delete<K: Backend>(State(context): State<Context<K>>, key: KeyOfPat
         }
         write(&context, &wanted, |condition| Command::Delete { key: key.clone(), condition }).await
     };
-    answered(done.await)
+    answered(context.responses(), done.await)
 }
 
 impl Special {
@@ -139,7 +134,7 @@ async fn write<K: Backend>(
     wanted: &Wanted,
     command: impl Fn(Condition) -> Command,
 ) -> Result<Answer, Refused> {
-    let deadline = Instant::now() + context.client_timeout;
+    let deadline = Instant::now() + context.bodies.client_timeout;
     let mut condition = wanted.guess();
     loop {
         match perform(context, command(condition)).await? {
@@ -163,11 +158,12 @@ async fn perform<K: Backend>(context: &Context<K>, command: Command) -> Result<A
     context.backend.perform(command).await.map_err(refused)
 }
 
-fn answered(answer: Result<Answer, Refused>) -> Response {
+fn answered(responses: &Responses, answer: Result<Answer, Refused>) -> Response {
     match answer {
         Ok(Answer::Holds(version, value)) => {
-            // axum sends bytes as application/octet-stream.
-            ([(ETAG, tag(&version))], axum::body::Bytes::from_owner(Shared(value))).into_response()
+            let (kind, length) = ("application/octet-stream".to_string(), value.len().to_string());
+            let headers = [(ETAG, tag(&version)), (CONTENT_TYPE, kind), (CONTENT_LENGTH, length)];
+            (headers, responses.body(Encoder::raw(value))).into_response()
         }
         Ok(Answer::Nothing) => refuse(StatusCode::NOT_FOUND, "key not found").into_response(),
         Ok(Answer::Done(version)) => [(ETAG, tag(&version))].into_response(),

@@ -1,11 +1,14 @@
-//! The client stream that is passed to hyper. It uses a lingering close, so that the last response arrives.
+//! The client stream that is passed to hyper. It limits hyper's read buffer, and uses a lingering close, so that the
+//! last response arrives.
 //!
 //! If a connection is closed while the client is still sending, the operating system resets it and the client loses any
 //! unread data. When more input may arrive, the node therefore shuts down only its write side first. It then reads and
 //! discards input, within size and time limits, until the client closes too.
 
+use super::buffers::{Buffers, Permit, READ_BYTES};
 use super::turn::Turn;
 use crate::endpoint::Connection;
+use futures_util::future::{BoxFuture, MaybeDone, maybe_done};
 use std::io::{self, IoSlice};
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
@@ -21,6 +24,8 @@ const REST_MAX: usize = 64 << 20;
 pub struct Stream {
     inner: Pin<Box<TimeoutStream<Box<dyn Connection>>>>,
     turn: Turn,
+    /// The permit for large headers, requested when the first arrive. hyper keeps their buffer until it is dropped.
+    large_head: MaybeDone<BoxFuture<'static, Permit>>,
     /// The bytes to write in place of hyper's own error response.
     own: Vec<u8>,
     /// The timeout for the client to read more of a response, and to close after the node has.
@@ -32,10 +37,11 @@ pub struct Stream {
 }
 
 impl Stream {
-    pub fn new(stream: Box<dyn Connection>, turn: Turn, client_timeout: Duration) -> Self {
+    pub fn new(stream: Box<dyn Connection>, turn: Turn, buffers: &Buffers, client_timeout: Duration) -> Self {
+        let large_head = maybe_done(Box::pin(buffers.large_head()) as BoxFuture<'static, Permit>);
         let mut inner = Box::pin(TimeoutStream::new(stream));
         inner.as_mut().set_write_timeout_pinned(Some(client_timeout));
-        Stream { inner, turn, own: Vec::new(), client_timeout, closing: None, rest: REST_MAX }
+        Stream { inner, turn, large_head, own: Vec::new(), client_timeout, closing: None, rest: REST_MAX }
     }
 
     /// Discards input until it ends, or the size or time limit is reached.
@@ -55,7 +61,15 @@ impl Stream {
 
 impl AsyncRead for Stream {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        self.inner.as_mut().poll_read(cx, into)
+        if self.turn.has_large_head() {
+            ready!(Pin::new(&mut self.large_head).poll(cx));
+        }
+        let mut part = ReadBuf::new(into.initialize_unfilled_to(into.remaining().min(READ_BYTES)));
+        ready!(self.inner.as_mut().poll_read(cx, &mut part))?;
+        let length = part.filled().len();
+        into.advance(length);
+        self.turn.count_read(length);
+        Poll::Ready(Ok(()))
     }
 }
 

@@ -1,28 +1,24 @@
 //! `POST /txn`: compares and changes several keys atomically.
 
-use super::body::text;
+use super::encoder::Encoder;
 use super::identity::Named;
-use super::json::{entry, value};
+use super::json::value;
 use super::query::number;
 use super::{Context, Refused, failure, refuse};
 use crate::backend::{Backend, Failure, KEY_MAX};
-use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
-use axum::http::header::CONTENT_TYPE;
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use std::convert::Infallible;
-use std::iter::once;
 use synod::service::key_value::keyspace::{
     Action, Branch, Change, KEYS, LEASES, Reply, Requirement, Transacted, Transaction,
 };
-use synod::service::key_value::{Held, Key, KeyValue};
+use synod::service::key_value::{Key, KeyValue};
 
 /// The maximum total number of conditions and steps in a transaction.
-const STEPS_MAX: usize = 128;
+pub const STEPS_MAX: usize = 128;
 
 const EXAMPLE: &str =
     r#"{"if": [{"key": "a", "version": "17"}], "then": [{"put": "b", "value": "1"}], "else": [{"get": "a"}]}"#;
@@ -70,7 +66,7 @@ fn there<'d, D: Deserializer<'d>>(deserializer: D) -> Result<Option<Value>, D::E
 /// Executes a transaction: 200 with its result.
 pub async fn transact<K: Backend>(State(context): State<Context<K>>, request: Request) -> Result<Response, Refused> {
     let named = Named::by(request.headers())?;
-    let body = text(request, context.client_timeout).await?;
+    let body = context.bodies.json(request).await?;
     if !body.trim_ascii_start().starts_with(b"{") {
         return Err(wrong(&format!("the body must be a JSON transaction, for example: {EXAMPLE}")));
     }
@@ -91,18 +87,8 @@ pub async fn transact<K: Backend>(State(context): State<Context<K>>, request: Re
     });
     let gets = if failed.is_none() { then } else { otherwise };
     let head = json!({ "succeeded": failed.is_none(), "failed": failed, "version": version.to_string() }).to_string();
-    Ok(answer(head, gets, found))
-}
-
-/// Streams the response, because it may have many large values.
-fn answer(head: String, gets: Vec<Key>, found: Vec<Option<Held>>) -> Response {
-    let beginning = format!("{},\"found\":[", head.trim_end_matches('}'));
-    let comma = once("").chain(std::iter::repeat(","));
-    let entries = gets.into_iter().zip(found).zip(comma);
-    let entries = entries.map(|((key, held), comma)| format!("{comma}{}", entry(&key, held.as_ref())));
-    let pieces = once(beginning).chain(entries).chain(once("]}\n".to_string()));
-    let body = Body::from_stream(futures_util::stream::iter(pieces.map(Ok::<_, Infallible>)));
-    ([(CONTENT_TYPE, "application/json")], body).into_response()
+    let before = format!(r#"{},"found":"#, head.trim_end_matches('}'));
+    Ok(context.responses().json(Encoder::entries(before, gets.into_iter().zip(found), "}\n".into())))
 }
 
 /// Executes a transaction, at most once if the request has an idempotency key.

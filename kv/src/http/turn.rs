@@ -6,13 +6,14 @@
 //! - Whether a response is still being sent, in which case the connection needs its slot.
 
 use super::NOT_KEPT;
+use super::buffers::SMALL_HEAD_BYTES;
 use super::places::Seat;
 use axum::body::{Body, Bytes, HttpBody};
 use axum::http::{Request, Response};
 use hyper::body::{Frame, Incoming, SizeHint};
 use std::pin::Pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::task::{Context, Poll, ready};
 
 /// The request state of one connection.
@@ -27,6 +28,8 @@ struct Marks {
     answered: AtomicBool,
     /// Whether more of the last request may arrive.
     unheard: AtomicBool,
+    /// The bytes that were read since the previous request, while none was in progress.
+    head_bytes: AtomicUsize,
 }
 
 /// The body of a request.
@@ -48,11 +51,14 @@ impl Turn {
     /// Creates the state of a connection that has had no request yet.
     pub fn new(seat: Arc<Seat>) -> Self {
         let [asked, answered, unheard] = [(); 3].map(|()| AtomicBool::new(false));
-        Turn(Arc::new(Marks { seat, asked, answered, unheard }))
+        Turn(Arc::new(Marks { seat, asked, answered, unheard, head_bytes: AtomicUsize::new(0) }))
     }
 
     /// Marks the start of a request.
     pub fn begin(&self, request: Request<Incoming>) -> (Answering, Request<Heard>) {
+        if !self.has_large_head() {
+            self.0.head_bytes.store(0, Relaxed);
+        }
         self.0.answered.store(false, Relaxed);
         self.0.asked.store(true, Relaxed);
         self.0.unheard.store(!request.body().is_end_stream(), Relaxed);
@@ -78,6 +84,18 @@ impl Turn {
     /// Returns `true` if more of the current request may arrive.
     pub fn is_unheard(&self) -> bool {
         self.0.unheard.load(Relaxed)
+    }
+
+    /// Records a read from the connection.
+    pub fn count_read(&self, bytes: usize) {
+        if !self.0.asked.load(Relaxed) || self.0.answered.load(Relaxed) {
+            self.0.head_bytes.fetch_add(bytes, Relaxed);
+        }
+    }
+
+    /// Returns `true` if the headers of any request so far have exceeded the connection's own buffer.
+    pub fn has_large_head(&self) -> bool {
+        self.0.head_bytes.load(Relaxed) > SMALL_HEAD_BYTES
     }
 }
 

@@ -7,19 +7,20 @@
 //! stream ends, and never after another status than 200; the responses are chosen accordingly.
 
 use super::connections::Leave;
-use super::json::entry;
+use super::encoder::Encoder;
+use super::outgoing::throttled;
 use super::query::{number, said};
 use super::watchers::Watchers;
 use super::{Context, Refused, failure, refuse};
 use crate::backend::Backend;
 use axum::Extension;
-use axum::body::{Body, to_bytes};
+use axum::body::to_bytes;
 use axum::extract::State;
-use axum::http::header::{ACCEPT, CONTENT_TYPE};
+use axum::http::header::{ACCEPT, CONTENT_TYPE, HeaderName};
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
-use serde_json::{Value, json};
-use std::convert::Infallible;
+use futures_util::StreamExt;
+use serde_json::json;
 use std::sync::Arc;
 use std::time::Duration;
 use synod::service::key_value::keyspace::Gone;
@@ -27,6 +28,9 @@ use tokio::task::yield_now;
 use tokio::time::sleep;
 
 const EVENT_STREAM: &str = "text/event-stream";
+
+/// By default, nginx holds back a response until its buffer is full.
+const UNBUFFERED: (HeaderName, &str) = (HeaderName::from_static("x-accel-buffering"), "no");
 
 /// The time that a client waits before it reconnects, in milliseconds.
 const RETRY: u32 = 500;
@@ -49,7 +53,7 @@ struct Watcher {
 
 /// Begins after the version that the client names, or now.
 pub async fn watch<K: Backend>(
-    State(Context { backend, watchers, .. }): State<Context<K>>,
+    State(Context { backend, watchers, bodies, .. }): State<Context<K>>,
     Extension(leave): Extension<Leave>,
     uri: Uri,
     headers: HeaderMap,
@@ -69,9 +73,10 @@ pub async fn watch<K: Backend>(
     let watcher = Watcher { watchers, leave, prefix, version, has_begun: false, is_over: false };
     let events = futures_util::stream::unfold(watcher, |mut watcher| async {
         let event = watcher.next().await?;
-        Some((Ok::<_, Infallible>(event), watcher))
+        Some((event, watcher))
     });
-    Ok(([(CONTENT_TYPE, EVENT_STREAM)], Body::from_stream(events)).into_response())
+    let body = throttled(events.flat_map(move |event| bodies.buffers.responses.chunks(event)));
+    Ok(([(CONTENT_TYPE, EVENT_STREAM), UNBUFFERED], body).into_response())
 }
 
 /// Returns `true` if the client asks for an event stream, as `EventSource` does.
@@ -103,10 +108,10 @@ pub async fn end_during_outages<K: Backend>(backend: &K, watchers: &Watchers) {
 
 impl Watcher {
     /// Waits for the next event; returns `None` to end the stream.
-    async fn next(&mut self) -> Option<String> {
+    async fn next(&mut self) -> Option<Encoder> {
         if !self.has_begun {
             self.has_begun = true;
-            return Some(format!("retry: {RETRY}\n{}", progress(self.version)));
+            return Some(Encoder::literal(format!("retry: {RETRY}\n{}", progress(self.version))));
         }
         while !self.is_over {
             if let Some(event) = self.next_retained() {
@@ -123,7 +128,7 @@ impl Watcher {
                 unchanged_until = idle.woken() => self.version = self.version.max(unchanged_until?),
                 () = sleep(interval) => {
                     self.version = self.version.max(idle.progress()?);
-                    return Some(progress(self.version));
+                    return Some(Encoder::literal(progress(self.version)));
                 }
             }
         }
@@ -131,14 +136,14 @@ impl Watcher {
     }
 
     /// Returns the next event from the history, if any. The store is not held on to while a slow client reads.
-    fn next_retained(&mut self) -> Option<String> {
+    fn next_retained(&mut self) -> Option<Encoder> {
         let store = self.watchers.store();
         match store.next_changes(&self.prefix, self.version) {
             Ok(Some((version, changes))) => {
                 self.version = version;
-                let changes: Vec<Value> = changes.iter().map(|new| entry(&new.key, new.after.as_ref())).collect();
-                let data = json!({ "version": version.to_string(), "changes": changes });
-                Some(format!("id: {version}\ndata: {data}\n\n"))
+                let changes = changes.iter().map(|change| (change.key.clone(), change.after.clone()));
+                let before = format!("id: {version}\ndata: {{\"changes\":");
+                Some(Encoder::entries(before, changes, format!(",\"version\":\"{version}\"}}\n\n")))
             }
             Ok(None) => {
                 self.version = self.version.max(store.map().version());
@@ -151,7 +156,7 @@ impl Watcher {
                      listing's version"
                 );
                 let data = json!({ "version": gone.to_string(), "why": why });
-                Some(format!("event: gone\nid: {GONE}\ndata: {data}\n\n"))
+                Some(Encoder::literal(format!("event: gone\nid: {GONE}\ndata: {data}\n\n")))
             }
         }
     }

@@ -37,8 +37,8 @@ pub fn changes_in(store: &KeyValue) -> Option<Changes> {
 pub enum Change {
     /// Adds a node with this address and the next ID.
     Add(String),
-    /// Changes a node's address.
-    Move(usize, String),
+    /// A node gets another address. With `force`, that is recorded even if the other nodes have no reachable majority.
+    Move { node: usize, address: String, force: bool },
     /// Removes a node. With `force`, the removal is recorded even if the other nodes have no reachable majority.
     Remove { node: usize, force: bool },
 }
@@ -108,8 +108,10 @@ impl Changes {
                 }
                 (addresses.len(), Some(address.clone()))
             }
-            Change::Move(id, address) if addresses.get(*id) == Some(address) => (there(*id)?, Some(address.clone())),
-            Change::Move(id, address) => {
+            Change::Move { node: id, address, .. } if addresses.get(*id) == Some(address) => {
+                (there(*id)?, Some(address.clone()))
+            }
+            Change::Move { node: id, address, .. } => {
                 free(address)?;
                 (there(*id)?, Some(address.clone()))
             }
@@ -137,6 +139,7 @@ mod tests {
             (made, changes.applied_to(&founders).join(" "))
         };
         let remove = |node| Change::Remove { node, force: false };
+        let relocate = |node, address: &str| Change::Move { node, address: address.to_string(), force: false };
         let add = |address: &str| Change::Add(address.to_string());
         assert_eq!(make(remove(0)).0, Err("node 0 is the last member and cannot be removed".to_string()));
         assert_eq!(make(add("b:1")), (Ok(1), "a:1 b:1".to_string()));
@@ -144,8 +147,8 @@ mod tests {
         assert_eq!(make(remove(1)), (Ok(1), "a:1 ".to_string()));
         assert_eq!(make(remove(1)).0, Err("node 1 has already been removed".to_string()));
         assert_eq!(make(add("b:1")), (Ok(2), "a:1  b:1".to_string()));
-        assert_eq!(make(Change::Move(0, "c:1".to_string())), (Ok(0), "c:1  b:1".to_string()));
-        assert_eq!(make(Change::Move(3, "d:1".to_string())).0, Err("node 3 does not exist".to_string()));
+        assert_eq!(make(relocate(0, "c:1")), (Ok(0), "c:1  b:1".to_string()));
+        assert_eq!(make(relocate(3, "d:1")).0, Err("node 3 does not exist".to_string()));
         assert_eq!(Changes::read(&changes.write()), Some(changes));
     }
 }

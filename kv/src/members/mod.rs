@@ -158,6 +158,11 @@ impl Members {
         self.book().addresses_with(changes)
     }
 
+    /// Returns the addresses in the configuration.
+    pub fn configured(&self) -> Vec<String> {
+        self.book().configured.clone()
+    }
+
     /// Returns the addresses for the transport: of members, including gossiped ones, and of nodes that are leaving.
     pub fn peer_addresses(&self) -> Vec<String> {
         let book = self.with_gossip();

@@ -7,6 +7,7 @@ mod changes;
 mod cluster;
 mod conditions;
 mod cuts;
+mod environment;
 #[cfg(target_os = "linux")]
 mod full;
 mod http;
@@ -20,6 +21,8 @@ mod limits;
 mod lists;
 mod load;
 mod members;
+#[cfg(target_os = "linux")]
+mod memory;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod mixed;
 mod nodes;

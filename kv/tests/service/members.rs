@@ -219,6 +219,38 @@ fn one_move_command_updates_the_address_on_all_nodes() {
 }
 
 #[test]
+fn a_move_that_would_lose_the_majority_is_refused_and_a_forced_one_is_repaired() {
+    let mut nodes = Nodes::start(Engine::Raft, 3);
+    let address = nodes.addresses()[0];
+    nodes.stop(2);
+    let wrong = format!("127.0.0.1:{}", free_port());
+    until("the stop is noticed", || write(address, "a", "1").then_some(()));
+    for id in ["0", "1"] {
+        let text = refused(members(address).args(["move", id, &wrong]));
+        assert!(text.contains("no majority without it (unreachable: node 2)") && text.contains("--force"), "{text}");
+    }
+    let own = crate::http::ask(address, "GET", "/members", &[], "").json()["members"][0]["address"].to_string();
+    let other_node = own.trim_matches('"').replace("127.0.0.1", "localhost");
+    assert!(refused(members(address).args(["move", "1", &other_node])).contains("no majority without it"));
+    done(members(address).args(["move", "2", &format!("127.0.0.1:{}", free_port())]));
+
+    // The response may be lost with the majority.
+    until("the forced move is recorded", || {
+        members(address).args(["move", "1", &wrong, "--force"]).output().expect("it starts");
+        done(&mut members(address)).contains(&wrong).then_some(())
+    });
+    [0, 1].into_iter().for_each(|id| nodes.stop(id));
+    let [address, _] = [0, 1].map(|id| nodes.resume(id));
+    until("the configured address is used", || write(address, "a", "2").then_some(()));
+}
+
+#[test]
+fn the_only_node_may_move() {
+    let (_nodes, address) = Nodes::single(Engine::Raft);
+    done(members(address).args(["move", "0", &format!("127.0.0.1:{}", free_port())]));
+}
+
+#[test]
 fn a_configuration_with_other_members_is_refused_and_nothing_is_lost() {
     let (mut nodes, address) = Nodes::single(Engine::Raft);
     assert!(write(address, "milk", "2 pints"));

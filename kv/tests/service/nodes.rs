@@ -78,7 +78,11 @@ impl Running {
     /// Starts the program, and appends its standard error to `log`.
     pub fn start(command: &mut Command, log: &Path) -> Self {
         let log = OpenOptions::new().create(true).append(true).open(log).expect("the log is a new file");
-        let mut child = command.stdout(Stdio::piped()).stderr(log).spawn().expect("the program starts");
+        Self::with_stderr(command, log)
+    }
+
+    pub fn with_stderr(command: &mut Command, stderr: impl Into<Stdio>) -> Self {
+        let mut child = command.stdout(Stdio::piped()).stderr(stderr).spawn().expect("the program starts");
         let printed = BufReader::new(child.stdout.take().expect("it is piped"));
         let (print, lines) = mpsc::channel();
         // The thread ends when the program exits or the receiver is dropped.

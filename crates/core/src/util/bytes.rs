@@ -10,6 +10,14 @@ use std::sync::Arc;
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Bytes(Arc<[u8]>);
 
+impl Bytes {
+    /// Returns the number of clones that share these bytes, including this one.
+    #[doc(hidden)]
+    pub fn reference_count(&self) -> usize {
+        Arc::strong_count(&self.0)
+    }
+}
+
 impl<T: AsRef<[u8]>> From<T> for Bytes {
     fn from(bytes: T) -> Self {
         Bytes(bytes.as_ref().into())

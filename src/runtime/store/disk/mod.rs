@@ -363,6 +363,22 @@ fn locked(file: File, directory: &Path, is_writable: bool) -> Result<Medium, Fau
     }
 }
 
+/// Returns the owner of the storage in a directory. It reads only the header, so the storage may be in use.
+///
+/// # Errors
+///
+/// Fails with [`Fault::Vanished`] if there is no storage, and like [`Disk::open`] if the header cannot be read.
+pub fn owner_of(directory: impl AsRef<Path>) -> Result<Owner, Error> {
+    let (directory, mut page) = (directory.as_ref(), Vec::new());
+    let read = |file: File| io::Read::read_to_end(&mut io::Read::take(file, head::LENGTH), &mut page);
+    let head = match File::open(directory.join(FILE)).and_then(read) {
+        Ok(_) => head::decode(&page),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Err(Fault::Vanished),
+        Err(error) => Err(error.into()),
+    };
+    head.map(|head| head.owner).map_err(|fault| Error { folder: directory.into(), fault })
+}
+
 fn read_head(medium: &dyn redb::StorageBackend) -> Result<head::Head, Fault> {
     let mut page = vec![0; medium.len()?.min(head::LENGTH) as usize];
     medium.read(0, &mut page)?;
