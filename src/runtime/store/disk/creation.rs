@@ -4,7 +4,7 @@ use super::database::Contained;
 use super::directory::{create_private_directory, private_file, sync_directory};
 use super::medium::Medium;
 use super::{FILE, Fault, Owner, head, journal, locked};
-use std::fs::{self, File};
+use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -29,11 +29,11 @@ pub(super) fn create<T>(
     }
     for entry in fs::read_dir(directory)? {
         let name = entry?.file_name();
-        if name != LOST_AND_FOUND {
+        if name != LOST_AND_FOUND && name != UNFINISHED {
             return Err(Fault::NotEmpty { found: name.into() });
         }
     }
-    let medium = locked(made.file(directory.join(UNFINISHED))?, directory, true)?;
+    let medium = made.file(directory)?;
     write_new(medium.clone(), &head)?;
     let opened = open(medium)?;
     made.rename(directory.join(FILE))?;
@@ -75,14 +75,21 @@ impl Made {
         Ok(())
     }
 
-    fn file(&mut self, path: PathBuf) -> Result<File, Fault> {
-        let new = private_file().read(true).write(true).create_new(true).open(&path);
-        let file = new.map_err(|error| match error.kind() {
-            io::ErrorKind::AlreadyExists => Fault::NotEmpty { found: UNFINISHED.into() },
-            _ => error.into(),
+    /// Creates and locks the unfinished file, or takes over the one that an interrupted creation has left.
+    fn file(&mut self, directory: &Path) -> Result<Medium, Fault> {
+        let path = directory.join(UNFINISHED);
+        let file = private_file().read(true).write(true).create(true).truncate(false).open(&path)?;
+        let medium = locked(file, directory, true).map_err(|fault| match fault {
+            Fault::InUse => Fault::NotEmpty { found: UNFINISHED.into() },
+            fault => fault,
         })?;
         self.file = Some(path);
-        Ok(file)
+        // Another process may have finished this very file between the open and the lock.
+        if directory.join(FILE).exists() {
+            return Err(Fault::NotEmpty { found: FILE.into() });
+        }
+        medium.set_len(0)?;
+        Ok(medium)
     }
 
     fn rename(&mut self, path: PathBuf) -> io::Result<()> {

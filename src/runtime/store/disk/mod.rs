@@ -180,7 +180,7 @@ pub struct Disk<S, F = Whole> {
 
 impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Creates and opens storage for a node that has never run. The directory is created if missing. It must be empty,
-    /// except for a volume's `lost+found`.
+    /// except for a volume's `lost+found` and what an interrupted call has left.
     ///
     /// # Errors
     ///
@@ -249,6 +249,11 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             saves: 0,
             form: PhantomData,
         })
+    }
+
+    /// Returns `true` if no value was ever saved. It must be called before [`start`](Store::start).
+    pub(crate) fn is_blank(&self) -> bool {
+        self.found.is_none()
     }
 
     /// Returns the latest incarnation number, or 0 if the process has never started.

@@ -154,16 +154,22 @@ fn a_stopped_store_is_read_without_a_write() {
 }
 
 #[test]
-fn an_unfinished_store_counts_as_missing() {
+fn an_unfinished_store_counts_as_missing_and_is_created_again() {
     let directory = tempdir().expect("a directory for the test");
     let nobody = Owner { cluster: "x".repeat(256), ..owner() };
     let error = Maps::create(directory.path(), &nobody).expect_err("the name is too long");
     assert!(matches!(error.fault, Fault::NameTooLong { limit: 255 }), "{error}");
     assert_eq!(fs::read_dir(directory.path()).expect("it is there").count(), 0);
     // The machine has crashed while the store was created.
-    fs::write(directory.path().join(UNFINISHED), "").expect("it can be written");
+    fs::write(directory.path().join(UNFINISHED), vec![7; 100_000]).expect("it can be written");
     assert!(matches!(Maps::open(directory.path(), &owner()), Err(Error { fault: Fault::Vanished, .. })));
+    let concurrent = fs::File::open(directory.path().join(UNFINISHED)).expect("it exists");
+    concurrent.lock().expect("it can be locked");
     assert!(matches!(Maps::create(directory.path(), &owner()), Err(Error { fault: Fault::NotEmpty { .. }, .. })));
+    assert_eq!(concurrent.metadata().expect("it exists").len(), 100_000);
+    concurrent.unlock().expect("it is locked");
+    let mut store = Maps::create(directory.path(), &owner()).expect("the creation can be repeated");
+    assert_eq!(store.start().expect("it starts"), (1, None));
 }
 
 /// `Yes` would be read back as `No`.
