@@ -1,6 +1,7 @@
 //! Shared test helpers: an actor whose handlers are closures, and functions that count the states of its systems.
 
 pub mod found;
+pub mod od;
 pub mod sample;
 pub mod view_change;
 

@@ -21,6 +21,7 @@ pub enum Command {
     /// Appends the number, and outputs the length of the list. The text only takes room.
     Push(u64, String),
     List,
+    Panic,
     #[serde(skip)]
     Unencodable,
 }
@@ -38,6 +39,7 @@ impl StateMachine for List {
     type Part = u64;
 
     fn apply(&mut self, command: &Command) -> Vec<u64> {
+        assert!(*command != Command::Panic, "as requested");
         let Command::Push(number, _) = command else { return self.0.clone() };
         self.0.push(*number);
         vec![self.0.len() as u64]
@@ -59,6 +61,8 @@ pub struct Cluster {
     pub addresses: Vec<String>,
     pub timeout: Duration,
     pub log_bytes: u64,
+    pub scale: f64,
+    founders: usize,
     engine: Engine,
     directory: TempDir,
 }
@@ -67,7 +71,20 @@ impl Cluster {
     /// Creates a cluster of three, none of which runs yet.
     pub fn new(engine: Engine) -> Self {
         let (addresses, directory) = ((0..3).map(|_| free_address()).collect(), tempfile::tempdir().unwrap());
-        Cluster { replicas: BTreeMap::new(), addresses, timeout: FOREVER, log_bytes: 16 << 20, engine, directory }
+        Cluster {
+            replicas: BTreeMap::new(),
+            addresses,
+            timeout: FOREVER,
+            log_bytes: 16 << 20,
+            scale: 0.5,
+            founders: 3,
+            engine,
+            directory,
+        }
+    }
+
+    pub fn of_one(engine: Engine) -> Self {
+        Cluster { founders: 1, ..Cluster::new(engine) }
     }
 
     /// Starts all three, and waits until each can serve.
@@ -86,9 +103,9 @@ impl Cluster {
     }
 
     pub fn options(&self, id: usize) -> Options {
-        let mut config = Config::new(id, &self.addresses[..3.max(id + 1)]);
+        let mut config = Config::new(id, &self.addresses[..self.founders.max(id + 1)]);
         config.cluster = self.directory.path().display().to_string();
-        config.timers.scale = 0.5;
+        config.timers.scale = self.scale;
         config.transport.backoff_limit = Duration::from_millis(100);
         let options = Options::from_config(self.path(id), config).engine(self.engine);
         options.timeout(self.timeout).log_bytes(self.log_bytes)

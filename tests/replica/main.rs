@@ -19,8 +19,11 @@ macro_rules! on_both_engines {
     )*};
 }
 
+mod applications;
 mod calls;
 mod cluster;
+mod earlier;
+mod leadership;
 mod lost_disks;
 mod members;
 mod on_disk;

@@ -110,9 +110,47 @@ async fn a_replica_that_was_down_forms_a_majority_with_one_that_joined_meanwhile
         cluster.start(3).await;
         assert_eq!(cluster.list(2).await, [1]);
 
-        cluster.timeout = Duration::from_millis(100);
         cluster.start(0).await;
-        while !cluster[0].read(Command::List).await.unwrap_err().to_string().contains("was removed") {}
+        assert!(matches!(cluster[0].read(Command::List).await, Err(Error::Removed)));
+    })
+    .await
+}
+
+#[tokio::test]
+async fn a_removed_follower_and_a_removed_leader_stop() {
+    bounded(async {
+        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        let leader = cluster.leader().await;
+        let [follower, last] = [(leader + 1) % 3, (leader + 2) % 3];
+        for gone in [follower, leader] {
+            cluster[last].remove(gone).await.unwrap();
+            assert!(matches!(cluster[gone].stopped().await, Error::Removed));
+            assert_eq!(cluster[gone].propose(push(1)).await.unwrap_err().outcome(), Outcome::NotApplied);
+            cluster.stop(gone).await;
+        }
+        assert_eq!(cluster[last].propose(push(2)).await.unwrap(), [1]);
+    })
+    .await
+}
+
+#[tokio::test]
+async fn a_forgotten_or_wrong_join_can_be_corrected() {
+    bounded(async {
+        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        cluster[0].propose(push(1)).await.unwrap();
+        cluster.addresses.push(free_address());
+        cluster[0].add_learner(3, &cluster.addresses[3]).await.unwrap();
+        for wrong in [cluster.options(3), cluster.options(3).join(2)] {
+            let replica = cluster.open(wrong.timeout(Duration::from_millis(100))).await.unwrap();
+            while !replica.read(Command::List).await.unwrap_err().to_string().contains("Options::join") {}
+            replica.shutdown().await.unwrap();
+        }
+        cluster.start(3).await;
+        assert_eq!(cluster.list(3).await, [1]);
+
+        cluster.stop(3).await;
+        let replica = cluster.open(cluster.options(3).join(2)).await.unwrap();
+        assert_eq!(replica.read(Command::List).await.unwrap(), [1], "the setting is ignored from now on");
     })
     .await
 }

@@ -11,15 +11,19 @@ on_both_engines!(
     a_follower_catches_up_while_commands_go_on,
     unflushed_commands_survive_compaction_and_a_failure,
     a_slow_machine_does_not_pile_up_commands,
+    a_leader_whose_machine_hangs_is_replaced,
+    a_machine_that_is_ahead_of_the_cluster_is_refused,
 );
 
 #[derive(Default)]
-struct Disk {
+pub struct Disk {
     durable: Mutex<List>,
     is_broken: AtomicBool,
     /// While this is set, `apply` and `restore` block.
     hangs: AtomicBool,
     restores: AtomicU64,
+    snapshots: AtomicU64,
+    snapshot_time: Mutex<Duration>,
 }
 
 impl Disk {
@@ -36,7 +40,7 @@ impl Disk {
 }
 
 /// A list whose length is the applied index.
-struct Stored(List, Arc<Disk>);
+pub struct Stored(pub List, pub Arc<Disk>);
 
 impl DiskStateMachine for Stored {
     type Command = Command;
@@ -64,6 +68,8 @@ impl DiskStateMachine for Stored {
     }
 
     fn snapshot(&self) -> Result<Box<dyn Iterator<Item = Result<Self::Part, MachineError>>>, MachineError> {
+        self.1.snapshots.fetch_add(1, SeqCst);
+        std::thread::sleep(*self.1.snapshot_time.lock().unwrap());
         Ok(Box::new(self.0.snapshot().into_iter().map(|number| Ok((number, "x".repeat(100))))))
     }
 
@@ -97,8 +103,8 @@ async fn started(engine: Engine) -> (Cluster, [Arc<Disk>; 3]) {
     (cluster, disks)
 }
 
-/// Returns a cluster whose replica 2 is behind the compacted log, and hangs at the beginning of a snapshot.
-async fn restoring(engine: Engine) -> (Cluster, [Arc<Disk>; 3]) {
+/// Returns a cluster whose replica 2 is down, and behind the compacted log.
+async fn left_behind(engine: Engine) -> (Cluster, [Arc<Disk>; 3]) {
     let (mut cluster, disks) = started(engine).await;
     cluster.stop(2).await;
     cluster.fill(0, 0..200, 1000).await;
@@ -107,6 +113,12 @@ async fn restoring(engine: Engine) -> (Cluster, [Arc<Disk>; 3]) {
     start(&mut cluster, 0, &disks[0]).await;
     start(&mut cluster, 1, &disks[1]).await;
     cluster.list(0).await;
+    (cluster, disks)
+}
+
+/// Returns a cluster whose replica 2 hangs at the beginning of a snapshot.
+async fn restoring(engine: Engine) -> (Cluster, [Arc<Disk>; 3]) {
+    let (mut cluster, disks) = left_behind(engine).await;
     start(&mut cluster, 2, &disks[2]).await;
     disks[2].hangs.store(true, SeqCst);
     until(|| (disks[2].restores.load(SeqCst) > 0).then_some(())).await;
@@ -201,6 +213,48 @@ async fn a_machine_without_its_log_or_a_log_without_its_machine_is_refused() {
         std::fs::remove_dir_all(cluster.path(0)).unwrap();
         let machine = Stored(disks[0].durable.lock().unwrap().clone(), disks[0].clone());
         assert!(matches!(Replica::open_on_disk(machine, cluster.options(0)).await, Err(Error::LostState(_))));
+    })
+    .await
+}
+
+async fn a_leader_whose_machine_hangs_is_replaced(engine: Engine) {
+    let (cluster, disks) = started(engine).await;
+    let hung = cluster.leader().await;
+    disks[hung].hangs.store(true, SeqCst);
+    cluster.fill((hung + 1) % 3, 0..100, 1000).await;
+    disks[hung].hangs.store(false, SeqCst);
+    assert_eq!(cluster.list(hung).await, Vec::from_iter(0..100));
+}
+
+/// The logs have gone back to a backup, and the machines have not.
+async fn a_machine_that_is_ahead_of_the_cluster_is_refused(engine: Engine) {
+    let mut cluster = Cluster::of_one(engine);
+    let disk = Arc::<Disk>::default();
+    start(&mut cluster, 0, &disk).await;
+    cluster.fill(0, 0..3, 0).await;
+    cluster.stop(0).await;
+    disk.durable.lock().unwrap().0.push(3);
+    start(&mut cluster, 0, &disk).await;
+    let error = cluster[0].propose(push(4)).await.unwrap_err();
+    assert!(matches!(&error, Error::LostState(why) if why.contains("applied 4 commands")), "{error}");
+}
+
+#[tokio::test]
+async fn a_query_that_panics_fails_only_that_call() {
+    let mut cluster = Cluster::of_one(Engine::Raft);
+    start(&mut cluster, 0, &Arc::default()).await;
+    assert!(matches!(cluster[0].read(Command::Panic).await, Err(Error::QueryPanicked(_))));
+    assert_eq!(cluster[0].propose(push(7)).await.unwrap(), [1]);
+}
+
+#[tokio::test]
+async fn a_slow_snapshot_is_awaited() {
+    bounded(async {
+        let (mut cluster, disks) = left_behind(Engine::Raft).await;
+        disks.iter().for_each(|disk| *disk.snapshot_time.lock().unwrap() = Duration::from_secs(16));
+        start(&mut cluster, 2, &disks[2]).await;
+        assert_eq!(cluster.list(2).await, Vec::from_iter(0..200));
+        assert!(disks.iter().all(|disk| disk.snapshots.load(SeqCst) <= 1));
     })
     .await
 }

@@ -15,6 +15,7 @@ pub(super) enum Input<O> {
     /// The machine on disk is durable up to this index.
     Stored(u64),
     Send(Id, Transfer),
+    TransferLeadership(Id, oneshot::Sender<Result<(), Error>>),
     Stop(Error),
 }
 

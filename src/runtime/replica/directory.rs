@@ -34,7 +34,9 @@ pub(super) struct Directory {
     /// What the file holds. Locked while it is written, and before `content`.
     saved: Mutex<Option<Content>>,
     refused_by: OnceLock<Id>,
-    /// Notified when a peer is seen in a new incarnation, refuses this replica, or has a newer roster.
+    /// The replicas whose removal is known to be committed, so that they no longer vote.
+    gone: Mutex<ProcessSet>,
+    /// Notified when a peer is seen in a new incarnation, refuses or has removed this replica, or has a newer roster.
     pub news: Notify,
 }
 
@@ -75,6 +77,13 @@ impl Content {
             stores: BTreeMap::new(),
             seen: BTreeMap::new(),
         }
+    }
+
+    /// Takes the number of founders from options that were corrected to join a cluster. The storage ID stays, because
+    /// peers may have recorded it. The replica must never have saved a vote or an entry.
+    pub fn correct(self, options: &Options, origin: u32) -> Self {
+        let is_corrected = options.founders < options.config.addresses.len() && options.founders != self.founders;
+        if is_corrected { Content { founders: options.founders, origin, is_admitted: false, ..self } } else { self }
     }
 
     /// Reads the file in this directory, if there is one.
@@ -132,6 +141,7 @@ impl Directory {
             content: Mutex::new(content),
             saved: Mutex::new(None),
             refused_by: OnceLock::new(),
+            gone: Mutex::default(),
             news: Notify::new(),
         };
         directory.save().map_err(Error::store)?;
@@ -184,8 +194,19 @@ impl Directory {
         is_newer
     }
 
-    /// Returns the error with which the replica stops, if a peer has refused its store.
+    /// Records that the removal of a replica is committed.
+    pub fn note_gone(&self, id: usize) {
+        lock(&self.gone).insert(id.into());
+        if id == self.id {
+            self.news.notify_one();
+        }
+    }
+
+    /// Returns the error with which the replica stops, if it is gone or a peer has refused its store.
     pub fn refusal(&self) -> Option<Error> {
+        if lock(&self.gone).contains(self.id.into()) {
+            return Some(Error::Removed);
+        }
         let (peer, path) = (usize::from(*self.refused_by.get()?), self.path.display());
         Some(Error::LostState(format!(
             "replica {peer} has seen it with different or newer storage, so {path} was wiped or is an old copy"
@@ -259,14 +280,19 @@ impl PeerRegistry for Directory {
 
     fn membership(&self) -> Option<Vec<u8>> {
         let origin = self.content().origin;
-        postcard::to_stdvec(&(origin, self.roster())).ok()
+        let gone = *lock(&self.gone);
+        // Earlier releases send only the first two, and ignore the rest.
+        postcard::to_stdvec(&(origin, self.roster(), gone)).ok()
     }
 
     fn merge_membership(&self, _: Id, view: &[u8]) {
-        let Ok((origin, roster)) = postcard::from_bytes::<(u32, Roster)>(view) else { return };
+        let Ok(((origin, roster), rest)) = postcard::take_from_bytes::<(u32, Roster)>(view) else { return };
         let is_valid = origin == self.content().origin && roster.changes.keys().all(|id| *id < ProcessSet::LIMIT);
         if is_valid && self.note_roster(&roster) {
             self.news.notify_one();
+        }
+        if is_valid && postcard::from_bytes::<ProcessSet>(rest).is_ok_and(|gone| gone.contains(self.id.into())) {
+            self.note_gone(self.id);
         }
     }
 }

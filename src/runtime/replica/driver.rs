@@ -4,17 +4,17 @@
 //! A call is resubmitted only after a refusal, which means that it had no effect. Once the engine has accepted a
 //! proposal, the engine itself carries it across leader changes and applies it once.
 
-use super::Error;
 use super::call::{Call, Committed, Input};
-use super::directory::lock;
 use super::encoding::Blob;
 use super::engine::View;
 use super::host::{Indication, Note, Readiness, Request};
+use super::leadership::Transfers;
 use super::machine::{Command, Output};
 use super::members::Roster;
 use super::options::Limits;
 use super::shared::Shared;
 use super::transfer::Transfer;
+use super::{Engine, Error};
 use crate::consensus::raft;
 use crate::quorum::ProcessSet;
 use crate::runtime::{Handle, node};
@@ -26,13 +26,16 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinHandle, spawn_blocking};
-use tokio::time::{Instant, MissedTickBehavior, interval};
+use tokio::time::{MissedTickBehavior, interval, timeout};
 
 /// The time after which a refused request is made again.
 const RETRY: Duration = Duration::from_millis(100);
 
 /// The time between two saves of the directory's file, and between two announcements of the roster.
 const ROUND: Duration = Duration::from_secs(1);
+
+/// The longest time for which a leader that shuts down tries to transfer leadership.
+const HANDOVER: Duration = Duration::from_secs(1);
 
 /// The place where committed commands take effect: in the engine, or on disk.
 pub(super) trait Backend<R, O>: Send + 'static {
@@ -42,6 +45,11 @@ pub(super) trait Backend<R, O>: Send + 'static {
     fn behind(&mut self, _peer: Id, _index: u64) {}
 
     fn received(&mut self, _peer: Id, _message: Transfer) {}
+
+    /// Returns whether the machine has commands to apply, and has applied none for a while.
+    fn is_hung(&mut self) -> bool {
+        false
+    }
 
     /// Finishes the work that was handed over, and closes the machine.
     fn close(self) -> impl Future<Output = Result<(), Error>> + Send;
@@ -67,8 +75,21 @@ pub(super) struct Driver<R, O, B> {
     notes: VecDeque<(Id, Note)>,
     /// The configuration that the engine was asked for, with the number of the request.
     reconfiguring: Option<(u64, raft::Configuration)>,
+    transfers: Transfers,
+    /// Until it is verified, the machine on disk may be ahead of the cluster, and no call is submitted.
+    unverified: Option<Unverified>,
+    /// The reason to stop, if an indication has given one.
+    failure: Option<Error>,
     saving: Option<JoinHandle<()>>,
     must_save: bool,
+}
+
+/// A machine that is ahead of the cluster would skip new commands as already applied. One linearizable read detects it.
+struct Unverified {
+    /// The index that the machine had when the replica was opened.
+    applied: u64,
+    /// The number of that read, while it is submitted.
+    read: Option<u64>,
 }
 
 /// A request that is not durable yet. Its output has the number of the first call in it.
@@ -90,6 +111,11 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
             reported: Some(readiness),
             notes: VecDeque::new(),
             reconfiguring: None,
+            transfers: Transfers::default(),
+            unverified: (1..u64::MAX)
+                .contains(&readiness.stored)
+                .then_some(Unverified { applied: readiness.stored, read: None }),
+            failure: None,
             saving: None,
             must_save: false,
         }
@@ -98,6 +124,9 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
     /// Runs until the replica stops, closes everything, and then publishes the reason.
     pub async fn run(mut self, mut inputs: mpsc::UnboundedReceiver<Input<O>>, end: watch::Sender<Option<Error>>) {
         let reason = self.serve(&mut inputs).await;
+        if matches!(reason, Error::Node(node::Error::ShutDown)) {
+            let _ = timeout(HANDOVER, self.hand_over()).await;
+        }
         // The file is written only while the log is locked.
         for saving in self.saving.take().into_iter().chain([self.save()]) {
             let _ = saving.await;
@@ -106,7 +135,7 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
         self.drain();
         let closed = self.backend.close().await;
         let reason = match reason {
-            Error::Node(node::Error::ShutDown) => stopped.and(closed).err().unwrap_or(reason),
+            Error::Node(node::Error::ShutDown) | Error::Removed => stopped.and(closed).err().unwrap_or(reason),
             reason => reason,
         };
         if !matches!(reason, Error::Node(_)) {
@@ -123,6 +152,9 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
         retries.set_missed_tick_behavior(MissedTickBehavior::Delay);
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
+            if let Some(failure) = self.failure.take() {
+                return failure;
+            }
             submission = submission.or_else(|| self.submit());
             let durable = async {
                 match &mut submission {
@@ -170,6 +202,27 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
         }
     }
 
+    /// Transfers leadership, if this replica leads and the others have a majority without it.
+    async fn hand_over(&mut self) {
+        let (view, own) = (self.shared.view.borrow().clone(), Id::from(self.shared.id));
+        let mut others = view.configuration.voters().intersection(self.shared.reachable());
+        others.remove(own);
+        if self.shared.engine != Engine::Raft || view.leader != Some(own) || !view.configuration.is_quorum(others) {
+            return;
+        }
+        let mut result = self.transfers.replace(others);
+        let Some(request) = self.transfers.submit(&mut self.number) else { return };
+        let (node, mut indications) = (self.node.clone(), self.node.indications());
+        let answered = async {
+            while result.try_recv().is_err()
+                && let Some(indication) = indications.next().await
+            {
+                self.on_indication(indication);
+            }
+        };
+        let _ = tokio::join!(node.request(request), answered);
+    }
+
     /// Returns the reason to stop, if the input is one.
     fn on_input(&mut self, input: Input<O>) -> Option<Error> {
         match input {
@@ -179,6 +232,7 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
             }
             Input::Stored(index) => self.readiness.stored = index,
             Input::Send(to, message) => self.notes.push_back((to, Note::Transfer(message))),
+            Input::TransferLeadership(to, reply) => self.transfers.begin(to, reply),
             Input::Stop(reason) => return Some(reason),
         }
         None
@@ -187,6 +241,7 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
     fn on_tick(&mut self) {
         self.is_paused = false;
         self.readiness.is_admitted |= self.shared.directory.is_admitted();
+        self.readiness.is_hung = self.backend.is_hung();
         self.queue.retain(|_, call| !call.reply.is_closed());
         self.shared.subscribers.report_gaps();
         if self.must_save && self.saving.as_ref().is_none_or(JoinHandle::is_finished) {
@@ -217,6 +272,8 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
             Request::Ready(self.readiness)
         } else if let Some((to, note)) = self.notes.pop_front() {
             Request::Send(to, note)
+        } else if let Some(request) = self.transfers.submit(&mut self.number) {
+            request
         } else {
             Request::Engine(Some(self.next_batch()).filter(|batch| !batch.is_empty())?)
         };
@@ -239,6 +296,14 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
             requests.push(raft::Request::Reconfigure { number: self.number, configuration });
             self.reconfiguring = Some((self.number, configuration));
             self.number += 1;
+        }
+        if let Some(Unverified { read, .. }) = &mut self.unverified {
+            if read.is_none() {
+                requests.push(raft::Request::Read { number: self.number, query: Command::Application([][..].into()) });
+                *read = Some(self.number);
+                self.number += 1;
+            }
+            return requests;
         }
         while let Some(entry) = self.queue.first_entry() {
             let weight = entry.get().command.weight();
@@ -267,6 +332,8 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
         self.shared.note(error.to_string());
         (self.reported, self.reconfiguring, self.is_paused) = (None, None, true);
         self.notes.clear();
+        self.transfers.take_back(first);
+        self.unverified.iter_mut().for_each(|unverified| _ = unverified.read.take_if(|number| *number >= first));
         for (place, call) in self.submitted.split_off(&first).into_values() {
             self.requeue(place, call);
         }
@@ -308,13 +375,20 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
             if self.reconfiguring.take_if(|(number, _)| *number == answer.number()).is_some() {
                 self.is_paused |= matches!(answer, raft::Indication::Refused { .. });
             }
-            let Some((place, call)) = self.submitted.remove(&answer.number()) else { continue };
+            let Some((place, call)) = self.submitted.remove(&answer.number()) else {
+                self.transfers.on_answer(&answer);
+                self.verify(&answer);
+                continue;
+            };
             match answer {
                 raft::Indication::Applied { output: Output::Application(index, output), .. } => {
                     committed.proposals.push((index, output, call));
                 }
                 raft::Indication::Answered { output: Output::Application(_, output), .. } => {
                     committed.reads.push((output, call));
+                }
+                raft::Indication::Answered { output: Output::Panicked(message), .. } => {
+                    call.answer(Err(Error::QueryPanicked(message)));
                 }
                 raft::Indication::Applied { output: Output::Member(result), .. } => {
                     call.answer(result.map(|()| None).map_err(Error::Invalid));
@@ -326,19 +400,34 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
                 _ => call.answer(Err(Error::OutputLost)),
             }
         }
-        if !committed.proposals.is_empty() || !committed.reads.is_empty() {
-            *lock(&self.shared.progress) = Instant::now();
-        }
         self.backend.committed(committed);
+    }
+
+    /// Compares the machine with the cluster, if this is the answer to the read that was made for that.
+    fn verify(&mut self, answer: &raft::Indication<Output<R>>) {
+        let Some(Unverified { applied, .. }) = self.unverified.take_if(|it| it.read == Some(answer.number())) else {
+            return;
+        };
+        match *answer {
+            raft::Indication::Answered { output: Output::Application(index, _), .. } if index >= applied => return,
+            raft::Indication::Answered { output: Output::Application(index, _), .. } => {
+                let evidence =
+                    format!("its machine has applied {applied} commands, but the cluster's log has only {index}");
+                self.failure = Some(Error::LostState(evidence));
+            }
+            _ => self.is_paused = true,
+        }
+        self.unverified = Some(Unverified { applied, read: None });
     }
 
     /// Stops talking to the replicas whose removal is committed.
     fn follow(&mut self, view: &View) {
         self.learn(&view.roster);
         let is_gone = |id: usize| view.roster.is_removed(id) && !view.configuration.members().contains(id.into());
-        for (id, address) in self.shared.directory.content().addresses.iter_mut().enumerate() {
-            if is_gone(id) && !view.is_changing && self.node.peers().remove(id).is_ok() {
-                address.clear();
+        for id in view.roster.changes.keys().copied().filter(|id| is_gone(*id) && !view.is_changing) {
+            self.shared.directory.note_gone(id);
+            if self.node.peers().remove(id).is_ok() {
+                self.shared.directory.content().addresses[id].clear();
                 self.must_save = true;
             }
         }
@@ -374,7 +463,7 @@ impl<O> Backend<O, O> for InMemory {
         self.0.subscribers.skip_to(first - 1);
         (first..).zip(&commands).for_each(|(index, command)| self.0.subscribers.publish(index, command));
         let proposals = proposals.into_iter().map(|(_, output, call)| (output, call));
-        proposals.chain(reads).for_each(|(output, call)| call.answer(Ok(Some(output))));
+        proposals.chain(reads).for_each(|(output, call)| self.0.answer(call, Ok(output)));
     }
 
     async fn close(self) -> Result<(), Error> {

@@ -43,11 +43,15 @@ impl Blob {
     }
 }
 
-fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, MachineError> {
-    postcard::from_bytes(bytes).map_err(|error| {
-        let name = std::any::type_name::<T>();
-        format!("cannot decode a {name} ({error}); run a version of the program that knows all replicated data").into()
-    })
+/// Refuses trailing bytes, which hold fields that this version of the program would ignore.
+pub(super) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, MachineError> {
+    let cause = match postcard::take_from_bytes(bytes) {
+        Ok((value, [])) => return Ok(value),
+        Ok((_, rest)) => format!("{} bytes are left over", rest.len()),
+        Err(error) => error.to_string(),
+    };
+    let name = std::any::type_name::<T>();
+    Err(format!("cannot decode a {name} ({cause}); run a version of the program that knows all replicated data").into())
 }
 
 impl From<&[u8]> for Blob {
@@ -86,8 +90,8 @@ impl<'d> Deserialize<'d> for Blob {
     }
 }
 
-/// Encodes parts lazily, as chunks of at most `size` bytes.
-pub(super) fn chunks<P: Serialize>(
+/// Encodes parts lazily, as chunks of at most `size` bytes. Fails at a part that could not be decoded again.
+pub(super) fn chunks<P: Serialize + DeserializeOwned>(
     parts: impl Iterator<Item = Result<P, MachineError>>,
     size: usize,
 ) -> impl Iterator<Item = Result<Blob, MachineError>> {
@@ -98,6 +102,8 @@ pub(super) fn chunks<P: Serialize>(
         {
             buffer.drain(..std::mem::take(&mut taken));
             let part = postcard::to_stdvec(&part?)?;
+            round_trip::read_back::<P>(&part)
+                .map_err(|error| format!("cannot take a snapshot of {}: {error}", std::any::type_name::<P>()))?;
             buffer.extend(u32::try_from(part.len())?.to_le_bytes());
             buffer.extend_from_slice(&part);
         }
@@ -141,7 +147,7 @@ mod tests {
         #[test]
         #[ignore = "slow; the gate runs it"]
         fn parts_of_any_size_survive_chunks_of_any_size(sent: Vec<String>, size in 1..200_usize) {
-            let cut: Vec<_> = chunks(sent.iter().map(Ok), size).map(Result::unwrap).collect();
+            let cut: Vec<_> = chunks(sent.iter().cloned().map(Ok), size).map(Result::unwrap).collect();
             prop_assert!(cut.iter().all(|chunk| chunk.bytes().len() <= size));
             let received: Result<Vec<String>, _> = parts(cut.iter().cloned().map(Ok)).collect();
             prop_assert_eq!(received.unwrap(), sent);
@@ -149,8 +155,15 @@ mod tests {
     }
 
     #[test]
+    fn trailing_bytes_are_an_error() {
+        let newer = Blob::encode(&(7_u8, Some(5_u8))).unwrap();
+        assert!(newer.decode::<u8>().unwrap_err().to_string().contains("2 bytes are left over"));
+        assert!(parts::<u8>(chunks([Ok((7_u8, 5_u8))].into_iter(), 8)).next().expect("an error").is_err());
+    }
+
+    #[test]
     fn a_truncated_stream_is_an_error() {
-        let cut = chunks([Ok("longer than one chunk")].into_iter(), 8).take(2);
+        let cut = chunks([Ok("longer than one chunk".to_string())].into_iter(), 8).take(2);
         assert!(parts::<String>(cut).next().expect("an error").is_err());
     }
 }

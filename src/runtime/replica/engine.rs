@@ -68,6 +68,10 @@ pub(super) trait Consensus<M: Application>:
     fn machine(state: &mut Self::State) -> &mut Machine<M>;
     fn leader(state: &Self::State) -> Option<Id>;
     fn view(state: &Self::State) -> View;
+    /// Returns the candidate that has the most of the leader's log, if this replica leads.
+    fn successor(_state: &Self::State, _candidates: ProcessSet) -> Option<Id> {
+        None
+    }
     fn load(message: &Self::Wire) -> Load;
     fn may_precede_save(durable: Option<&Self::Storage>, message: &Self::Wire) -> bool;
 }
@@ -125,6 +129,12 @@ impl<M: Application> Consensus<M> for Raft<Machine<M>> {
             _ => None,
         };
         View { leader: state.leader, configuration: configurations.at(state.commit), is_changing, roster, caught_up }
+    }
+
+    fn successor(state: &Self::State, candidates: ProcessSet) -> Option<Id> {
+        let raft::Role::Leader { followers, .. } = &state.role else { return None };
+        let candidates = followers.iter().filter(|(id, _)| candidates.contains(**id));
+        candidates.max_by_key(|(_, progress)| progress.matched).map(|(id, _)| *id)
     }
 
     fn load(message: &Self::Wire) -> Load {

@@ -2,6 +2,7 @@
 
 use crate::runtime::node::{self, Cause};
 use std::fmt::{self, Display, Formatter};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// An error of a [`DiskStateMachine`](super::DiskStateMachine).
 pub type MachineError = Box<dyn std::error::Error + Send + Sync>;
@@ -30,6 +31,10 @@ pub enum Error {
     LostState(String),
     /// The state machine on disk failed, and the replica has stopped.
     Machine(Cause),
+    /// The state machine's `read` panicked, with this message. The replica keeps running.
+    QueryPanicked(String),
+    /// This replica was removed from the cluster, and has stopped.
+    Removed,
     /// The underlying node failed to start, or has stopped.
     Node(node::Error),
 }
@@ -78,6 +83,8 @@ impl Display for Error {
                  or else remove it from the cluster and add a replica with a new ID"
             ),
             Error::Machine(error) => write!(f, "the state machine failed: {error}"),
+            Error::QueryPanicked(message) => write!(f, "the query panicked: {message}"),
+            Error::Removed => f.write_str("this replica was removed from the cluster; use another"),
             Error::Node(error) => error.fmt(f),
         }
     }
@@ -98,4 +105,12 @@ impl From<node::Error> for Error {
     fn from(error: node::Error) -> Self {
         Error::Node(error)
     }
+}
+
+/// Runs code of the application, and returns the message if it panics.
+pub(super) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
+        let text = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref().copied());
+        text.unwrap_or("no message").to_string()
+    })
 }

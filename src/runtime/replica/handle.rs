@@ -15,7 +15,7 @@ use crate::runtime::node::{self, config::no_address};
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::marker::PhantomData;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout};
@@ -67,9 +67,9 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// # Timeouts
     ///
-    /// The call fails when the replica has answered no call for the length of the [timeout](super::Options::timeout). A
-    /// queued call therefore does not time out while the queue makes progress. For a deadline, use
-    /// `tokio::time::timeout`.
+    /// The call fails when the replica has answered no proposal for the length of the
+    /// [timeout](super::Options::timeout); reads count only while the call waits for backpressure. A queued call
+    /// therefore does not time out while the queue makes progress. For a deadline, use `tokio::time::timeout`.
     ///
     /// # Backpressure
     ///
@@ -95,7 +95,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// # Errors
     ///
-    /// [`Error::TooLarge`], [`Error::Invalid`], [`Error::Unavailable`], or the reason why the replica has stopped.
+    /// [`Error::TooLarge`], [`Error::Invalid`], [`Error::Unavailable`], [`Error::QueryPanicked`], or the reason why
+    /// the replica has stopped.
     ///
     /// # Cancel safety
     ///
@@ -172,6 +173,8 @@ impl<C, O> Replica<C, O> {
 
     /// Removes another replica, which may be the leader. Its ID can never be used again. Raft only.
     ///
+    /// That replica stops with [`Error::Removed`] once it learns that its removal is complete.
+    ///
     /// # Errors
     ///
     /// See [`add_voter`](Self::add_voter). A replica cannot remove itself, since it would not learn the outcome.
@@ -191,15 +194,47 @@ impl<C, O> Replica<C, O> {
         self.change(id, Role::Removed).await
     }
 
-    /// Stops the replica, and returns once its directory and port are released. Pending calls fail.
+    /// Makes the voter `id` the leader, and returns once it is. It must be called on the leader. Raft only.
+    ///
+    /// Proposals wait while that voter catches up and is elected, for at most an election timeout.
     ///
     /// # Errors
     ///
-    /// Returns the reason if the replica had already stopped, or could not stop cleanly.
+    /// - [`Error::Invalid`] if another replica is the leader, or `id` is not a voter.
+    /// - [`Error::Unavailable`] if there is no leader, another transfer is in progress, or the voter did not take over
+    ///   in time. It may still do so.
+    ///
+    /// # Cancel safety
+    ///
+    /// If the future is dropped, the transfer may still happen.
+    pub async fn transfer_leadership(&self, id: usize) -> Result<(), Error> {
+        if self.shared.engine == Engine::MultiPaxos {
+            return Err(Error::Invalid("Multi-Paxos does not support leadership transfer; use Raft".into()));
+        }
+        if id >= ProcessSet::LIMIT {
+            return Err(Error::Invalid(format!("replica {id} is not a voter")));
+        }
+        let (reply, answer) = oneshot::channel();
+        let _ = self.inputs.0.send(Input::TransferLeadership(id.into(), reply));
+        tokio::select! {
+            biased;
+            Ok(result) = answer => result,
+            reason = self.stopped() => Err(reason),
+            () = sleep(self.shared.timeout) => Err(self.shared.unavailable()),
+        }
+    }
+
+    /// Stops the replica, and returns once its directory and port are released. Pending calls fail.
+    ///
+    /// A Raft leader first transfers leadership, for at most a second, so that the others need no election timeout.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the replica had already failed, or could not stop cleanly. A removal is no failure.
     pub async fn shutdown(&self) -> Result<(), Error> {
         self.inputs.stop();
         match self.stopped().await {
-            Error::Node(node::Error::ShutDown) => Ok(()),
+            Error::Node(node::Error::ShutDown) | Error::Removed => Ok(()),
             error => Err(error),
         }
     }
@@ -269,10 +304,11 @@ impl<C, O> Replica<C, O> {
     }
 
     async fn call(&self, command: Command, is_read: bool) -> Result<Option<O>, Error> {
-        let (shared, claim) = (&self.shared, Claim::default());
+        let (shared, claim, admitted) = (&self.shared, Claim::default(), OnceLock::new());
         let answer = async {
             let share = shared.limits.share(command.weight());
             let _room = shared.room.clone().acquire_many_owned(share).await.ok()?;
+            admitted.get_or_init(|| shared.progress.last());
             let (reply, answer) = oneshot::channel();
             self.inputs.0.send(Input::Call(Call { command, is_read, claim: claim.clone(), reply, _room })).ok()?;
             answer.await.ok()
@@ -281,7 +317,7 @@ impl<C, O> Replica<C, O> {
             biased;
             Some(answer) = answer => return answer,
             reason = shared.stopped() => reason,
-            () = shared.stalled() => shared.unavailable(),
+            () = shared.progress.stalled(shared.timeout, is_read, &admitted) => shared.unavailable(),
         };
         Err(if claim.take() || is_read { cause } else { Error::Unknown(cause.into()) })
     }

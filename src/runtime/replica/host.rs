@@ -8,7 +8,9 @@
 //! - it comes from a replica with a different origin checksum;
 //! - it begins a snapshot that is ahead of the on-disk state machine. The application is notified and fetches the
 //!   state, so a replica never acknowledges a snapshot without having its data;
-//! - it carries commands, and the backlog of the on-disk state machine is too large.
+//! - it carries commands, and the backlog of the on-disk state machine is too large;
+//! - it is sent by a leader whose on-disk state machine hangs with such a backlog. That leader accepts no commands, so
+//!   the others must elect another. It does not stand for election until its machine recovers.
 
 use super::encoding::Blob;
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
@@ -17,6 +19,7 @@ use super::members::Roster;
 use super::transfer::Transfer;
 use crate::consensus::raft;
 use crate::event::{Emit, Event};
+use crate::quorum::ProcessSet;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{self, Actor, Id, Out};
 use std::borrow::Cow;
@@ -40,6 +43,8 @@ pub(super) struct Readiness {
     pub is_admitted: bool,
     /// The index up to which the machine on disk is durable; `u64::MAX` for a machine in memory.
     pub stored: u64,
+    /// Whether the machine on disk has commands to apply, and has applied none for a while.
+    pub is_hung: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -54,6 +59,8 @@ pub(super) struct State<S> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Request {
     Engine(Vec<raft::Request<Command>>),
+    /// Transfers leadership to the most up-to-date of these replicas. The engine answers under this number.
+    TransferLeadership(u64, ProcessSet),
     Ready(Readiness),
     Send(Id, Note),
 }
@@ -116,6 +123,13 @@ impl<E: Consensus<M>, M: Application> Actor for Host<E, M> {
                     self.engine.on_msg(id, engine, id, Event::Request(request), effects);
                 }
             }),
+            Event::Request(Request::TransferLeadership(number, candidates)) => {
+                self.step(id, state, out, |engine, effects| {
+                    // Without a successor, the engine gives the reason for its refusal.
+                    let to = E::successor(engine, candidates).or(candidates.iter().next()).unwrap_or(id);
+                    self.engine.on_msg(id, engine, id, Event::Request(raft::Request::Transfer { number, to }), effects);
+                })
+            }
             Event::Request(Request::Ready(readiness)) => {
                 state.readiness = readiness;
                 self.pass_on(id, state, Out::new(), out);
@@ -135,10 +149,11 @@ impl<E: Consensus<M>, M: Application> Actor for Host<E, M> {
     }
 
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &E::Timer, out: &mut Out<Self>) {
-        if *timer == E::ELECTION && !state.readiness.is_admitted {
+        let state = state.to_mut();
+        if *timer == E::ELECTION && (!state.readiness.is_admitted || self.is_stuck(state) && !Self::leads(id, state)) {
             return out.set_timer(E::ELECTION, ELECTION_TIMEOUT);
         }
-        self.step(id, state.to_mut(), out, |engine, effects| self.engine.on_timeout(id, engine, timer, effects));
+        self.step(id, state, out, |engine, effects| self.engine.on_timeout(id, engine, timer, effects));
     }
 
     fn name(&self) -> String {
@@ -151,9 +166,19 @@ impl<E: Consensus<M>, M: Application> Host<E, M> {
         Wire { origin: self.origin, body }
     }
 
+    /// Returns whether the replica drops commands because its machine hangs.
+    fn is_stuck(&self, state: &mut State<E::State>) -> bool {
+        let engine = state.engine.as_mut().expect("no step is in progress");
+        state.readiness.is_hung && E::machine(engine).backlog_bytes > self.backlog_limit
+    }
+
+    fn leads(id: Id, state: &State<E::State>) -> bool {
+        state.engine.as_ref().and_then(E::leader) == Some(id)
+    }
+
     /// Returns whether the engine gets this message.
     fn admits(&self, id: Id, state: &mut State<E::State>, from: Id, message: &E::Wire, out: &mut Out<Self>) -> bool {
-        let Readiness { is_admitted: true, stored } = state.readiness else { return false };
+        let Readiness { is_admitted: true, stored, .. } = state.readiness else { return false };
         let engine = state.engine.as_mut().expect("no step is in progress");
         match E::load(message) {
             Load::Snapshot(index) if index > stored => out.indicate(id, Indication::Behind(from, index)),
@@ -182,9 +207,10 @@ impl<E: Consensus<M>, M: Application> Host<E, M> {
 
     /// Passes on the effects of the engine's step, and indicates what it has committed.
     fn pass_on(&self, id: Id, state: &mut State<E::State>, effects: Out<E>, out: &mut Out<Self>) {
-        let mut answers = Vec::new();
+        let (mut answers, is_silent) = (Vec::new(), self.is_stuck(state) && Self::leads(id, state));
         for effect in effects {
             match effect {
+                actor::Command::Send(to, Event::Wire(_)) if is_silent && to != id => {}
                 actor::Command::Send(to, Event::Wire(message)) => out.wire(to, self.wire(Body::Engine(message))),
                 actor::Command::Send(_, Event::Indication(answer)) => answers.push(answer),
                 actor::Command::Send(_, Event::Request(_)) => unreachable!("an engine makes no requests"),

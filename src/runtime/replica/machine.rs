@@ -1,6 +1,7 @@
 //! The state machine that the engine replicates: the application's machine, the membership, and the command count.
 
 use super::encoding::{self, Blob};
+use super::error::catch_panic;
 use super::members::{Role, Roster};
 use crate::consensus::replicated_log::StateMachine;
 use crate::consensus::replicated_log::operations::fitting;
@@ -53,6 +54,8 @@ pub(super) enum Output<O> {
     /// The output of the command with this index, or of a query after it.
     Application(u64, O),
     Member(Result<(), String>),
+    /// A query panicked with this message.
+    Panicked(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -99,6 +102,11 @@ impl<M: Application> Machine<M> {
         self.backlog_bytes -= self.backlog.drain(..count).map(|command| command.weight()).sum::<u64>();
     }
 
+    /// The stand-in of a machine on disk has the command `()`, which takes no bytes.
+    fn decode(&self, command: &Blob) -> M::Command {
+        or_stop(encoding::decode(if self.is_on_disk { &[] } else { command.bytes() }))
+    }
+
     fn push(&mut self, command: Blob) {
         self.backlog_bytes += command.weight();
         self.backlog.push_back(command);
@@ -126,7 +134,7 @@ impl<M: Application> StateMachine for Machine<M> {
     fn apply(&mut self, command: &Command) -> Self::Output {
         match command {
             Command::Application(command) => {
-                let output = self.application.apply(&or_stop(command.decode()));
+                let output = self.application.apply(&self.decode(command));
                 self.index += 1;
                 self.push(command.clone());
                 self.measure(command.weight());
@@ -138,9 +146,8 @@ impl<M: Application> StateMachine for Machine<M> {
 
     fn read(&self, query: &Command) -> Self::Output {
         match query {
-            Command::Application(query) => {
-                Output::Application(self.index, self.application.read(&or_stop(query.decode())))
-            }
+            Command::Application(query) => catch_panic(|| self.application.read(&self.decode(query)))
+                .map_or_else(Output::Panicked, |output| Output::Application(self.index, output)),
             Command::Member(id, role) => Output::Member(Roster::clone(&self.roster).change(*id, role.clone())),
         }
     }

@@ -38,7 +38,11 @@
 //! machine remembers.
 //!
 //! A state machine must be deterministic, and must not panic on any command: every replica would stop at that command,
-//! at every start. Commands and snapshots are encoded as [`round_trip`](super::round_trip) describes.
+//! at every start. A panic in a query fails only that call.
+//!
+//! Commands and snapshots are encoded as [`round_trip`](super::round_trip) describes. A command that cannot be decoded
+//! again is refused. A replica stops rather than write such a snapshot, or ignore the end of a command or snapshot part
+//! that a newer version of the program has written. Its log is intact, so a corrected program can take over.
 //!
 //! # Lost disks
 //!
@@ -72,10 +76,12 @@ mod engine;
 mod error;
 mod handle;
 mod host;
+mod leadership;
 mod machine;
 mod members;
 mod open;
 mod options;
+mod progress;
 mod shared;
 mod transfer;
 

@@ -9,6 +9,7 @@ use super::engine::{Consensus, View};
 use super::handle::Inputs;
 use super::host::{Body, Host, Indication, Readiness, Request, State, Wire};
 use super::machine::{Application, Machine};
+use super::progress::Progress;
 use super::shared::Shared;
 use super::{Engine, Error, MachineError, Options, Replica, encoding};
 use crate::consensus::multi_paxos::MultiPaxos;
@@ -26,7 +27,6 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::{Semaphore, mpsc, watch};
 use tokio::task::{JoinSet, spawn_blocking};
-use tokio::time::Instant;
 
 /// The name of the log's directory within the replica's.
 const LOG: &str = "log";
@@ -66,7 +66,7 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
     /// [`open`](Self::open).
     ///
     /// The machine's files may be in the replica's directory. They must stay consistent with the log: keep or discard
-    /// both together.
+    /// both together. If the machine is ahead of the cluster, the replica stops with [`Error::LostState`].
     ///
     /// # Errors
     ///
@@ -135,7 +135,7 @@ async fn start_on<E: Consensus<M>, M: Application>(
     let directory = Arc::new(directory);
     let tcp = tcp.with_settings(config.transport.clone()).with_store(number, store.history(), directory.clone());
     let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
-    let readiness = Readiness { is_admitted, stored: stored.unwrap_or(u64::MAX) };
+    let readiness = Readiness { is_admitted, stored: stored.unwrap_or(u64::MAX), is_hung: false };
     let host = Host {
         engine: E::create(Machine::new(machine, stored.is_some(), founders), founders, limits),
         origin,
@@ -170,7 +170,7 @@ async fn start_on<E: Consensus<M>, M: Application>(
         room: Arc::new(Semaphore::new(limits.in_flight() as usize)),
         view,
         end: ended,
-        progress: Mutex::new(Instant::now()),
+        progress: Progress::new(),
         obstacle: Mutex::new(None),
     };
     Ok(Started { node: node.start().await?, shared: Arc::new(shared), readiness, end })
@@ -235,6 +235,7 @@ fn open_directory<S: Patch + Serialize + DeserializeOwned>(
     };
     let store = store.map_err(Error::store)?;
     let content = match Content::read(&options.directory)? {
+        Some(content) if store.is_blank() => content.correct(options, origin),
         Some(content) => content,
         None if store.incarnation() == 0 => Content::new(options, origin),
         None => return Err(Error::LostState(format!("{} in {path} is missing", directory::FILE))),

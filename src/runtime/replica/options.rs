@@ -64,8 +64,8 @@ impl Options {
     /// Makes a new replica join a running cluster, which was first started with `founders` replicas.
     ///
     /// The addresses must name all current members and this replica; removed members have an empty string. A member
-    /// must [add](super::Replica::add_voter) the replica, before or after it is opened. Once the directory exists,
-    /// this setting is ignored.
+    /// must [add](super::Replica::add_voter) the replica, before or after it is opened. Once the replica has taken
+    /// part in the cluster, this setting is ignored. Until then, it can be added or corrected.
     pub fn join(self, founders: usize) -> Self {
         Options { founders, ..self }
     }
@@ -129,6 +129,11 @@ impl Limits {
     /// Returns the share of [`in_flight`](Self::in_flight) that a call takes. No more calls fit than the engine admits.
     pub fn share(self, weight: u64) -> u32 {
         weight.clamp(self.in_flight().div_ceil(WINDOW as u64), self.in_flight()) as u32
+    }
+
+    /// Returns the bytes of commands that may wait for a follower that receives a small state from a machine on disk.
+    pub fn spool(self) -> u64 {
+        self.log.saturating_mul(4).max(8 << 20)
     }
 
     /// Returns the bytes of commands in a message that has several.

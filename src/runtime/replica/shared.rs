@@ -1,9 +1,11 @@
 //! The state that the handles, the driver and the backend share.
 
 use super::applied::Subscribers;
+use super::call::Call;
 use super::directory::{Directory, lock};
 use super::engine::View;
 use super::options::Limits;
+use super::progress::Progress;
 use super::{Engine, Error};
 use crate::quorum::ProcessSet;
 use crate::runtime::node;
@@ -11,7 +13,7 @@ use crate::runtime::transport::Counters;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::{Semaphore, watch};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 pub(super) struct Shared {
     pub id: usize,
@@ -26,8 +28,7 @@ pub(super) struct Shared {
     pub view: watch::Receiver<View>,
     /// The reason why the replica has stopped, once it has.
     pub end: watch::Receiver<Option<Error>>,
-    /// The last time at which a proposal or a read was answered.
-    pub progress: Mutex<Instant>,
+    pub progress: Progress,
     /// The last noted obstacle, with the time of the note.
     pub obstacle: Mutex<Option<(Instant, String)>>,
 }
@@ -53,7 +54,7 @@ impl Shared {
         let (awaited, view) = (self.directory.awaited(), self.view.borrow().clone());
         let obstacle = lock(&self.obstacle).clone().filter(|(noted, _)| noted.elapsed() < self.timeout);
         Error::Unavailable(if self.directory.roster().is_removed(self.id) {
-            "this replica was removed from the cluster; use another".to_string()
+            Error::Removed.to_string()
         } else if !awaited.is_empty() {
             format!("this replica is new and waits for its first contact with the replicas {awaited:?}; start them")
         } else if let Some((_, obstacle)) = obstacle {
@@ -65,13 +66,10 @@ impl Shared {
         })
     }
 
-    /// Waits until no call was answered for the length of the timeout.
-    pub async fn stalled(&self) {
-        let mut rest = self.timeout;
-        while !rest.is_zero() {
-            sleep(rest).await;
-            rest = self.timeout.saturating_sub(lock(&self.progress).elapsed());
-        }
+    /// Answers a call with the machine's result, which counts as progress for the other calls of its kind.
+    pub fn answer<O>(&self, call: Call<O>, result: Result<O, Error>) {
+        self.progress.note(call.is_read);
+        call.answer(result.map(Some));
     }
 
     pub async fn stopped(&self) -> Error {

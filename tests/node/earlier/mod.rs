@@ -39,25 +39,11 @@ fn directory(engine: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("node/earlier").join(engine)
 }
 
-/// Parses the output of `od`, in which `*` stands for repetitions of the previous line.
-fn bytes(printed: &str) -> Vec<u8> {
-    let mut bytes: Vec<u8> = Vec::new();
-    for line in printed.lines().filter(|line| *line != "*") {
-        let mut numbers = line.split(' ').map(|number| usize::from_str_radix(number, 16).unwrap());
-        let offset = numbers.next().unwrap();
-        while bytes.len() < offset {
-            bytes.extend_from_within(bytes.len() - 64..);
-        }
-        bytes.extend(numbers.map(|byte| byte as u8));
-    }
-    bytes
-}
-
 /// Returns the storage that the actor finds in its third incarnation.
 fn found<A: Runnable<Storage: Patch>>(_: &A, engine: &str, algorithm: &str) -> A::Storage {
     let place = tempfile::tempdir().unwrap();
     let printed = std::fs::read_to_string(directory(engine).join("synod.store.od")).unwrap();
-    std::fs::write(place.path().join("synod.store"), bytes(&printed)).unwrap();
+    std::fs::write(place.path().join("synod.store"), synod_tests::od::bytes(&printed)).unwrap();
     let owner = Owner { cluster: "kitchen".to_string(), node: Id::from(0), algorithm: algorithm.to_string() };
     let mut store: Disk<A::Storage, Changes> = Disk::open(place.path(), &owner).unwrap();
     let (incarnation, value) = store.start().unwrap();

@@ -2,19 +2,21 @@
 
 use super::receiver::{Mailbox, Receiver, Work};
 use super::sender::Sender;
-use super::{DiskStateMachine, failed};
+use super::spool::Spool;
+use super::{DiskStateMachine, failed, spool};
 use crate::runtime::replica::call::{Committed, Input};
-use crate::runtime::replica::directory::lock;
 use crate::runtime::replica::encoding::{self, Blob};
+use crate::runtime::replica::error::catch_panic;
 use crate::runtime::replica::machine::Command;
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
 use crate::runtime::replica::{Error, MachineError};
 use stateright::actor::Id;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::iter;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 use tokio::sync::mpsc::UnboundedSender;
@@ -27,6 +29,8 @@ pub(super) struct Applier<M: DiskStateMachine> {
     senders: BTreeMap<Id, Sender>,
     machine: M,
     applied: u64,
+    /// A copy of `applied` for the driver.
+    published: Arc<AtomicU64>,
     /// The bytes of commands since the last flush.
     unflushed: u64,
     directory: PathBuf,
@@ -37,19 +41,20 @@ pub(super) struct Applier<M: DiskStateMachine> {
 impl<M: DiskStateMachine> Applier<M> {
     pub fn new(
         machine: M,
-        applied: u64,
+        published: Arc<AtomicU64>,
         directory: PathBuf,
         shared: Arc<Shared>,
         inbox: mpsc::Receiver<Work<M::Output>>,
         driver: UnboundedSender<Input<M::Output>>,
     ) -> Self {
-        let mailbox = Mailbox { inbox, deferred: VecDeque::new(), driver };
-        Applier { senders: BTreeMap::new(), machine, applied, unflushed: 0, directory, shared, mailbox }
+        let mailbox = Mailbox::new(inbox, driver, shared.clone());
+        let applied = published.load(Relaxed);
+        Applier { senders: BTreeMap::new(), machine, applied, published, unflushed: 0, directory, shared, mailbox }
     }
 
     /// Runs until the driver disconnects, or the machine fails.
     pub fn run(mut self) -> Result<(), Error> {
-        Sender::remove_leftovers(&self.directory);
+        spool::remove_leftovers(&self.directory);
         loop {
             let deferred = self.mailbox.deferred.pop_front().map(Work::Committed);
             match deferred.map_or_else(|| self.mailbox.inbox.recv_timeout(IDLE), Ok) {
@@ -61,7 +66,7 @@ impl<M: DiskStateMachine> Applier<M> {
                 Err(RecvTimeoutError::Timeout) => self.flush().map_err(failed)?,
                 Err(RecvTimeoutError::Disconnected) => return self.flush().map_err(failed),
             }
-            self.senders.retain(|_, sender| !sender.is_abandoned());
+            self.senders.retain(|peer, sender| !sender.is_idle() || self.shared.reachable().contains(*peer));
         }
     }
 
@@ -75,8 +80,7 @@ impl<M: DiskStateMachine> Applier<M> {
         for (index, command) in (first..).zip(commands) {
             let output = if index > self.applied { Some(self.apply(&command).map_err(failed)?) } else { None };
             if let Some((_, (), call)) = proposals.next_if(|(proposed, ..)| *proposed == index) {
-                *lock(&self.shared.progress) = tokio::time::Instant::now();
-                call.answer(output.map(Some).ok_or(Error::OutputLost));
+                self.shared.answer(call, output.ok_or(Error::OutputLost));
             }
             if self.unflushed >= self.shared.limits.in_flight() / 4 {
                 self.flush().map_err(failed)?;
@@ -85,20 +89,27 @@ impl<M: DiskStateMachine> Applier<M> {
         proposals.for_each(|(_, (), call)| call.answer(Err(Error::OutputLost)));
         for ((), call) in reads {
             let Command::Application(query) = &call.command else { continue };
-            let output = query.decode().and_then(|query| self.machine.read(query)).map_err(failed)?;
-            *lock(&self.shared.progress) = tokio::time::Instant::now();
-            call.answer(Ok(Some(output)));
+            let output = match catch_panic(|| query.decode().and_then(|query| self.machine.read(query))) {
+                Ok(output) => Ok(output.map_err(failed)?),
+                Err(message) => Err(Error::QueryPanicked(message)),
+            };
+            self.shared.answer(call, output);
         }
         Ok(())
     }
 
     fn apply(&mut self, command: &Blob) -> Result<M::Output, MachineError> {
         let output = self.machine.apply(self.applied + 1, command.decode()?)?;
-        self.applied += 1;
+        self.advance_to(self.applied + 1);
         self.unflushed += command.weight();
         self.shared.subscribers.publish(self.applied, command);
         self.senders.retain(|_, sender| sender.record(command));
         Ok(output)
+    }
+
+    fn advance_to(&mut self, index: u64) {
+        self.applied = index;
+        self.published.store(index, Relaxed);
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {
@@ -113,10 +124,8 @@ impl<M: DiskStateMachine> Applier<M> {
         if cursor.item == 0 && self.senders.get(&peer).is_none_or(|sender| !sender.serves(cursor)) {
             self.senders.remove(&peer);
             let chunks = Box::new(encoding::chunks(self.machine.snapshot()?, size as usize));
-            match Sender::new(cursor, self.applied, chunks, &self.directory, peer) {
-                Ok(sender) => _ = self.senders.insert(peer, sender),
-                Err(error) => tracing::error!("cannot send a snapshot from {}: {error}", self.directory.display()),
-            }
+            let spool = Spool::new(&self.directory, peer, self.shared.limits.spool());
+            self.senders.insert(peer, Sender::new(cursor, self.applied, chunks, spool));
         }
         let item = match self.senders.get_mut(&peer).filter(|sender| sender.serves(cursor)) {
             Some(sender) => sender.item(cursor, size)?,
@@ -154,7 +163,7 @@ impl<M: DiskStateMachine> Applier<M> {
             }
         });
         match (self.machine.restore(index, encoding::parts(chunks)), self.machine.applied()?) {
-            (Ok(()), applied) if is_whole && applied == index => self.applied = index,
+            (Ok(()), applied) if is_whole && applied == index => self.advance_to(index),
             (Err(_), applied) if is_broken && applied == self.applied => return Ok(()),
             (Err(error), _) => return Err(error),
             (Ok(()), _) => {

@@ -6,9 +6,11 @@
 mod applier;
 mod receiver;
 mod sender;
+mod spool;
 
 use super::call::{Committed, Input};
 use super::driver::Backend;
+use super::error::catch_panic;
 use super::shared::Shared;
 use super::transfer::Transfer;
 use super::{Error, MachineError};
@@ -18,10 +20,11 @@ use receiver::Work;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, mpsc};
 use std::thread;
+use std::time::{Duration, Instant};
 use tokio::sync::{mpsc::UnboundedSender, oneshot};
 
 /// A deterministic state machine that keeps its state on disk, for
@@ -35,7 +38,7 @@ use tokio::sync::{mpsc::UnboundedSender, oneshot};
 ///
 /// An error or a panic of any method stops this replica with [`Error::Machine`], and the command is applied again at
 /// the next start. Return errors for local failures such as I/O errors. To reject a command, return an output that says
-/// so.
+/// so. The exception is a panic in [`read`](Self::read), which fails only that call.
 pub trait DiskStateMachine: Send + 'static {
     /// A command, or a query.
     type Command: Serialize + DeserializeOwned;
@@ -71,6 +74,9 @@ pub trait DiskStateMachine: Send + 'static {
     ) -> Result<(), MachineError>;
 }
 
+/// The time after which a machine that applies none of its pending commands counts as hung.
+const HUNG: Duration = Duration::from_secs(3);
+
 /// Takes the place of a machine on disk in the engine.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct StandIn;
@@ -93,6 +99,12 @@ impl StateMachine for StandIn {
 pub(super) struct OnDisk<O> {
     work: mpsc::Sender<Work<O>>,
     ended: oneshot::Receiver<Result<(), Error>>,
+    /// The index of the last command that was handed to the thread.
+    committed: u64,
+    /// The index of the last command that the thread has applied.
+    applied: Arc<AtomicU64>,
+    /// The value of `applied` when it was last seen to change or to be up to date, and that time.
+    progress: (u64, Instant),
 }
 
 impl<O: Send + 'static> OnDisk<O> {
@@ -106,12 +118,12 @@ impl<O: Send + 'static> OnDisk<O> {
         let ((work, inbox), (end, ended)) = (mpsc::channel(), oneshot::channel());
         let (thread, report) = (thread::Builder::new().name(format!("synod-machine-{}", shared.id)), driver.clone());
         shared.subscribers.skip_to(applied);
+        let published = Arc::new(AtomicU64::new(applied));
+        let on_disk =
+            OnDisk { work, ended, committed: 0, applied: published.clone(), progress: (applied, Instant::now()) };
         let spawned = thread.spawn(move || {
-            let run = || Applier::new(machine, applied, directory, shared, inbox, driver.clone()).run();
-            let result = catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|panic| {
-                let text = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref().copied());
-                Err(failed(format!("it panicked: {}", text.unwrap_or("no message")).into()))
-            });
+            let run = || Applier::new(machine, published, directory, shared, inbox, driver.clone()).run();
+            let result = catch_panic(run).unwrap_or_else(|text| Err(failed(format!("it panicked: {text}").into())));
             if let Err(error) = &result {
                 let _ = driver.send(Input::Stop(error.clone()));
             }
@@ -120,7 +132,7 @@ impl<O: Send + 'static> OnDisk<O> {
         if let Err(error) = spawned {
             let _ = report.send(Input::Stop(failed(format!("cannot start its thread: {error}").into())));
         }
-        OnDisk { work, ended }
+        on_disk
     }
 }
 
@@ -131,7 +143,16 @@ fn failed(error: MachineError) -> Error {
 /// A send fails only after the thread has reported why it ended.
 impl<O: Send + 'static> Backend<(), O> for OnDisk<O> {
     fn committed(&mut self, committed: Committed<(), O>) {
+        self.committed = committed.first + committed.commands.len() as u64 - 1;
         let _ = self.work.send(Work::Committed(committed));
+    }
+
+    fn is_hung(&mut self) -> bool {
+        let applied = self.applied.load(Relaxed);
+        if applied >= self.committed || applied != self.progress.0 {
+            self.progress = (applied, Instant::now());
+        }
+        self.progress.1.elapsed() > HUNG
     }
 
     fn behind(&mut self, peer: Id, index: u64) {
