@@ -8,7 +8,7 @@
 //!
 //! Source: Lynch, MIT 6.852 (2009), class 23, the correctness of ABD.
 
-use super::abd::invariants::replicas;
+use super::abd::invariants::{Replicated, replicas};
 use super::{Value, numbered};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -17,7 +17,7 @@ use std::convert::identity;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::{Emit, Event, Module};
 use synod::quorum::Majority;
-use synod::register::abd::{Abd, Replica, State, Version};
+use synod::register::abd::{Abd, Message, Replica, State, Version};
 use synod::register::{Indication, Request};
 use synod::stack::inner;
 use synod::system::{Observation, Script, System};
@@ -69,6 +69,26 @@ impl Actor for Watched {
             out.indicate(id, Report::Stored(version));
         }
         inner::forward(id, commands, out, identity, Report::Response);
+    }
+}
+
+impl Replicated for Watched {
+    type Payload = Value;
+
+    fn register(state: &State<Value>) -> Option<&State<Value>> {
+        Some(state)
+    }
+
+    fn replica(storage: &Replica<Value>) -> Option<&Replica<Value>> {
+        Some(storage)
+    }
+
+    fn message(wire: &Message<Value>) -> Option<&Message<Value>> {
+        Some(wire)
+    }
+
+    fn value(payload: &Value) -> Value {
+        *payload
     }
 }
 

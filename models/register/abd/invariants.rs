@@ -1,8 +1,9 @@
 //! The invariants of ABD, for its systems and for those of the registers that are built on it.
 
+use super::properties::Abdlike;
 use crate::properties::new_reads;
 use crate::{JudgeOfRegisters, Operations, Value};
-use stateright::actor::{Actor, Id};
+use stateright::actor::Id;
 use synod::event::{Data, Module};
 use synod::quorum::{Majority, ProcessSet, Quorums};
 use synod::register::Request;
@@ -32,7 +33,7 @@ pub trait Replicated: Module {
     }
 }
 
-impl<A: Module<Wire = Message<Value>> + Actor<State = State<Value>, Storage = Replica<Value>>> Replicated for A {
+impl<A: Abdlike> Replicated for A {
     type Payload = Value;
 
     fn register(state: &State<Value>) -> Option<&State<Value>> {
