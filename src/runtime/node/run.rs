@@ -5,7 +5,7 @@
 
 use super::calls::{Answer, Calls, Matcher};
 use super::committer::{Committer, Work};
-use super::error::Error;
+use super::error::{Error, said};
 use super::inbox::Inbox;
 use super::indications::Queue;
 use super::meters::Meters;
@@ -20,6 +20,7 @@ use crate::runtime::{Batch, Departure};
 use crate::step::{Input, Misuse};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -154,7 +155,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
                 return Ok(());
             }
             let started = Instant::now();
-            self.handle(woken, started)?;
+            // After a panic, too, the store and the port must be released before the node is reported as stopped.
+            let handled = catch_unwind(AssertUnwindSafe(|| self.handle(woken, started)));
+            handled.map_err(|panic| Error::Panicked(said(&*panic)))??;
             let steps = self.process.batch.steps();
             if steps > 0 {
                 self.meters.step.record(started.elapsed().as_secs_f64() / steps as f64);

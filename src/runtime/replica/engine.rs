@@ -72,6 +72,10 @@ pub(super) trait Consensus<M: Application>:
     fn successor(_state: &Self::State, _candidates: ProcessSet) -> Option<Id> {
         None
     }
+    /// Returns whether the replica has never voted or logged anything, and may therefore still join a cluster.
+    fn may_join(_storage: &Self::Storage) -> bool {
+        false
+    }
     fn load(message: &Self::Wire) -> Load;
     fn may_precede_save(durable: Option<&Self::Storage>, message: &Self::Wire) -> bool;
 }
@@ -135,6 +139,10 @@ impl<M: Application> Consensus<M> for Raft<Machine<M>> {
         let raft::Role::Leader { followers, .. } = &state.role else { return None };
         let candidates = followers.iter().filter(|(id, _)| candidates.contains(**id));
         candidates.max_by_key(|(_, progress)| progress.matched).map(|(id, _)| *id)
+    }
+
+    fn may_join(storage: &Self::Storage) -> bool {
+        storage.ballot == Default::default() && storage.log.last().index == 0
     }
 
     fn load(message: &Self::Wire) -> Load {

@@ -130,7 +130,7 @@ async fn start_on<E: Consensus<M>, M: Application>(
     if !options.directory.join(directory::FILE).exists() {
         check_first_start(&options, stored).await?;
     }
-    let (store, directory) = blocking(move || open_directory::<E::Storage>(&options, &owner, origin)).await??;
+    let (store, directory) = blocking(move || open_directory(&options, &owner, origin, E::may_join)).await??;
     let Content { store: number, founders, origin, is_admitted, addresses, .. } = directory.content().clone();
     let directory = Arc::new(directory);
     let tcp = tcp.with_settings(config.transport.clone()).with_store(number, store.history(), directory.clone());
@@ -224,6 +224,7 @@ fn open_directory<S: Patch + Serialize + DeserializeOwned>(
     options: &Options,
     owner: &Owner,
     origin: u32,
+    may_join: fn(&S) -> bool,
 ) -> Result<(Disk<S, Changes>, Directory), Error> {
     let (log, path) = (options.directory.join(LOG), options.directory.display());
     let store = match Disk::open(&log, owner) {
@@ -235,7 +236,7 @@ fn open_directory<S: Patch + Serialize + DeserializeOwned>(
     };
     let store = store.map_err(Error::store)?;
     let content = match Content::read(&options.directory)? {
-        Some(content) if store.is_blank() => content.correct(options, origin),
+        Some(content) if store.found().is_none_or(may_join) => content.correct(options, origin),
         Some(content) => content,
         None if store.incarnation() == 0 => Content::new(options, origin),
         None => return Err(Error::LostState(format!("{} in {path} is missing", directory::FILE))),

@@ -251,9 +251,9 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         })
     }
 
-    /// Returns `true` if no value was ever saved. It must be called before [`start`](Store::start).
-    pub(crate) fn is_blank(&self) -> bool {
-        self.found.is_none()
+    /// Returns the last saved value, until [`start`](Store::start) takes it.
+    pub(crate) fn found(&self) -> Option<&S> {
+        self.found.as_ref()
     }
 
     /// Returns the latest incarnation number, or 0 if the process has never started.
