@@ -95,23 +95,33 @@ pub(super) fn chunks<P: Serialize + DeserializeOwned>(
     parts: impl Iterator<Item = Result<P, MachineError>>,
     size: usize,
 ) -> impl Iterator<Item = Result<Blob, MachineError>> {
-    let (mut parts, mut buffer, mut taken) = (parts.fuse(), Vec::new(), 0);
+    let (mut parts, mut buffer, mut scratch, mut taken) = (parts.fuse(), Vec::new(), Vec::new(), 0);
     let mut next = move || {
         while buffer.len() - taken < size
             && let Some(part) = parts.next()
         {
             buffer.drain(..std::mem::take(&mut taken));
-            let part = postcard::to_stdvec(&part?)?;
-            round_trip::read_back::<P>(&part)
-                .map_err(|error| format!("cannot take a snapshot of {}: {error}", std::any::type_name::<P>()))?;
-            buffer.extend(u32::try_from(part.len())?.to_le_bytes());
-            buffer.extend_from_slice(&part);
+            let start = buffer.len() + PREFIX;
+            buffer.resize(start, 0);
+            buffer = postcard::to_extend(&part?, std::mem::take(&mut buffer))?;
+            let length = u32::try_from(buffer.len() - start)?;
+            buffer[start - PREFIX..start].copy_from_slice(&length.to_le_bytes());
+            read_back::<P>(&buffer[start..], &mut scratch)?;
         }
         let chunk = &buffer[taken..buffer.len().min(taken + size)];
         taken += chunk.len();
         Ok((!chunk.is_empty()).then(|| chunk.into()))
     };
     iter::from_fn(move || next().transpose())
+}
+
+/// Like [`round_trip::read_back`], but with a buffer that is reused, because a snapshot can have millions of parts.
+fn read_back<P: Serialize + DeserializeOwned>(part: &[u8], scratch: &mut Vec<u8>) -> Result<(), String> {
+    scratch.clear();
+    let again = decode::<P>(part).ok().and_then(|value| postcard::to_extend(&value, std::mem::take(scratch)).ok());
+    let result = round_trip::compare(again.as_deref(), part);
+    *scratch = again.unwrap_or_default();
+    result.map_err(|error| format!("cannot take a snapshot of {}: {error}", std::any::type_name::<P>()))
 }
 
 /// Decodes lazily what [`chunks`] has encoded.
