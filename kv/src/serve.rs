@@ -81,7 +81,7 @@ async fn run_until_told<K: Backend>(
             member.end().await.map(|()| Exit::Fine)
         }
         error = member.stopped() => {
-            // If the runtime's own report cannot be written, this one would block, and keep a stopped node's process alive.
+            // With a blocked standard error, this would keep the process of a stopped node alive.
             if log::drain() {
                 out.remark(format_args!("error: {error}"));
             }
