@@ -34,7 +34,7 @@ const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 
 systems! {
     /// a transaction without participants commits immediately; the state count is derived by hand
-    no_participants: verified(NOBODY, nobody(group(1)));
+    no_participants: verified(EMPTY_TRANSACTION, empty_transaction(group(1)));
     /// no faults and no timeouts; the state count is derived by hand
     one_participant: verified(ONE_PARTICIPANT, one_participant(group(2)));
     /// as `one_participant`, on a FIFO network
@@ -91,10 +91,10 @@ systems! {
     coordinator_crash_blocks: violated(1_409, "termination", 5, blocked(three()));
 }
 
-/// The state count of [`nobody`]. Before and after the request: 2. Down, after a crash before the request, during it
-/// (before or after the save) or after it: 4. Restarted, before the request, after it, or with the request lost: 3. (A
-/// restart reports the decision again, so it makes no difference whether it was reported before.)
-const NOBODY: u64 = 2 + 4 + 3;
+/// The state count of [`empty_transaction`]. Before and after the request: 2. Down, after a crash before the request,
+/// during it (before or after the save) or after it: 4. Restarted, before the request, after it, or with the request
+/// lost: 3. (A restart reports the decision again, so it makes no difference whether it was reported before.)
+const EMPTY_TRANSACTION: u64 = 2 + 4 + 3;
 
 /// The state count of [`one_participant`].
 ///
@@ -206,7 +206,7 @@ fn with_votes<A: Committing>(
 }
 
 /// A transaction without participants.
-fn nobody(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn empty_transaction(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let closed = closed(actors).without_property("atomicity").network(any_network());
     let system = one_transaction(closed.crash_recovery(1), &[]);
     properties::crashes(properties::commits(system))
