@@ -9,6 +9,9 @@ use tokio::time::sleep;
 /// The delay after a failed `accept`, which usually means that file descriptors have run out.
 const BREATH: Duration = Duration::from_millis(100);
 
+/// The most connections that are taken from the backlog at shutdown, while clients keep connecting.
+const BACKLOG: usize = 4096;
+
 pub struct Acceptor {
     web: TcpListener,
     failures: Tally<io::Error>,
@@ -34,6 +37,18 @@ impl Acceptor {
                 }
             }
         }
+    }
+
+    /// Closes the port, and returns the connections in its backlog, which would otherwise be reset. It asks the kernel,
+    /// because the runtime may not have heard of the latest.
+    pub fn close(self) -> Vec<TcpStream> {
+        let Ok(web) = self.web.into_std() else { return Vec::new() };
+        let backlog = Vec::from_iter(web.incoming().map_while(Result::ok).take(BACKLOG));
+        drop(web);
+        let adopt = |stream: std::net::TcpStream| {
+            stream.set_nonblocking(true).and(stream.set_nodelay(true)).and_then(|()| TcpStream::from_std(stream)).ok()
+        };
+        backlog.into_iter().filter_map(adopt).collect()
     }
 
     /// Periodically logs why `accept` has failed.

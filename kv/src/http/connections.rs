@@ -91,9 +91,11 @@ pub async fn serve(web: TcpListener, server: Server, end: impl Future<Output = (
         () = acceptor.tell_of_failures() => {}
         () = server.answers.tell_of_timeouts() => {}
     }
-    // Drain the accept backlog, whose connections would otherwise be reset.
-    while accept().now_or_never().is_some() {}
-    drop(acceptor);
+    for stream in acceptor.close() {
+        let Some(room) = places.room().now_or_never() else { break };
+        let client = Client { server: server.clone(), seat: Arc::new(places.enter(room)), ends: ends.clone() };
+        connections.spawn(client.converse(stream));
+    }
     ending.send_replace(true);
     while connections.join_next().await.is_some() {}
 }
