@@ -3,7 +3,7 @@
 use super::args::Cluster;
 use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
-use super::members::{Changes, Members};
+use super::members::{self, Changes};
 use super::node::{Member, Store, unopened};
 use super::{block_on, log, refusal, signals};
 use crate::exit::{Exit, Refusal};
@@ -57,10 +57,9 @@ async fn serve<K: Backend>(args: &Cluster, data: &Path, is_new: bool, out: &mut 
         let store = if is_new { Store::<K>::create(directory, &owner) } else { Store::<K>::open(directory, &owner) };
         let store = store.map_err(unopened::<K>)?;
         let known = match is_new {
-            true => Members::create(directory, addresses.len(), &addresses, Changes::default()),
-            false => Members::open(directory, &addresses),
+            true => members::create(directory, &settings, addresses.len(), Changes::default())?,
+            false => members::open(&settings)?,
         };
-        let known = known.map_err(|refused| Refusal(refused.0))?;
         members.push(Member::<K>::start(&settings, (store, known), peers, web, metrics.clone()).await?);
     }
     for member in &members {

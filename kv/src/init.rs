@@ -4,8 +4,8 @@ use super::args::Init;
 use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::client::{self, Membership};
 use super::config::Settings;
-use super::members::{Changes, Members, present};
-use super::node::{Store, is_known};
+use super::members::{self, Changes, present};
+use super::node::Store;
 use super::origin::Origin;
 use super::staging::Staging;
 use super::{block_on, refusal, signals};
@@ -13,7 +13,7 @@ use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use serde::Deserialize;
 use synod::runtime::Store as _;
-use synod::runtime::transport::tcp::StoreNumber;
+use synod::runtime::host::knowing_peer;
 use synod::stateright::actor::Actor;
 
 /// Creates the storage that the configuration names.
@@ -51,7 +51,7 @@ pub fn create<K: Backend>(
     beginning.map_or(Ok(()), |beginning| store.save(beginning).map_err(refusal))?;
     drop(store);
     let ((founders, changes), origin) = cluster()?;
-    Members::create(&directory, founders, &settings.node.addresses, changes).map_err(|refused| Refusal(refused.0))?;
+    members::create(&directory, settings, founders, changes)?;
     origin.map_or(Ok(()), |origin| origin.write(&directory))?;
     staging.commit()
 }
@@ -69,7 +69,7 @@ async fn origin(place: &str) -> Result<Option<Origin>, Refusal> {
 
 /// Returns the initial membership for bootstrapping. Fails if a peer knows that the node has had storage before.
 pub async fn found(settings: &Settings) -> Result<(usize, Changes), Refusal> {
-    if !is_known(settings, StoreNumber::MIN).await? {
+    if knowing_peer(&settings.node).await.is_none() {
         return Ok((settings.node.addresses.len(), Changes::default()));
     }
     let (id, cluster) = (settings.node.id, &settings.node.cluster);
@@ -111,7 +111,7 @@ async fn join(settings: &Settings, place: &str) -> Result<(usize, Changes), Refu
         client::add(place, own).await?;
         roll = client::roll(place).await?;
     }
-    if is_known(settings, StoreNumber::MIN).await? {
+    if knowing_peer(&settings.node).await.is_some() {
         return Err(Refusal(format!(
             "node {id} has already joined with another data directory; remove it and add a new node"
         )));

@@ -12,16 +12,17 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 use synod::event::Module;
+use synod::runtime::host::Policy;
 use synod::runtime::record::Saving;
 use synod::runtime::store::disk::{Changes, Error, Fault};
 use synod::runtime::store::{Disk, Owner};
 use synod::runtime::transport::Transport;
-use synod::runtime::transport::tcp::{StoreNumber, Tcp};
-use synod::runtime::{Config, Node, node};
-use synod::stateright::actor::{Actor, Id};
+use synod::runtime::transport::tcp::Tcp;
+use synod::runtime::{Node, node};
+use synod::stateright::actor::Actor;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
-use tokio::task::{JoinHandle, JoinSet};
+use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 /// The storage of a node, which writes each save as a change.
@@ -35,20 +36,12 @@ const FAREWELL: Duration = Duration::from_secs(2);
 /// The timeout for a node to make its current steps durable and shut down.
 const ENDING: Duration = Duration::from_secs(10);
 
-/// The interval at which the positions of the peers' storage are saved.
-const NOTING: Duration = Duration::from_secs(10);
-
-/// The timeout for a peer to report whether it knows this node.
-const INTRODUCTION: Duration = Duration::from_secs(2);
-
 /// A running node.
 pub struct Member<K> {
     /// Its HTTP address.
     pub address: SocketAddr,
     backend: Arc<K>,
-    members: Arc<Members>,
-    /// Its background tasks.
-    beside: [JoinHandle<()>; 2],
+    measuring: JoinHandle<()>,
     end: watch::Sender<bool>,
     serving: JoinHandle<()>,
 }
@@ -64,13 +57,8 @@ impl<K: Backend> Member<K> {
     ) -> Result<Self, Refusal> {
         let address = web.local_addr().map_err(refusal)?;
         let members = Arc::new(members);
-        let peers = peers.with_settings(settings.node.transport.clone()).with_store(
-            members.store(),
-            store.history(),
-            members.clone(),
-        );
         let integrity = Integrity::open(settings)?;
-        let peers = peers.with_fingerprints(integrity.fingerprints.clone());
+        let fingerprints = integrity.fingerprints.clone();
         let counters = Transport::<Wire<K>>::counters(&peers);
         let (tell, standing) = watch::channel(Standing::REPLICA);
         let api = http::Api::load(settings)?;
@@ -79,11 +67,9 @@ impl<K: Backend> Member<K> {
         let mut event_log = EventLog::default();
         let node = Node::builder(K::actor(members.founders(), settings.history))
             .config(settings.node.clone())
-            .addresses(members.peer_addresses())
             .reserve_ids(K::NODES_MAX)
-            .store(store)
             .save_timeout(hung::save_timeout(settings))
-            .transport(peers)
+            .hosted(members.clone(), store, peers, Policy::SERVER, |peers| peers.with_fingerprints(fingerprints))
             .recorded_with(K::ENGINE.algorithm(), Saving::changes())
             .observe_state(move |state| {
                 let standing = K::standing_in(state);
@@ -101,11 +87,10 @@ impl<K: Backend> Member<K> {
         let labels = (settings.node.cluster.clone(), settings.node.id);
         tokio::spawn(events::measure(labels.clone(), standing.clone()));
         let measuring = tokio::spawn(resources::measure(labels, settings.data.clone()));
-        let backend = Arc::new(K::new(node, counters, standing, members.clone(), settings.limits.timeout));
+        let backend = Arc::new(K::new(node, counters, standing, members, settings.limits.timeout));
         let (end, ending) = watch::channel(false);
         let serving = tokio::spawn(http::serve(web, api, (backend.clone(), integrity), metrics, ending));
-        let noting = tokio::spawn(note_from_time_to_time(members.clone()));
-        Ok(Member { address, backend, members, beside: [noting, measuring], end, serving })
+        Ok(Member { address, backend, measuring, end, serving })
     }
 
     /// Waits until the node stops on its own, and returns the reason.
@@ -136,14 +121,9 @@ impl<K: Backend> Member<K> {
         if timeout(FAREWELL, &mut serving).await.is_err() {
             serving.abort();
         }
-        self.beside.iter().for_each(JoinHandle::abort);
+        self.measuring.abort();
         let id = self.backend.node().status().id;
-        let ending = async {
-            // The file is written only while the store is locked.
-            let _ = self.members.save_in_background().await;
-            self.backend.node().shutdown().await
-        };
-        match timeout(ENDING, ending).await {
+        match timeout(ENDING, self.backend.node().shutdown()).await {
             Ok(ended) => ended.map_err(refusal),
             Err(_) => Err(Refusal(format!(
                 "node {id} did not shut down within {} s because its disk is unresponsive; acknowledged writes are \
@@ -152,36 +132,6 @@ impl<K: Backend> Member<K> {
             ))),
         }
     }
-}
-
-/// Periodically saves the positions of the peers' storage, while the node runs.
-async fn note_from_time_to_time(members: Arc<Members>) {
-    loop {
-        tokio::time::sleep(NOTING).await;
-        let _ = members.save_in_background().await;
-    }
-}
-
-/// Returns `true` if any peer has recorded a storage ID other than `store` for this node. Peers that do not respond
-/// promptly are skipped.
-pub async fn is_known(settings: &Settings, store: StoreNumber) -> Result<bool, Refusal> {
-    let Config { cluster, id, addresses, transport, .. } = &settings.node;
-    let others = addresses.iter().enumerate().filter(|(other, address)| other != id && !address.is_empty());
-    let mut asked = JoinSet::new();
-    for (other, address) in others {
-        let (transport, cluster, own, address) = (transport.clone(), cluster.clone(), Id::from(*id), address.clone());
-        asked.spawn(async move {
-            let other = (Id::from(other), address.as_str());
-            Tcp::knows_another(&transport, (&cluster, own), store, other, INTRODUCTION).await
-        });
-    }
-    while let Some(answered) = asked.join_next().await {
-        // Unusable certificates are not an error here: that peer is simply not asked.
-        if matches!(answered.map_err(refusal)?, Ok(true)) {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }
 
 /// Explains why storage cannot be opened. If another engine wrote it, the message names that engine.

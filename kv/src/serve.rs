@@ -3,13 +3,14 @@
 use super::args::Serve;
 use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
-use super::members::Members;
-use super::node::{Member, Store, is_known, unopened};
+use super::members::{self, Members};
+use super::node::{Member, Store, unopened};
 use super::{block_on, log, refusal, resources, signals, staging};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
+use synod::runtime::host::knowing_peer;
 use synod::runtime::store::disk::Fault;
-use synod::runtime::transport::tcp::{StoreNumber, Tcp};
+use synod::runtime::transport::tcp::Tcp;
 use tokio::net::TcpListener;
 
 /// Runs the configured node until a shutdown signal arrives.
@@ -32,7 +33,7 @@ fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> 
         Err(error) => return Err(unopened::<K>(error)),
     };
     staging::tidy(&settings.data);
-    let members = Members::open(&settings.data, &settings.node.addresses);
+    let members = members::open(&settings);
     let members = members.map_err(|refused| Refusal(format!("{}: {}", args.config.display(), refused.0)))?;
     block_on(run_until_told::<K>(settings, (store, members), out))
 }
@@ -40,7 +41,7 @@ fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> 
 /// Returns the error for missing storage. It suggests `init` only if no peer knows the node.
 async fn vanished(args: &Serve, settings: &Settings) -> Result<Refusal, Refusal> {
     let (id, directory, config) = (settings.node.id, settings.data.display(), args.config.display());
-    Ok(Refusal(match is_known(settings, StoreNumber::MIN).await? {
+    Ok(Refusal(match knowing_peer(&settings.node).await.is_some() {
         true => format!(
             "no store found in {directory}, but the cluster already knows node {id}: set data in {config} to its data \
              directory or, if that is lost, replace the node (see '{} members --help')",

@@ -15,6 +15,7 @@ mod flow;
 mod foreign;
 mod full;
 mod halves;
+mod hosted;
 mod kept;
 mod observed;
 mod order;

@@ -2,7 +2,7 @@
 //! node responds or the request times out.
 
 use super::quorum::{NO_MAJORITY, Reach, unhindered};
-use super::{Answer, Backend, CROWDED, Changed, Engine, Failure, REFUSED, SUSPENDED, Standing};
+use super::{Answer, Backend, CROWDED, Changed, DELETED, Engine, Failure, REFUSED, SUSPENDED, Standing};
 use crate::members::{Change, Members};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -86,6 +86,9 @@ impl Backend for Registers {
         unhindered(|| self.hindrance(), deadline).await.map_err(Failure::NothingDone)?;
         let (tell, told) = oneshot::channel();
         let is_read = matches!(operation, Operation::Read);
+        if !is_read && self.members.deleted().is_some() {
+            return Err(DELETED);
+        }
         let waiting = self.submit(key, operation, tell)?;
         let answer = tokio::select! {
             answer = timeout_at(deadline, told) => answer.ok().and_then(Result::ok),

@@ -10,11 +10,11 @@ use super::membership::{is_gone, objection_to_move, objection_to_removal};
 use super::quorum::{LOOK_AGAIN, NO_MAJORITY, Reach, unhindered};
 use super::reconciler::Reconciler;
 use super::{
-    Answer, Backend, CROWDED, Changed, Engine, Failure, KEY_MAX, NO_MEMBER, REFUSED, REMOVED, Replicated, SUSPENDED,
-    Standing, VALUE_MAX,
+    Answer, Backend, CROWDED, Changed, DELETED, Engine, Failure, KEY_MAX, NO_MEMBER, REFUSED, REMOVED, Replicated,
+    SUSPENDED, Standing, VALUE_MAX,
 };
 use super::{clock, lag, readers, versions};
-use crate::members::{Change, Changes, KEY, Members, Refused, changes_in};
+use crate::members::{self, Change, Changes, KEY, Members, changes_in, has_founded_at_this_level};
 use std::marker::PhantomData;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
@@ -118,7 +118,7 @@ impl<A: Consensus> Backend for Log<A> {
             let (members, requests) = (members.clone(), requests.clone());
             tokio::spawn(Reconciler { node, standing, reach, members, requests }.work());
         }
-        let is_initial = members.has_founded_at_this_level(reach.own().into());
+        let is_initial = has_founded_at_this_level(&members);
         tokio::spawn(readers::say(node.clone(), standing.clone(), requests.clone(), is_initial));
         let is_current = Arc::new(AtomicBool::new(false));
         tokio::spawn(lag::probe(node.clone(), standing.clone(), requests.clone(), timeout, is_current.clone()));
@@ -184,7 +184,7 @@ impl<A: Consensus> Backend for Log<A> {
         let mut tried = None;
         let node = loop {
             let (mut changes, condition) = match self.perform(Command::Get { key: KEY.into() }).await? {
-                Answer::Holds(version, value) => (Changes::read(&value), version.parse().map(Condition::Version)),
+                Answer::Holds(version, value) => (members::decode(&value), version.parse().map(Condition::Version)),
                 _ => (Some(Changes::default()), Ok(Condition::Absent)),
             };
             let (Some(changes), Ok(condition)) = (&mut changes, condition) else {
@@ -197,8 +197,7 @@ impl<A: Consensus> Backend for Log<A> {
                 break node;
             }
             let before = self.members.addresses_with(changes);
-            let node = changes.make(&change, &before);
-            let node = node.map_err(|Refused(why)| Failure::Senseless(why))?;
+            let node = change.add_to(changes, &before).map_err(Failure::Senseless)?;
             match &change {
                 Change::Remove { force: false, .. } => {
                     let after = self.members.addresses_with(changes);
@@ -209,7 +208,7 @@ impl<A: Consensus> Backend for Log<A> {
                 }
                 _ => {}
             }
-            let put = Command::Put { key: KEY.into(), value: changes.write(), condition };
+            let put = Command::Put { key: KEY.into(), value: members::encode(changes), condition };
             match self.perform(put).await {
                 Ok(Answer::Done(_)) => break node,
                 Ok(_) => {}
@@ -221,8 +220,8 @@ impl<A: Consensus> Backend for Log<A> {
         };
         // The next request to this node, such as that of a joining node for the members, must see the change.
         let store = self.view().await.ok();
-        if store.and_then(|store| changes_in(store.map())).is_some_and(|changes| self.members.learn(&changes)) {
-            self.members.save_in_background();
+        if let Some(changes) = store.and_then(|store| changes_in(store.map())) {
+            self.members.learn(&changes);
         }
         let is_removal = matches!(change, Change::Remove { .. });
         let is_gone = || self.standing.borrow().replicated.as_ref().is_some_and(|now| is_gone(now, node));
@@ -279,6 +278,9 @@ impl<A: Consensus> Log<A> {
         if self.node.suspended().is_some() {
             return Err(SUSPENDED);
         }
+        if !action.changes_nothing() && self.members.deleted().is_some() {
+            return Err(DELETED);
+        }
         let weight = Keyspace::weight(&action).min(ROOM as u64) as u32;
         let mut room = match timeout_at(deadline, self.room.clone().acquire_many_owned(weight)).await {
             Ok(Ok(room)) => room,
@@ -315,7 +317,7 @@ impl<A: Consensus> Log<A> {
                 return Ok(());
             }
             let mut until = deadline.min(self.started + SETTLING);
-            if is_initial || self.members.has_founded_at_this_level(self.reach.own().into()) {
+            if is_initial || has_founded_at_this_level(&self.members) {
                 (missing, until) = (missing.intersection(self.reach.all()), deadline);
             }
             match missing.iter().next() {

@@ -2,7 +2,6 @@
 
 mod abd;
 mod clock;
-mod fallback;
 mod lag;
 mod log;
 mod membership;
@@ -266,6 +265,9 @@ const REMOVED: &str = "this node was removed from the cluster: use another node"
 
 /// The error of a node that cannot save.
 const SUSPENDED: Failure = Failure::NothingDone("this node cannot write to disk (see /status)");
+
+/// The error of a write to a node whose files were deleted. Reads go on, so that a backup can save the data.
+const DELETED: Failure = Failure::NothingDone("this node's data files were deleted (see /healthz)");
 
 /// The error when too many requests are in flight.
 const CROWDED: Failure = Failure::NothingDone("too many requests in flight");

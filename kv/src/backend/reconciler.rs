@@ -1,11 +1,10 @@
 //! Reconciles the cluster's membership with the desired membership.
 //!
-//! The desired membership is replicated data, which any node can change. Each node updates its transport and its
-//! membership file to match. The leader also changes the log's configuration step by step until it lists the same
-//! nodes, so a new leader resumes a change that is in progress.
+//! The desired membership is replicated data, which any node can change. Each node passes it to its host, which
+//! updates the transport and the member record. The leader also changes the log's configuration step by step until it
+//! lists the same nodes, so a new leader resumes a change that is in progress.
 
-use super::fallback::Fallback;
-use super::membership::{is_gone, wanted};
+use super::membership::wanted;
 use super::quorum::Reach;
 use super::{Replicated, Standing};
 use crate::members::{Changes, Members, changes_in};
@@ -15,12 +14,11 @@ use std::time::Duration;
 use synod::consensus::raft::{Configuration, Indication, Request};
 use synod::quorum::ProcessSet;
 use synod::runtime::Handle;
-use synod::runtime::replica::next_configuration;
+use synod::runtime::host::next_configuration;
 use synod::service::key_value::keyspace::{Action, Reply};
-use synod::stateright::actor::Id;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{sleep, timeout};
 
 /// The least time between two rounds, and before a refused request is repeated.
 const PAUSE: Duration = Duration::from_millis(50);
@@ -54,23 +52,14 @@ impl Reconciler {
     /// Runs until the node stops.
     pub async fn work(mut self) {
         let (own, mut goal, mut is_removed) = (usize::from(self.reach.own()), None, false);
-        let mut fallback = Fallback::new(Instant::now());
         while !matches!(timeout(IDLE, self.standing.changed()).await, Ok(Err(_))) {
             let standing = self.standing.borrow_and_update().clone();
             let Some(replicated) = &standing.replicated else { continue };
             let changes = changes_in(replicated.machine.map());
-            if let Some(changes) = &changes {
-                let is_news = self.members.learn(changes);
-                let is_gone = |id| id != own && changes.removes(id) && is_gone(replicated, id);
-                if self.members.forget(is_gone) || is_news {
-                    self.members.save_in_background();
-                }
-            }
-            let (reachable, has_majority) = (self.reach.all(), self.reach.is_quorum(replicated.configuration));
-            let (addresses, configured) = (self.members.peer_addresses(), self.members.configured());
-            self.update_peers(
-                own,
-                &fallback.addresses(addresses, &configured, reachable, has_majority, Instant::now()),
+            self.members.follow(
+                &changes.clone().unwrap_or_default(),
+                replicated.configuration,
+                replicated.is_committed,
             );
             if !is_removed && self.members.is_removed(own) {
                 tracing::warn!(
@@ -89,8 +78,8 @@ impl Reconciler {
 
     /// Requests the next configuration on the way to the desired membership, if a step is possible.
     fn lead(&self, goal: &mut Option<Goal>, changes: &Changes, replicated: &Replicated, commit: u64) {
-        goal.take_if(|goal| goal.version != changes.version);
-        let goal = goal.get_or_insert(Goal { version: changes.version, commit, request: None });
+        goal.take_if(|goal| goal.version != changes.version());
+        let goal = goal.get_or_insert(Goal { version: changes.version(), commit, request: None });
         let current = replicated.configuration;
         if !replicated.is_committed || current.is_joint() {
             return;
@@ -101,29 +90,6 @@ impl Reconciler {
         let Some(next) = next_configuration(current, wanted, wanted, ready) else { return };
         if !goal.request.as_ref().is_some_and(|(requested, task)| *requested == next && !task.is_finished()) {
             goal.request = Some((next, tokio::spawn(reconfigure(self.node.clone(), self.requests.clone(), next))));
-        }
-    }
-
-    /// Lets the node talk to the members, and to removed nodes that may still vote.
-    fn update_peers(&self, own: usize, addresses: &[String]) {
-        let peers = self.node.peers();
-        let known = peers.addresses();
-        for (id, address) in addresses.iter().enumerate() {
-            let updated = match known.get(&Id::from(id)) {
-                Some(before) if before == address || id == own => continue,
-                Some(_) if address.is_empty() => peers.remove(id),
-                Some(_) => peers.change(id, address.clone()),
-                None if id < peers.processes() => continue,
-                // A node that was added and removed again has still consumed its ID.
-                None if address.is_empty() => {
-                    peers.skip();
-                    continue;
-                }
-                None => peers.add(id, address.clone()),
-            };
-            if let Err(error) = updated {
-                tracing::error!("cannot set the address of node {id} to {address}: {error}");
-            }
         }
     }
 }

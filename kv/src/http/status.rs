@@ -70,6 +70,10 @@ fn health<K: Backend>(backend: &K, integrity: &Integrity) -> (StatusCode, String
     let status = backend.node().status();
     let unhealthy = |why: String| (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n"));
     let (foreign, comparison) = (foreign(integrity), integrity.comparison().clone());
+    if let Some(file) = backend.members().deleted() {
+        let advice = "take a backup before this node stops, and then replace it";
+        return unhealthy(format!("{} was deleted while in use: {advice}", file.display()));
+    }
     match (status.stopped, status.suspended, backend.hindrance()) {
         (Some(why), ..) => unhealthy(format!("the node has stopped: {why}")),
         (None, Some(suspension), _) => unhealthy(format!("the node cannot write to disk: {}", suspension.why)),

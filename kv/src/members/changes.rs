@@ -2,34 +2,16 @@
 //!
 //! They are stored under the empty key, which clients cannot access.
 
-use super::Refused;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use super::Changes;
 use synod::quorum::ProcessSet;
 use synod::service::key_value::{Bytes, KeyValue};
 
 /// The key under which the changes are kept.
 pub const KEY: &str = "";
 
-/// The address of each added or moved node, and `None` for each removed one. Unchanged founders are omitted.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct Changes {
-    nodes: BTreeMap<usize, Option<String>>,
-    /// The version of the key that holds these changes, or 0 if it is unknown.
-    #[serde(skip)]
-    pub version: u64,
-}
-
-impl FromIterator<(usize, Option<String>)> for Changes {
-    fn from_iter<I: IntoIterator<Item = (usize, Option<String>)>>(changes: I) -> Self {
-        Changes { nodes: changes.into_iter().collect(), version: 0 }
-    }
-}
-
 /// Returns the membership changes in the store, if there are any.
 pub fn changes_in(store: &KeyValue) -> Option<Changes> {
-    store.get(KEY).and_then(|held| Some(Changes::read(&held.value)?.at(held.version)))
+    store.get(KEY).and_then(|held| Some(decode(&held.value)?.at(held.version)))
 }
 
 /// One change.
@@ -43,68 +25,36 @@ pub enum Change {
     Remove { node: usize, force: bool },
 }
 
-impl Changes {
-    /// Decodes the key's value.
-    pub fn read(value: &[u8]) -> Option<Self> {
-        serde_json::from_slice(value).ok()
-    }
+/// Decodes the key's value.
+pub fn decode(value: &[u8]) -> Option<Changes> {
+    serde_json::from_slice(value).ok()
+}
 
-    /// Returns the same changes with this version.
-    pub fn at(self, version: u64) -> Self {
-        Changes { version, ..self }
-    }
+/// Encodes the changes as the key's value.
+pub fn encode(changes: &Changes) -> Bytes {
+    Bytes::from(serde_json::to_vec(changes).expect("numbers and text can be written"))
+}
 
-    /// Returns each changed node with its address, or `None` if it was removed.
-    pub fn iter(&self) -> impl Iterator<Item = (usize, Option<&String>)> {
-        self.nodes.iter().map(|(id, address)| (*id, address.as_ref()))
-    }
-
-    /// Returns whether the node was removed.
-    pub fn removes(&self, id: usize) -> bool {
-        self.of(id) == Some(&None)
-    }
-
-    /// Encodes the changes as the key's value.
-    pub fn write(&self) -> Bytes {
-        Bytes::from(serde_json::to_vec(self).expect("numbers and text can be written"))
-    }
-
-    /// Applies the changes to the founders' addresses, and returns the addresses by ID. A removed node's is empty.
-    pub fn applied_to(&self, founders: &[String]) -> Vec<String> {
-        let mut addresses = founders.to_vec();
-        for (id, address) in &self.nodes {
-            if *id >= addresses.len() {
-                addresses.resize(id + 1, String::new());
-            }
-            addresses[*id] = address.clone().unwrap_or_default();
-        }
-        addresses
-    }
-
-    /// Returns the change to a node, if there is one.
-    pub fn of(&self, id: usize) -> Option<&Option<String>> {
-        self.nodes.get(&id)
-    }
-
-    /// Applies a change to the members with these addresses, and returns the affected node's ID.
-    pub fn make(&mut self, change: &Change, addresses: &[String]) -> Result<usize, Refused> {
+impl Change {
+    /// Adds this change to `changes`, under which the members have these addresses. Returns the affected node's ID.
+    pub fn add_to(&self, changes: &mut Changes, addresses: &[String]) -> Result<usize, String> {
         let there = |id: usize| match addresses.get(id) {
             Some(address) if !address.is_empty() => Ok(id),
-            Some(_) => Err(Refused(format!("node {id} has already been removed"))),
-            None => Err(Refused(format!("node {id} does not exist"))),
+            Some(_) => Err(format!("node {id} has already been removed")),
+            None => Err(format!("node {id} does not exist")),
         };
         let free = |wanted: &String| match addresses.iter().position(|address| address == wanted) {
-            Some(id) => Err(Refused(format!("node {id} already has the address {wanted}"))),
+            Some(id) => Err(format!("node {id} already has the address {wanted}")),
             None => Ok(()),
         };
-        let (id, address) = match change {
+        let (id, address) = match self {
             Change::Add(address) => {
                 free(address)?;
                 if addresses.len() >= ProcessSet::LIMIT {
                     let limit = ProcessSet::LIMIT;
-                    return Err(Refused(format!(
+                    return Err(format!(
                         "all {limit} node IDs are used (removed nodes count); restore a backup into a new cluster"
-                    )));
+                    ));
                 }
                 (addresses.len(), Some(address.clone()))
             }
@@ -116,11 +66,11 @@ impl Changes {
                 (there(*id)?, Some(address.clone()))
             }
             Change::Remove { node: id, .. } if addresses.iter().filter(|address| !address.is_empty()).count() == 1 => {
-                return Err(Refused(format!("node {} is the last member and cannot be removed", there(*id)?)));
+                return Err(format!("node {} is the last member and cannot be removed", there(*id)?));
             }
             Change::Remove { node: id, .. } => (there(*id)?, None),
         };
-        self.nodes.insert(id, address);
+        changes.set(id, address);
         Ok(id)
     }
 }
@@ -133,9 +83,9 @@ mod tests {
     fn nodes_come_move_and_go_and_no_id_comes_again() {
         let founders = ["a:1".to_string()];
         let mut changes = Changes::default();
-        let mut make = |change| {
+        let mut make = |change: Change| {
             let addresses = changes.applied_to(&founders);
-            let made = changes.make(&change, &addresses).map_err(|refused| refused.0);
+            let made = change.add_to(&mut changes, &addresses);
             (made, changes.applied_to(&founders).join(" "))
         };
         let remove = |node| Change::Remove { node, force: false };
@@ -149,6 +99,6 @@ mod tests {
         assert_eq!(make(add("b:1")), (Ok(2), "a:1  b:1".to_string()));
         assert_eq!(make(relocate(0, "c:1")), (Ok(0), "c:1  b:1".to_string()));
         assert_eq!(make(relocate(3, "d:1")).0, Err("node 3 does not exist".to_string()));
-        assert_eq!(Changes::read(&changes.write()), Some(changes));
+        assert_eq!(decode(&encode(&changes)), Some(changes));
     }
 }

@@ -99,3 +99,17 @@ fn acknowledged_writes_survive_a_kill_on_a_full_disk() {
         }
     }
 }
+
+#[test]
+fn a_node_whose_files_are_deleted_is_unhealthy_and_refuses_only_writes() {
+    for engine in Engine::ALL {
+        let (nodes, address) = Nodes::single(engine);
+        let mut written = Vec::new();
+        write_until(address, 200, &mut written);
+        std::fs::remove_dir_all(nodes.data(0)).expect("it exists");
+        until("the node notices", || health(address).text().contains("deleted while in use").then_some(()));
+        assert_eq!(health(address).status, 503);
+        assert!(write_until(address, 503, &mut written).text().contains("were deleted") && written.len() == 1);
+        assert_eq!(Client::connect(address).and_then(|mut client| client.get("/kv/0")).expect("an answer").status, 200);
+    }
+}

@@ -1,5 +1,7 @@
 //! The builder that configures and starts a node.
 
+mod hosted;
+
 use super::calls::Calls;
 use super::committer::Committer;
 use super::config::{Config, ConfigError};
@@ -18,6 +20,7 @@ use super::volatile::Volatile;
 use crate::crash_stop;
 use crate::event::Module;
 use crate::random::Random;
+use crate::runtime::host::{Members, Policy, Supervisor};
 use crate::runtime::record::{Saving, Scribe, Tape};
 use crate::runtime::store::Owner;
 use crate::runtime::transport::Identity;
@@ -45,8 +48,9 @@ pub const REQUEST_LIMIT: u64 = 64 << 20;
 /// A builder for a node, created by [`Node::builder`](super::Node::builder).
 ///
 /// A node needs an ID and the addresses of all processes. If its actor saves anything, it also needs
-/// [storage](Builder::store). All other settings have the defaults of [`Config`]. Unless you set another transport, the
-/// node listens on its own address and uses unencrypted TCP.
+/// storage: [`open`](Builder::open) starts it on a directory, and [`store`](Builder::store) takes any other. All other
+/// settings have the defaults of [`Config`]. Unless you set another transport, the node listens on its own address and
+/// uses unencrypted TCP.
 #[must_use = "a node does nothing until it is started"]
 pub struct Builder<A: Module, T = OverTcp, S = Volatile> {
     parts: Parts<A>,
@@ -66,6 +70,8 @@ struct Parts<A: Module> {
     allows_restart: bool,
     request_limit: u64,
     save_timeout: Option<Duration>,
+    host: Option<(Arc<Members>, Policy)>,
+    runs_in_virtual_time: bool,
 }
 
 impl<A: Module> Builder<A> {
@@ -82,6 +88,8 @@ impl<A: Module> Builder<A> {
             allows_restart: false,
             request_limit: REQUEST_LIMIT,
             save_timeout: None,
+            host: None,
+            runs_in_virtual_time: false,
         };
         Builder { parts, transport: OverTcp, store: Volatile }
     }
@@ -285,7 +293,8 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let id = Id::from(config.id);
         let guards_restart = store.counts_starts() && !parts.allows_restart;
         let thread = format!("synod-store-{}", config.id);
-        let (committer, (incarnation, durable)) = Committer::start(thread, store, parts.save_timeout).await?;
+        let (committer, (incarnation, durable)) =
+            Committer::start(thread, store, parts.save_timeout, parts.runs_in_virtual_time).await?;
         let identity = Identity { cluster: config.cluster.clone(), node: id, incarnation };
         let early = parts.early.map(|may_precede_save| Early { may_precede_save, durable: durable.clone() });
         let started = if guards_restart && incarnation > 1 { can_restart(&actor, id) } else { Ok(()) }
@@ -314,6 +323,8 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let (stop, stopping) = watch::channel(false);
         let told = Arc::new(Told::default());
         let trouble = committer.trouble();
+        let supervise = |(members, policy)| Supervisor::start(members, policy, &config, incarnation, &peers, &counters);
+        let supervisor = parts.host.map(supervise);
         let run = Run {
             process,
             limit: config.batch.get(),
@@ -335,7 +346,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             meters: Meters::new(&config.cluster, config.id),
         };
         let span = tracing::info_span!("node", cluster = %config.cluster, id = config.id, incarnation);
-        let running = tokio::spawn(run.run().instrument(span.clone()));
+        let running = tokio::spawn(run.run(supervisor).instrument(span.clone()));
         let (ended, outcome) = watch::channel(None);
         let traffic = TrafficMeters::new(&config.cluster, config.id, counters.clone());
         tokio::spawn(watch_over(running, indications.clone(), traffic, ended).instrument(span));

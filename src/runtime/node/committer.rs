@@ -5,6 +5,7 @@
 //! looks like one that is slow for an hour. Restarting the process from the disk's contents would also be safe, since
 //! that is a crash, but it would fail pending requests that only need disk space.
 
+use super::clock_hold::ClockHold;
 use super::error::{Cause, Error, said};
 use super::suspension::{Failing, Trouble, Unresponsive};
 use crate::event::Module;
@@ -29,6 +30,7 @@ pub(super) struct Committer<A: Module> {
     trouble: watch::Sender<Trouble>,
     /// The time after which a store that has not responded counts as unresponsive.
     save_timeout: Option<Duration>,
+    runs_in_virtual_time: bool,
     thread: Option<thread::JoinHandle<()>>,
     /// Never sent: dropped when the store is closed.
     closed: oneshot::Receiver<()>,
@@ -52,7 +54,9 @@ impl<A: Module> Committer<A> {
         name: String,
         store: impl Store<A::Storage>,
         save_timeout: Option<Duration>,
+        runs_in_virtual_time: bool,
     ) -> Result<(Self, Past<A>), Error> {
+        let _hold = runs_in_virtual_time.then(ClockHold::new);
         let (commits, work) = mpsc::channel();
         let (started, start) = oneshot::channel();
         let (closing, closed) = oneshot::channel();
@@ -69,7 +73,8 @@ impl<A: Module> Committer<A> {
         };
         let spawned = thread::Builder::new().name(name).spawn(serve);
         let thread = spawned.map_err(|error| Error::Store(Arc::new(error)))?;
-        let mut committer = Committer { commits, trouble, save_timeout, thread: Some(thread), closed };
+        let mut committer =
+            Committer { commits, trouble, save_timeout, runs_in_virtual_time, thread: Some(thread), closed };
         match start.await {
             Ok(Ok(past)) => Ok((committer, past)),
             Ok(Err(error)) => committer.close().await.and(Err(error)),
@@ -85,6 +90,7 @@ impl<A: Module> Committer<A> {
     /// Returns the batch once it is recorded and durable. A caller that does not wait for it has to
     /// [close](Self::close) the store.
     pub async fn commit(&mut self, work: Work<A>) -> Result<Work<A>, Error> {
+        let _hold = self.runs_in_virtual_time.then(ClockHold::new);
         let (durable, done) = oneshot::channel();
         // When the thread is gone, `durable` is gone too.
         let _ = self.commits.send(Commit { work, durable });
@@ -109,6 +115,7 @@ impl<A: Module> Committer<A> {
 
     /// Closes the store, and waits until that is done or overdue.
     pub async fn close(self) -> Result<(), Error> {
+        let _hold = self.runs_in_virtual_time.then(ClockHold::new);
         let Committer { commits, thread, closed, save_timeout, .. } = self;
         drop(commits);
         match save_timeout {

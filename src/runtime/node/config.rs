@@ -231,7 +231,7 @@ impl Config {
     }
 
     /// Checks that the settings are consistent, including those that were set in code.
-    pub(super) fn consistent(&self) -> Result<(), ConfigError> {
+    pub(in crate::runtime) fn consistent(&self) -> Result<(), ConfigError> {
         let wrong = |key: &str, reason: String| Err(wrong(key, reason));
         match self.addresses.get(self.id) {
             None => {
@@ -249,7 +249,7 @@ impl Config {
     }
 
     /// Returns the address at which the node listens.
-    pub(super) fn port(&self) -> &str {
+    pub(in crate::runtime) fn port(&self) -> &str {
         self.listen.as_deref().unwrap_or(&self.addresses[self.id])
     }
 }

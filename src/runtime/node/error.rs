@@ -35,6 +35,9 @@ pub enum Error {
     /// The storage shows that the node has run before, but the named algorithm assumes [crash-stop](crate::crash_stop)
     /// processes. The node has sent nothing.
     CrashStop(String),
+    /// The node has lost data that it had acknowledged: its [directory](crate::runtime::host) is empty, incomplete,
+    /// deleted or an old copy. The text gives the evidence.
+    LostState(String),
     /// The storage failed. Everything that the node acknowledged earlier is durable.
     Store(Cause),
     /// The storage is temporarily unable to save, so the node rejects requests. This request had no effect. The node
@@ -80,6 +83,11 @@ impl fmt::Display for Error {
                 f,
                 "cannot restart this node: {algorithm} assumes crash-stop processes and has lost its state; leave the \
                  node down, start all nodes with new storage, or use an algorithm that recovers"
+            ),
+            Error::LostState(evidence) => write!(
+                f,
+                "this node has lost data: {evidence}; start it on its current directory if that still exists, or else \
+                 replace it with a node that has a new ID"
             ),
             Error::Store(error) => write!(f, "storage failed: {error}"),
             Error::Suspended(error) => {

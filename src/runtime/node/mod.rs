@@ -36,8 +36,8 @@
 //! # }
 //! ```
 //!
-//! In production, each node is a separate program, with [`Disk`](super::store::Disk) storage and a [`Config`] loaded
-//! from a file.
+//! In production, each node is a separate program, which loads a [`Config`] from a file and starts on its directory
+//! with [`Builder::open`].
 //!
 //! # Guarantees
 //!
@@ -81,6 +81,7 @@
 
 mod builder;
 mod calls;
+mod clock_hold;
 mod committer;
 pub mod config;
 mod error;
@@ -98,6 +99,7 @@ mod transport_source;
 mod volatile;
 
 pub use builder::{Builder, REQUEST_LIMIT};
+pub(in crate::runtime) use clock_hold::ClockHold;
 pub use config::{Bounds, Config, ConfigError, TimerConfig};
 pub use error::{Cause, Error};
 pub use handle::Handle;

@@ -15,6 +15,7 @@ use super::status::Told;
 use super::suspension::{self, Suspended, Trouble};
 use super::timers;
 use crate::event::Module;
+use crate::runtime::host::Supervisor;
 use crate::runtime::transport::{Counters, Inbound, Outbox};
 use crate::runtime::{Batch, Departure};
 use crate::step::{Input, Misuse};
@@ -134,16 +135,40 @@ enum Woken<A: Module> {
 
 impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
     /// Runs until shutdown, and closes everything. An error stops the node like a crash.
-    pub async fn run(mut self) -> Result<(), Error> {
-        let outcome = self.go_on().await;
+    pub async fn run(mut self, supervisor: Option<Supervisor>) -> Result<(), Error> {
+        let outcome = match &supervisor {
+            Some(supervisor) => self.go_on_under(supervisor).await,
+            None => self.go_on().await,
+        };
         if outcome.is_ok() && timeout(LINGER, all_sent(&self.counters)).await.is_err() {
             tracing::warn!("shutdown: dropping messages that could not be sent within {LINGER:?}");
         }
         if let (Ok(()), Some(tape)) = (&outcome, self.process.tape.take()) {
             tape.end();
         }
+        // The host's file is written only while the storage is locked.
+        if let Some(supervisor) = supervisor {
+            supervisor.close().await;
+        }
         let closed = self.close().await;
         outcome.and(closed)
+    }
+
+    /// Takes steps from the node's admission until its host has evidence of a loss.
+    async fn go_on_under(&mut self, supervisor: &Supervisor) -> Result<(), Error> {
+        let admitted = async {
+            tokio::select! {
+                biased;
+                () = supervisor.admitted() => {}
+                () = stopped(&mut self.stop) => return Ok(()),
+            }
+            self.go_on().await
+        };
+        tokio::select! {
+            biased;
+            outcome = admitted => outcome,
+            evidence = supervisor.lost() => Err(Error::LostState(evidence)),
+        }
     }
 
     async fn go_on(&mut self) -> Result<(), Error> {

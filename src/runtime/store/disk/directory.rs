@@ -1,6 +1,6 @@
 //! Creates files and directories that only their owner can read, and makes the entries of a directory durable.
 
-use std::fs::{DirBuilder, File, OpenOptions};
+use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io;
 use std::path::Path;
 
@@ -14,7 +14,7 @@ pub(in crate::runtime) fn private_file() -> OpenOptions {
 }
 
 /// Creates a directory that only its owner can read.
-pub(super) fn create_private_directory(directory: &Path) -> io::Result<()> {
+pub(in crate::runtime) fn create_private_directory(directory: &Path) -> io::Result<()> {
     #[cfg_attr(not(unix), allow(unused_mut))]
     let mut builder = DirBuilder::new();
     #[cfg(unix)]
@@ -28,6 +28,26 @@ pub(in crate::runtime) fn sync_directory(directory: &Path) -> io::Result<()> {
         return Ok(());
     }
     unless_impossible(File::open(directory)?.sync_all())
+}
+
+/// Replaces a file atomically and durably with what `write` writes.
+pub(in crate::runtime) fn replace_file(
+    path: &Path,
+    write: &mut dyn FnMut(&mut File) -> io::Result<()>,
+) -> io::Result<()> {
+    let mut new = path.as_os_str().to_owned();
+    new.push(".new");
+    let mut file = private_file().write(true).create(true).truncate(true).open(&new)?;
+    if let Err(error) = write(&mut file).and_then(|()| file.sync_all()).and_then(|()| fs::rename(&new, path)) {
+        let _ = fs::remove_file(&new);
+        return Err(error);
+    }
+    sync_parent(path)
+}
+
+/// Makes the name of a file or directory durable.
+pub(in crate::runtime) fn sync_parent(path: &Path) -> io::Result<()> {
+    sync_directory(path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new(".")))
 }
 
 /// Ignores the error of file systems that cannot sync directories: they do not need it.

@@ -69,7 +69,7 @@ mod saving;
 mod tests;
 mod writing;
 
-pub(in crate::runtime) use directory::{private_file, sync_directory};
+pub(in crate::runtime) use directory::{create_private_directory, private_file, replace_file, sync_directory, sync_parent};
 pub use error::{Error, Fault};
 pub use form::{Changes, Form, Whole};
 
@@ -94,7 +94,10 @@ use std::sync::Arc;
 use writing::Writing;
 
 /// The name of the store's file in its directory.
-const FILE: &str = "synod.store";
+pub(in crate::runtime) const FILE: &str = "synod.store";
+
+/// The names of all files. The last two are created when they are first needed.
+pub(in crate::runtime) const FILES: [&str; 3] = [FILE, medium::LOG_FILE, medium::PIECES_FILE];
 
 /// The owner of a node's storage. Opening it as any other owner fails.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -139,7 +139,8 @@ async fn greet<W>(shared: &Shared<W>, peer: &Peer, stream: TcpStream) -> Result<
     let known = shared.known.as_ref().and_then(|known| known.others.store_of(peer.id));
     let looked_for = (peer.id, addressee(peer.id, known));
     let (incarnation, knows_control) =
-        handshake::present_to(&mut channel.stream, &shared.identity, looked_for, shared.origin()).await?;
+        handshake::present_to(&mut channel.stream, &shared.identity, looked_for, shared.origin(), shared.host())
+            .await?;
     shared.check_store(peer.id, incarnation).await?;
     if !peer.is_current(incarnation) {
         return Err(Failure::Refused(Refusal::Incarnation));

@@ -10,12 +10,11 @@
 
 use super::channel::Stream;
 use super::handshake::{self, Answer, Failure, Hello, with_origin};
+use super::introduction;
 use super::peers::{Peer, Shared};
 use super::storage_ids::{self, Known, addressee};
 use crate::runtime::transport::Identity;
-use crate::runtime::transport::counters::Refusal;
 use stateright::actor::Id;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 
@@ -43,7 +42,7 @@ async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), F
     let address = peer.address.borrow().clone();
     let mut stream = shared.protection.connect(TcpStream::connect(address).await?, &identity, peer.id).await?.stream;
     let expected = (peer.id, addressee(peer.id, known.others.store_of(peer.id)));
-    match handshake::present_to(&mut stream, &identity, expected, shared.origin()).await {
+    match handshake::present_to(&mut stream, &identity, expected, shared.origin(), shared.host()).await {
         Err(Failure::Connected) => {
             send(known, &mut stream).await?;
             receive(known, &mut stream, peer.id).await
@@ -71,17 +70,10 @@ pub(super) async fn answer<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, 
 
 async fn send(known: &Known, stream: &mut Box<dyn Stream>) -> Result<(), Failure> {
     let view = known.others.membership().filter(|view| view.len() <= LIMIT).unwrap_or_default();
-    stream.write_all(&[&(view.len() as u32).to_be_bytes()[..], &view].concat()).await?;
-    Ok(stream.flush().await?)
+    introduction::send(stream, &view).await
 }
 
 async fn receive(known: &Known, stream: &mut Box<dyn Stream>, from: Id) -> Result<(), Failure> {
-    let length = stream.read_u32().await? as usize;
-    if length > LIMIT {
-        return Err(Failure::Refused(Refusal::Oversized));
-    }
-    let mut view = vec![0; length];
-    stream.read_exact(&mut view).await?;
-    known.others.merge_membership(from, &view);
+    known.others.merge_membership(from, &introduction::receive(stream, LIMIT).await?);
     Ok(())
 }

@@ -7,8 +7,10 @@
 //! handshake. Two nodes that send storage IDs continue in the same format; see `rollback`.
 //!
 //! A node that supports control frames signals this in its reply, by encoding the length of the cluster name with one
-//! redundant byte. Earlier releases decode the same length, whereas they would reject any other extension.
+//! redundant byte. Earlier releases decode the same length, whereas they would reject any other extension. The dialing
+//! node offers an introduction in the same way.
 
+use super::introduction::{self, Introductions};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -71,6 +73,8 @@ pub(super) enum Answer {
     Mistaken {
         node: u64,
     },
+    /// Introductions follow, and then another reply. Sent only to nodes that have offered one.
+    Introduction,
 }
 
 /// The reason why a handshake failed.
@@ -111,7 +115,7 @@ pub async fn present<S>(stream: &mut S, identity: &Identity, peer: Id) -> Result
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    present_to(stream, identity, (peer, number(peer)), None).await.map(|(incarnation, _)| incarnation)
+    present_to(stream, identity, (peer, number(peer)), None, None).await.map(|(incarnation, _)| incarnation)
 }
 
 /// Like [`present`], with `to` as the ID field to send. Also returns whether the peer supports control frames.
@@ -120,20 +124,27 @@ pub(super) async fn present_to<S>(
     identity: &Identity,
     (peer, to): (Id, u64),
     origin: Option<u64>,
+    host: Option<&dyn Introductions>,
 ) -> Result<(u64, bool), Failure>
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
     let (cluster, from) = (with_origin(&identity.cluster, origin), number(identity.node));
-    say(stream, &Hello { cluster, from, to, incarnation: identity.incarnation }).await?;
-    let answer = hear_bytes(stream).await?;
+    let hello = encode(&Hello { cluster, from, to, incarnation: identity.incarnation })?;
+    say_bytes(stream, &if host.is_some() { padded(hello, 0) } else { hello }).await?;
+    let mut answer = hear_bytes(stream).await?;
+    if let (Answer::Introduction, Some(host)) = (parse(&answer)?, host) {
+        introduction::give(host, stream, peer).await?;
+        answer = hear_bytes(stream).await?;
+    }
     match parse(&answer)? {
         Answer::Welcome { cluster, .. } if cluster != identity.cluster => Err(Failure::Refused(Refusal::Cluster)),
         Answer::Welcome { node, .. } if node != number(peer) => Err(Failure::Refused(Refusal::Node)),
-        Answer::Welcome { incarnation, .. } => Ok((incarnation, answer.get(end_of_length(&answer)) == Some(&0))),
+        Answer::Welcome { incarnation, .. } => Ok((incarnation, is_padded(&answer, 1))),
         Answer::Refused(why) => Err(Failure::RefusedByPeer(why)),
         Answer::Connected => Err(Failure::Connected),
         Answer::Mistaken { node } => Err(Failure::Mistaken { node }),
+        Answer::Introduction => Err(Failure::Refused(Refusal::Garbage)),
     }
 }
 
@@ -143,7 +154,16 @@ pub async fn listen<S>(stream: &mut S, identity: &Identity) -> Result<Hello, Fai
 where
     S: AsyncRead + Unpin,
 {
-    let hello: Hello = hear(stream).await?;
+    listen_for_offer(stream, identity).await.map(|(hello, _)| hello)
+}
+
+/// Like [`listen`]. Also returns whether the node offers an introduction.
+pub(super) async fn listen_for_offer<S>(stream: &mut S, identity: &Identity) -> Result<(Hello, bool), Failure>
+where
+    S: AsyncRead + Unpin,
+{
+    let bytes = hear_bytes(stream).await?;
+    let hello: Hello = parse(&bytes)?;
     let origin = hello.cluster.strip_prefix(&identity.cluster);
     if !origin.is_some_and(|origin| origin.is_empty() || origin.starts_with(BEFORE_ORIGIN)) {
         Err(Failure::Refused(Refusal::Cluster))
@@ -151,23 +171,31 @@ where
         let names_store = life(hello.incarnation) != hello.incarnation;
         Err(if names_store { Failure::Mistaken { node: identity.number() } } else { Failure::Refused(Refusal::Node) })
     } else {
-        Ok(hello)
+        Ok((hello, is_padded(&bytes, 0)))
     }
 }
 
 /// Sends the accepting node's positive reply.
 pub(super) async fn welcome<S: AsyncWrite + Unpin>(stream: &mut S, identity: &Identity) -> io::Result<()> {
     let (cluster, node, incarnation) = (identity.cluster.clone(), number(identity.node), identity.incarnation);
-    let mut answer = postcard::to_stdvec(&Answer::Welcome { cluster, node, incarnation }).map_err(io::Error::other)?;
-    let end = end_of_length(&answer);
-    answer[end] |= CONTINUES;
-    answer.insert(end + 1, 0);
-    say_bytes(stream, &answer).await
+    say_bytes(stream, &padded(encode(&Answer::Welcome { cluster, node, incarnation })?, 1)).await
 }
 
-/// Returns the place, in a welcome, of the last byte of the length of the cluster's name. It is zero only if padded.
-fn end_of_length(welcome: &[u8]) -> usize {
-    1 + welcome.iter().skip(1).take_while(|&byte| byte & CONTINUES != 0).count()
+/// Adds a redundant byte to the length of the cluster name, which begins at `start`.
+fn padded(mut message: Vec<u8>, start: usize) -> Vec<u8> {
+    let end = end_of_length(&message, start);
+    message[end] |= CONTINUES;
+    message.insert(end + 1, 0);
+    message
+}
+
+/// The last byte of the length is zero only if it is redundant, because a cluster name is never empty.
+fn is_padded(message: &[u8], start: usize) -> bool {
+    message.get(end_of_length(message, start)) == Some(&0)
+}
+
+fn end_of_length(message: &[u8], start: usize) -> usize {
+    start + message.iter().skip(start).take_while(|&byte| byte & CONTINUES != 0).count()
 }
 
 /// Sends the reason for a rejection, unless the client does not speak the protocol, and shuts the stream down.
@@ -202,7 +230,11 @@ impl Identity {
 }
 
 pub(super) async fn say<S: AsyncWrite + Unpin, T: Serialize>(stream: &mut S, what: &T) -> io::Result<()> {
-    say_bytes(stream, &postcard::to_stdvec(what).map_err(io::Error::other)?).await
+    say_bytes(stream, &encode(what)?).await
+}
+
+fn encode<T: Serialize>(what: &T) -> io::Result<Vec<u8>> {
+    postcard::to_stdvec(what).map_err(io::Error::other)
 }
 
 async fn say_bytes<S: AsyncWrite + Unpin>(stream: &mut S, what: &[u8]) -> io::Result<()> {

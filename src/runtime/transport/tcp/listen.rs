@@ -6,6 +6,7 @@ use super::gossip;
 use super::half_open::HalfOpen;
 use super::handshake::{self, Failure, Hello};
 use super::peers::{Peer, Shared};
+use super::{introduction, storage_ids};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
@@ -119,12 +120,14 @@ struct Known {
 
 /// Checks that the remote side is a peer in its latest incarnation, and needs a connection.
 async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Caller, Failure> {
-    let hello @ Hello { from, to, incarnation, .. } = handshake::listen(stream, &shared.identity).await?;
+    let (hello, is_offered) = handshake::listen_for_offer(stream, &shared.identity).await?;
+    let Hello { from, to, incarnation, .. } = hello;
     let id = usize::try_from(from).map(Id::from).map_err(|_| Failure::Refused(Refusal::Stranger))?;
     if !proof.allows(&shared.identity, id) {
         return Err(Failure::Refused(Refusal::Identity));
     }
     shared.check_origin(id, &hello)?;
+    check_cluster(shared, stream, (id, &hello), is_offered).await?;
     let may_gossip = gossip::is_welcome(shared, &hello);
     let Some(peer) = shared.peer(id) else {
         return if may_gossip { Ok(Caller::Gossip(id)) } else { Err(Failure::Refused(Refusal::Stranger)) };
@@ -133,7 +136,7 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
         // A rejection from this node would make the peer conclude that it has lost its own storage.
         return Err(Failure::RefusedByPeer(Refusal::Store));
     }
-    if shared.known.as_ref().is_some_and(|known| !known.is_meant(id, to)) {
+    if shared.known.as_ref().is_some_and(|known| !known.is_meant(id, incarnation, to)) {
         return Err(Failure::Refused(Refusal::Node));
     }
     shared.check_store(id, incarnation).await?;
@@ -149,4 +152,21 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
         turn = peer.turn.clone().lock_owned() => turn,
     };
     Ok(Caller::Peer(Known { peer, incarnation, turn, end }))
+}
+
+/// Rejects a caller of another cluster. That may also be the cluster in which this node had lost storage.
+async fn check_cluster<W>(
+    shared: &Shared<W>,
+    stream: &mut Box<dyn Stream>,
+    (id, hello): (Id, &Hello),
+    is_offered: bool,
+) -> Result<(), Failure> {
+    let (Some(known), Some(host)) = (&shared.known, shared.host()) else { return Ok(()) };
+    let theirs = if is_offered { Some(introduction::take(host, stream, id).await?) } else { None };
+    if storage_ids::store(hello.to).is_some_and(|store| store != known.store)
+        && host.may_have_replaced(theirs.as_deref())
+    {
+        known.refused_by(id);
+    }
+    if theirs.is_none_or(|theirs| host.accepts(id, &theirs)) { Ok(()) } else { Err(Failure::Refused(Refusal::Cluster)) }
 }

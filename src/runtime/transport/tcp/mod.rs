@@ -77,6 +77,7 @@ mod storage_ids;
 pub mod handshake;
 mod in_flight;
 mod intake;
+mod introduction;
 mod listen;
 mod outbox;
 mod peers;
@@ -93,6 +94,7 @@ pub mod tls;
 pub use error::Error;
 pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
+pub(in crate::runtime) use introduction::Introductions;
 pub use settings::{Settings, TlsFiles};
 #[doc(hidden)]
 pub use storage_ids::PeerRegistry as Acquaintances;

@@ -9,7 +9,8 @@
 //! Likewise, the peer's storage ID, if the peer has sent one before, occupies the bits above the expected node ID.
 
 use super::handshake::{self, BELOW, Failure, life, number};
-use super::{Error, Fingerprints, Tcp};
+use super::peers::Shared;
+use super::{Error, Fingerprints, Introductions, Tcp};
 use crate::runtime::store::{History, Moment};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
@@ -69,6 +70,7 @@ pub(super) struct Known {
     pub(super) history: History,
     pub(super) others: Arc<dyn PeerRegistry>,
     pub(super) fingerprints: Fingerprints,
+    host: Option<Arc<dyn Introductions>>,
     /// Whether any peer has rejected this node.
     is_refused: watch::Sender<bool>,
 }
@@ -90,7 +92,8 @@ pub(super) fn store(number: u64) -> Option<StoreNumber> {
 
 impl Known {
     fn new(store: StoreNumber, history: History, others: Arc<dyn PeerRegistry>) -> Self {
-        Known { store, history, others, fingerprints: Fingerprints::default(), is_refused: watch::Sender::new(false) }
+        let (fingerprints, is_refused) = (Fingerprints::default(), watch::Sender::new(false));
+        Known { store, history, others, fingerprints, host: None, is_refused }
     }
 
     /// Records that a peer has rejected this node's storage.
@@ -119,17 +122,33 @@ impl Known {
         }
     }
 
-    /// Returns `true` unless the peer expects this node to have another storage ID.
-    pub(super) fn is_meant(&self, peer: Id, addressee: u64) -> bool {
+    /// Returns `true` unless the peer expects this node to have another storage ID. That is evidence of a loss, unless
+    /// the peer's own storage ID is wrong too, as it is in another cluster.
+    pub(super) fn is_meant(&self, peer: Id, incarnation: u64, addressee: u64) -> bool {
         let is_meant = store(addressee).is_none_or(|store| store == self.store);
-        if !is_meant {
+        if !is_meant && self.others.store_of(peer).is_none_or(|known| store(incarnation) == Some(known)) {
             self.refused_by(peer);
         }
         is_meant
     }
 }
 
+impl<W> Shared<W> {
+    pub(super) fn host(&self) -> Option<&dyn Introductions> {
+        self.known.as_ref()?.host.as_deref()
+    }
+}
+
 impl Tcp {
+    /// Like [`with_store`](Self::with_store), for a registry that also exchanges introductions.
+    pub(in crate::runtime) fn with_host<H>(mut self, store: StoreNumber, history: History, host: Arc<H>) -> Self
+    where
+        H: PeerRegistry + Introductions,
+    {
+        self.known = Some(Known { host: Some(host.clone()), ..Known::new(store, history, host) });
+        self
+    }
+
     /// Sets this node's storage ID and history, and the registry of its peers' storage. The node then rejects any peer
     /// whose storage was replaced or rolled back.
     #[must_use]

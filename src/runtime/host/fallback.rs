@@ -3,15 +3,15 @@
 //! While a node reaches no majority, it tries each unreachable peer alternately at its replicated address and at the
 //! one in the configuration. That is safe, because the handshake verifies who answers.
 
+use crate::quorum::ProcessSet;
+use stateright::actor::Id;
 use std::time::Duration;
-use synod::quorum::ProcessSet;
-use synod::stateright::actor::Id;
 use tokio::time::Instant;
 
 /// The time for which each address is tried.
 const INTERVAL: Duration = Duration::from_secs(3);
 
-pub struct Fallback {
+pub(super) struct Fallback {
     /// The peers that are currently dialed at their configured address.
     peers: ProcessSet,
     /// The replicated addresses for which `peers` was chosen.

@@ -1,0 +1,384 @@
+//! A running node's view of its cluster's members.
+//!
+//! The configuration lists the initial members. Later changes are replicated, and each node saves those that it has
+//! learned, so editing the configuration cannot change what counts as a majority. A node that has missed changes hears
+//! of them from its peers' gossip, which only says whom to connect to: it is not saved, and never changes who votes.
+
+use super::identity::Introduction;
+use super::record::{Record, Stage};
+use super::{Changes, lock};
+use crate::consensus::replicated_log::Configuration;
+use crate::quorum::ProcessSet;
+use crate::runtime::node::config::no_address;
+use crate::runtime::store::{Moment, Owner};
+use crate::runtime::transport::tcp::{PeerRegistry, StoreNumber};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use stateright::actor::Id;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Debug;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard};
+use tokio::sync::watch;
+
+/// The member record of a node, and what the node has heard since it started.
+#[derive(Debug)]
+pub struct Members {
+    /// `None` if the record is kept in memory alone, or the node has stopped. Locked while the file is written, and
+    /// before the other locks. Only blocking threads take this lock.
+    pub(super) saved: Mutex<Option<Saved>>,
+    pub(super) has_file: bool,
+    pub(super) directory: PathBuf,
+    pub(super) owner: Owner,
+    pub(super) extension: Option<&'static dyn Extension>,
+    record: Mutex<Record>,
+    live: Mutex<Live>,
+    changed: watch::Sender<()>,
+}
+
+#[derive(Debug)]
+pub(super) struct Saved {
+    pub file: PathBuf,
+    /// What the file holds, if that is known.
+    pub record: Option<Record>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Live {
+    /// The newest view that a peer has sent.
+    gossip: Option<View>,
+    /// The nodes whose removal is complete.
+    gone: ProcessSet,
+    /// The configuration in the node's log, if it has one.
+    pub configuration: Option<Configuration>,
+    /// The last introduction that was accepted from each node.
+    pub introductions: BTreeMap<usize, Introduction>,
+    /// The reason why each peer was last rejected, unless it was accepted since.
+    pub rejected: BTreeMap<usize, String>,
+    /// The peers that have connected.
+    pub connected: BTreeSet<usize>,
+    /// The peer that has rejected this node's storage.
+    pub refused_by: Option<usize>,
+    /// A file that was deleted under the node.
+    pub deleted: Option<PathBuf>,
+    /// Whether the admission is durable.
+    pub is_admitted: bool,
+    /// Whether the node has listened for former peers long enough.
+    pub has_listened: bool,
+    pub is_first_incarnation: bool,
+}
+
+/// A node's view of the membership, as it is gossiped.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(in crate::runtime) struct View {
+    pub founders: usize,
+    pub version: u64,
+    pub changes: Changes,
+    pub leaving: BTreeMap<usize, String>,
+    #[serde(default)]
+    pub gone: ProcessSet,
+}
+
+/// What a program adds to the exchanges between hosts. `own` holds its fields of the member record.
+pub(in crate::runtime) trait Extension: Debug + Send + Sync {
+    /// Returns why this node must not talk to a peer with these fields.
+    fn objection(&self, own: &Map<String, Value>, peer: &Map<String, Value>, are_founders: bool) -> Option<String>;
+    fn encode_view(&self, own: &Map<String, Value>, view: &View) -> Option<Vec<u8>>;
+    fn decode_view(&self, own: &Map<String, Value>, bytes: &[u8]) -> Option<View>;
+}
+
+impl Members {
+    /// Creates the record of new storage, without saving it. A joining node passes the `changes` that the cluster has
+    /// reported.
+    pub fn new(file: &Path, owner: Owner, founders: usize, configured: &[String], changes: Changes) -> Self {
+        Self::with(file, owner, Record::new(Stage::Admitted, founders, configured, changes), None)
+    }
+
+    /// Reads the record, if there is one.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file is unreadable, damaged, or of a later format.
+    pub fn read(file: &Path, owner: Owner) -> io::Result<Option<Self>> {
+        Ok(Record::read(file)?.map(|record| Self::with(file, owner, record.clone(), Some(record))))
+    }
+
+    /// Creates a record that has no file.
+    pub(in crate::runtime) fn in_memory(owner: Owner, founders: usize, configured: &[String]) -> Self {
+        let members = Self::new(Path::new(""), owner, founders, configured, Changes::default());
+        Members { saved: Mutex::new(None), has_file: false, ..members }
+    }
+
+    pub(super) fn with(file: &Path, owner: Owner, record: Record, saved: Option<Record>) -> Self {
+        Members {
+            saved: Mutex::new(Some(Saved { file: file.into(), record: saved })),
+            has_file: true,
+            directory: file.parent().unwrap_or(Path::new(".")).into(),
+            owner,
+            extension: None,
+            live: Mutex::new(Live { is_admitted: record.stage == Stage::Admitted, ..Live::default() }),
+            record: Mutex::new(record),
+            changed: watch::Sender::new(()),
+        }
+    }
+
+    /// Takes the addresses that were edited in the configuration since the last start.
+    pub fn configure(&self, configured: &[String]) {
+        self.record().configure(configured);
+    }
+
+    /// Returns a field that the program has [set](Self::set).
+    pub fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
+        T::deserialize(self.record().application.get(key)?).ok()
+    }
+
+    /// Sets a field of the program, which is saved with the record and shown to peers.
+    pub fn set(&self, key: &str, value: impl Serialize) {
+        let value = serde_json::to_value(value).expect("the fields are plain data");
+        self.record().application.insert(key.to_string(), value);
+    }
+
+    /// Admits the node if enough peers have recorded its storage, and writes the file if it is out of date. This blocks
+    /// until the disk has synced.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file cannot be written. The next call tries again.
+    pub fn save(&self) -> io::Result<()> {
+        let mut saved = lock(&self.saved);
+        let may_be_admitted = {
+            let live = self.live();
+            live.has_listened && live.refused_by.is_none()
+        };
+        let record = {
+            let mut record = self.record();
+            let is_waiting = matches!(record.stage, Stage::Waiting | Stage::Suspected);
+            if is_waiting && may_be_admitted && record.awaited(self.id()).is_empty() {
+                record.stage = Stage::Admitted;
+            }
+            record.identify_cluster(self.id());
+            record.clone()
+        };
+        let is_admitted = record.stage == Stage::Admitted;
+        write(&mut saved, record)?;
+        if is_admitted && !std::mem::replace(&mut self.live().is_admitted, true) {
+            self.notify();
+        }
+        Ok(())
+    }
+
+    /// Returns the data directory.
+    pub fn directory(&self) -> &Path {
+        &self.directory
+    }
+
+    /// Returns this node's ID.
+    pub fn id(&self) -> usize {
+        self.owner.node.into()
+    }
+
+    /// Returns this node's storage ID.
+    pub fn store(&self) -> StoreNumber {
+        self.record().store
+    }
+
+    /// Returns the number of initial members.
+    pub fn founders(&self) -> usize {
+        self.record().founders
+    }
+
+    /// Returns the version of the membership, the address of each member, and the removed nodes that may still vote.
+    pub fn list(&self) -> (u64, Vec<String>, BTreeMap<usize, String>) {
+        let record = self.record();
+        (record.version, record.addresses(), record.leaving.clone())
+    }
+
+    /// Returns the addresses that would result from these changes instead of the known ones.
+    pub fn addresses_with(&self, changes: &Changes) -> Vec<String> {
+        self.record().addresses_with(changes)
+    }
+
+    /// Returns the addresses in the configuration.
+    pub fn configured(&self) -> Vec<String> {
+        self.record().configured.clone()
+    }
+
+    /// Returns the addresses for the transport: of members, including gossiped ones, and of nodes that are leaving.
+    pub fn peer_addresses(&self) -> Vec<String> {
+        let record = self.with_gossip();
+        let mut addresses = record.addresses();
+        for (id, address) in record.leaving {
+            if let Some(known) = addresses.get_mut(id).filter(|known| known.is_empty()) {
+                *known = address;
+            }
+        }
+        addresses
+    }
+
+    /// Returns whether the log or a peer says that the node was removed.
+    pub fn is_removed(&self, id: usize) -> bool {
+        let gossiped = self.live().gossip.as_ref().is_some_and(|view| view.changes.removes(id));
+        gossiped || self.record().changes.removes(id)
+    }
+
+    /// Takes committed changes, if they are new.
+    pub fn learn(&self, changes: &Changes) {
+        if self.record().learn(changes) {
+            self.notify();
+        }
+    }
+
+    /// Takes the configuration in the node's log. Once it is committed, removed nodes outside it are no longer peers.
+    pub fn follow(&self, changes: &Changes, configuration: Configuration, is_committed: bool) {
+        self.learn(changes);
+        let is_gone = |id: &usize| changes.removes(*id) && !configuration.members().contains((*id).into());
+        let gone: ProcessSet = changes.iter().map(|(id, _)| id).filter(is_gone).map(Id::from).collect();
+        let mut live = self.live();
+        live.configuration = Some(configuration);
+        if is_committed && live.gone.union(gone) != live.gone {
+            live.gone = live.gone.union(gone);
+            drop(live);
+            self.record().leaving.retain(|id, _| *id == self.id() || !is_gone(id));
+            self.notify();
+        }
+    }
+
+    /// Returns `true` if a peer has recorded another storage ID for this node, or a later position of its storage.
+    pub fn is_refused(&self) -> bool {
+        self.live().refused_by.is_some()
+    }
+
+    /// Returns a file of the storage that was deleted or replaced while the node runs, if there is one.
+    pub fn deleted(&self) -> Option<PathBuf> {
+        self.live().deleted.clone()
+    }
+
+    /// Returns whether this node's own removal is complete.
+    pub(in crate::runtime) fn is_gone(&self) -> bool {
+        self.live().gone.contains(self.owner.node)
+    }
+
+    /// Returns the peers whose first contact the node still waits for.
+    pub(in crate::runtime) fn awaited(&self) -> Vec<usize> {
+        self.record().awaited(self.id())
+    }
+
+    /// Returns a channel that reports changes of the members, of this node's standing, and of the connected peers.
+    pub(in crate::runtime) fn subscribe(&self) -> watch::Receiver<()> {
+        self.changed.subscribe()
+    }
+
+    /// Takes a peer's view of the membership.
+    pub(in crate::runtime) fn hear(&self, view: View) {
+        let leaving = view.leaving.iter().map(|(id, address)| (*id, Some(address)));
+        let is_valid = |(id, address): (usize, Option<&String>)| {
+            id < ProcessSet::LIMIT && address.is_none_or(|address| no_address(address).is_none())
+        };
+        if view.founders != self.founders() || !view.changes.iter().chain(leaving).all(is_valid) {
+            return;
+        }
+        let mut live = self.live();
+        let is_gone = view.gone.contains(self.owner.node) && view.changes.removes(self.id());
+        if is_gone {
+            live.gone.insert(self.owner.node);
+        }
+        if is_gone || live.gossip.as_ref().is_none_or(|newest| newest.version < view.version) {
+            live.gossip = Some(view);
+            drop(live);
+            self.notify();
+        }
+    }
+
+    pub(super) fn record(&self) -> MutexGuard<'_, Record> {
+        lock(&self.record)
+    }
+
+    /// This lock is never held together with that of the record.
+    pub(super) fn live(&self) -> MutexGuard<'_, Live> {
+        lock(&self.live)
+    }
+
+    pub(super) fn notify(&self) {
+        self.changed.send_replace(());
+    }
+
+    /// Returns the record as it will be when the log has caught up with the gossip.
+    fn with_gossip(&self) -> Record {
+        let mut record = self.record().clone();
+        if let Some(view) = self.live().gossip.clone().filter(|view| view.version > record.version) {
+            record.leaving.extend(view.leaving);
+            record.learn(&view.changes.at(view.version));
+        }
+        record
+    }
+}
+
+fn write(saved: &mut Option<Saved>, record: Record) -> io::Result<()> {
+    if let Some(saved) = saved.as_mut().filter(|saved| saved.record.as_ref() != Some(&record)) {
+        // After a failure it is unknown which record the file has.
+        saved.record = None;
+        record.write(&saved.file)?;
+        saved.record = Some(record);
+    }
+    Ok(())
+}
+
+impl PeerRegistry for Members {
+    fn store_of(&self, peer: Id) -> Option<StoreNumber> {
+        self.record().stores.get(&peer.into()).copied()
+    }
+
+    fn meet(&self, peer: Id, store: StoreNumber) -> bool {
+        let (peer, mut saved) = (usize::from(peer), lock(&self.saved));
+        let mut met = self.record().clone();
+        if saved.is_none() || *met.stores.entry(peer).or_insert(store) != store {
+            return false;
+        }
+        if let Err(error) = write(&mut saved, met) {
+            tracing::error!("cannot connect to node {peer}: {error}");
+            return false;
+        }
+        self.record().stores.insert(peer, store);
+        true
+    }
+
+    fn last_seen(&self, peer: Id) -> Option<Moment> {
+        self.record().seen.get(&peer.into()).copied()
+    }
+
+    /// The transport calls this only after both sides have recorded each other's storage.
+    fn see(&self, peer: Id, now: Moment) {
+        let is_first = self.live().connected.insert(peer.into());
+        let before = self.record().seen.insert(peer.into(), now);
+        if is_first || before.is_none_or(|before| before.incarnation != now.incarnation) {
+            self.adopt_cluster_of(peer.into());
+            self.notify();
+        }
+    }
+
+    fn refused_by(&self, peer: Id) {
+        self.live().refused_by.get_or_insert(peer.into());
+        self.notify();
+    }
+
+    fn membership(&self) -> Option<Vec<u8>> {
+        let Record { founders, version, changes, leaving, application, .. } = self.with_gossip();
+        let view = View { founders, version, changes, leaving, gone: self.live().gone };
+        match self.extension {
+            Some(extension) => extension.encode_view(&application, &view),
+            None => serde_json::to_vec(&view).ok(),
+        }
+    }
+
+    fn merge_membership(&self, _: Id, view: &[u8]) {
+        let view = match self.extension {
+            Some(extension) => extension.decode_view(&self.record().application, view),
+            None => serde_json::from_slice(view).ok(),
+        };
+        if let Some(view) = view {
+            self.hear(view);
+        }
+    }
+}

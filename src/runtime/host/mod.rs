@@ -1,0 +1,66 @@
+//! The host of a durable node: it opens the node's directory, and provides what the models assume about disks and
+//! clusters.
+//!
+//! [`Builder::open`](super::node::Builder::open), [`Replica`](super::Replica) and the key-value server all use it. Next
+//! to the node's storage it keeps a *member record*: the random ID of that storage, the storage IDs of the peers with
+//! the position at which each was last seen, the ID of the cluster, and the members' addresses.
+//!
+//! # The first start
+//!
+//! An empty directory looks the same after a lost disk as at the first start, and only peers can distinguish the two. A
+//! new node therefore takes no step until it is *admitted*: a founder (an initial member) once all other founders have
+//! recorded its storage ID, and a later member once a majority of the others have. A founder also listens for 1.25
+//! keepalive intervals first, in case members that its configuration does not list remember it.
+//!
+//! Until its admission a node has promised nothing, so the first start can be interrupted at any point, and repeated
+//! with another ID, cluster name, algorithm or list of founders.
+//!
+//! # Cluster identity
+//!
+//! The cluster's ID is a hash of its founders' storage IDs. Before two nodes record anything about each other, they
+//! compare that ID, their algorithm and their number of founders. A node of another cluster is rejected, even if that
+//! cluster has the same name, and both nodes keep running.
+//!
+//! # Lost disks
+//!
+//! A node that has forgotten its promises fails with [`LostState`](super::node::Error::LostState).
+//!
+//! | the directory | is detected |
+//! | --- | --- |
+//! | is empty | by any peer that knew it, unless all other founders have lost theirs too |
+//! | is empty, and the node was the only founder | when a later member dials it, before its next restart |
+//! | is an old copy | by any peer that has seen a later state; peers record that once a second |
+//! | is incomplete | when it is opened |
+//! | is deleted while the node runs | within a second |
+//!
+//! A new founder cannot distinguish its own former cluster from another that still lists a member at its address, and
+//! stops in both cases. A sole founder that no member can reach serves an empty state until one does.
+
+mod changes;
+mod fallback;
+mod identity;
+mod members;
+mod record;
+mod site;
+mod supervisor;
+#[cfg(test)]
+mod tests;
+
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub use {
+    changes::{Changes, next_configuration},
+    members::Members,
+    site::{FILE, knowing_peer},
+    supervisor::Policy,
+};
+
+pub(super) use members::{Extension, View};
+pub(super) use site::{Site, blocking};
+pub(super) use supervisor::Supervisor;
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

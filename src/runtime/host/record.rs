@@ -1,0 +1,222 @@
+//! The member record, and its file.
+//!
+//! The file is JSON. Readers ignore fields that they lack, so the server's releases can read it. The form that
+//! `Replica` wrote up to commit 28eb5bf0 is converted when it is read.
+
+use super::Changes;
+use crate::quorum::majority;
+use crate::runtime::store::Moment;
+use crate::runtime::store::disk::replace_file;
+use crate::runtime::transport::tcp::StoreNumber;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use std::collections::BTreeMap;
+use std::fs;
+use std::hash::{BuildHasher, RandomState};
+use std::io::{self, Write};
+use std::path::Path;
+
+const FORMAT: u32 = 1;
+
+/// How far the node's first start has come.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Stage {
+    /// The storage may be incomplete, and no peer has seen it.
+    Creating,
+    /// The node has taken no step.
+    Waiting,
+    /// The node was admitted alone, and then a node claimed to have known it with other storage.
+    Suspected,
+    #[default]
+    Admitted,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Record {
+    format: u32,
+    #[serde(default)]
+    pub stage: Stage,
+    /// This node's storage ID.
+    pub store: StoreNumber,
+    /// The cluster's ID, once this node knows it.
+    #[serde(default)]
+    pub cluster: Option<u64>,
+    /// The number of initial members.
+    pub founders: usize,
+    /// The addresses in the configuration.
+    pub configured: Vec<String>,
+    /// The membership changes since the cluster was founded.
+    #[serde(default)]
+    pub changes: Changes,
+    /// The version of `changes`, or 0 if it is unknown.
+    #[serde(default)]
+    pub version: u64,
+    /// The last addresses of removed nodes that may still vote.
+    #[serde(default)]
+    pub leaving: BTreeMap<usize, String>,
+    /// Addresses that were edited in the configuration, which repairs a move that has cost the cluster its majority,
+    /// and those of members that it no longer lists.
+    #[serde(default)]
+    pub edited: BTreeMap<usize, String>,
+    /// The storage IDs of the peers.
+    pub stores: BTreeMap<usize, StoreNumber>,
+    /// The position at which the storage of each peer was last seen.
+    #[serde(default)]
+    pub seen: BTreeMap<usize, Moment>,
+    /// The fields of the program that runs on the host.
+    #[serde(flatten)]
+    pub application: Map<String, Value>,
+}
+
+/// The fields that only the released form of `Replica` has.
+#[derive(Deserialize)]
+struct ReplicaFields {
+    is_admitted: bool,
+    addresses: Vec<String>,
+    /// The version of the last roster that `addresses` follows.
+    roster: u64,
+    newest: Option<ReplicaRoster>,
+}
+
+#[derive(Deserialize)]
+struct ReplicaRoster {
+    version: u64,
+    /// Each role is `"Removed"`, or an object whose one field has the address.
+    changes: BTreeMap<usize, (u64, Value)>,
+}
+
+impl Record {
+    /// Creates the record of a node with new storage.
+    pub fn new(stage: Stage, founders: usize, configured: &[String], changes: Changes) -> Self {
+        // The smallest storage ID is reserved for queries.
+        let store = (RandomState::new().hash_one(founders) as u32).max(2);
+        Record {
+            format: FORMAT,
+            stage,
+            store: StoreNumber::new(store).expect("it is at least 2"),
+            cluster: None,
+            founders,
+            configured: configured.to_vec(),
+            version: changes.version(),
+            changes,
+            leaving: BTreeMap::new(),
+            edited: BTreeMap::new(),
+            stores: BTreeMap::new(),
+            seen: BTreeMap::new(),
+            application: Map::new(),
+        }
+    }
+
+    /// Returns the address of each node with these changes; a removed node's is empty.
+    pub fn addresses_with(&self, changes: &Changes) -> Vec<String> {
+        let mut addresses = changes.applied_to(&self.configured);
+        for (&id, edited) in self.edited.iter().filter(|(id, _)| !changes.removes(**id)) {
+            addresses.resize(addresses.len().max(id + 1), String::new());
+            addresses[id].clone_from(edited);
+        }
+        addresses
+    }
+
+    /// Returns the address of each node; a removed node's is empty.
+    pub fn addresses(&self) -> Vec<String> {
+        self.addresses_with(&self.changes)
+    }
+
+    /// Takes the addresses that were edited since the last start. That never changes who is a member.
+    pub fn configure(&mut self, configured: &[String]) {
+        for (id, known) in self.addresses().into_iter().enumerate() {
+            let wanted = match configured.get(id).filter(|address| !address.is_empty()) {
+                Some(address) => {
+                    (self.configured.get(id) != Some(address) && *address != known).then(|| address.clone())
+                }
+                None => (!known.is_empty() && self.changes.of(id).is_none()).then_some(known),
+            };
+            self.edited.extend(wanted.map(|address| (id, address)));
+        }
+        self.configured = configured.to_vec();
+    }
+
+    /// Takes committed changes, unless they are older than the known ones, as they are while the log is replayed.
+    /// Returns whether anything has changed.
+    pub fn learn(&mut self, changes: &Changes) -> bool {
+        if changes.version() < self.version || *changes == self.changes {
+            return false;
+        }
+        for (id, address) in self.addresses().into_iter().enumerate() {
+            if changes.removes(id) && !address.is_empty() {
+                self.leaving.insert(id, address);
+            }
+        }
+        self.edited.retain(|id, _| changes.of(*id) == self.changes.of(*id));
+        (self.changes, self.version) = (changes.clone(), changes.version());
+        true
+    }
+
+    /// Returns the peers that have yet to record the storage of node `own`; none once it may be admitted.
+    pub fn awaited(&self, own: usize) -> Vec<usize> {
+        let (is_founder, addresses) = (own < self.founders, self.addresses());
+        let count = if is_founder { self.founders } else { addresses.len() };
+        let peers = (0..count).filter(|peer| *peer != own && (is_founder || !addresses[*peer].is_empty()));
+        let (met, awaited): (Vec<_>, Vec<_>) = peers.partition(|peer| self.seen.contains_key(peer));
+        let has_majority = met.len() >= majority(met.len() + awaited.len());
+        if self.stage == Stage::Admitted || !is_founder && has_majority { Vec::new() } else { awaited }
+    }
+
+    /// Derives the cluster's ID, if node `own` has recorded the storage IDs of all founders.
+    pub fn identify_cluster(&mut self, own: usize) {
+        let store = |id| if id == own { Some(self.store) } else { self.stores.get(&id).copied() };
+        // FNV-1a, on whole storage IDs. It must be the same in every release.
+        let mix = |hash: u64, id| Some((hash ^ u64::from(store(id)?.get())).wrapping_mul(0x100_0000_01b3));
+        self.cluster = self.cluster.or_else(|| (0..self.founders).try_fold(0xcbf2_9ce4_8422_2325, mix));
+    }
+
+    /// Reads the file, if it exists.
+    pub fn read(file: &Path) -> io::Result<Option<Self>> {
+        let read = || {
+            let text = match fs::read(file) {
+                Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+                text => text?,
+            };
+            let mut record: Record = serde_json::from_slice(&text)?;
+            if record.format != FORMAT {
+                let found = record.format;
+                let reason = format!("the file format is {found}, but this version supports only format {FORMAT}");
+                return Err(io::Error::other(reason));
+            }
+            record.changes = record.changes.at(record.version);
+            if record.application.contains_key("addresses") {
+                record.convert(serde_json::from_slice(&text)?);
+            }
+            Ok(Some(record))
+        };
+        read().map_err(|error| io::Error::new(error.kind(), format!("cannot read {}: {error}", file.display())))
+    }
+
+    fn convert(&mut self, ReplicaFields { is_admitted, addresses, roster, newest }: ReplicaFields) {
+        self.application.retain(|key, _| key == "origin");
+        self.stage = if is_admitted { Stage::Admitted } else { Stage::Waiting };
+        self.version = newest.as_ref().map_or(roster, |newest| newest.version);
+        let newest = newest.map(|newest| newest.changes).unwrap_or_default();
+        let address = |role: &Value| Some(role.as_object()?.values().next()?.as_str()?.to_string());
+        self.changes = newest.iter().map(|(id, (_, role))| (*id, address(role))).collect::<Changes>().at(self.version);
+        let replicated = self.addresses();
+        for (id, address) in addresses.into_iter().enumerate() {
+            let is_outdated = newest.get(&id).is_some_and(|(version, _)| *version > roster);
+            match (self.changes.removes(id), address.is_empty()) {
+                (true, false) => _ = self.leaving.insert(id, address),
+                (false, false) if !is_outdated && replicated.get(id) != Some(&address) => {
+                    self.edited.insert(id, address);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Replaces the file atomically and durably.
+    pub fn write(&self, file: &Path) -> io::Result<()> {
+        let text = [&serde_json::to_vec_pretty(self)?[..], b"\n"].concat();
+        let written = replace_file(file, &mut |new| new.write_all(&text));
+        written.map_err(|error| io::Error::new(error.kind(), format!("cannot write {}: {error}", file.display())))
+    }
+}

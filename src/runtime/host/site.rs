@@ -1,0 +1,231 @@
+//! Opens or creates the directory of a node.
+//!
+//! The directory holds the member record, and the storage in `log/`. The record is written first, and says whether the
+//! storage is complete, which makes the creation atomic.
+
+use super::record::{Record, Stage};
+use super::{Changes, Extension, Members};
+use crate::runtime::Config;
+use crate::runtime::node::{ConfigError, Error};
+use crate::runtime::store::disk::{self, Fault, Form, create_private_directory, sync_parent};
+use crate::runtime::store::{Disk, Owner};
+use crate::runtime::transport::tcp::{StoreNumber, Tcp};
+use serde::{Serialize, de::DeserializeOwned};
+use std::fs::{self, File};
+use std::io;
+use std::io::ErrorKind::{AlreadyExists, NotFound, PermissionDenied};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::{JoinSet, spawn_blocking};
+
+/// The usual name of the member record.
+pub const FILE: &str = "synod.members";
+
+/// The name of the storage's directory within the node's.
+const LOG: &str = "log";
+
+/// The timeout for a peer to report whether it knows this node.
+const INQUIRY: Duration = Duration::from_secs(2);
+
+/// The place and the settings of a node.
+#[derive(Clone)]
+pub(in crate::runtime) struct Site {
+    pub directory: PathBuf,
+    pub owner: Owner,
+    /// The number of initial members. A node that joins later has more addresses.
+    pub founders: usize,
+    pub extension: Option<&'static dyn Extension>,
+    file: PathBuf,
+    config: Config,
+}
+
+impl Site {
+    pub fn new(directory: PathBuf, file: &str, config: Config, algorithm: String) -> Self {
+        let owner = Owner { cluster: config.cluster.clone(), node: config.id.into(), algorithm };
+        Site { file: directory.join(file), directory, owner, founders: config.addresses.len(), extension: None, config }
+    }
+
+    /// Returns the directory of the storage. Storage that was created without a host is not in a subdirectory.
+    pub fn storage_in(directory: &Path) -> PathBuf {
+        if directory.join(disk::FILE).exists() { directory.into() } else { directory.join(LOG) }
+    }
+
+    pub async fn bind(&self) -> Result<Tcp, Error> {
+        Tcp::bind(self.config.port()).await.map_err(|error| Error::Transport(Arc::new(error)))
+    }
+
+    pub fn has_record(&self) -> bool {
+        self.file.exists()
+    }
+
+    /// Refuses to create a directory if a peer has evidence that the node had one. Changes nothing.
+    pub async fn check_first_start(&self) -> Result<(), Error> {
+        if self.has_record() || self.directory.join(disk::FILE).exists() {
+            return Ok(());
+        }
+        if let Some(peer) = knowing_peer(&self.config).await {
+            let path = self.directory.display();
+            return Err(Error::LostState(format!("node {peer} has seen it with storage, but {path} has none")));
+        }
+        let founders = &self.config.addresses[..self.founders];
+        match founders.iter().position(String::is_empty).filter(|_| self.config.id < self.founders) {
+            Some(peer) => {
+                let reason = format!("founder {peer} has no address; a new cluster needs those of all its nodes");
+                Err(ConfigError::Invalid { file: None, line: None, key: Some("addresses".into()), reason }.into())
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// Opens and locks the storage, or creates it. New storage must be [completed](Self::complete).
+    ///
+    /// If the node has never taken a step, its storage is replaced unless it `fits` the settings.
+    pub fn open<S: Serialize + DeserializeOwned, F: Form<S>>(
+        &self,
+        fits: impl FnOnce(&Members) -> bool,
+    ) -> Result<(Disk<S, F>, Members), Error> {
+        let _creation = self.lock_directory().map_err(failed)?;
+        let (storage, path) = (Self::storage_in(&self.directory), self.directory.display());
+        let opened = Disk::open(&storage, &self.owner);
+        if opened.as_ref().is_err_and(|error| matches!(error.fault, Fault::InUse)) {
+            return Err(failed(opened.expect_err("it has failed")));
+        }
+        let is_missing = opened.as_ref().is_err_and(|error| matches!(error.fault, Fault::Vanished));
+        let other_owner = match opened.as_ref().map_err(|error| &error.fault) {
+            Err(Fault::Foreign { found, .. }) => Some(found.node),
+            _ => None,
+        };
+        let members = Members::read(&self.file, self.owner.clone()).map_err(failed)?;
+        let stage = members.as_ref().map(|members| members.record().stage);
+        let (store, members) = match (members, stage) {
+            (_, Some(stage)) if is_missing && stage != Stage::Creating => {
+                return Err(Error::LostState(format!("the log in {path} is missing")));
+            }
+            (Some(members), Some(Stage::Suspected | Stage::Admitted)) => (opened.map_err(failed)?, members),
+            // Peers would never accept that node again with other storage.
+            (Some(members), _) if other_owner.is_some_and(|id| id != self.owner.node) && members.has_met_peers() => {
+                (opened.map_err(failed)?, members)
+            }
+            (Some(members), Some(Stage::Waiting)) if other_owner.is_none() && fits(&members) => {
+                let store = opened.map_err(failed)?;
+                self.correct(&members);
+                (store, members)
+            }
+            (None, _) if storage == self.directory => (opened.map_err(failed)?, self.new_members(Stage::Admitted)),
+            (None, _) if !is_missing && opened.as_ref().is_ok_and(|store| store.incarnation() > 0) => {
+                return Err(Error::LostState(format!("{} is missing", self.file.display())));
+            }
+            (None, _) if !is_missing && opened.is_err() => return Err(failed(opened.expect_err("it has failed"))),
+            _ => {
+                drop(opened);
+                let members = self.new_members(Stage::Creating);
+                members.save().and_then(|()| remove_storage(&self.directory.join(LOG))).map_err(failed)?;
+                (Disk::create(self.directory.join(LOG), &self.owner).map_err(failed)?, members)
+            }
+        };
+        members.configure(&self.config.addresses);
+        Ok((store, members.extended(self.extension)))
+    }
+
+    /// Saves the record, which makes new storage permanent.
+    pub fn complete(&self, members: &Members) -> Result<(), Error> {
+        let mut record = members.record();
+        record.stage = record.stage.max(Stage::Waiting);
+        drop(record);
+        members.save().map_err(failed)
+    }
+
+    /// Takes the founders from corrected settings, for a node that has never voted or stored anything. The storage ID
+    /// stays, because peers may have recorded it, and the program's fields are dropped.
+    pub fn correct(&self, members: &Members) {
+        let (mut record, own) = (members.record(), self.config.id);
+        let was_waiting_founder = record.stage == Stage::Waiting && own < record.founders;
+        let is_joining = self.founders < self.config.addresses.len();
+        if record.founders != self.founders && (is_joining || was_waiting_founder) {
+            (record.founders, record.cluster, record.stage) = (self.founders, None, Stage::Waiting);
+            (record.configured, record.edited) = (self.config.addresses.clone(), Default::default());
+            record.application.clear();
+            drop(record);
+            members.live().is_admitted = false;
+        }
+    }
+
+    fn new_members(&self, stage: Stage) -> Members {
+        let record = Record::new(stage, self.founders, &self.config.addresses, Changes::default());
+        Members::with(&self.file, self.owner.clone(), record, None)
+    }
+
+    /// Creates the directory if it is missing, and excludes other processes until the storage has its own lock.
+    fn lock_directory(&self) -> io::Result<Option<File>> {
+        let directory = if self.directory.as_os_str().is_empty() { Path::new(".") } else { &self.directory };
+        let missing = directory.ancestors().take_while(|it| !it.as_os_str().is_empty() && !it.exists());
+        for (height, missing) in Vec::from_iter(missing).into_iter().enumerate().rev() {
+            let created = if height == 0 { create_private_directory(missing) } else { fs::create_dir(missing) };
+            match created.and_then(|()| sync_parent(missing)) {
+                // Another process was faster, or the parent may be written and not read.
+                Err(error) if missing.is_dir() && [AlreadyExists, PermissionDenied].contains(&error.kind()) => {}
+                created => created.map_err(|error| io::Error::other(format!("{}: {error}", missing.display())))?,
+            }
+        }
+        // Some systems lock only regular files.
+        Ok(File::open(directory).ok().filter(|directory| directory.lock().is_ok()))
+    }
+}
+
+impl Members {
+    /// Returns whether the storage was just created, and is still empty.
+    pub(in crate::runtime) fn is_new(&self) -> bool {
+        self.record().stage == Stage::Creating
+    }
+
+    fn has_met_peers(&self) -> bool {
+        !self.record().stores.is_empty()
+    }
+
+    fn extended(mut self, extension: Option<&'static dyn Extension>) -> Self {
+        self.extension = extension;
+        self
+    }
+}
+
+/// Removes only the files of a store, since the directory may be a mount point.
+fn remove_storage(directory: &Path) -> io::Result<()> {
+    disk::FILES.iter().try_for_each(|name| match fs::remove_file(directory.join(name)) {
+        Err(error) if error.kind() == NotFound => Ok(()),
+        removed => removed,
+    })
+}
+
+/// Returns a peer that has recorded storage for this node. Peers that do not respond promptly are skipped, and so are
+/// all if the certificates are unusable, which the transport reports when it starts.
+pub async fn knowing_peer(config: &Config) -> Option<usize> {
+    let peers = config.addresses.iter().enumerate().filter(|(peer, address)| *peer != config.id && !address.is_empty());
+    let inquiries = peers.map(|(peer, address)| {
+        let (Config { cluster, id, transport, .. }, address) = (config.clone(), address.clone());
+        async move {
+            let (own, other) = ((cluster.as_str(), id.into()), (peer.into(), address.as_str()));
+            let knows = Tcp::knows_another(&transport, own, StoreNumber::MIN, other, INQUIRY).await;
+            matches!(knows, Ok(true)).then_some(peer)
+        }
+    });
+    let mut inquiries = JoinSet::from_iter(inquiries);
+    while let Some(answer) = inquiries.join_next().await {
+        if let Ok(Some(peer)) = answer {
+            return Some(peer);
+        }
+    }
+    None
+}
+
+fn failed(error: impl std::error::Error + Send + Sync + 'static) -> Error {
+    Error::Store(Arc::new(error))
+}
+
+/// Runs blocking work on another thread.
+pub(in crate::runtime) async fn blocking<T>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error>
+where
+    T: Send + 'static,
+{
+    spawn_blocking(work).await.map_err(|error| Error::Panicked(error.to_string()))
+}

@@ -1,0 +1,227 @@
+//! The tasks that a host runs beside its node: they admit it, keep its peers and its record up to date, and watch its
+//! files.
+
+use super::fallback::Fallback;
+use super::record::Stage;
+use super::{Members, Site, lock};
+use crate::quorum::ProcessSet;
+use crate::runtime::Config;
+use crate::runtime::node::Peers;
+use crate::runtime::store::disk;
+use crate::runtime::transport::Counters;
+use stateright::actor::Id;
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::{JoinSet, spawn_blocking};
+use tokio::time::{Instant, sleep, timeout};
+
+/// The longest time between two saves of the record, and between two checks of the files.
+const ROUND: Duration = Duration::from_secs(1);
+
+/// The longest time between two updates of the peers.
+const TICK: Duration = Duration::from_millis(200);
+
+/// The timeout for the last save.
+const CLOSING: Duration = Duration::from_secs(5);
+
+/// The losses at which the host stops its node. A program that keeps running must report the loss itself.
+#[derive(Clone, Copy, Debug)]
+pub struct Policy {
+    stops_when_refused: bool,
+    stops_when_deleted: bool,
+}
+
+impl Policy {
+    /// The server reports both through its health check.
+    pub const SERVER: Policy = Policy { stops_when_refused: false, stops_when_deleted: false };
+    /// A replica whose files are deleted can still write a backup.
+    pub(in crate::runtime) const REPLICA: Policy = Policy { stops_when_refused: true, stops_when_deleted: false };
+    pub(in crate::runtime) const NODE: Policy = Policy { stops_when_refused: true, stops_when_deleted: true };
+}
+
+pub(in crate::runtime) struct Supervisor {
+    members: Arc<Members>,
+    policy: Policy,
+    tasks: JoinSet<()>,
+}
+
+impl Supervisor {
+    /// Must be called once the transport listens.
+    pub fn start(
+        members: Arc<Members>,
+        policy: Policy,
+        config: &Config,
+        incarnation: u64,
+        peers: &Peers,
+        counters: &Arc<Counters>,
+    ) -> Self {
+        members.live().is_first_incarnation = incarnation == 1;
+        // A disconnected peer dials at least that often.
+        let interval = config.transport.keep_alive.min(config.transport.backoff_limit);
+        let listening = if members.id() < members.founders() { interval + interval / 4 } else { Duration::ZERO };
+        let (mut tasks, listener) = (JoinSet::new(), members.clone());
+        tasks.spawn(async move {
+            sleep(listening).await;
+            listener.live().has_listened = true;
+            listener.notify();
+        });
+        tasks.spawn(follow(members.clone(), config.addresses.clone(), peers.clone(), counters.clone()));
+        if members.has_file {
+            tasks.spawn(maintain(members.clone()));
+        }
+        Supervisor { members, policy, tasks }
+    }
+
+    /// Waits until the node may take steps.
+    pub async fn admitted(&self) {
+        let mut changes = self.members.subscribe();
+        while !self.members.live().is_admitted {
+            let _ = changes.changed().await;
+        }
+    }
+
+    /// Waits until the node must stop because it has lost data, and returns the evidence.
+    pub async fn lost(&self) -> String {
+        let mut changes = self.members.subscribe();
+        loop {
+            let (refused_by, path) = (self.members.live().refused_by, self.members.directory.display());
+            if let Some(peer) = refused_by.filter(|_| self.policy.stops_when_refused) {
+                return format!(
+                    "node {peer} has seen it with different or newer storage, so {path} was wiped or is an old copy"
+                );
+            }
+            if let Some(file) = self.members.deleted().filter(|_| self.policy.stops_when_deleted) {
+                return format!("{} was deleted while in use", file.display());
+            }
+            let _ = changes.changed().await;
+        }
+    }
+
+    /// Saves the record for the last time.
+    pub async fn close(mut self) {
+        self.tasks.shutdown().await;
+        let (members, policy) = (self.members, self.policy);
+        let close = move || {
+            if policy.stops_when_refused && members.is_refused() {
+                members.suspect();
+            }
+            if members.deleted().is_none() {
+                members.save().unwrap_or_else(|error| tracing::error!("{error}"));
+            }
+            *lock(&members.saved) = None;
+        };
+        let _ = timeout(CLOSING, spawn_blocking(close)).await;
+    }
+}
+
+impl Members {
+    /// Makes a sole founder listen for its former peers at the next start too, although it was admitted.
+    fn suspect(&self) {
+        let mut record = self.record();
+        if record.founders == 1 && self.id() == 0 && record.stores.is_empty() && record.stage == Stage::Admitted {
+            record.stage = Stage::Suspected;
+        }
+    }
+}
+
+/// Lets the node talk to the members, and to removed nodes that may still vote.
+async fn follow(members: Arc<Members>, mut current: Vec<String>, peers: Peers, counters: Arc<Counters>) {
+    let (mut changes, mut fallback, own) = (members.subscribe(), Fallback::new(Instant::now()), members.owner.node);
+    loop {
+        let mut wanted = members.peer_addresses();
+        let configuration = members.live().configuration;
+        if let Some(configuration) = configuration {
+            let reachable = counters.reachable().into_iter().filter(|id| usize::from(*id) < ProcessSet::LIMIT);
+            let reachable: ProcessSet = reachable.chain([own]).collect();
+            let has_majority = configuration.is_quorum(reachable);
+            wanted = fallback.addresses(wanted, &members.configured(), reachable, has_majority, Instant::now());
+        }
+        // The application of a node without replicated membership may change the peers itself.
+        if wanted != current {
+            update(&peers, own.into(), &wanted);
+            current = wanted;
+        }
+        let _ = timeout(TICK, changes.changed()).await;
+    }
+}
+
+fn update(peers: &Peers, own: usize, addresses: &[String]) {
+    let known = peers.addresses();
+    for (id, address) in addresses.iter().enumerate() {
+        let updated = match known.get(&Id::from(id)) {
+            Some(before) if before == address || id == own => continue,
+            Some(_) if address.is_empty() => peers.remove(id),
+            Some(_) => peers.change(id, address.clone()),
+            None if id < peers.processes() => continue,
+            // A node that was added and removed again has still consumed its ID.
+            None if address.is_empty() => {
+                peers.skip();
+                continue;
+            }
+            None => peers.add(id, address.clone()),
+        };
+        if let Err(error) = updated {
+            tracing::error!("cannot set the address of node {id} to {address}: {error}");
+        }
+    }
+}
+
+/// Saves the record when it changes, until a file of the storage is deleted.
+async fn maintain(members: Arc<Members>) {
+    let (mut changes, mut files) = (members.subscribe(), Files::new(&members.directory));
+    loop {
+        let saver = members.clone();
+        let round = move || {
+            let deleted = files.deleted();
+            if deleted.is_none() {
+                lock(&saver.saved)
+                    .iter_mut()
+                    .filter(|saved| !saved.file.exists())
+                    .for_each(|saved| saved.record = None);
+                saver.save().unwrap_or_else(|error| tracing::error!("{error}"));
+            }
+            (files, deleted)
+        };
+        let Ok((checked, deleted)) = spawn_blocking(round).await else { return };
+        if let Some(file) = deleted {
+            tracing::error!("{} was deleted or replaced while in use; this node's data is not durable", file.display());
+            members.live().deleted = Some(file);
+            return members.notify();
+        }
+        files = checked;
+        let _ = timeout(ROUND, changes.changed()).await;
+    }
+}
+
+/// The files of the storage, with the identity that each had when it was first seen.
+struct Files(BTreeMap<PathBuf, Option<u64>>);
+
+impl Files {
+    fn new(directory: &Path) -> Self {
+        let storage = Site::storage_in(directory);
+        Files(disk::FILES.iter().map(|name| (storage.join(name), None)).collect())
+    }
+
+    /// Returns a file that is gone or has been replaced.
+    fn deleted(&mut self) -> Option<PathBuf> {
+        let is_deleted = |(file, known): &mut (&PathBuf, &mut Option<u64>)| match fs::metadata(&**file) {
+            Ok(metadata) => *known.get_or_insert(identity(&metadata)) != identity(&metadata),
+            Err(error) => error.kind() == ErrorKind::NotFound && (known.is_some() || file.ends_with(disk::FILE)),
+        };
+        self.0.iter_mut().find_map(|mut entry| is_deleted(&mut entry).then(|| entry.0.clone()))
+    }
+}
+
+#[cfg(unix)]
+fn identity(file: &fs::Metadata) -> u64 {
+    std::os::unix::fs::MetadataExt::ino(file)
+}
+
+#[cfg(not(unix))]
+fn identity(_: &fs::Metadata) -> u64 {
+    0
+}

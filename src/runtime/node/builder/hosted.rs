@@ -1,0 +1,86 @@
+//! Starts a node on the [host].
+
+use super::{Builder, in_runtime};
+use crate::event::Module;
+use crate::runtime::host::{self, Members, Policy};
+use crate::runtime::node::{Error, Handle, Named};
+use crate::runtime::store::Disk;
+use crate::runtime::store::disk::{Form, Whole};
+use crate::runtime::transport::tcp::Tcp;
+use serde::{Serialize, de::DeserializeOwned};
+use std::path::PathBuf;
+use std::sync::Arc;
+
+impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + DeserializeOwned>> Builder<A> {
+    /// Starts a durable node on TCP, with its data in `directory`, which is created at the first start. `algorithm`
+    /// names the format of that data, such as `"paxos"`; it must be the same on all nodes and at every start.
+    ///
+    /// The [host] detects a lost disk and rejects the nodes of other clusters. A new cluster therefore takes its first
+    /// step once *all* of its nodes have connected to one another. Requests wait until then.
+    ///
+    /// # Errors
+    ///
+    /// Returns the errors of [`start`](Self::start), and [`Error::LostState`] if the directory is incomplete, or is
+    /// empty although a peer knows this node. A node that learns of a loss later stops with that error.
+    pub async fn open(
+        self,
+        directory: impl Into<PathBuf>,
+        algorithm: impl Into<String>,
+    ) -> Result<Handle<A::Request, A::Indication>, Error> {
+        self.open_as::<Whole>(directory, algorithm).await
+    }
+
+    /// Like [`open`](Self::open), with another form of [`Disk`], such as
+    /// [`Changes`](crate::runtime::store::disk::Changes).
+    ///
+    /// # Errors
+    ///
+    /// See [`open`](Self::open).
+    pub async fn open_as<F: Form<A::Storage>>(
+        self,
+        directory: impl Into<PathBuf>,
+        algorithm: impl Into<String>,
+    ) -> Result<Handle<A::Request, A::Indication>, Error> {
+        in_runtime()?;
+        self.parts.config.consistent()?;
+        let site = host::Site::new(directory.into(), host::FILE, self.parts.config.clone(), algorithm.into());
+        let tcp = site.bind().await?;
+        site.check_first_start().await?;
+        let (store, members) = host::blocking(move || {
+            let (store, members) = site.open::<A::Storage, F>(|_| true)?;
+            site.complete(&members).map(|()| (store, members))
+        })
+        .await??;
+        self.hosted(Arc::new(members), store, tcp, Policy::NODE, |tcp| tcp).start().await
+    }
+
+    /// Runs the node on storage and a port that are open, under a host. `finish` may add settings to the transport.
+    /// Public for the key-value server alone.
+    #[doc(hidden)]
+    pub fn hosted<F: Form<A::Storage>>(
+        self,
+        members: Arc<Members>,
+        store: Disk<A::Storage, F>,
+        tcp: Tcp,
+        policy: Policy,
+        finish: impl FnOnce(Tcp) -> Tcp,
+    ) -> Builder<A, Named<Tcp>, Disk<A::Storage, F>> {
+        let tcp = tcp.with_settings(self.parts.config.transport.clone());
+        let tcp = finish(tcp.with_host(members.store(), store.history(), members.clone()));
+        self.supervised(members, policy).transport(tcp).store(store)
+    }
+}
+
+impl<A: Module, T, S> Builder<A, T, S> {
+    pub(in crate::runtime) fn supervised(mut self, members: Arc<Members>, policy: Policy) -> Self {
+        self.parts.config.addresses = members.peer_addresses();
+        self.parts.host = Some((members, policy));
+        self
+    }
+
+    /// Keeps tokio's paused clock from advancing while the storage thread works.
+    pub(in crate::runtime) fn in_virtual_time(mut self) -> Self {
+        self.parts.runs_in_virtual_time = true;
+        self
+    }
+}

@@ -1,0 +1,65 @@
+//! Introductions, by which two [hosted](crate::runtime::host) nodes check that they belong to the same cluster before
+//! either records anything about the other.
+//!
+//! The dialing node offers one in its [handshake](super::handshake), in a way that earlier releases ignore. If the
+//! accepting node takes the offer, each sends its introduction as a length (four bytes, big-endian) and bytes, and the
+//! handshake continues.
+
+use super::handshake::{self, Answer, Failure};
+use crate::runtime::transport::counters::Refusal;
+use stateright::actor::Id;
+use std::fmt::Debug;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+
+/// The maximum size of an introduction, in bytes.
+const LIMIT: usize = 1 << 20;
+
+/// The host's side of introductions. No method may block.
+pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
+    /// Returns this node's introduction to `peer`.
+    fn introduce(&self, peer: Id) -> Vec<u8>;
+
+    /// Returns whether the node with this introduction belongs to the cluster.
+    fn accepts(&self, peer: Id, introduction: &[u8]) -> bool;
+
+    /// Returns whether this node may have just replaced one that the caller knew, even if the caller seems to belong to
+    /// another cluster. Earlier releases send no introduction.
+    fn may_have_replaced(&self, introduction: Option<&[u8]>) -> bool;
+}
+
+/// On the dialing side: exchanges introductions, after the other node has taken the offer.
+pub(super) async fn give<S>(host: &dyn Introductions, stream: &mut S, peer: Id) -> Result<(), Failure>
+where
+    S: AsyncRead + AsyncWrite + Unpin,
+{
+    let theirs = receive(stream, LIMIT).await?;
+    send(stream, &host.introduce(peer)).await?;
+    if host.accepts(peer, &theirs) { Ok(()) } else { Err(Failure::Refused(Refusal::Cluster)) }
+}
+
+/// On the accepting side: takes the offer, and returns the caller's introduction.
+pub(super) async fn take<S>(host: &dyn Introductions, stream: &mut S, caller: Id) -> Result<Vec<u8>, Failure>
+where
+    S: AsyncRead + AsyncWrite + Unpin,
+{
+    handshake::say(stream, &Answer::Introduction).await?;
+    send(stream, &host.introduce(caller)).await?;
+    receive(stream, LIMIT).await
+}
+
+/// Sends bytes after their length.
+pub(super) async fn send<S: AsyncWrite + Unpin>(stream: &mut S, bytes: &[u8]) -> Result<(), Failure> {
+    stream.write_all(&[&(bytes.len() as u32).to_be_bytes()[..], bytes].concat()).await?;
+    Ok(stream.flush().await?)
+}
+
+/// Receives what [`send`] has sent, if it has at most `limit` bytes.
+pub(super) async fn receive<S: AsyncRead + Unpin>(stream: &mut S, limit: usize) -> Result<Vec<u8>, Failure> {
+    let length = stream.read_u32().await? as usize;
+    if length > limit {
+        return Err(Failure::Refused(Refusal::Oversized));
+    }
+    let mut bytes = vec![0; length];
+    stream.read_exact(&mut bytes).await?;
+    Ok(bytes)
+}

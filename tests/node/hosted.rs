@@ -1,0 +1,89 @@
+//! Plain nodes on the host.
+
+use crate::{soon, until};
+use std::fs;
+use std::net::TcpListener;
+use std::path::Path;
+use std::time::Duration;
+use synod::consensus::paxos::Paxos;
+use synod::consensus::{Decide, Propose};
+use synod::quorum::Majority;
+use synod::runtime::node::Error;
+use synod::runtime::store::{Disk, Owner};
+use synod::runtime::{Config, Handle, Node};
+
+type PaxosNode = Handle<Propose<String>, Decide<String>>;
+
+fn configs(count: usize) -> Vec<Config> {
+    let ports = Vec::from_iter((0..count).map(|_| TcpListener::bind("127.0.0.1:0").unwrap()));
+    let config = |id| {
+        let mut config = Config::new(id, ports.iter().map(|port| port.local_addr().unwrap().to_string()));
+        config.transport.backoff_limit = Duration::from_millis(100);
+        config
+    };
+    (0..count).map(config).collect()
+}
+
+async fn open(directory: &Path, config: &Config) -> Result<PaxosNode, Error> {
+    let node = Node::builder(Paxos::new(Majority::new(config.addresses.len()))).config(config.clone());
+    node.open(directory.join(config.id.to_string()), "paxos").await
+}
+
+async fn decide(node: &PaxosNode, value: &str) -> String {
+    soon(node.call(Propose(value.to_string()), |_, _| true)).await.unwrap().0
+}
+
+async fn refusal(directory: &Path, config: &Config) -> Error {
+    match open(directory, config).await {
+        Ok(node) => soon(node.stopped()).await,
+        Err(error) => error,
+    }
+}
+
+#[tokio::test]
+async fn a_new_cluster_waits_for_all_nodes_and_refuses_one_that_is_wiped() {
+    let (directory, configs) = (tempfile::tempdir().unwrap(), configs(3));
+    let path = directory.path();
+    let (first, second) = (open(path, &configs[0]).await.unwrap(), open(path, &configs[1]).await.unwrap());
+    until(|| first.status().traffic.peers.get(&1).is_some_and(|peer| peer.connected)).await;
+    assert_eq!(first.status().done.steps, 0);
+    let (decided, third) = tokio::join!(decide(&first, "tea"), open(path, &configs[2]));
+    assert_eq!(decided, "tea");
+
+    second.shutdown().await.unwrap();
+    fs::remove_dir_all(path.join("1")).unwrap();
+    assert!(matches!(refusal(path, &configs[1]).await, Error::LostState(_)));
+    assert_eq!(decide(&third.unwrap(), "coffee").await, "tea");
+}
+
+#[tokio::test]
+async fn a_node_stops_when_its_files_are_deleted_or_replaced() {
+    for is_replaced in [false, true] {
+        let (directory, configs) = (tempfile::tempdir().unwrap(), configs(1));
+        let (node, file) =
+            (open(directory.path(), &configs[0]).await.unwrap(), directory.path().join("0/log/synod.store"));
+        decide(&node, "tea").await;
+        if is_replaced {
+            fs::copy(&file, directory.path().join("copy")).unwrap();
+            fs::rename(directory.path().join("copy"), &file).unwrap();
+        } else {
+            fs::remove_file(&file).unwrap();
+        }
+        let error = soon(node.stopped()).await;
+        assert!(matches!(&error, Error::LostState(evidence) if evidence.contains("deleted while in use")), "{error}");
+    }
+}
+
+#[tokio::test]
+async fn storage_that_was_created_without_a_host_is_adopted() {
+    let (directory, configs) = (tempfile::tempdir().unwrap(), configs(1));
+    let owner = Owner { cluster: configs[0].cluster.clone(), node: 0.into(), algorithm: "paxos".into() };
+    let store: Disk<_> = Disk::create(directory.path().join("0"), &owner).unwrap();
+    let plain = Node::builder(Paxos::new(Majority::new(1))).config(configs[0].clone()).store(store);
+    let mut node = plain.start().await.unwrap();
+    for value in ["tea", "coffee", "milk"] {
+        assert_eq!(decide(&node, value).await, "tea");
+        node.shutdown().await.unwrap();
+        node = open(directory.path(), &configs[0]).await.unwrap();
+    }
+}
