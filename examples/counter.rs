@@ -1,27 +1,23 @@
-//! A durable, replicated counter. Run it once for each ID: `counter ID 127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002`
+//! Durable, replicated counters. Run it once for each ID: `counter ID 127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002`
 
-use synod::consensus::raft::StateMachine;
-use synod::runtime::replica::{Options, Replica};
+use std::collections::HashMap;
+use synod::runtime::replica::{MemoryStateMachine, Options, Replicated};
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Counter(u64);
+#[derive(Default, serde::Serialize, serde::Deserialize)]
+struct Counters(HashMap<String, f64>);
 
-impl StateMachine for Counter {
-    type Command = u64;
-    type Output = u64;
-    type Part = u64;
+impl MemoryStateMachine for Counters {
+    type Command = (String, f64);
+    type Output = f64;
+    type Query = String;
+    type Answer = Option<f64>;
 
-    fn apply(&mut self, by: &u64) -> u64 {
-        self.0 = self.0.saturating_add(*by);
-        self.0
+    fn apply(&mut self, _index: u64, (name, amount): (String, f64)) -> f64 {
+        *self.0.entry(name).and_modify(|sum| *sum += amount).or_insert(amount)
     }
 
-    fn snapshot(&self) -> Vec<u64> {
-        vec![self.0]
-    }
-
-    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p u64>) {
-        self.0 = parts.sum();
+    fn query(&self, name: String) -> Option<f64> {
+        self.0.get(&name).copied()
     }
 }
 
@@ -29,10 +25,10 @@ impl StateMachine for Counter {
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let mut args = std::env::args().skip(1);
     let id: usize = args.next().ok_or("usage: counter ID ADDRESS...")?.parse()?;
-    let counter = Replica::open(Counter(0), Options::new(format!("counter-{id}"), id, args)).await?;
+    let counters = Replicated::open(Counters::default(), Options::new(format!("counter-{id}"), id, args)).await?;
     loop {
-        match counter.propose(1).await {
-            Ok(count) => println!("{count}"),
+        match counters.propose(("visits".into(), 1.0)).await {
+            Ok(sum) => println!("{sum}"),
             Err(error) => eprintln!("{error}"),
         }
         tokio::time::sleep(std::time::Duration::from_secs(1)).await;

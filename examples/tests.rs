@@ -114,6 +114,14 @@ fn the_counter_survives_the_death_of_all_replicas() {
     assert!(after.iter().min() > before.iter().max() && after[0] != after[1], "{before:?}, then {after:?}");
 }
 
+#[test]
+fn an_application_is_upgraded_one_replica_at_a_time() {
+    let output = run(env!("CARGO_BIN_EXE_upgrade"));
+    assert_eq!(output.matches("without the upgrade: the encoding of version 0 has changed").count(), 3, "{output}");
+    assert!(output.contains("the balance is 90\na fee waits for the others: true\n"), "{output}");
+    assert!(output.ends_with(&"balance and fees: (55, 5)\n".repeat(3)), "{output}");
+}
+
 /// Without arguments the example stores ten times its memory, which takes too long here.
 #[cfg(target_os = "linux")]
 #[test]

@@ -1,4 +1,4 @@
-//! Applications with mistakes, and applications that change.
+//! Applications with mistakes.
 
 use crate::cluster::{Cluster, Command, bounded, push};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -75,7 +75,7 @@ async fn a_replica_stops_before_it_writes_an_unreadable_snapshot_or_ignores_a_fi
             Ok(older) => older.stopped().await,
             Err(error) => error,
         };
-        assert!(error.to_string().contains("1 bytes are left over"), "{error}");
+        assert!(error.to_string().contains("the encoding of version 0 has changed"), "{error}");
 
         let corrected = open::<(u8, u8), Option<String>>(&cluster).await.unwrap();
         assert!(corrected.propose((1, 2)).await.unwrap() > acknowledged);

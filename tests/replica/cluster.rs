@@ -102,12 +102,16 @@ impl Cluster {
         self.directory.path().join(id.to_string())
     }
 
-    pub fn options(&self, id: usize) -> Options {
+    pub fn config(&self, id: usize) -> Config {
         let mut config = Config::new(id, &self.addresses[..self.founders.max(id + 1)]);
         config.cluster = self.directory.path().display().to_string();
         config.timers.scale = self.scale;
         config.transport.backoff_limit = Duration::from_millis(100);
-        let options = Options::from_config(self.path(id), config).engine(self.engine);
+        config
+    }
+
+    pub fn options(&self, id: usize) -> Options {
+        let options = Options::from_config(self.path(id), self.config(id)).engine(self.engine);
         options.timeout(self.timeout).log_bytes(self.log_bytes)
     }
 

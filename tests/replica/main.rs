@@ -20,10 +20,16 @@ macro_rules! on_both_engines {
 }
 
 mod applications;
+mod backups;
 mod calls;
 mod cluster;
 mod earlier;
+mod identity;
+#[cfg(target_os = "linux")]
+mod kills;
 mod leadership;
 mod lost_disks;
 mod members;
 mod on_disk;
+mod ordinary;
+mod upgrades;

@@ -112,6 +112,11 @@ impl Subscribers {
         Applied { items, command: PhantomData }
     }
 
+    /// Returns whether there may be a stream.
+    pub fn any(&self) -> bool {
+        !self.state().streams.is_empty()
+    }
+
     /// Publishes an applied command. Never waits.
     pub fn publish(&self, index: u64, command: &Blob) {
         let mut state = self.state();

@@ -1,36 +1,84 @@
 //! A pending call from a handle to the state machine.
 
-use super::Error;
 use super::encoding::Blob;
-use super::machine::Command;
+use super::stand_in::{Command, Image, Tagged};
 use super::transfer::Transfer;
+use super::{Error, MachineError};
 use stateright::actor::Id;
-use std::sync::Arc;
+use std::any::Any;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
+use std::sync::{Arc, Mutex};
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
 /// A message to the driver.
 pub(super) enum Input<O> {
     Call(Call<O>),
-    /// The machine on disk is durable up to this index.
+    /// The machine is durable up to this index.
     Stored(u64),
     Send(Id, Transfer),
     TransferLeadership(Id, oneshot::Sender<Result<(), Error>>),
     Stop(Error),
 }
 
+pub(super) enum Action {
+    Propose(Command),
+    ProposeOnce {
+        session: u64,
+        serial: u64,
+        command: Command,
+    },
+    OpenSession,
+    /// A task that waits until the machine has applied every acknowledged command.
+    Read(Task),
+    /// A task that runs at once.
+    Local(Task),
+}
+
+/// Work for the machine's thread that leaves the state unchanged.
+pub(super) enum Task {
+    /// A query of the command type.
+    Read(Blob),
+    /// A function of the application's machine, which sends the result itself.
+    Query(Box<dyn FnMut(&dyn Any) + Send>),
+    Checkpoint,
+    Export(Arc<Export>),
+}
+
+/// A backup in progress. Each of its tasks hands over one chunk, or `None` at the end.
+#[derive(Default)]
+pub(super) struct Export {
+    pub has_begun: AtomicBool,
+    pub chunk: Mutex<Option<Result<Blob, MachineError>>>,
+}
+
+impl Action {
+    pub fn is_read(&self) -> bool {
+        matches!(self, Action::Read(_) | Action::Local(_))
+    }
+
+    /// Returns the bytes that the call counts for while it is in flight.
+    pub fn weight(&self) -> u64 {
+        match self {
+            Action::Propose(command) | Action::ProposeOnce { command, .. } => command.weight(),
+            Action::Read(Task::Read(query)) | Action::Local(Task::Read(query)) => query.weight(),
+            _ => 1,
+        }
+    }
+}
+
+/// The index of the command, or of the last one before a task, or the ID of a new session; and the output, if any.
+pub(super) type Reply<O> = Result<(u64, Option<O>), Error>;
+
 pub(super) struct Call<O> {
-    pub command: Command,
-    pub is_read: bool,
+    pub action: Action,
     pub claim: Claim,
-    /// Takes the output; a membership change has none.
-    pub reply: oneshot::Sender<Result<Option<O>, Error>>,
+    pub reply: oneshot::Sender<Reply<O>>,
     /// Held until the call is answered, even if the caller has stopped waiting.
     pub _room: OwnedSemaphorePermit,
 }
 
 impl<O> Call<O> {
-    pub fn answer(self, answer: Result<Option<O>, Error>) {
+    pub fn answer(self, answer: Reply<O>) {
         // The caller may have stopped waiting.
         let _ = self.reply.send(answer);
     }
@@ -52,13 +100,14 @@ impl Claim {
     }
 }
 
-/// The results of a step of the engine, whose machine has outputs `R`.
-pub(super) struct Committed<R, O> {
+/// The results of a step of the engine.
+pub(super) struct Committed<O> {
     /// The index of the first command.
     pub first: u64,
-    pub commands: Vec<Blob>,
-    /// The calls that proposed some of them, in order, with the index and the engine's output.
-    pub proposals: Vec<(u64, R, Call<O>)>,
+    pub image: Option<Image>,
+    pub commands: Vec<Tagged>,
+    /// The calls that proposed some of them, or earlier ones, each with the index of its command.
+    pub proposals: Vec<(u64, Call<O>)>,
     /// The reads that may be answered once the commands are applied.
-    pub reads: Vec<(R, Call<O>)>,
+    pub reads: Vec<Call<O>>,
 }

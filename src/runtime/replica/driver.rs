@@ -4,18 +4,16 @@
 //! A call is resubmitted only after a refusal, which means that it had no effect. Once the engine has accepted a
 //! proposal, the engine itself carries it across leader changes and applies it once.
 
-use super::call::{Call, Committed, Input};
-use super::encoding::Blob;
-use super::engine::View;
-use super::host::{Indication, Note, Readiness, Request};
+use super::actor::{Indication, Note, Readiness, Request};
+use super::applier::Applier;
+use super::call::{Action, Call, Committed, Input};
 use super::leadership::Transfers;
-use super::machine::{Command, Output};
-use super::members::Roster;
 use super::options::Limits;
-use super::shared::Shared;
-use super::transfer::Transfer;
+use super::program::{ORIGIN, PROGRAM, vouched_origin};
+use super::shared::{Senders, Shared};
+use super::stand_in::{Command, Output};
 use super::{Engine, Error};
-use crate::consensus::raft;
+use crate::consensus::raft::{self, Refusal};
 use crate::quorum::ProcessSet;
 use crate::runtime::{Handle, node};
 use stateright::actor::Id;
@@ -23,42 +21,27 @@ use std::collections::{BTreeMap, VecDeque};
 use std::future::pending;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
-use tokio::sync::{mpsc, watch};
-use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 
 /// The time after which a refused request is made again.
 const RETRY: Duration = Duration::from_millis(100);
 
-/// The time between two saves of the directory's file, and between two announcements of the roster.
+/// The time between two announcements of the roster.
 const ROUND: Duration = Duration::from_secs(1);
 
 /// The longest time for which a leader that shuts down tries to transfer leadership.
 const HANDOVER: Duration = Duration::from_secs(1);
 
-/// The place where committed commands take effect: in the engine, or on disk.
-pub(super) trait Backend<R, O>: Send + 'static {
-    fn committed(&mut self, committed: Committed<R, O>);
-
-    /// The machine must reach this index, which that of the peer has.
-    fn behind(&mut self, _peer: Id, _index: u64) {}
-
-    fn received(&mut self, _peer: Id, _message: Transfer) {}
-
-    /// Returns whether the machine has commands to apply, and has applied none for a while.
-    fn is_hung(&mut self) -> bool {
-        false
-    }
-
-    /// Finishes the work that was handed over, and closes the machine.
-    fn close(self) -> impl Future<Output = Result<(), Error>> + Send;
-}
-
-pub(super) struct Driver<R, O, B> {
-    node: Handle<Request, Indication<R>>,
+pub(super) struct Driver<O> {
+    node: Handle<Request, Indication>,
     shared: Arc<Shared>,
-    backend: B,
+    senders: Senders,
+    applier: Applier<O>,
+    /// The query of every read, which only establishes an order.
+    barrier: Command,
     limits: Limits,
     /// The calls that wait to be submitted, in the order of their arrival.
     queue: BTreeMap<u64, Call<O>>,
@@ -76,12 +59,10 @@ pub(super) struct Driver<R, O, B> {
     /// The configuration that the engine was asked for, with the number of the request.
     reconfiguring: Option<(u64, raft::Configuration)>,
     transfers: Transfers,
-    /// Until it is verified, the machine on disk may be ahead of the cluster, and no call is submitted.
+    /// Until it is verified, the machine may be ahead of the cluster, and no call is submitted.
     unverified: Option<Unverified>,
     /// The reason to stop, if an indication has given one.
     failure: Option<Error>,
-    saving: Option<JoinHandle<()>>,
-    must_save: bool,
 }
 
 /// A machine that is ahead of the cluster would skip new commands as already applied. One linearizable read detects it.
@@ -95,13 +76,21 @@ struct Unverified {
 /// A request that is not durable yet. Its output has the number of the first call in it.
 type Submission = Pin<Box<dyn Future<Output = (u64, Result<(), node::Error>)> + Send>>;
 
-impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
-    pub fn new(node: Handle<Request, Indication<R>>, shared: Arc<Shared>, backend: B, readiness: Readiness) -> Self {
+impl<O: Send + 'static> Driver<O> {
+    pub fn new(
+        node: Handle<Request, Indication>,
+        shared: Arc<Shared>,
+        applier: Applier<O>,
+        readiness: Readiness,
+        senders: Senders,
+    ) -> Self {
         Driver {
             node,
             limits: shared.limits,
             shared,
-            backend,
+            senders,
+            applier,
+            barrier: Command::Plain([][..].into()),
             queue: BTreeMap::new(),
             arrivals: 0,
             submitted: BTreeMap::new(),
@@ -112,28 +101,20 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
             notes: VecDeque::new(),
             reconfiguring: None,
             transfers: Transfers::default(),
-            unverified: (1..u64::MAX)
-                .contains(&readiness.stored)
-                .then_some(Unverified { applied: readiness.stored, read: None }),
+            unverified: (readiness.stored > 0).then_some(Unverified { applied: readiness.stored, read: None }),
             failure: None,
-            saving: None,
-            must_save: false,
         }
     }
 
     /// Runs until the replica stops, closes everything, and then publishes the reason.
-    pub async fn run(mut self, mut inputs: mpsc::UnboundedReceiver<Input<O>>, end: watch::Sender<Option<Error>>) {
+    pub async fn run(mut self, mut inputs: mpsc::UnboundedReceiver<Input<O>>) {
         let reason = self.serve(&mut inputs).await;
-        if matches!(reason, Error::Node(node::Error::ShutDown)) {
+        if matches!(reason, Error::Node(node::Error::ShutDown)) && !self.shared.has_crashed.load(Relaxed) {
             let _ = timeout(HANDOVER, self.hand_over()).await;
         }
-        // The file is written only while the log is locked.
-        for saving in self.saving.take().into_iter().chain([self.save()]) {
-            let _ = saving.await;
-        }
-        let stopped = self.node.shutdown().await.map_err(Error::Node);
+        let stopped = self.node.shutdown().await.map_err(Error::from);
         self.drain();
-        let closed = self.backend.close().await;
+        let closed = self.applier.close().await;
         let reason = match reason {
             Error::Node(node::Error::ShutDown) | Error::Removed => stopped.and(closed).err().unwrap_or(reason),
             reason => reason,
@@ -142,12 +123,16 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
             tracing::error!("replica {} has stopped: {reason}", self.shared.id);
         }
         self.shared.subscribers.close();
-        end.send_replace(Some(reason));
+        self.senders.status.report_stop();
+        self.senders.end.send_replace(Some(reason));
     }
 
     async fn serve(&mut self, inputs: &mut mpsc::UnboundedReceiver<Input<O>>) -> Error {
         let (shared, mut indications) = (self.shared.clone(), self.node.indications());
         let (mut view, mut submission, mut batch) = (shared.view.clone(), None::<Submission>, Vec::new());
+        let mut members = shared.members.subscribe();
+        members.mark_changed();
+        view.mark_changed();
         let (mut retries, mut rounds) = (interval(RETRY), interval(ROUND));
         retries.set_missed_tick_behavior(MissedTickBehavior::Delay);
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -188,13 +173,12 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
                         return reason;
                     }
                 }
-                Ok(()) = view.changed() => self.follow(&view.borrow_and_update().clone()),
-                () = shared.directory.news.notified() => {
-                    if let Some(refusal) = shared.directory.refusal() {
-                        return refusal;
+                Ok(()) = view.changed() => self.follow(),
+                Ok(()) = members.changed() => {
+                    if shared.members.is_gone() {
+                        return Error::Removed;
                     }
-                    self.must_save = true;
-                    self.learn(&shared.directory.roster());
+                    self.compare_programs(0);
                 }
                 _ = retries.tick() => self.on_tick(),
                 _ = rounds.tick() => self.on_round(),
@@ -226,6 +210,7 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
     /// Returns the reason to stop, if the input is one.
     fn on_input(&mut self, input: Input<O>) -> Option<Error> {
         match input {
+            Input::Call(call @ Call { action: Action::Local(_), .. }) => self.applier.local(call),
             Input::Call(call) => {
                 self.arrivals += 1;
                 self.queue.insert(self.arrivals, call);
@@ -240,27 +225,22 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
 
     fn on_tick(&mut self) {
         self.is_paused = false;
-        self.readiness.is_admitted |= self.shared.directory.is_admitted();
-        self.readiness.is_hung = self.backend.is_hung();
+        self.applier.release();
+        self.readiness.is_hung = self.applier.is_hung();
         self.queue.retain(|_, call| !call.reply.is_closed());
         self.shared.subscribers.report_gaps();
-        if self.must_save && self.saving.as_ref().is_none_or(JoinHandle::is_finished) {
-            (self.saving, self.must_save) = (Some(self.save()), false);
+        self.senders.status.report(&self.shared);
+        if self.shared.sandbox.is_some() && self.senders.program.common_version < self.senders.program.version() {
+            self.compare_programs(0);
         }
     }
 
     fn on_round(&mut self) {
-        self.must_save = true;
         let roster = self.shared.view.borrow().roster.clone();
         if roster.version > 0 && self.notes.is_empty() {
             let peers = self.node.peers().addresses().into_keys().filter(|peer| usize::from(*peer) != self.shared.id);
             self.notes.extend(peers.map(|peer| (peer, Note::Roster(roster.clone()))));
         }
-    }
-
-    fn save(&self) -> JoinHandle<()> {
-        let directory = self.shared.directory.clone();
-        spawn_blocking(move || directory.save().unwrap_or_else(|error| tracing::error!("{error}")))
     }
 
     /// Makes the next request, if there is one.
@@ -299,14 +279,14 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
         }
         if let Some(Unverified { read, .. }) = &mut self.unverified {
             if read.is_none() {
-                requests.push(raft::Request::Read { number: self.number, query: Command::Application([][..].into()) });
+                requests.push(raft::Request::Read { number: self.number, query: self.barrier.clone() });
                 *read = Some(self.number);
                 self.number += 1;
             }
             return requests;
         }
         while let Some(entry) = self.queue.first_entry() {
-            let weight = entry.get().command.weight();
+            let weight = entry.get().action.weight();
             if bytes > 0 && bytes + weight > self.limits.batch() {
                 break;
             }
@@ -314,11 +294,21 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
             if call.reply.is_closed() || !call.claim.take() {
                 continue;
             }
-            let (number, command) = (self.number, call.command.clone());
-            match requests.last_mut() {
-                _ if call.is_read => requests.push(raft::Request::Read { number, query: command }),
-                Some(raft::Request::ProposeAll { commands, .. }) => commands.push(command),
-                _ => requests.push(raft::Request::ProposeAll { number, commands: vec![command] }),
+            let number = self.number;
+            match (&call.action, requests.last_mut()) {
+                (Action::Propose(command), Some(raft::Request::ProposeAll { commands, .. })) => {
+                    commands.push(command.clone());
+                }
+                (Action::Propose(command), _) => {
+                    requests.push(raft::Request::ProposeAll { number, commands: vec![command.clone()] });
+                }
+                (&Action::ProposeOnce { session, serial, ref command }, _) => {
+                    requests.push(raft::Request::ProposeOnce { number, session, serial, command: command.clone() });
+                }
+                (Action::OpenSession, _) => requests.push(raft::Request::Open { number }),
+                (Action::Read(_) | Action::Local(_), _) => {
+                    requests.push(raft::Request::Read { number, query: self.barrier.clone() });
+                }
             }
             self.submitted.insert(number, (place, call));
             self.number += 1;
@@ -352,25 +342,30 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
         }
     }
 
-    fn on_indication(&mut self, indication: Indication<R>) {
+    fn on_indication(&mut self, indication: Indication) {
         match indication {
-            Indication::Step { first, commands, answers } => self.on_step(first, commands, answers),
+            Indication::Step { first, image, commands, answers } => {
+                let seen = commands.iter().map(|command| command.version).max().unwrap_or(0);
+                if seen > self.senders.program.common_version {
+                    self.compare_programs(seen);
+                }
+                self.on_step(Committed { first, image, commands, proposals: Vec::new(), reads: Vec::new() }, answers);
+            }
             Indication::Behind(peer, index) => {
                 self.shared.note(format!("this replica is fetching a snapshot from replica {}", usize::from(peer)));
-                self.backend.behind(peer, index);
+                self.applier.behind(peer, index);
             }
-            Indication::Received(peer, Note::Transfer(message)) => self.backend.received(peer, message),
-            Indication::Received(_, Note::Roster(roster)) => self.learn(&roster),
+            Indication::Received(peer, Note::Transfer(message)) => self.applier.received(peer, message),
+            Indication::Received(_, Note::Roster(roster)) => self.shared.members.hear(roster.view()),
             Indication::Foreign(peer) => self.shared.note(format!(
-                "replica {} was created with another engine, number of founders or initial state, and is ignored; a \
-                 replica that is added later needs Options::join",
+                "replica {} was created with another initial state, engine or number of founders, and is ignored; a \
+                 replica that is added later needs Options::join, and the program of a member",
                 usize::from(peer)
             )),
         }
     }
 
-    fn on_step(&mut self, first: u64, commands: Vec<Blob>, answers: Vec<raft::Indication<Output<R>>>) {
-        let mut committed = Committed { first, commands, proposals: Vec::new(), reads: Vec::new() };
+    fn on_step(&mut self, mut committed: Committed<O>, answers: Vec<raft::Indication<Output>>) {
         for answer in answers {
             if self.reconfiguring.take_if(|(number, _)| *number == answer.number()).is_some() {
                 self.is_paused |= matches!(answer, raft::Indication::Refused { .. });
@@ -381,17 +376,16 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
                 continue;
             };
             match answer {
-                raft::Indication::Applied { output: Output::Application(index, output), .. } => {
-                    committed.proposals.push((index, output, call));
+                raft::Indication::Applied { output: Output::Index(index), .. } => {
+                    committed.proposals.push((index, call))
                 }
-                raft::Indication::Answered { output: Output::Application(_, output), .. } => {
-                    committed.reads.push((output, call));
-                }
-                raft::Indication::Answered { output: Output::Panicked(message), .. } => {
-                    call.answer(Err(Error::QueryPanicked(message)));
-                }
+                raft::Indication::Answered { .. } => committed.reads.push(call),
+                raft::Indication::Opened { session, .. } => self.shared.answer(call, Ok((session, None))),
                 raft::Indication::Applied { output: Output::Member(result), .. } => {
-                    call.answer(result.map(|()| None).map_err(Error::Invalid));
+                    call.answer(result.map(|()| (0, None)).map_err(Error::Invalid));
+                }
+                raft::Indication::Refused { reason: Refusal::NoSession | Refusal::Superseded, .. } => {
+                    call.answer(Err(Error::SessionExpired));
                 }
                 raft::Indication::Refused { .. } if answer.is_too_early() => self.requeue(place, call),
                 raft::Indication::Refused { reason, .. } => {
@@ -400,17 +394,17 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
                 _ => call.answer(Err(Error::OutputLost)),
             }
         }
-        self.backend.committed(committed);
+        self.applier.committed(committed);
     }
 
     /// Compares the machine with the cluster, if this is the answer to the read that was made for that.
-    fn verify(&mut self, answer: &raft::Indication<Output<R>>) {
+    fn verify(&mut self, answer: &raft::Indication<Output>) {
         let Some(Unverified { applied, .. }) = self.unverified.take_if(|it| it.read == Some(answer.number())) else {
             return;
         };
         match *answer {
-            raft::Indication::Answered { output: Output::Application(index, _), .. } if index >= applied => return,
-            raft::Indication::Answered { output: Output::Application(index, _), .. } => {
+            raft::Indication::Answered { output: Output::Index(index), .. } if index >= applied => return,
+            raft::Indication::Answered { output: Output::Index(index), .. } => {
                 let evidence =
                     format!("its machine has applied {applied} commands, but the cluster's log has only {index}");
                 self.failure = Some(Error::LostState(evidence));
@@ -420,53 +414,29 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
         self.unverified = Some(Unverified { applied, read: None });
     }
 
-    /// Stops talking to the replicas whose removal is committed.
-    fn follow(&mut self, view: &View) {
-        self.learn(&view.roster);
-        let is_gone = |id: usize| view.roster.is_removed(id) && !view.configuration.members().contains(id.into());
-        for id in view.roster.changes.keys().copied().filter(|id| is_gone(*id) && !view.is_changing) {
-            self.shared.directory.note_gone(id);
-            if self.node.peers().remove(id).is_ok() {
-                self.shared.directory.content().addresses[id].clear();
-                self.must_save = true;
-            }
-        }
+    /// Passes the membership to the host.
+    fn follow(&mut self) {
+        let view = self.shared.view.borrow().clone();
+        self.shared.members.follow(&view.roster.addresses(), view.configuration, !view.is_changing);
+        self.compare_programs(0);
+        self.senders.status.report(&self.shared);
     }
 
-    /// Lets the node talk to the replicas of this roster.
-    fn learn(&mut self, roster: &Roster) {
-        if !self.shared.directory.learn(roster) {
-            return;
+    /// Takes the origin and the common version from the programs of the peers. `seen` is the version of a command.
+    fn compare_programs(&mut self, seen: u32) {
+        let (members, program) = (&self.shared.members, &mut self.senders.program);
+        let peers = self.shared.sandbox.as_ref().map_or_else(|| members.of_peers(PROGRAM), |slot| slot.programs());
+        if let Some(origin) = vouched_origin(members, program, &peers) {
+            members.set(ORIGIN, origin);
+            self.readiness.origin = origin;
         }
-        self.must_save = true;
-        let peers = self.node.peers();
-        for (id, address) in self.shared.directory.content().addresses.iter().enumerate() {
-            let followed = match (id < peers.processes(), address.is_empty()) {
-                (true, is_gone) if is_gone || id == self.shared.id => continue,
-                (true, _) => peers.change(id, address),
-                (false, false) => peers.add(id, address),
-                (false, true) => {
-                    peers.skip();
-                    continue;
-                }
-            };
-            followed.unwrap_or_else(|error| tracing::error!("cannot reach replica {id} at {address}: {error}"));
+        let addresses = members.peer_addresses();
+        let ids = (0..addresses.len()).filter(|id| !addresses[*id].is_empty());
+        let common = program.common_version_of(self.shared.id, ids, &peers).max(seen.min(program.version()));
+        if common > program.common_version {
+            program.common_version = common;
+            members.set(PROGRAM, &*program);
+            self.senders.version.send_replace(common);
         }
-    }
-}
-
-/// The backend of a machine in memory, which the engine has applied the commands to.
-pub(super) struct InMemory(pub Arc<Shared>);
-
-impl<O> Backend<O, O> for InMemory {
-    fn committed(&mut self, Committed { first, commands, proposals, reads }: Committed<O, O>) {
-        self.0.subscribers.skip_to(first - 1);
-        (first..).zip(&commands).for_each(|(index, command)| self.0.subscribers.publish(index, command));
-        let proposals = proposals.into_iter().map(|(_, output, call)| (output, call));
-        proposals.chain(reads).for_each(|(output, call)| self.0.answer(call, Ok(output)));
-    }
-
-    async fn close(self) -> Result<(), Error> {
-        Ok(())
     }
 }

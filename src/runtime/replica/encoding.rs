@@ -5,6 +5,7 @@
 //! size.
 
 use super::MachineError;
+use super::defaults::Truncated;
 use crate::runtime::round_trip;
 use serde::de::{DeserializeOwned, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -17,16 +18,19 @@ const OVERHEAD: u64 = 128;
 /// The bytes in front of each part in a stream, which hold its length.
 const PREFIX: usize = size_of::<u32>();
 
+/// A snapshot, as it is sent and stored.
+pub(super) type Chunks<'c> = Box<dyn Iterator<Item = Result<Blob, MachineError>> + 'c>;
+
+/// A snapshot, as the encoding of each part.
+pub(super) type Parts<'p> = &'p mut dyn Iterator<Item = Result<Vec<u8>, MachineError>>;
+
 /// Bytes that clones share.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Blob(Arc<[u8]>);
 
 impl Blob {
-    /// Encodes a command, unless it would be decoded as something else: in the log, it would stop every replica.
     pub fn encode<C: Serialize + DeserializeOwned>(command: &C) -> Result<Self, String> {
-        let bytes = postcard::to_stdvec(command).map_err(|error| error.to_string())?;
-        round_trip::read_back::<C>(&bytes).map_err(|error| error.to_string())?;
-        Ok(bytes.as_slice().into())
+        Ok(encode(command)?[..].into())
     }
 
     pub fn decode<C: DeserializeOwned>(&self) -> Result<C, MachineError> {
@@ -43,9 +47,21 @@ impl Blob {
     }
 }
 
-/// Refuses trailing bytes, which hold fields that this version of the program would ignore.
+/// Encodes a value, unless it would be decoded as something else: in the log, it would stop every replica.
+pub(super) fn encode<T: Serialize + DeserializeOwned>(value: &T) -> Result<Vec<u8>, String> {
+    let bytes = postcard::to_stdvec(value).map_err(|error| error.to_string())?;
+    round_trip::read_back::<T>(&bytes).map_err(|error| error.to_string())?;
+    Ok(bytes)
+}
+
+/// Refuses trailing bytes, which hold fields that this version of the program would ignore. Fields that are missing at
+/// the end get their `#[serde(default)]`.
 pub(super) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, MachineError> {
-    let cause = match postcard::take_from_bytes(bytes) {
+    let decoded = postcard::take_from_bytes(bytes).or_else(|error| {
+        let mut truncated = Truncated(bytes);
+        T::deserialize(&mut truncated).map(|value| (value, truncated.0)).or(Err(error))
+    });
+    let cause = match decoded {
         Ok((value, [])) => return Ok(value),
         Ok((_, rest)) => format!("{} bytes are left over", rest.len()),
         Err(error) => error.to_string(),
@@ -90,6 +106,14 @@ impl<'d> Deserialize<'d> for Blob {
     }
 }
 
+/// Appends an encoded part or command to a stream that [`parts`] can split.
+pub(super) fn append(stream: &mut Vec<u8>, part: &[u8]) -> Result<(), MachineError> {
+    let length = u32::try_from(part.len()).map_err(|_| "a snapshot part must be smaller than 4 GiB")?;
+    stream.extend_from_slice(&length.to_le_bytes());
+    stream.extend_from_slice(part);
+    Ok(())
+}
+
 /// Encodes parts lazily, as chunks of at most `size` bytes. Fails at a part that could not be decoded again.
 pub(super) fn chunks<P: Serialize + DeserializeOwned>(
     parts: impl Iterator<Item = Result<P, MachineError>>,
@@ -118,16 +142,17 @@ pub(super) fn chunks<P: Serialize + DeserializeOwned>(
 /// Like [`round_trip::read_back`], but with a buffer that is reused, because a snapshot can have millions of parts.
 fn read_back<P: Serialize + DeserializeOwned>(part: &[u8], scratch: &mut Vec<u8>) -> Result<(), String> {
     scratch.clear();
-    let again = decode::<P>(part).ok().and_then(|value| postcard::to_extend(&value, std::mem::take(scratch)).ok());
+    let value = postcard::take_from_bytes::<P>(part).ok().filter(|(_, rest)| rest.is_empty());
+    let again = value.and_then(|(value, _)| postcard::to_extend(&value, std::mem::take(scratch)).ok());
     let result = round_trip::compare(again.as_deref(), part);
     *scratch = again.unwrap_or_default();
     result.map_err(|error| format!("cannot take a snapshot of {}: {error}", std::any::type_name::<P>()))
 }
 
-/// Decodes lazily what [`chunks`] has encoded.
-pub(super) fn parts<P: DeserializeOwned>(
+/// Splits what [`chunks`] has encoded into its parts, lazily.
+pub(super) fn parts(
     chunks: impl Iterator<Item = Result<Blob, MachineError>>,
-) -> impl Iterator<Item = Result<P, MachineError>> {
+) -> impl Iterator<Item = Result<Vec<u8>, MachineError>> {
     let (mut chunks, mut buffer, mut taken) = (chunks.fuse(), Vec::new(), 0);
     let mut next = move || {
         loop {
@@ -135,7 +160,7 @@ pub(super) fn parts<P: DeserializeOwned>(
                 && let Some(part) = rest.get(..u32::from_le_bytes(*length) as usize)
             {
                 taken += PREFIX + part.len();
-                return decode(part).map(Some);
+                return Ok(Some(part.to_vec()));
             }
             buffer.drain(..std::mem::take(&mut taken));
             match chunks.next() {
@@ -159,7 +184,8 @@ mod tests {
         fn parts_of_any_size_survive_chunks_of_any_size(sent: Vec<String>, size in 1..200_usize) {
             let cut: Vec<_> = chunks(sent.iter().cloned().map(Ok), size).map(Result::unwrap).collect();
             prop_assert!(cut.iter().all(|chunk| chunk.bytes().len() <= size));
-            let received: Result<Vec<String>, _> = parts(cut.iter().cloned().map(Ok)).collect();
+            let parts = parts(cut.iter().cloned().map(Ok));
+            let received: Result<Vec<String>, _> = parts.map(|part| decode(&part?)).collect();
             prop_assert_eq!(received.unwrap(), sent);
         }
     }
@@ -168,12 +194,31 @@ mod tests {
     fn trailing_bytes_are_an_error() {
         let newer = Blob::encode(&(7_u8, Some(5_u8))).unwrap();
         assert!(newer.decode::<u8>().unwrap_err().to_string().contains("2 bytes are left over"));
-        assert!(parts::<u8>(chunks([Ok((7_u8, 5_u8))].into_iter(), 8)).next().expect("an error").is_err());
+    }
+
+    #[test]
+    fn fields_that_are_missing_at_the_end_get_their_defaults() {
+        #[derive(Debug, PartialEq, Deserialize)]
+        enum Newer {
+            Optional {
+                amount: u8,
+                #[serde(default = "String::new")]
+                note: String,
+            },
+            Required {
+                amount: u8,
+                fee: u8,
+            },
+        }
+        assert_eq!(decode::<Newer>(&[0, 7]).unwrap(), Newer::Optional { amount: 7, note: String::new() });
+        for invalid in [&[][..], &[0], &[0, 7, 2, b'a'], &[1, 7]] {
+            assert!(decode::<Newer>(invalid).is_err(), "{invalid:?}");
+        }
     }
 
     #[test]
     fn a_truncated_stream_is_an_error() {
         let cut = chunks([Ok("longer than one chunk".to_string())].into_iter(), 8).take(2);
-        assert!(parts::<String>(cut).next().expect("an error").is_err());
+        assert!(parts(cut).next().expect("an error").is_err());
     }
 }

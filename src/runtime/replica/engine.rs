@@ -1,10 +1,12 @@
 //! The replica's common interface to Raft and Multi-Paxos.
 
-use super::machine::{Application, Command, Machine, Output, Part};
 use super::members::Roster;
 use super::options::Limits;
+use super::stand_in::{Command, Output, Part, StandIn};
+use super::status::{Figures, Role};
 use crate::consensus::multi_paxos::{self, MultiPaxos};
 use crate::consensus::raft::{self, Configuration, Indication, Piece, Raft, Request, snapshot};
+use crate::consensus::replicated_log::DurableOf;
 use crate::consensus::replicated_log::compaction::Compaction;
 use crate::event::Module;
 use crate::patch::Patch;
@@ -44,82 +46,77 @@ impl View {
 }
 
 /// What a message would add to the state of its receiver.
-pub(super) enum Load {
-    /// A snapshot, up to the command with this index.
-    Snapshot(u64),
+pub(super) enum Load<'m> {
+    Snapshot(&'m Part),
     /// Commands from the leader, or for the leader.
     Commands,
     Nothing,
 }
 
-pub(super) trait Consensus<M: Application>:
+pub(super) trait Consensus:
     Actor<Random = ()>
     + Module<
         Request = Request<Command>,
-        Indication = Indication<Output<M::Output>>,
+        Indication = Indication<Output>,
         Wire: Serialize + DeserializeOwned,
-        Storage: Patch + Serialize + DeserializeOwned,
+        Storage: Patch + Serialize + DeserializeOwned + From<DurableOf<StandIn>>,
     >
 {
     const NAME: &str;
     const ELECTION: Self::Timer;
 
-    fn create(machine: Machine<M>, founders: usize, limits: Limits) -> Self;
-    fn machine(state: &mut Self::State) -> &mut Machine<M>;
+    fn create(machine: StandIn, founders: usize, limits: Limits) -> Self;
+    fn machine(state: &mut Self::State) -> &mut StandIn;
     fn leader(state: &Self::State) -> Option<Id>;
     fn view(state: &Self::State) -> View;
+    fn measure(state: &Self::State, figures: &mut Figures);
+    fn durable(storage: &Self::Storage) -> &DurableOf<StandIn>;
     /// Returns the candidate that has the most of the leader's log, if this replica leads.
     fn successor(_state: &Self::State, _candidates: ProcessSet) -> Option<Id> {
         None
     }
-    /// Returns whether the replica has never voted or logged anything, and may therefore still join a cluster.
-    fn may_join(_storage: &Self::Storage) -> bool {
-        false
-    }
-    fn load(message: &Self::Wire) -> Load;
+    fn load(message: &Self::Wire) -> Load<'_>;
     fn may_precede_save(durable: Option<&Self::Storage>, message: &Self::Wire) -> bool;
 }
 
-fn founding(founders: usize) -> Configuration {
+pub(super) fn founding(founders: usize) -> Configuration {
     Configuration::new(ProcessSet::all(founders)).expect("the options are checked")
 }
 
-/// Only the snapshots of a machine in memory are large enough to be written ahead.
-fn compaction<M>(machine: &Machine<M>, limits: Limits) -> Compaction {
-    Compaction { after: limits.log, keep: limits.log, ahead: if machine.is_on_disk { 0 } else { limits.log } }
-}
-
-fn load_of<O>(part: &snapshot::Part<Piece<Part, O>>) -> Load {
+fn load_of<O>(part: &snapshot::Part<Piece<Part, O>>) -> Load<'_> {
     match &*part.part {
-        Piece::Machine(Part::Head(index, _)) => Load::Snapshot(*index),
-        _ => Load::Nothing,
+        Piece::Machine(part) => Load::Snapshot(part),
+        Piece::Clients(_) => Load::Nothing,
     }
 }
 
-impl<M: Application> Consensus<M> for Raft<Machine<M>> {
+// `inline` leaves the engines' code to the programs that open a replica.
+impl Consensus for Raft<StandIn> {
     const NAME: &str = "raft";
     const ELECTION: raft::Timer = raft::Timer::Election;
 
-    fn create(machine: Machine<M>, founders: usize, limits: Limits) -> Self {
-        let Compaction { after, keep, ahead } = compaction(&machine, limits);
+    #[inline]
+    fn create(machine: StandIn, founders: usize, limits: Limits) -> Self {
         Raft::new(founding(founders), machine)
             .election_timeout(ELECTION_TIMEOUT)
             .heartbeat_interval(HEARTBEAT_INTERVAL)
             .max_message_weight(limits.batch())
             .max_inflight_messages(FLIGHT)
-            .snapshots(after, keep)
-            .snapshots_ahead(ahead)
+            .snapshots(limits.log, limits.log)
             .check_quorum()
     }
 
-    fn machine(state: &mut Self::State) -> &mut Machine<M> {
+    #[inline]
+    fn machine(state: &mut Self::State) -> &mut StandIn {
         &mut state.machine
     }
 
+    #[inline]
     fn leader(state: &Self::State) -> Option<Id> {
         state.leader
     }
 
+    #[inline]
     fn view(state: &Self::State) -> View {
         let (configurations, roster) = (&state.configurations, state.machine.roster.clone());
         let is_changing = configurations.index() > state.commit || configurations.current().is_joint();
@@ -135,17 +132,33 @@ impl<M: Application> Consensus<M> for Raft<Machine<M>> {
         View { leader: state.leader, configuration: configurations.at(state.commit), is_changing, roster, caught_up }
     }
 
+    #[inline]
+    fn measure(state: &Self::State, figures: &mut Figures) {
+        let role = match &state.role {
+            raft::Role::Follower => Role::Follower,
+            raft::Role::PreCandidate { .. } | raft::Role::Candidate { .. } => Role::Candidate,
+            raft::Role::Leader { followers, .. } => {
+                figures.matched.extend(followers.iter().map(|(id, progress)| (usize::from(*id), progress.matched)));
+                Role::Leader
+            }
+        };
+        figures.set(role, &state.durable, state.commit, &state.machine);
+    }
+
+    #[inline]
+    fn durable(storage: &Self::Storage) -> &DurableOf<StandIn> {
+        storage
+    }
+
+    #[inline]
     fn successor(state: &Self::State, candidates: ProcessSet) -> Option<Id> {
         let raft::Role::Leader { followers, .. } = &state.role else { return None };
         let candidates = followers.iter().filter(|(id, _)| candidates.contains(**id));
         candidates.max_by_key(|(_, progress)| progress.matched).map(|(id, _)| *id)
     }
 
-    fn may_join(storage: &Self::Storage) -> bool {
-        storage.ballot == Default::default() && storage.log.last().index == 0
-    }
-
-    fn load(message: &Self::Wire) -> Load {
+    #[inline]
+    fn load(message: &Self::Wire) -> Load<'_> {
         match &message.body {
             raft::Body::InstallSnapshot(part) => load_of(part),
             raft::Body::AppendEntries { entries, .. } if !entries.is_empty() => Load::Commands,
@@ -154,38 +167,61 @@ impl<M: Application> Consensus<M> for Raft<Machine<M>> {
         }
     }
 
+    #[inline]
     fn may_precede_save(durable: Option<&Self::Storage>, message: &Self::Wire) -> bool {
-        Raft::<Machine<M>>::may_precede_save(durable, message)
+        Raft::<StandIn>::may_precede_save(durable, message)
     }
 }
 
-impl<M: Application> Consensus<M> for MultiPaxos<Machine<M>, Majority> {
+impl Consensus for MultiPaxos<StandIn, Majority> {
     const NAME: &str = "multi_paxos";
     const ELECTION: multi_paxos::Timer = multi_paxos::Timer::Election;
 
-    fn create(machine: Machine<M>, founders: usize, limits: Limits) -> Self {
-        let compaction = compaction(&machine, limits);
+    #[inline]
+    fn create(machine: StandIn, founders: usize, limits: Limits) -> Self {
         MultiPaxos::new(Majority::new(founders), machine)
             .election_timeout(ELECTION_TIMEOUT)
             .heartbeat_interval(HEARTBEAT_INTERVAL)
             .max_message_weight(limits.batch())
-            .snapshots(compaction)
+            .snapshots(Compaction { after: limits.log, keep: limits.log, ahead: 0 })
     }
 
-    fn machine(state: &mut Self::State) -> &mut Machine<M> {
+    #[inline]
+    fn machine(state: &mut Self::State) -> &mut StandIn {
         &mut state.machine
     }
 
+    #[inline]
     fn leader(state: &Self::State) -> Option<Id> {
         state.leader
     }
 
+    #[inline]
     fn view(state: &Self::State) -> View {
         let roster = state.machine.roster.clone();
         View { leader: state.leader, configuration: state.members, is_changing: false, roster, caught_up: None }
     }
 
-    fn load(message: &Self::Wire) -> Load {
+    #[inline]
+    fn measure(state: &Self::State, figures: &mut Figures) {
+        let role = match &state.role {
+            multi_paxos::Role::Follower => Role::Follower,
+            multi_paxos::Role::Candidate(_) | multi_paxos::Role::Recovering(_) => Role::Candidate,
+            multi_paxos::Role::Leader(leader) => {
+                figures.matched.extend(leader.followers.iter().map(|follower| follower.voted).enumerate());
+                Role::Leader
+            }
+        };
+        figures.set(role, &state.acceptor.durable, state.decided(), &state.machine);
+    }
+
+    #[inline]
+    fn durable(storage: &Self::Storage) -> &DurableOf<StandIn> {
+        &storage.durable
+    }
+
+    #[inline]
+    fn load(message: &Self::Wire) -> Load<'_> {
         match &message.body {
             multi_paxos::Body::Part(part) => load_of(part),
             multi_paxos::Body::Accept { entries, .. } if !entries.is_empty() => Load::Commands,
@@ -194,6 +230,7 @@ impl<M: Application> Consensus<M> for MultiPaxos<Machine<M>, Majority> {
         }
     }
 
+    #[inline]
     fn may_precede_save(_: Option<&Self::Storage>, _: &Self::Wire) -> bool {
         false
     }

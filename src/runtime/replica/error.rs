@@ -25,14 +25,19 @@ pub enum Error {
     /// The command was handed to the consensus algorithm, and then the call failed with this error. The command may
     /// have been applied, or may be applied later, at most once.
     Unknown(Box<Error>),
-    /// The command was applied. Its output is not known here, because this replica caught up from a snapshot.
+    /// The command was applied. Its output is not known here: this replica caught up from a snapshot, or has already
+    /// returned the output to an earlier attempt in the same session.
     OutputLost,
-    /// This replica has lost data that it had acknowledged: its directory is empty, incomplete or an old copy.
+    /// This replica has lost data that it had acknowledged: its directory is empty, incomplete, deleted or an old
+    /// copy.
     LostState(String),
-    /// The state machine on disk failed, and the replica has stopped.
+    /// The state machine failed or panicked, and the replica has stopped.
     Machine(Cause),
     /// The state machine's `read` panicked, with this message. The replica keeps running.
     QueryPanicked(String),
+    /// The cluster no longer knows the [session](super::Session), so it is unknown whether an earlier attempt was
+    /// applied. This one was not.
+    SessionExpired,
     /// This replica was removed from the cluster, and has stopped.
     Removed,
     /// The underlying node failed to start, or has stopped.
@@ -54,10 +59,14 @@ impl Error {
     /// Returns whether the command or membership change was applied.
     pub fn outcome(&self) -> Outcome {
         match self {
-            Error::Unknown(_) => Outcome::Unknown,
+            Error::Unknown(_) | Error::SessionExpired => Outcome::Unknown,
             Error::OutputLost => Outcome::Applied,
             _ => Outcome::NotApplied,
         }
+    }
+
+    pub(super) fn machine(error: impl Into<MachineError>) -> Self {
+        Error::Machine(error.into().into())
     }
 
     pub(super) fn store(error: impl Into<MachineError>) -> Self {
@@ -74,9 +83,7 @@ impl Display for Error {
             Error::Invalid(reason) => f.write_str(reason),
             Error::Unavailable(reason) => write!(f, "timed out: {reason}"),
             Error::Unknown(cause) => write!(f, "the outcome is unknown: {cause}"),
-            Error::OutputLost => {
-                f.write_str("the command was applied, but its output is unknown: the replica caught up from a snapshot")
-            }
+            Error::OutputLost => f.write_str("the command was applied, but this replica does not have its output"),
             Error::LostState(evidence) => write!(
                 f,
                 "this replica has lost data: {evidence}; start it on its current directory if that still exists, \
@@ -84,6 +91,7 @@ impl Display for Error {
             ),
             Error::Machine(error) => write!(f, "the state machine failed: {error}"),
             Error::QueryPanicked(message) => write!(f, "the query panicked: {message}"),
+            Error::SessionExpired => f.write_str("the session has expired or has moved on; open a new one"),
             Error::Removed => f.write_str("this replica was removed from the cluster; use another"),
             Error::Node(error) => error.fmt(f),
         }
@@ -103,7 +111,11 @@ impl std::error::Error for Error {
 
 impl From<node::Error> for Error {
     fn from(error: node::Error) -> Self {
-        Error::Node(error)
+        match error {
+            node::Error::LostState(evidence) => Error::LostState(evidence),
+            node::Error::Config(error) => Error::Invalid(error.to_string()),
+            error => Error::Node(error),
+        }
     }
 }
 

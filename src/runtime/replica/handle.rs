@@ -1,27 +1,19 @@
 //! The application's handle to a replica.
 
 use super::applied::Applied;
-use super::call::{Call, Claim, Input};
+use super::call::{Action, Call, Claim, Input, Reply, Task};
 use super::encoding::Blob;
-use super::engine::View;
-use super::machine::Command;
-use super::members::{Member, Role};
-use super::options::FIXED_MEMBERS;
 use super::shared::Shared;
-use super::{COMMAND_LIMIT, Engine, Error};
-use crate::consensus::replicated_log::configuration::has_majority;
+use super::stand_in::{Command, Tagged};
+use super::{COMMAND_LIMIT, Engine, Error, Status};
 use crate::quorum::ProcessSet;
-use crate::runtime::node::{self, config::no_address};
+use crate::runtime::node;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::marker::PhantomData;
 use std::sync::{Arc, OnceLock};
-use std::time::Duration;
-use tokio::sync::{mpsc, oneshot};
-use tokio::time::{Instant, sleep, timeout};
-
-/// The time that a running replica may take to connect, with the transport's default backoff.
-const RECONNECTION: Duration = Duration::from_secs(3);
+use tokio::sync::{mpsc, oneshot, watch};
+use tokio::time::{sleep, timeout};
 
 /// A running replica of a state machine with commands `C` and outputs `O`. See [the module](super) for an example.
 ///
@@ -82,8 +74,19 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// that was already submitted is applied at most once, and one that was not is discarded. The replica is not
     /// affected.
     pub async fn propose(&self, command: C) -> Result<O, Error> {
+        Ok(self.propose_indexed(command).await?.1)
+    }
+
+    /// Like [`propose`](Self::propose), and also returns the command's index: its position among all commands of the
+    /// cluster, from 1 on.
+    ///
+    /// # Errors
+    ///
+    /// See [`propose`](Self::propose).
+    pub async fn propose_indexed(&self, command: C) -> Result<(u64, O), Error> {
         let command = encode(command)?;
-        self.call(command, false).await?.ok_or(Error::OutputLost)
+        let (index, output) = self.call(Action::Propose(self.tag(command, 0).await?)).await?;
+        Ok((index, output.ok_or(Error::OutputLost)?))
     }
 
     /// Answers a query with the state machine's `read`, without writing to the log.
@@ -102,8 +105,29 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// This method is cancel safe, because a read has no effect.
     pub async fn read(&self, query: C) -> Result<O, Error> {
+        Ok(self.read_indexed(query).await?.1)
+    }
+
+    /// Like [`read`](Self::read), and also returns the index of the last command that the query has seen.
+    ///
+    /// # Errors
+    ///
+    /// See [`read`](Self::read).
+    pub async fn read_indexed(&self, query: C) -> Result<(u64, O), Error> {
         let query = encode(query)?;
-        self.call(query, true).await?.ok_or(Error::OutputLost)
+        answered(self.call(Action::Read(Task::Read(query))).await)
+    }
+
+    /// Answers a query from this replica's state, without contacting the others, and returns the index of the last
+    /// command that it has seen. The state has only committed commands, but may be arbitrarily out of date, and after
+    /// a crash may be older than before.
+    ///
+    /// # Errors
+    ///
+    /// See [`read`](Self::read).
+    pub async fn read_stale(&self, query: C) -> Result<(u64, O), Error> {
+        let query = encode(query)?;
+        answered(self.call(Action::Local(Task::Read(query))).await)
     }
 
     /// Returns a stream of the commands that this replica applies from now on, whichever replica proposed them.
@@ -116,11 +140,16 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     }
 }
 
-fn encode<C: Serialize + DeserializeOwned>(command: C) -> Result<Command, Error> {
+fn answered<O>(reply: Reply<O>) -> Result<(u64, O), Error> {
+    let (index, output) = reply?;
+    Ok((index, output.ok_or_else(|| Error::Invalid("this machine has its own queries; use Replicated::read".into()))?))
+}
+
+pub(super) fn encode<C: Serialize + DeserializeOwned>(command: C) -> Result<Blob, Error> {
     let blob = Blob::encode(&command).map_err(|why| Error::Invalid(format!("cannot encode the command: {why}")))?;
     match blob.bytes().len() {
         bytes if bytes > COMMAND_LIMIT => Err(Error::TooLarge { bytes }),
-        _ => Ok(Command::Application(blob)),
+        _ => Ok(blob),
     }
 }
 
@@ -130,68 +159,21 @@ impl<C, O> Replica<C, O> {
         self.shared.end.borrow().is_none().then(|| self.shared.view.borrow().leader.map(usize::from))?
     }
 
-    /// Returns the members of the last committed configuration that this replica knows.
-    pub fn members(&self) -> Vec<Member> {
-        let View { configuration, roster, .. } = self.shared.view.borrow().clone();
-        let content = self.shared.directory.content();
-        let member = |id: usize| Member {
-            id,
-            address: content.address_of(id, &roster).unwrap_or_default().to_string(),
-            is_voter: configuration.voters().contains(id.into()),
-        };
-        configuration.members().iter().map(usize::from).map(member).collect()
+    /// Returns a channel with the replica's status. It is updated when the leader or the members change, and otherwise
+    /// every 100 ms.
+    pub fn status(&self) -> watch::Receiver<Status> {
+        self.shared.status.clone()
     }
 
-    /// Adds a voter at `address`, promotes a learner, or changes the address of a voter. Raft only.
-    ///
-    /// A new replica must have the lowest ID that was never used, and is opened with
-    /// [`Options::join`](super::Options::join). It is a learner until it has caught up; the call returns when it votes.
-    /// Members and their addresses are replicated, and survive restarts.
+    /// Stores this replica's state now, so that a restart replays no earlier command, and returns the index of the last
+    /// command in it. A machine in memory writes a snapshot, and one on disk is flushed. The log keeps its
+    /// [usual length](super::Options::log_bytes).
     ///
     /// # Errors
     ///
-    /// [`Error::Invalid`] if the change is impossible, and those of [`propose`](Self::propose). [`Error::Unknown`] if
-    /// the change is not complete within the [timeout](super::Options::timeout), as when a large snapshot is being
-    /// sent. It then continues in the background. Membership changes are idempotent, so it is safe to call again.
-    ///
-    /// # Cancel safety
-    ///
-    /// If the future is dropped, the change may still be made.
-    pub async fn add_voter(&self, id: usize, address: impl Into<String>) -> Result<(), Error> {
-        self.change(id, Role::Voter(address.into())).await
-    }
-
-    /// Adds a learner, which receives the log and serves calls but does not vote, or demotes a voter. Raft only.
-    ///
-    /// # Errors
-    ///
-    /// See [`add_voter`](Self::add_voter). Like a [removal](Self::remove), a demotion must leave a reachable majority.
-    pub async fn add_learner(&self, id: usize, address: impl Into<String>) -> Result<(), Error> {
-        self.check_majority_without(id).await?;
-        self.change(id, Role::Learner(address.into())).await
-    }
-
-    /// Removes another replica, which may be the leader. Its ID can never be used again. Raft only.
-    ///
-    /// That replica stops with [`Error::Removed`] once it learns that its removal is complete.
-    ///
-    /// # Errors
-    ///
-    /// See [`add_voter`](Self::add_voter). A replica cannot remove itself, since it would not learn the outcome.
-    /// [`Error::Invalid`] if this replica cannot reach a majority of the voters that would remain.
-    pub async fn remove(&self, id: usize) -> Result<(), Error> {
-        self.check_majority_without(id).await?;
-        self.force_remove(id).await
-    }
-
-    /// Records the removal of a replica even if the remaining voters have no reachable majority. The leader completes
-    /// it once they have one. Until then the replica still votes, and must keep running.
-    ///
-    /// # Errors
-    ///
-    /// See [`add_voter`](Self::add_voter).
-    pub async fn force_remove(&self, id: usize) -> Result<(), Error> {
-        self.change(id, Role::Removed).await
+    /// [`Error::Node`] if the disk is full, and the errors of [`read`](Self::read).
+    pub async fn snapshot(&self) -> Result<u64, Error> {
+        Ok(self.call(Action::Local(Task::Checkpoint)).await?.0)
     }
 
     /// Makes the voter `id` the leader, and returns once it is. It must be called on the leader. Raft only.
@@ -244,79 +226,57 @@ impl<C, O> Replica<C, O> {
         self.shared.stopped().await
     }
 
-    async fn change(&self, id: usize, role: Role) -> Result<(), Error> {
-        if let Some(reason) = self.objection(id, &role) {
-            return Err(Error::Invalid(reason));
-        }
-        match self.call(Command::Member(id, role.clone()), false).await {
-            Ok(_) | Err(Error::OutputLost) => {}
-            Err(error) => return Err(error),
-        }
-        let mut view = self.shared.view.clone();
-        let is_done = |view: &View| !view.configuration.is_joint() && role.is_in(view.configuration, id.into());
-        let cause = match timeout(self.shared.timeout, async { view.wait_for(is_done).await.is_ok() }).await {
-            Ok(true) => return Ok(()),
-            Ok(false) => self.stopped().await,
-            Err(_) => Error::Unavailable(format!(
-                "the change of replica {id} is recorded but not complete; it continues once a majority and any new \
-                 voter are running and have caught up"
-            )),
-        };
-        Err(Error::Unknown(cause.into()))
-    }
-
-    /// Fails if the cluster has a reachable majority, and would have none without the vote of replica `id`.
-    async fn check_majority_without(&self, id: usize) -> Result<(), Error> {
-        let deadline = Instant::now() + self.shared.timeout.min(RECONNECTION);
+    /// Converts a command to a version that all members run, and waits for one that can express it.
+    pub(super) async fn tag(&self, command: Blob, session: u64) -> Result<Command, Error> {
+        let shared = &self.shared;
         loop {
-            let View { configuration, roster, .. } = self.shared.view.borrow().clone();
-            let (voters, reachable) = (configuration.voters(), self.shared.reachable());
-            let others: ProcessSet = voters.iter().filter(|voter| usize::from(*voter) != id).collect();
-            let remaining = others.intersection(roster.voters());
-            // These calls change no vote, or fail for another reason.
-            let is_moot = others == voters || remaining.is_empty() || self.shared.engine == Engine::MultiPaxos;
-            if is_moot || has_majority(remaining, reachable) || !configuration.is_quorum(reachable) {
-                return Ok(());
+            let version = *shared.version.borrow();
+            let converted = shared.upgrades.downgrade(version, command.clone());
+            if let Some(bytes) = converted.map_err(|error| Error::Invalid(error.to_string()))? {
+                return Ok(Tagged { bytes, version, session }.into());
             }
-            if Instant::now() >= deadline {
-                let down: Vec<usize> = remaining.difference(reachable).iter().map(usize::from).collect();
-                return Err(Error::Invalid(format!(
-                    "without replica {id} the cluster would have no majority, because the replicas {down:?} are \
-                     unreachable; start or remove those first"
-                )));
+            let upgraded = async { shared.version.clone().wait_for(|now| *now > version).await.is_ok() };
+            match timeout(shared.timeout, upgraded).await {
+                Ok(true) => {}
+                Ok(false) => return Err(shared.stopped().await),
+                Err(_) => {
+                    return Err(Error::Unavailable(format!(
+                        "the command needs a version after {version}, which not all members are known to run; upgrade \
+                         and start them, or remove them"
+                    )));
+                }
             }
-            sleep(RECONNECTION / 100).await;
         }
     }
 
-    fn objection(&self, id: usize, role: &Role) -> Option<String> {
-        if self.shared.engine == Engine::MultiPaxos {
-            return Some(FIXED_MEMBERS.to_string());
+    pub(super) async fn call(&self, action: Action) -> Reply<O> {
+        let is_read = action.is_read();
+        if let Some(file) = self.shared.members.deleted().filter(|_| !is_read) {
+            let advice = "reads and Replica::backup work until it stops";
+            return Err(Error::LostState(format!("{} was deleted while in use ({advice})", file.display())));
         }
-        let Some(address) = role.address() else {
-            return (id == self.shared.id).then(|| format!("replica {id} cannot remove itself; call another replica"));
-        };
-        let other = self.members().into_iter().find(|member| member.id != id && member.address == address);
-        let taken = other.map(|other| format!("replica {} has the address {address}; remove it first", other.id));
-        // The longest name of a host, and a port.
-        let long = (address.len() > 260).then(|| "the address is longer than 260 bytes".to_string());
-        long.or_else(|| no_address(address)).or(taken)
-    }
-
-    async fn call(&self, command: Command, is_read: bool) -> Result<Option<O>, Error> {
         let (shared, claim, admitted) = (&self.shared, Claim::default(), OnceLock::new());
         let answer = async {
-            let share = shared.limits.share(command.weight());
+            let share = shared.limits.share(action.weight());
             let _room = shared.room.clone().acquire_many_owned(share).await.ok()?;
             admitted.get_or_init(|| shared.progress.last());
             let (reply, answer) = oneshot::channel();
-            self.inputs.0.send(Input::Call(Call { command, is_read, claim: claim.clone(), reply, _room })).ok()?;
+            self.inputs.0.send(Input::Call(Call { action, claim: claim.clone(), reply, _room })).ok()?;
             answer.await.ok()
+        };
+        // A replica that stops drops its calls, so only those calls need to wait for the reason.
+        let answer = async {
+            match answer.await {
+                Some(answer) => Ok(answer),
+                None => Err(Box::pin(shared.stopped()).await),
+            }
         };
         let cause = tokio::select! {
             biased;
-            Some(answer) = answer => return answer,
-            reason = shared.stopped() => reason,
+            answer = answer => match answer {
+                Ok(answer) => return answer,
+                Err(reason) => reason,
+            },
             () = shared.progress.stalled(shared.timeout, is_read, &admitted) => shared.unavailable(),
         };
         Err(if claim.take() || is_read { cause } else { Error::Unknown(cause.into()) })

@@ -1,7 +1,7 @@
 //! The driver's leadership transfer, of which at most one is in progress.
 
 use super::Error;
-use super::host::Request;
+use super::actor::Request;
 use crate::consensus::replicated_log::{Indication, Refusal};
 use crate::quorum::ProcessSet;
 use stateright::actor::Id;

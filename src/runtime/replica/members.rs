@@ -2,8 +2,8 @@
 //! reconciles Raft's configuration with it.
 
 use crate::consensus::replicated_log::Configuration;
-use crate::consensus::replicated_log::configuration::has_majority;
 use crate::quorum::ProcessSet;
+use crate::runtime::host::{Changes, View, next_configuration};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -82,6 +82,26 @@ impl Roster {
         Ok(())
     }
 
+    /// Returns a roster with these addresses, in which all members vote.
+    pub fn of_voters(founders: usize, changes: &Changes) -> Self {
+        let role = |address: Option<&String>| address.cloned().map_or(Role::Removed, Role::Voter);
+        let version = changes.version();
+        let changes = changes.iter().map(|(id, address)| (id, (version, role(address)))).collect();
+        Roster { founders, version, changes }
+    }
+
+    /// Returns the changes of addresses.
+    pub fn addresses(&self) -> Changes {
+        let changes = self.changes.iter().map(|(id, (_, role))| (*id, role.address().map(String::from)));
+        changes.collect::<Changes>().at(self.version)
+    }
+
+    /// Returns the roster as gossip.
+    pub fn view(&self) -> View {
+        let (leaving, gone) = Default::default();
+        View { founders: self.founders, version: self.version, changes: self.addresses(), leaving, gone }
+    }
+
     pub fn is_removed(&self, id: usize) -> bool {
         matches!(self.changes.get(&id), Some((_, Role::Removed)))
     }
@@ -101,27 +121,6 @@ impl Roster {
         let changed = self.changes.iter().filter(|(_, (_, role))| fits(role)).map(|(id, _)| *id);
         founders.chain(changed).map(Id::from).collect()
     }
-}
-
-/// Returns the next configuration on the way from `current` to these `voters` and `members`, or `None` if no step is
-/// possible now. `ready` holds the leader, and the followers that are running and have caught up.
-///
-/// A future voter is a learner until it is ready, so one that never starts holds up nothing. The voters change only if
-/// a majority of the new ones is ready, because a change that has begun cannot be undone without that majority.
-pub fn next_configuration(
-    current: Configuration,
-    voters: ProcessSet,
-    members: ProcessSet,
-    ready: ProcessSet,
-) -> Option<Configuration> {
-    let (before, promoted) = (current.voters(), voters.intersection(ready));
-    let staying = before.intersection(voters);
-    // Removals come first, since the leader may still wait for a promoted learner to get the latest entries.
-    [staying, staying.union(promoted), before.union(promoted), before]
-        .into_iter()
-        .filter(|after| *after == before || has_majority(*after, ready))
-        .filter_map(|after| Configuration::with_learners(after, members.difference(after)).ok())
-        .find(|next| *next != current)
 }
 
 #[cfg(test)]

@@ -1,65 +1,57 @@
 //! Opens a replica: its directory, its port, its node, and the tasks around it.
 
-use super::applied::Subscribers;
-use super::call::Input;
-use super::directory::{self, Content, Directory};
-use super::disk::{DiskStateMachine, OnDisk, StandIn};
-use super::driver::{Backend, Driver, InMemory};
+use super::actor::{Body, Indication, Readiness, Request, State, Wire, Wrapper};
+use super::application::Application;
+use super::applier::Applier;
+use super::directory::{self, RECORD};
+use super::disk::{DiskStateMachine, OnDisk};
+use super::driver::Driver;
 use super::engine::{Consensus, View};
+use super::error::catch_panic;
 use super::handle::Inputs;
-use super::host::{Body, Host, Indication, Readiness, Request, State, Wire};
-use super::machine::{Application, Machine};
-use super::progress::Progress;
-use super::shared::Shared;
-use super::{Engine, Error, MachineError, Options, Replica, encoding};
+use super::journal::Journaled;
+use super::memory::Checkable;
+use super::program::{Exchanges, ORIGIN, PROGRAM};
+use super::shared::{Senders, Shared};
+use super::stand_in::StandIn;
+use super::{Engine, Error, Options, Replica};
 use crate::consensus::multi_paxos::MultiPaxos;
 use crate::consensus::raft::{Raft, StateMachine};
-use crate::patch::Patch;
-use crate::quorum::Majority;
-use crate::runtime::store::disk::{Changes, Fault};
-use crate::runtime::store::{Disk, Owner};
+use crate::quorum::{Majority, ProcessSet};
+use crate::runtime::host::{Policy, Site, blocking, lock};
+use crate::runtime::node::Builder;
 use crate::runtime::transport::Transport;
-use crate::runtime::transport::tcp::{StoreNumber, Tcp};
-use crate::runtime::{Config, Handle, Node, node};
+use crate::runtime::{Handle, Node, node};
 use serde::{Serialize, de::DeserializeOwned};
 use std::marker::PhantomData;
-use std::sync::{Arc, Mutex};
-use std::time::Duration;
-use tokio::sync::{Semaphore, mpsc, watch};
-use tokio::task::{JoinSet, spawn_blocking};
-
-/// The name of the log's directory within the replica's.
-const LOG: &str = "log";
-
-/// The timeout for a peer to report whether it knows this replica.
-const INQUIRY: Duration = Duration::from_secs(2);
-
-/// The bytes of commands that may wait in a stream of applied commands.
-const STREAM_BYTES: u32 = 16 << 20;
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use tokio::sync::{mpsc, watch};
 
 impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
-    /// Starts a replica of a state machine in memory, on the caller's tokio runtime.
+    /// Starts a replica of a state machine in memory that can also be model-checked, on the caller's tokio runtime.
+    /// [`Replicated::open`](super::Replicated::open) takes an ordinary value instead.
     ///
     /// `machine` is the initial state, which must be the same on all replicas and at every start. The replica opens or
     /// creates its directory, listens at its address, and recovers the state from its snapshot and log. The call does
-    /// not wait for a leader. The machine's `weight` is ignored, and its `size`, if it has one, counts as bytes.
+    /// not wait for a leader. The machine runs on a dedicated thread. Its `weight` and `size` are ignored.
     ///
     /// A new cluster starts once *all* of its replicas were opened; from then on a majority is enough. See
-    /// [lost disks](super#lost-disks).
+    /// [the host](crate::runtime::host).
     ///
     /// # Errors
     ///
-    /// - [`Error::Invalid`] if the options are invalid.
+    /// - [`Error::Invalid`] if the options are invalid, or the initial state or the [encoding](super::Upgrade) differs
+    ///   from that of the directory.
     /// - [`Error::LostState`] if the directory is incomplete, or is empty although a peer knows this replica.
+    /// - [`Error::Machine`] if the machine fails, or its file is damaged.
     /// - [`Error::Node`] if the address is in use, or the directory is in use, damaged, or another replica's.
     pub async fn open<M>(machine: M, options: Options) -> Result<Self, Error>
     where
         M: StateMachine<Command = C, Output = O, Part: Serialize + DeserializeOwned>,
         O: Serialize + DeserializeOwned,
     {
-        let started = start(machine, None, options).await?;
-        let backend = InMemory(started.shared.clone());
-        Ok(started.drive(backend, mpsc::unbounded_channel()))
+        start(Journaled::new(Checkable::new(machine)), options).await
     }
 
     /// Starts a replica of a state machine that keeps its state on disk. Otherwise it behaves like
@@ -70,184 +62,116 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
     ///
     /// # Errors
     ///
-    /// Returns the errors of [`open`](Self::open), and [`Error::Machine`] if the machine fails.
-    pub async fn open_on_disk<M>(mut machine: M, options: Options) -> Result<Self, Error>
+    /// See [`open`](Self::open).
+    pub async fn open_on_disk<M>(machine: M, options: Options) -> Result<Self, Error>
     where
         M: DiskStateMachine<Command = C, Output = O>,
     {
-        in_runtime()?;
-        // After a crash of the process, what the machine reports may be in the page cache alone.
-        let flushed = blocking(move || Ok::<_, MachineError>((machine.flush().and(machine.applied())?, machine)));
-        let (applied, machine) = flushed.await?.map_err(|error| Error::Machine(error.into()))?;
-        let path = options.directory.clone();
-        let started = start(StandIn, Some(applied), options).await?;
-        let (sender, inputs) = mpsc::unbounded_channel();
-        let backend = OnDisk::start(machine, applied, path, started.shared.clone(), sender.clone());
-        Ok(started.drive(backend, (sender, inputs)))
+        start(OnDisk(machine), options).await
     }
 }
 
-/// A running node, whose machine has outputs `R`.
-struct Started<R> {
-    node: Handle<Request, Indication<R>>,
+pub(super) async fn start<C, A: Application>(machine: A, options: Options) -> Result<Replica<C, A::Output>, Error> {
+    tokio::runtime::Handle::try_current().map_err(|_| node::Error::NoRuntime)?;
+    options.check()?;
+    let Started { machine, node, shared, readiness, senders } = match options.engine {
+        Engine::Raft => Box::pin(start_on::<Raft<StandIn>, A>(machine, options)).await?,
+        Engine::MultiPaxos => Box::pin(start_on::<MultiPaxos<StandIn, Majority>, A>(machine, options)).await?,
+    };
+    let (sender, inputs) = mpsc::unbounded_channel();
+    let applier = Applier::start(machine, shared.clone(), sender.clone());
+    tokio::spawn(Driver::new(node, shared.clone(), applier, readiness, senders).run(inputs));
+    Ok(Replica { inputs: Arc::new(Inputs(sender)), shared, command: PhantomData })
+}
+
+struct Started<A> {
+    machine: A,
+    node: Handle<Request, Indication>,
     shared: Arc<Shared>,
     readiness: Readiness,
-    end: watch::Sender<Option<Error>>,
+    senders: Senders,
 }
 
-impl<R: Send + 'static> Started<R> {
-    fn drive<C, O: Send + 'static>(
-        self,
-        backend: impl Backend<R, O>,
-        (sender, inputs): (mpsc::UnboundedSender<Input<O>>, mpsc::UnboundedReceiver<Input<O>>),
-    ) -> Replica<C, O> {
-        tokio::spawn(Driver::new(self.node, self.shared.clone(), backend, self.readiness).run(inputs, self.end));
-        Replica { inputs: Arc::new(Inputs(sender)), shared: self.shared, command: PhantomData }
-    }
-}
-
-/// Starts the node. `stored` is the index that the machine on disk has reached, if there is such a machine.
-async fn start<M: Application>(machine: M, stored: Option<u64>, options: Options) -> Result<Started<M::Output>, Error> {
-    in_runtime()?;
-    options.check()?;
-    match options.engine {
-        Engine::Raft => Box::pin(start_on::<Raft<Machine<M>>, M>(machine, stored, options)).await,
-        Engine::MultiPaxos => Box::pin(start_on::<MultiPaxos<Machine<M>, Majority>, M>(machine, stored, options)).await,
-    }
-}
-
-async fn start_on<E: Consensus<M>, M: Application>(
-    machine: M,
-    stored: Option<u64>,
-    options: Options,
-) -> Result<Started<M::Output>, Error> {
-    let Options { config, engine, timeout, limits, .. } = options.clone();
-    let algorithm = format!("{} replica {}", E::NAME, if stored.is_some() { "on disk" } else { "in memory" });
-    let origin = origin(&algorithm, options.founders, &machine)?;
-    let owner = Owner { cluster: config.cluster.clone(), node: config.id.into(), algorithm };
-    let tcp = Tcp::bind(config.listen.as_ref().unwrap_or(&config.addresses[config.id])).await;
-    let tcp = tcp.map_err(|error| node::Error::Transport(Arc::new(error)))?;
-    if !options.directory.join(directory::FILE).exists() {
-        check_first_start(&options, stored).await?;
-    }
-    let (store, directory) = blocking(move || open_directory(&options, &owner, origin, E::may_join)).await??;
-    let Content { store: number, founders, origin, is_admitted, addresses, .. } = directory.content().clone();
-    let directory = Arc::new(directory);
-    let tcp = tcp.with_settings(config.transport.clone()).with_store(number, store.history(), directory.clone());
-    let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
-    let readiness = Readiness { is_admitted, stored: stored.unwrap_or(u64::MAX), is_hung: false };
-    let host = Host {
-        engine: E::create(Machine::new(machine, stored.is_some(), founders), founders, limits),
-        origin,
-        initial: readiness,
-        backlog_limit: limits.in_flight(),
-        application: PhantomData,
+async fn start_on<E: Consensus, A: Application>(machine: A, options: Options) -> Result<Started<A>, Error> {
+    let algorithm = format!("{} replica {}", E::NAME, if A::IS_ON_DISK { "on disk" } else { "in memory" });
+    let mut site = Site::new(options.directory.clone(), RECORD, options.config.clone(), algorithm);
+    site.founders = options.founders;
+    site.extension = Some(&Exchanges);
+    let place = Arc::new((options, site));
+    let (options, site) = &*place;
+    let (machine, members, disk) = match &options.sandbox {
+        Some(_) => {
+            let open = |machine: &mut A, options: &Options, site: &Site| {
+                options.sandbox.as_ref().expect("it was checked").open(machine, options, site)
+            };
+            let (machine, members) = off_thread(machine, &place, open).await?;
+            (machine, members, None)
+        }
+        None => {
+            let tcp = site.bind().await?;
+            let (machine, ()) =
+                off_thread(machine, &place, |it, options, site| directory::check_first_start(it, options, site))
+                    .await?;
+            site.check_first_start().await?;
+            let (machine, (store, members)) = off_thread(machine, &place, directory::open::<E, A>).await?;
+            (machine, members, Some((store, tcp)))
+        }
     };
-    let ((views, view), (end, ended)) = (watch::channel(View::new(founders)), watch::channel(None));
-    let id = config.id;
-    let node = Node::builder(host)
-        .config(config)
-        .addresses(addresses)
-        .reserve_ids(crate::quorum::ProcessSet::LIMIT)
-        .transport(tcp)
-        .store(store)
+    let (machine, stored) = off_thread(machine, &place, |it, _, _| it.applied().map_err(Error::machine)).await?;
+    let (Some(origin), Some(program)) = (members.get(ORIGIN), members.get(PROGRAM)) else {
+        return Err(Error::store(format!("{RECORD} in {} is not a replica's", options.directory.display())));
+    };
+    let counters = disk.as_ref().map(|(_, tcp)| Transport::<Wire<E::Wire>>::counters(tcp)).unwrap_or_default();
+    let (shared, senders, views) = Shared::new(options, Arc::new(members), program, counters);
+    shared.applied.store(stored, Relaxed);
+    let readiness = Readiness { origin, stored, is_hung: false };
+    let builder = builder::<E>(options, &shared, A::IS_ON_DISK, readiness, views);
+    let node = match (disk, &options.sandbox) {
+        (Some((store, tcp)), _) => {
+            builder.hosted(shared.members.clone(), store, tcp, Policy::REPLICA, |tcp| tcp).start().await?
+        }
+        (None, slot) => {
+            let builder = builder.supervised(shared.members.clone(), Policy::REPLICA).in_virtual_time();
+            slot.as_ref().expect("a replica has a directory or a sandbox").start(builder).await?
+        }
+    };
+    Ok(Started { machine, node, shared, readiness, senders })
+}
+
+fn builder<E: Consensus>(
+    Options { config, limits, .. }: &Options,
+    shared: &Arc<Shared>,
+    is_on_disk: bool,
+    initial: Readiness,
+    views: watch::Sender<View>,
+) -> Builder<Wrapper<E>> {
+    let (founders, figures) = (shared.members.founders(), shared.figures.clone());
+    let engine = E::create(StandIn::new(is_on_disk, founders), founders, *limits);
+    Node::builder(Wrapper { engine, is_on_disk, initial, backlog_limit: limits.in_flight() })
+        .config(config.clone())
+        .reserve_ids(ProcessSet::LIMIT)
         .sending_early(|durable, message: &Wire<E::Wire>| match &message.body {
             Body::Engine(message) => E::may_precede_save(durable, message),
             Body::Note(_) => false,
         })
         .observe_state(move |state: &State<E::State>| {
-            let Some(now) = state.engine.as_ref().map(E::view) else { return };
+            let (Some(engine), mut figures) = (&state.engine, lock(&figures)) else { return };
+            figures.matched.clear();
+            E::measure(engine, &mut figures);
+            drop(figures);
+            let now = E::view(engine);
             views.send_if_modified(|view| std::mem::replace(view, now) != *view);
-        });
-    let shared = Shared {
-        id,
-        engine,
-        timeout,
-        limits,
-        directory,
-        counters,
-        subscribers: Subscribers::new(STREAM_BYTES),
-        room: Arc::new(Semaphore::new(limits.in_flight() as usize)),
-        view,
-        end: ended,
-        progress: Progress::new(),
-        obstacle: Mutex::new(None),
-    };
-    Ok(Started { node: node.start().await?, shared: Arc::new(shared), readiness, end })
+        })
 }
 
-fn origin<M: Application>(algorithm: &str, founders: usize, machine: &M) -> Result<u32, Error> {
-    let mut checksum = crc32fast::Hasher::new();
-    checksum.update(format!("{algorithm} {founders}").as_bytes());
-    for chunk in encoding::chunks(machine.parts().map(Ok), 1 << 16) {
-        let chunk = chunk.map_err(|error| Error::Invalid(format!("cannot encode the initial state: {error}")))?;
-        checksum.update(chunk.bytes());
-    }
-    Ok(checksum.finalize())
-}
-
-/// Refuses to create a directory if there is evidence that the replica had one. Changes nothing.
-async fn check_first_start(options: &Options, stored: Option<u64>) -> Result<(), Error> {
-    let (Config { cluster, id, addresses, transport, .. }, path) = (&options.config, options.directory.display());
-    if options.directory.join("synod.store").exists() {
-        return Err(Error::Invalid(format!(
-            "{path} holds the storage of a plain node; give the replica a new directory"
-        )));
-    }
-    if let Some(applied @ 1..) = stored {
-        let file = directory::FILE;
-        return Err(Error::LostState(format!("its machine has applied {applied} commands, but {path} has no {file}")));
-    }
-    let mut inquiries = JoinSet::new();
-    for (peer, address) in addresses.iter().cloned().enumerate().filter(|(peer, it)| peer != id && !it.is_empty()) {
-        let (transport, cluster, id) = (transport.clone(), cluster.clone(), *id);
-        inquiries.spawn(async move {
-            let (own, other) = ((cluster.as_str(), id.into()), (peer.into(), address.as_str()));
-            Tcp::knows_another(&transport, own, StoreNumber::MIN, other, INQUIRY).await.map(|knows| (peer, knows))
-        });
-    }
-    for answer in inquiries.join_all().await {
-        if let (peer, true) = answer.map_err(|error| node::Error::Transport(Arc::new(error)))? {
-            return Err(Error::LostState(format!("replica {peer} has seen it with storage, but {path} has none")));
-        }
-    }
-    match addresses[..options.founders].iter().position(String::is_empty).filter(|_| *id < options.founders) {
-        Some(peer) => {
-            Err(Error::Invalid(format!("founder {peer} has no address; to join a cluster, use Options::join")))
-        }
-        None => Ok(()),
-    }
-}
-
-/// Opens or creates the log, and then the file beside it.
-fn open_directory<S: Patch + Serialize + DeserializeOwned>(
-    options: &Options,
-    owner: &Owner,
-    origin: u32,
-    may_join: fn(&S) -> bool,
-) -> Result<(Disk<S, Changes>, Directory), Error> {
-    let (log, path) = (options.directory.join(LOG), options.directory.display());
-    let store = match Disk::open(&log, owner) {
-        Err(error) if matches!(error.fault, Fault::Vanished) => match Content::read(&options.directory)? {
-            Some(_) => return Err(Error::LostState(format!("the log in {path} is missing"))),
-            None => Disk::create(&log, owner),
-        },
-        opened => opened,
-    };
-    let store = store.map_err(Error::store)?;
-    let content = match Content::read(&options.directory)? {
-        Some(content) if store.found().is_none_or(may_join) => content.correct(options, origin),
-        Some(content) => content,
-        None if store.incarnation() == 0 => Content::new(options, origin),
-        None => return Err(Error::LostState(format!("{} in {path} is missing", directory::FILE))),
-    };
-    Ok((store, Directory::open(options, content)?))
-}
-
-fn in_runtime() -> Result<(), Error> {
-    tokio::runtime::Handle::try_current().map(drop).map_err(|_| node::Error::NoRuntime.into())
-}
-
-async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
-    spawn_blocking(work).await.map_err(|error| node::Error::Panicked(error.to_string()).into())
+/// Runs code that calls the machine or reads files on a blocking thread.
+async fn off_thread<A: Application, T: Send + 'static>(
+    mut machine: A,
+    place: &Arc<(Options, Site)>,
+    work: fn(&mut A, &Options, &Site) -> Result<T, Error>,
+) -> Result<(A, T), Error> {
+    let place = place.clone();
+    let run =
+        move || catch_panic(|| work(&mut machine, &place.0, &place.1)).map(|result| result.map(|it| (machine, it)));
+    blocking(run).await?.unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))))
 }

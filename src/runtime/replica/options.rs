@@ -1,6 +1,9 @@
 //! The settings of a replica.
 
-use super::{COMMAND_LIMIT, Error};
+use super::backup::Seed;
+use super::format::Upgrades;
+use super::sandbox::Slot;
+use super::{COMMAND_LIMIT, Error, Upgrade};
 use crate::consensus::replicated_log::WINDOW;
 use crate::quorum::ProcessSet;
 use crate::runtime::Config;
@@ -29,6 +32,9 @@ pub struct Options {
     pub(super) founders: usize,
     pub(super) timeout: Duration,
     pub(super) limits: Limits,
+    pub(super) upgrades: Upgrades,
+    pub(super) seed: Option<Seed>,
+    pub(super) sandbox: Option<Slot>,
 }
 
 impl Options {
@@ -53,6 +59,9 @@ impl Options {
             engine: Engine::Raft,
             timeout: Duration::from_secs(10),
             limits: Limits { log: 16 << 20 },
+            upgrades: Upgrades::default(),
+            seed: None,
+            sandbox: None,
         }
     }
 
@@ -75,13 +84,38 @@ impl Options {
         Options { timeout, ..self }
     }
 
-    /// Sets how many bytes of commands are logged between snapshots. The default is 16 MiB, and the minimum is 4 KiB.
+    /// Sets how many bytes of commands are logged between compactions. The default is 16 MiB, and the minimum is 4 KiB.
     ///
-    /// The log is also held in memory. It retains the same number of bytes before the snapshot for lagging followers; a
-    /// follower that is further behind needs a snapshot. Proposals in flight are limited to half of `bytes`, up to 8
-    /// MiB.
+    /// The log is also held in memory. A compaction retains the same number of bytes for lagging followers; a follower
+    /// that is further behind needs a snapshot. Proposals in flight are limited to half of `bytes`, up to 8 MiB.
     pub fn log_bytes(self, bytes: u64) -> Self {
         Options { limits: Limits { log: bytes }, ..self }
+    }
+
+    /// Declares a version of the application's commands and snapshots, and the step to it from the one before. The
+    /// highest is the program's version. Keep each upgrade as long as its old version may be in a log or a backup.
+    pub fn upgrade(mut self, upgrade: Upgrade) -> Self {
+        self.upgrades.add(upgrade);
+        self
+    }
+
+    /// Founds a new cluster with the state in a [backup](super::Replica::backup). Every founder must restore the same
+    /// file into a new directory; a machine on disk must be empty. The replicas of the old cluster must be stopped.
+    ///
+    /// The cluster has a new identity, members and sessions, and command indices continue from the backup's. Later
+    /// starts ignore this setting, but fail if the directory was not restored.
+    pub fn restore(self, backup: impl Into<PathBuf>) -> Self {
+        Options { seed: Some(Seed::Backup(backup.into())), ..self }
+    }
+
+    /// Founds a new cluster of one replica from the directory of a stopped `survivor`, after the majority of a cluster
+    /// is permanently lost. That directory is only read. A machine on disk must be the survivor's.
+    ///
+    /// **Commands that were acknowledged without the survivor are lost**, and commands in its log that were never
+    /// acknowledged are applied. [`Replica::recovery`](super::Replica::recovery) reports where that log ends. To grow
+    /// again, add voters, or restore a backup of the recovered replica on several. Later starts ignore this setting.
+    pub fn recover_with_data_loss(self, survivor: impl Into<PathBuf>) -> Self {
+        Options { seed: Some(Seed::Survivor(survivor.into())), ..self }
     }
 
     pub(super) fn check(&self) -> Result<(), Error> {
@@ -101,6 +135,12 @@ impl Options {
             format!("the number of founders ({founders}) must be between 1 and the number of addresses ({count})")
         } else if founders < count && self.engine == Engine::MultiPaxos {
             FIXED_MEMBERS.to_string()
+        } else if self.seed.is_some() && founders < count {
+            "a replica that joins gets its state from the cluster; do not restore or recover it".to_string()
+        } else if self.seed.is_some() && self.sandbox.is_some() {
+            "a sandbox cannot restore or recover a cluster".to_string()
+        } else if matches!(self.seed, Some(Seed::Survivor(_))) && count > 1 {
+            format!("a recovered cluster begins with one replica, but there are {count} addresses")
         } else if self.limits.log < 4096 {
             format!("log_bytes ({}) must be at least 4096", self.limits.log)
         } else if transport.message_limit() < message {
@@ -121,7 +161,7 @@ pub(super) struct Limits {
 }
 
 impl Limits {
-    /// Returns the bytes of commands that may be in flight, or wait for a machine on disk.
+    /// Returns the bytes of commands that may be in flight, or wait for the machine.
     pub fn in_flight(self) -> u64 {
         (self.log / 2).min(8 << 20)
     }
@@ -131,9 +171,14 @@ impl Limits {
         weight.clamp(self.in_flight().div_ceil(WINDOW as u64), self.in_flight()) as u32
     }
 
-    /// Returns the bytes of commands that may wait for a follower that receives a small state from a machine on disk.
+    /// Returns the bytes of commands that may wait for a follower that receives a small state.
     pub fn spool(self) -> u64 {
         self.log.saturating_mul(4).max(8 << 20)
+    }
+
+    /// Returns the bytes by which the journal of a small machine in memory grows between two snapshots.
+    pub fn journal(self) -> u64 {
+        self.log.saturating_mul(4)
     }
 
     /// Returns the bytes of commands in a message that has several.

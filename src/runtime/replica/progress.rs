@@ -1,6 +1,6 @@
 //! The timeout of calls, which runs only while the replica makes no progress for them.
 
-use super::directory::lock;
+use crate::runtime::host::lock;
 use std::sync::{Mutex, OnceLock};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};

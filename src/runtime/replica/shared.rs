@@ -1,39 +1,120 @@
-//! The state that the handles, the driver and the backend share.
+//! The state that the handles, the driver and the machine's thread share.
 
 use super::applied::Subscribers;
-use super::call::Call;
-use super::directory::{Directory, lock};
+use super::call::{Action, Call, Reply};
 use super::engine::View;
+use super::format::{Format, Upgrades};
 use super::options::Limits;
+use super::program::Program;
 use super::progress::Progress;
-use super::{Engine, Error};
+use super::sandbox::Slot;
+use super::status::{Figures, Reporter, Status};
+use super::{Engine, Error, Options};
 use crate::quorum::ProcessSet;
+use crate::runtime::host::{Members, lock};
 use crate::runtime::node;
 use crate::runtime::transport::Counters;
+use std::collections::BTreeMap;
+use std::ops::Deref;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::Instant;
+
+/// The bytes of commands that may wait in a stream of applied commands.
+const STREAM_BYTES: u32 = 16 << 20;
 
 pub(super) struct Shared {
     pub id: usize,
     pub engine: Engine,
     pub timeout: Duration,
     pub limits: Limits,
-    pub directory: Arc<Directory>,
-    pub counters: Arc<Counters>,
-    pub subscribers: Subscribers,
+    pub directory: PathBuf,
+    pub upgrades: Upgrades,
+    pub formats: BTreeMap<u32, Format>,
+    pub sandbox: Option<Slot>,
+    pub members: Arc<Members>,
+    counters: Arc<Counters>,
+    pub subscribers: Isolated<Subscribers>,
     /// A permit for each byte that may be in flight.
     pub room: Arc<Semaphore>,
     pub view: watch::Receiver<View>,
+    pub figures: Arc<Mutex<Figures>>,
+    pub status: watch::Receiver<Status>,
+    /// The version in which commands are written.
+    pub version: watch::Receiver<u32>,
+    /// The index of the last command that the machine has applied.
+    pub applied: Isolated<AtomicU64>,
+    /// Whether a machine in memory may be taking a snapshot.
+    pub is_saving: AtomicBool,
+    /// Whether the replica is to stop as in a crash.
+    pub has_crashed: AtomicBool,
     /// The reason why the replica has stopped, once it has.
     pub end: watch::Receiver<Option<Error>>,
     pub progress: Progress,
     /// The last noted obstacle, with the time of the note.
-    pub obstacle: Mutex<Option<(Instant, String)>>,
+    obstacle: Mutex<Option<(Instant, String)>>,
+}
+
+/// A value on its own cache lines, because the machine's thread writes it for each command.
+#[repr(align(128))]
+pub(super) struct Isolated<T>(T);
+
+impl<T> Deref for Isolated<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
+    }
+}
+
+/// The driver's ends of the channels in [`Shared`].
+pub(super) struct Senders {
+    pub program: Program,
+    pub version: watch::Sender<u32>,
+    pub status: Reporter,
+    pub end: watch::Sender<Option<Error>>,
 }
 
 impl Shared {
+    pub fn new(
+        options: &Options,
+        members: Arc<Members>,
+        program: Program,
+        counters: Arc<Counters>,
+    ) -> (Arc<Self>, Senders, watch::Sender<View>) {
+        let (view, status) = (watch::Sender::new(View::new(members.founders())), watch::Sender::new(Status::default()));
+        let (version, end) = (watch::Sender::new(program.common_version), watch::Sender::new(None));
+        let shared = Shared {
+            id: options.config.id,
+            engine: options.engine,
+            timeout: options.timeout,
+            limits: options.limits,
+            directory: options.directory.clone(),
+            upgrades: options.upgrades.clone(),
+            formats: program.formats.clone(),
+            sandbox: options.sandbox.clone(),
+            members,
+            counters,
+            subscribers: Isolated(Subscribers::new(STREAM_BYTES)),
+            room: Arc::new(Semaphore::new(options.limits.in_flight() as usize)),
+            view: view.subscribe(),
+            figures: Arc::default(),
+            status: status.subscribe(),
+            version: version.subscribe(),
+            applied: Isolated(AtomicU64::new(0)),
+            is_saving: AtomicBool::new(false),
+            has_crashed: AtomicBool::new(false),
+            end: end.subscribe(),
+            progress: Progress::new(),
+            obstacle: Mutex::new(None),
+        };
+        let status = Reporter::new(status, &options.config.cluster, shared.id);
+        (Arc::new(shared), Senders { program, version, status, end }, view)
+    }
+
     /// Notes an obstacle, which explains the timeouts of the calls that it holds up.
     pub fn note(&self, obstacle: String) {
         let mut noted = lock(&self.obstacle);
@@ -45,16 +126,21 @@ impl Shared {
 
     /// Returns this replica, and those that it is connected to.
     pub fn reachable(&self) -> ProcessSet {
+        if let Some(slot) = &self.sandbox {
+            return slot.reachable();
+        }
         let peers = self.counters.reachable().into_iter().filter(|id| usize::from(*id) < ProcessSet::LIMIT);
         peers.chain([self.id.into()]).collect()
     }
 
     /// Returns the error of a call that has timed out.
     pub fn unavailable(&self) -> Error {
-        let (awaited, view) = (self.directory.awaited(), self.view.borrow().clone());
+        let (awaited, view) = (self.members.awaited(), self.view.borrow().clone());
         let obstacle = lock(&self.obstacle).clone().filter(|(noted, _)| noted.elapsed() < self.timeout);
-        Error::Unavailable(if self.directory.roster().is_removed(self.id) {
+        Error::Unavailable(if self.members.is_removed(self.id) {
             Error::Removed.to_string()
+        } else if let Some(rejection) = self.members.rejection().filter(|_| view.leader.is_none()) {
+            format!("{rejection} (a replica that is added later needs Options::join)")
         } else if !awaited.is_empty() {
             format!("this replica is new and waits for its first contact with the replicas {awaited:?}; start them")
         } else if let Some((_, obstacle)) = obstacle {
@@ -67,9 +153,12 @@ impl Shared {
     }
 
     /// Answers a call with the machine's result, which counts as progress for the other calls of its kind.
-    pub fn answer<O>(&self, call: Call<O>, result: Result<O, Error>) {
-        self.progress.note(call.is_read);
-        call.answer(result.map(Some));
+    pub fn answer<O>(&self, call: Call<O>, result: Reply<O>) {
+        // Local tasks succeed without a quorum, and must not keep other calls waiting.
+        if !matches!(call.action, Action::Local(_)) {
+            self.progress.note(call.action.is_read());
+        }
+        call.answer(result);
     }
 
     pub async fn stopped(&self) -> Error {

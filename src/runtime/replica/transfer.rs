@@ -1,4 +1,4 @@
-//! The messages that transfer an on-disk state machine to another replica.
+//! The messages that transfer a state machine to another replica.
 
 use super::encoding::Blob;
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,7 @@ pub(super) struct Cursor {
 /// An item of a transfer, in protocol order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(super) enum Item {
-    /// A snapshot begins, of the state after the command with this index.
+    /// A snapshot of version 0 begins, of the state after the command with this index.
     Begin(u64),
     Chunk(Blob),
     EndOfSnapshot,
@@ -30,4 +30,6 @@ pub(super) enum Item {
     End,
     /// The sender does not know this transfer.
     Unknown,
+    /// Like `Begin`, for a later version of the application's format. The commands that follow have it too.
+    BeginVersion(u64, u32),
 }

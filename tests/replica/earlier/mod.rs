@@ -27,8 +27,8 @@ async fn directories_of_28eb5bf0_open(engine: Engine) {
 
         let options = Options::new(directory.path(), 0, [free_address()]).engine(engine);
         let replica = match machine {
-            "memory" => Replica::open(List::default(), options).await.unwrap(),
-            _ => Replica::open_on_disk(Stored(List((0..40).collect()), Arc::default()), options).await.unwrap(),
+            "memory" => Replica::open(List::default(), options.clone()).await.unwrap(),
+            _ => Replica::open_on_disk(Stored(List((0..40).collect()), Arc::default()), options.clone()).await.unwrap(),
         };
         assert_eq!(replica.read(Command::List).await.unwrap(), Vec::from_iter(0..42));
         assert_eq!(replica.propose(push(42)).await.unwrap(), [43]);
@@ -37,5 +37,9 @@ async fn directories_of_28eb5bf0_open(engine: Engine) {
             assert!(error.to_string().contains("replica 1 was removed"), "{error}");
         }
         replica.shutdown().await.unwrap();
+        if machine == "memory" {
+            let replica = Replica::open(List::default(), options).await.unwrap();
+            assert_eq!(replica.read(Command::List).await.unwrap(), Vec::from_iter(0..43), "after the migration");
+        }
     }
 }

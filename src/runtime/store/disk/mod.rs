@@ -69,7 +69,7 @@ mod saving;
 mod tests;
 mod writing;
 
-pub(in crate::runtime) use directory::{create_private_directory, private_file, replace_file, sync_directory, sync_parent};
+pub(in crate::runtime) use directory::{create_private_directory, private_file, replace_file, sync_parent};
 pub use error::{Error, Fault};
 pub use form::{Changes, Form, Whole};
 

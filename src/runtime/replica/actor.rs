@@ -1,21 +1,19 @@
 //! The actor of a replica: it wraps the engine, and carries the messages between replicas that are not the engine's.
 //!
-//! The host interferes with the engine in two ways: it drops messages, and it postpones the election timer. The models
-//! of both engines allow either at any time, so their model-checked safety properties still hold. A message is dropped
-//! if:
+//! The wrapper interferes with the engine in two ways: it drops messages, and it postpones the election timer. The
+//! models of both engines allow either at any time, so their model-checked safety properties still hold. A message is
+//! dropped if:
 //!
-//! - the replica is new, and its peers have not recorded its storage ID yet;
 //! - it comes from a replica with a different origin checksum;
-//! - it begins a snapshot that is ahead of the on-disk state machine. The application is notified and fetches the
-//!   state, so a replica never acknowledges a snapshot without having its data;
-//! - it carries commands, and the backlog of the on-disk state machine is too large;
-//! - it is sent by a leader whose on-disk state machine hangs with such a backlog. That leader accepts no commands, so
-//!   the others must elect another. It does not stand for election until its machine recovers.
+//! - it begins a snapshot that is ahead of the state machine. The application is notified and fetches the state, so a
+//!   replica never acknowledges a snapshot without having its data;
+//! - it carries commands, and the backlog of the state machine is too large;
+//! - it is sent by a leader whose state machine hangs with such a backlog. That leader accepts no commands, so the
+//!   others must elect another. It does not stand for election until its machine recovers.
 
-use super::encoding::Blob;
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
-use super::machine::{Application, Command, Output};
 use super::members::Roster;
+use super::stand_in::{Command, Image, Output, Tagged};
 use super::transfer::Transfer;
 use crate::consensus::raft;
 use crate::event::{Emit, Event};
@@ -23,27 +21,24 @@ use crate::quorum::ProcessSet;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{self, Actor, Id, Out};
 use std::borrow::Cow;
-use std::marker::PhantomData;
 use std::sync::Arc;
 
-pub(super) struct Host<E, M> {
+pub(super) struct Wrapper<E> {
     pub engine: E,
-    /// A checksum of the engine's name, the number of founders and the initial state.
-    pub origin: u32,
+    pub is_on_disk: bool,
     pub initial: Readiness,
-    /// The bytes of commands that may wait for the machine on disk.
+    /// The bytes of commands that may wait for the machine.
     pub backlog_limit: u64,
-    pub application: PhantomData<M>,
 }
 
 /// The progress of the replica's components outside the actor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Readiness {
-    /// Whether the replica may take part in consensus.
-    pub is_admitted: bool,
-    /// The index up to which the machine on disk is durable; `u64::MAX` for a machine in memory.
+    /// A checksum of the engine's name, the number of founders and the cluster's initial state.
+    pub origin: u32,
+    /// The index up to which the machine is durable.
     pub stored: u64,
-    /// Whether the machine on disk has commands to apply, and has applied none for a while.
+    /// Whether the machine has commands to apply, and has applied none for a while.
     pub is_hung: bool,
 }
 
@@ -66,14 +61,16 @@ pub(super) enum Request {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) enum Indication<O> {
+pub(super) enum Indication {
     /// The results of a step: the newly committed commands, from index `first` on, and the engine's answers.
     Step {
         first: u64,
-        commands: Vec<Blob>,
-        answers: Vec<raft::Indication<Output<O>>>,
+        /// The state before those commands, if the machine may lack it.
+        image: Option<Image>,
+        commands: Vec<Tagged>,
+        answers: Vec<raft::Indication<Output>>,
     },
-    /// The machine on disk must reach this index, which that of the peer has.
+    /// The machine must reach this index, which that of the peer has.
     Behind(Id, u64),
     Received(Id, Note),
     /// The peer has another origin.
@@ -100,8 +97,8 @@ pub(super) enum Body<W> {
     Note(Note),
 }
 
-impl<E: Consensus<M>, M: Application> Actor for Host<E, M> {
-    type Msg = Event<Request, Indication<M::Output>, Wire<E::Wire>>;
+impl<E: Consensus> Actor for Wrapper<E> {
+    type Msg = Event<Request, Indication, Wire<E::Wire>>;
     type State = State<E::State>;
     type Storage = E::Storage;
     type Timer = E::Timer;
@@ -134,8 +131,12 @@ impl<E: Consensus<M>, M: Application> Actor for Host<E, M> {
                 state.readiness = readiness;
                 self.pass_on(id, state, Out::new(), out);
             }
-            Event::Request(Request::Send(to, note)) => out.wire(to, self.wire(Body::Note(note))),
-            Event::Wire(Wire { origin, .. }) if origin != self.origin => out.indicate(id, Indication::Foreign(from)),
+            Event::Request(Request::Send(to, note)) => {
+                out.wire(to, Wire { origin: state.readiness.origin, body: Body::Note(note) })
+            }
+            Event::Wire(Wire { origin, .. }) if origin != state.readiness.origin => {
+                out.indicate(id, Indication::Foreign(from))
+            }
             Event::Wire(Wire { body: Body::Note(note), .. }) => out.indicate(id, Indication::Received(from, note)),
             Event::Wire(Wire { body: Body::Engine(message), .. }) => {
                 if from == id || self.admits(id, state, from, &message, out) {
@@ -150,7 +151,7 @@ impl<E: Consensus<M>, M: Application> Actor for Host<E, M> {
 
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &E::Timer, out: &mut Out<Self>) {
         let state = state.to_mut();
-        if *timer == E::ELECTION && (!state.readiness.is_admitted || self.is_stuck(state) && !Self::leads(id, state)) {
+        if *timer == E::ELECTION && self.is_stuck(state) && !Self::leads(id, state) {
             return out.set_timer(E::ELECTION, ELECTION_TIMEOUT);
         }
         self.step(id, state, out, |engine, effects| self.engine.on_timeout(id, engine, timer, effects));
@@ -161,11 +162,7 @@ impl<E: Consensus<M>, M: Application> Actor for Host<E, M> {
     }
 }
 
-impl<E: Consensus<M>, M: Application> Host<E, M> {
-    fn wire(&self, body: Body<E::Wire>) -> Wire<E::Wire> {
-        Wire { origin: self.origin, body }
-    }
-
+impl<E: Consensus> Wrapper<E> {
     /// Returns whether the replica drops commands because its machine hangs.
     fn is_stuck(&self, state: &mut State<E::State>) -> bool {
         let engine = state.engine.as_mut().expect("no step is in progress");
@@ -178,10 +175,12 @@ impl<E: Consensus<M>, M: Application> Host<E, M> {
 
     /// Returns whether the engine gets this message.
     fn admits(&self, id: Id, state: &mut State<E::State>, from: Id, message: &E::Wire, out: &mut Out<Self>) -> bool {
-        let Readiness { is_admitted: true, stored, .. } = state.readiness else { return false };
         let engine = state.engine.as_mut().expect("no step is in progress");
         match E::load(message) {
-            Load::Snapshot(index) if index > stored => out.indicate(id, Indication::Behind(from, index)),
+            Load::Snapshot(part) => match part.requires(self.is_on_disk) {
+                Some(index) if index > state.readiness.stored => out.indicate(id, Indication::Behind(from, index)),
+                _ => return true,
+            },
             Load::Commands if E::machine(engine).backlog_bytes > self.backlog_limit => {}
             _ => return true,
         }
@@ -208,10 +207,13 @@ impl<E: Consensus<M>, M: Application> Host<E, M> {
     /// Passes on the effects of the engine's step, and indicates what it has committed.
     fn pass_on(&self, id: Id, state: &mut State<E::State>, effects: Out<E>, out: &mut Out<Self>) {
         let (mut answers, is_silent) = (Vec::new(), self.is_stuck(state) && Self::leads(id, state));
+        let origin = state.readiness.origin;
         for effect in effects {
             match effect {
                 actor::Command::Send(to, Event::Wire(_)) if is_silent && to != id => {}
-                actor::Command::Send(to, Event::Wire(message)) => out.wire(to, self.wire(Body::Engine(message))),
+                actor::Command::Send(to, Event::Wire(message)) => {
+                    out.wire(to, Wire { origin, body: Body::Engine(message) })
+                }
                 actor::Command::Send(_, Event::Indication(answer)) => answers.push(answer),
                 actor::Command::Send(_, Event::Request(_)) => unreachable!("an engine makes no requests"),
                 actor::Command::SetTimer(timer, range) => out.set_timer(timer, range),
@@ -224,7 +226,8 @@ impl<E: Consensus<M>, M: Application> Host<E, M> {
         if machine.index > state.indicated || !answers.is_empty() {
             let commands = machine.commands_after(state.indicated);
             let first = machine.index + 1 - commands.len() as u64;
-            out.indicate(id, Indication::Step { first, commands, answers });
+            let image = machine.image.clone().filter(|image| image.index > state.indicated);
+            out.indicate(id, Indication::Step { first, image, commands, answers });
             state.indicated = machine.index;
         }
         machine.release(state.readiness.stored);

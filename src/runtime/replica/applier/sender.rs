@@ -2,21 +2,19 @@
 
 use super::spool::Spool;
 use crate::runtime::replica::MachineError;
-use crate::runtime::replica::encoding::Blob;
+use crate::runtime::replica::encoding::{Blob, Chunks};
 use crate::runtime::replica::transfer::{Cursor, Item};
 use std::time::{Duration, Instant};
 
 /// The time without a request after which a transfer to an unreachable peer is given up.
 const IDLE: Duration = Duration::from_secs(60);
 
-type Chunks = Box<dyn Iterator<Item = Result<Blob, MachineError>>>;
-
 pub(super) struct Sender {
     /// The last item, which may be requested again.
     last: (Cursor, Item),
     requested: Instant,
     /// The rest of the snapshot.
-    chunks: Option<Chunks>,
+    chunks: Option<Chunks<'static>>,
     /// The bytes of the snapshot that were sent.
     sent: u64,
     /// The commands since the snapshot, until the receiver has caught up.
@@ -24,9 +22,8 @@ pub(super) struct Sender {
 }
 
 impl Sender {
-    pub fn new(cursor: Cursor, index: u64, chunks: Chunks, spool: Spool) -> Self {
-        let (chunks, spool) = (Some(chunks), Some(spool));
-        Sender { last: (cursor, Item::Begin(index)), requested: Instant::now(), chunks, spool, sent: 0 }
+    pub fn new(cursor: Cursor, begin: Item, chunks: Chunks<'static>, spool: Option<Spool>) -> Self {
+        Sender { last: (cursor, begin), requested: Instant::now(), chunks: Some(chunks), spool, sent: 0 }
     }
 
     pub fn serves(&self, cursor: Cursor) -> bool {

@@ -1,0 +1,75 @@
+//! The replica's interface to the application's state machine, in terms of encoded values.
+
+use super::MachineError;
+use super::encoding::{self, Blob, Chunks, Parts};
+use super::format::{Format, Upgrades};
+use super::state_file::Medium;
+use std::any::Any;
+use std::{fmt, io};
+
+/// A [`DiskStateMachine`](super::DiskStateMachine), or a machine in memory with a [journal](super::journal). The
+/// methods have the contracts of that trait.
+pub(super) trait Application: Send + 'static {
+    type Output: Send + 'static;
+
+    const IS_ON_DISK: bool;
+
+    fn format() -> Format;
+
+    /// Adds the initial state to a checksum. Called before [`load`](Self::load).
+    fn hash_initial_state(&self, _checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
+        Ok(())
+    }
+
+    /// Returns whether the initial state is the one in `file`, which is written if it does not exist.
+    fn has_initial_state(&self, _file: &Medium, _upgrades: &Upgrades) -> Result<bool, MachineError> {
+        Ok(true)
+    }
+
+    /// Recovers the state from `file`, which is rewritten whenever it has doubled and grown by `min_growth` bytes.
+    fn load(&mut self, _file: Medium, _upgrades: &Upgrades, _min_growth: u64) -> Result<(), MachineError> {
+        Ok(())
+    }
+
+    fn applied(&self) -> Result<u64, MachineError>;
+    fn apply(&mut self, index: u64, command: &[u8]) -> Result<Self::Output, MachineError>;
+    fn flush(&mut self) -> Result<(), MachineError>;
+
+    /// Stores the state so that a restart needs no earlier command.
+    fn checkpoint(&mut self) -> Result<(), MachineError> {
+        Ok(())
+    }
+
+    /// Returns `None` if the machine has no queries of its command type.
+    fn read(&self, query: &[u8]) -> Result<Option<Self::Output>, MachineError>;
+
+    /// Returns the application's own value.
+    fn state(&self) -> &dyn Any;
+
+    /// Returns the state in chunks of at most `size` bytes.
+    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError>;
+    fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError>;
+}
+
+/// Restores a machine from the chunks of a snapshot with this index and version.
+pub(super) fn restore(
+    machine: &mut impl Application,
+    (index, version): (u64, u32),
+    upgrades: &Upgrades,
+    chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+) -> Result<(), MachineError> {
+    upgrades.since(version)?;
+    machine.restore(index, &mut encoding::parts(chunks).map(|part| upgrades.part(version, part?)))
+}
+
+/// The error of a flush that has changed nothing, and can be repeated once there is space on the disk.
+#[derive(Debug)]
+pub(super) struct NoSpace(pub io::Error);
+
+impl fmt::Display for NoSpace {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "cannot save the state machine: {}", self.0)
+    }
+}
+
+impl std::error::Error for NoSpace {}

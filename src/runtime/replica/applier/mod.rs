@@ -1,0 +1,138 @@
+//! The thread that runs the application's state machine, so that no command, query or snapshot can stall consensus.
+//!
+//! The engine replicates only the commands, and indicates them once they are committed. They stay in its snapshots
+//! until the machine reports them as durable, so compaction never loses one.
+
+mod answers;
+mod mailbox;
+mod receiver;
+mod sender;
+mod spool;
+mod thread;
+
+use super::Error;
+use super::application::Application;
+use super::call::{Call, Committed, Input};
+use super::error::catch_panic;
+use super::shared::Shared;
+use super::transfer::Transfer;
+use crate::runtime::node::ClockHold;
+use answers::Answers;
+use mailbox::{Envelope, Mailbox, Work};
+use stateright::actor::Id;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, mpsc};
+use std::time::Duration;
+use tokio::sync::{mpsc::UnboundedSender, oneshot};
+use tokio::time::Instant;
+
+/// The time after which a machine that applies none of its pending commands counts as hung.
+const HUNG: Duration = Duration::from_secs(3);
+
+/// That time while a machine in memory takes a snapshot. The other replicas take theirs at about the same command, so
+/// an election would gain nothing.
+const HUNG_IN_SNAPSHOT: Duration = Duration::from_secs(60);
+
+/// The driver's end of the thread.
+pub(super) struct Applier<O> {
+    work: mpsc::Sender<Envelope<O>>,
+    ended: oneshot::Receiver<Result<(), Error>>,
+    shared: Arc<Shared>,
+    /// Commands that are not handed over yet, with their weight.
+    held: Option<(Committed<O>, u64)>,
+    /// The index of the last committed command.
+    committed: u64,
+    /// The applied index when it was last seen to change or to be up to date, and that time.
+    progress: (u64, Instant),
+    is_saving: bool,
+}
+
+impl<O: Send + 'static> Applier<O> {
+    pub fn start<A: Application<Output = O>>(
+        machine: A,
+        shared: Arc<Shared>,
+        driver: UnboundedSender<Input<O>>,
+    ) -> Self {
+        let ((work, inbox), (end, ended)) = (mpsc::channel(), oneshot::channel());
+        let (applied, report) = (shared.applied.load(Relaxed), driver.clone());
+        shared.subscribers.skip_to(applied);
+        let mailbox = Mailbox::new(inbox, driver.clone(), shared.clone());
+        let answers = Answers::new(shared.clone());
+        let spawned = std::thread::Builder::new().name(format!("synod-machine-{}", shared.id)).spawn(move || {
+            let run = || thread::Thread::new(machine, mailbox, answers).run();
+            let result = catch_panic(run).unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))));
+            if let Err(error) = &result {
+                let _ = driver.send(Input::Stop(error.clone()));
+            }
+            let _ = end.send(result);
+        });
+        if let Err(error) = spawned {
+            let _ = report.send(Input::Stop(Error::machine(format!("cannot start its thread: {error}"))));
+        }
+        Applier { work, ended, shared, held: None, committed: 0, progress: (applied, Instant::now()), is_saving: false }
+    }
+
+    /// Commands that nobody waits for are held back, which saves a follower most wakeups of the thread.
+    pub fn committed(&mut self, mut committed: Committed<O>) {
+        let is_contiguous = committed.first == self.committed + 1 && committed.image.is_none();
+        self.committed = committed.first + committed.commands.len() as u64 - 1;
+        let mut bytes: u64 = committed.commands.iter().map(|command| command.bytes.weight()).sum();
+        if let Some((mut held, weight)) = self.held.take_if(|_| is_contiguous) {
+            held.commands.append(&mut committed.commands);
+            committed = Committed { first: held.first, image: held.image, commands: held.commands, ..committed };
+            bytes += weight;
+        }
+        self.release();
+        let has_calls = !committed.proposals.is_empty() || !committed.reads.is_empty();
+        self.held = Some((committed, bytes));
+        if has_calls || bytes > self.shared.limits.batch() / 8 || self.shared.subscribers.any() {
+            self.release();
+        }
+    }
+
+    /// Hands over the commands that were held back.
+    pub fn release(&mut self) {
+        if let Some((committed, _)) = self.held.take() {
+            self.send(Work::Committed(committed));
+        }
+    }
+
+    pub fn local(&mut self, call: Call<O>) {
+        self.release();
+        self.send(Work::Local(call));
+    }
+
+    /// The machine must reach this index, which that of the peer has.
+    pub fn behind(&mut self, peer: Id, index: u64) {
+        self.release();
+        self.send(Work::Behind(peer, index));
+    }
+
+    pub fn received(&mut self, peer: Id, message: Transfer) {
+        self.release();
+        self.send(Work::Received(peer, message));
+    }
+
+    /// Returns whether the machine has commands to apply, and has applied none for a while.
+    pub fn is_hung(&mut self) -> bool {
+        let applied = self.shared.applied.load(Relaxed);
+        let was_saving = std::mem::replace(&mut self.is_saving, self.shared.is_saving.load(Relaxed));
+        if applied >= self.committed || applied != self.progress.0 || was_saving && !self.is_saving {
+            self.progress = (applied, Instant::now());
+        }
+        self.progress.1.elapsed() > if self.is_saving { HUNG_IN_SNAPSHOT } else { HUNG }
+    }
+
+    /// Finishes the work that was handed over, and closes the machine.
+    pub async fn close(mut self) -> Result<(), Error> {
+        self.release();
+        let _hold = self.shared.sandbox.is_some().then(ClockHold::new);
+        drop(self.work);
+        self.ended.await.unwrap_or(Ok(()))
+    }
+
+    /// A send fails only after the thread has reported why it ended.
+    fn send(&self, work: Work<O>) {
+        let _ = self.work.send((work, self.shared.sandbox.is_some().then(ClockHold::new)));
+    }
+}

@@ -1,0 +1,206 @@
+//! Backups, and new clusters that begin with a backup or with the log of a survivor.
+
+use super::application::{self, Application};
+use super::call::{Action, Export, Task};
+use super::directory::{INITIAL, RECORD, STATE};
+use super::engine::{Consensus, founding};
+use super::members::Roster;
+use super::program::{PROGRAM, Program};
+use super::stand_in::StandIn;
+use super::state_file::{Header, Medium, Provenance, Reader};
+use super::{Error, MachineError, Options, Replica};
+use crate::consensus::replicated_log::operations::carry_out;
+use crate::consensus::replicated_log::snapshot::Header as SnapshotHeader;
+use crate::consensus::replicated_log::{
+    Ballot, Durable, DurableOf, Log, Payload, Piece, Position, Sessions, Snapshot, StateMachine, compaction,
+};
+use crate::runtime::host::{Members, Site, lock};
+use crate::runtime::store::disk::{Changes, owner_of, replace_file};
+use crate::runtime::store::{Disk, Owner};
+use serde::{Deserialize, Serialize};
+use std::fs::File;
+use std::hash::{BuildHasher, RandomState};
+use std::io::{self, BufReader};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::{fmt, iter};
+use tokio::sync::mpsc;
+use tokio::task::spawn_blocking;
+
+/// The field of the member record with the [`Recovery`].
+const RECOVERY: &str = "recovery";
+
+/// The log indices that a new cluster skips. The ID of a session is a log index, and the old cluster may have opened
+/// more sessions than the new one knows of.
+const SKIPPED: u64 = 1 << 40;
+
+/// The state with which a new cluster begins.
+#[derive(Clone, Debug)]
+pub(super) enum Seed {
+    Backup(PathBuf),
+    Survivor(PathBuf),
+}
+
+/// What a [recovery](Options::recover_with_data_loss) has kept. Its `Display` says what may be lost.
+///
+/// To choose between survivors, recover from each into its own directory, and keep the greatest result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Recovery {
+    /// With Raft, the term of the last entry in the survivor's log.
+    pub term: u64,
+    /// The index of the last command that was recovered.
+    pub index: u64,
+}
+
+impl fmt::Display for Recovery {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "recovered {} commands from one replica; commands that were acknowledged without it are lost, and the last \
+             recovered ones may never have been acknowledged",
+            self.index
+        )
+    }
+}
+
+impl<C, O> Replica<C, O> {
+    /// Writes the state to a new file while the replica keeps serving, and returns the index of its last command. The
+    /// backup has every command that was acknowledged before the call. [`Options::restore`] founds a cluster from it.
+    ///
+    /// The file appears atomically and durably, has checksums, and is readable only by its owner.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Invalid`] if the file exists or cannot be written, and the errors of [`read`](Self::read).
+    pub async fn backup(&self, file: impl Into<PathBuf>) -> Result<u64, Error> {
+        let file = file.into();
+        let failed = |error: &dyn fmt::Display| Error::Invalid(format!("cannot write {}: {error}", file.display()));
+        if file.exists() {
+            return Err(failed(&"it already exists; choose another name"));
+        }
+        let export = Arc::new(Export::default());
+        let (index, _) = self.call(Action::Read(Task::Export(export.clone()))).await?;
+        let (version, types) = self.shared.formats.last_key_value().expect("a program has a format");
+        let (id, log_index) = (RandomState::new().hash_one(index), self.shared.status.borrow().last_log_index);
+        let header = Header::new(*version, index, Some(Provenance { id, log_index, types: types.clone() }));
+        let ((chunks, mut received), medium) = (mpsc::channel(2), Medium::File(file.clone()));
+        let writer = spawn_blocking(move || {
+            let next = || received.blocking_recv().unwrap_or(Some(Err("the backup was canceled".into())));
+            medium.replace(&header, &mut iter::from_fn(next))
+        });
+        loop {
+            let chunk = lock(&export.chunk).take();
+            let is_last = !matches!(chunk, Some(Ok(_)));
+            if chunks.send(chunk).await.is_err() || is_last {
+                break;
+            }
+            self.call(Action::Local(Task::Export(export.clone()))).await?;
+        }
+        writer.await.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;
+        Ok(index)
+    }
+
+    /// Returns what was recovered, if this replica has founded its cluster from a
+    /// [survivor](Options::recover_with_data_loss).
+    pub fn recovery(&self) -> Option<Recovery> {
+        self.shared.members.get(RECOVERY)
+    }
+}
+
+fn open_backup(file: &Path) -> Result<(Header, Provenance, Reader), MachineError> {
+    let (header, reader) = Reader::open(Box::new(BufReader::new(File::open(file)?)))?;
+    let provenance = header.backup.clone().ok_or("it is a replica's state file, not a backup")?;
+    Ok((header, provenance, reader))
+}
+
+impl Seed {
+    /// Returns whether a cluster with this recorded seed was founded from this one. A backup may be deleted since.
+    pub fn matches(&self, recorded: Option<u64>) -> bool {
+        match (self, recorded) {
+            (Seed::Backup(file), Some(id)) => open_backup(file).ok().is_none_or(|(_, backup, _)| backup.id == id),
+            (_, recorded) => recorded.is_some(),
+        }
+    }
+}
+
+/// Restores the machine from a backup, and returns the log of the new cluster.
+pub(super) fn restore<A: Application>(
+    file: &Path,
+    machine: &mut A,
+    program: &mut Program,
+    options: &Options,
+) -> Result<DurableOf<StandIn>, Error> {
+    let mut restore = || -> Result<_, MachineError> {
+        let (Header { index, version, .. }, backup, mut reader) = open_backup(file)?;
+        program.check_reads(version, &backup.types)?;
+        // An interrupted start may have restored it already.
+        if ![0, index].contains(&machine.applied()?) {
+            return Err("the state machine is not empty".into());
+        }
+        application::restore(machine, (index, version), &options.upgrades, &mut reader.chunks())?;
+        program.seed = Some(backup.id);
+        let mut stand_in = StandIn::new(A::IS_ON_DISK, options.founders);
+        stand_in.index = index;
+        Ok(first_log(&stand_in, options.founders, backup.log_index))
+    };
+    restore().map_err(|error| Error::Invalid(format!("cannot restore {}: {error}", file.display())))
+}
+
+/// Copies the files of the survivor's machine, and returns a log that has all of its commands.
+pub(super) fn recover<E: Consensus>(
+    survivor: &Path,
+    site: &Site,
+    members: &Members,
+    is_on_disk: bool,
+) -> Result<(DurableOf<StandIn>, Option<Program>), Error> {
+    let recover = || -> Result<_, MachineError> {
+        let storage = Site::storage_in(survivor);
+        let owner = Owner { algorithm: site.owner.algorithm.clone(), ..owner_of(&storage)? };
+        let saved = Disk::<E::Storage, Changes>::read(&storage, &owner)?.ok_or("that replica has never run")?;
+        let record = Members::read(&survivor.join(RECORD), owner)?.ok_or("it has no member record")?;
+        for name in [STATE, INITIAL] {
+            match File::open(survivor.join(name)) {
+                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+                from => {
+                    let mut from = from?;
+                    replace_file(&site.directory.join(name), &mut |to| io::copy(&mut from, to).map(drop))?;
+                }
+            }
+        }
+        let durable = E::durable(&saved);
+        let mut stand_in = apply_all(durable, StandIn::new(is_on_disk, record.founders()));
+        stand_in.roster = Arc::new(Roster::new(1));
+        let recovery = Recovery { term: durable.log.last().term, index: stand_in.index };
+        tracing::warn!("{recovery}");
+        members.set(RECOVERY, recovery);
+        Ok((first_log(&stand_in, 1, durable.log.last().index), record.get(PROGRAM)))
+    };
+    recover().map_err(|error| Error::Invalid(format!("cannot recover from {}: {error}", survivor.display())))
+}
+
+/// A replica alone cannot know which of its last entries were committed, and any of them may have been acknowledged.
+fn apply_all(durable: &DurableOf<StandIn>, mut machine: StandIn) -> StandIn {
+    let (mut clients, mut proposed, mut first) = (Default::default(), Sessions::default(), 1);
+    if let Some(snapshot) = &durable.snapshot {
+        clients = compaction::restore(&mut machine, snapshot);
+        (proposed, first) = (snapshot.header.sessions.clone(), snapshot.header.last.index + 1);
+    }
+    for (index, entry) in (first..).zip(durable.log.entries(first..=u64::MAX)) {
+        if let Payload::Command(proposal) = &entry.payload
+            && proposed.admit(proposal.process, proposal.turn)
+        {
+            carry_out(&mut machine, &mut clients, index, &proposal.operation, None);
+        }
+    }
+    machine
+}
+
+/// Returns a log that consists of a snapshot, so that a replica that joins fetches the state.
+fn first_log(machine: &StandIn, founders: usize, old_log_index: u64) -> DurableOf<StandIn> {
+    let last = Position { term: 1, index: old_log_index + SKIPPED };
+    let header = SnapshotHeader { last, configuration: founding(founders), sessions: Sessions::default() };
+    let snapshot = Snapshot::new(header, machine.snapshot().into_iter().map(Piece::Machine));
+    let ballot = Ballot { term: last.term, vote: None };
+    Durable { incarnation: 0, ballot, snapshot: Some(Arc::new(snapshot)), log: Log::after(last) }
+}

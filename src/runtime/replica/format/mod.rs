@@ -1,0 +1,170 @@
+//! The versions of an application's commands and snapshots, and the conversions between them.
+
+mod shape;
+mod trace;
+
+pub(super) use shape::Format;
+
+use super::MachineError;
+use super::encoding::{self, Blob};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use shape::Shape;
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::fmt;
+use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
+
+type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + Sync;
+
+/// The step from one version of an application's data to the next, for [`Options::upgrade`](super::Options::upgrade).
+/// `examples/upgrade.rs` shows one.
+///
+/// An application starts at version 0. A change of its command type or its snapshot type needs a new version, unless it
+/// only appends enum variants. Keep the old types in the program, and convert from them.
+///
+/// Replicas can then be upgraded one at a time. They write commands of the old version until all members run the new
+/// one. A replica cannot return to an earlier version. An old command must have the same effect in both programs.
+#[derive(Clone)]
+#[must_use]
+pub struct Upgrade {
+    version: u32,
+    commands: Option<Conversion>,
+    parts: Option<Conversion>,
+}
+
+#[derive(Clone)]
+struct Conversion {
+    old: fn() -> Shape,
+    new: fn() -> Shape,
+    /// A conversion keeps no state, so a panic cannot leave it half changed.
+    functions: Arc<AssertUnwindSafe<[Box<Convert>; 2]>>,
+}
+
+impl Upgrade {
+    /// Creates the step from `version - 1` to `version`. Types without a conversion must be unchanged.
+    pub fn to(version: u32) -> Self {
+        Upgrade { version, commands: None, parts: None }
+    }
+
+    /// Sets the conversions of commands. `up` converts the commands in the log. `down` converts a new proposal while a
+    /// member still runs the old version; if it returns `None`, the proposal waits for that member's upgrade.
+    pub fn commands<Old, New>(self, up: fn(Old) -> New, down: fn(New) -> Option<Old>) -> Self
+    where
+        Old: Serialize + DeserializeOwned + 'static,
+        New: Serialize + DeserializeOwned + 'static,
+    {
+        Upgrade { commands: Some(Conversion::new(up, down)), ..self }
+    }
+
+    /// Sets the conversion of snapshots: of a whole [`MemoryStateMachine`](super::MemoryStateMachine), or of each part
+    /// of another machine's snapshot. A [`DiskStateMachine`](super::DiskStateMachine) must convert its own files.
+    pub fn snapshots<Old, New>(self, up: fn(Old) -> New) -> Self
+    where
+        Old: Serialize + DeserializeOwned + 'static,
+        New: Serialize + DeserializeOwned + 'static,
+    {
+        Upgrade { parts: Some(Conversion::new(up, |_| None)), ..self }
+    }
+}
+
+impl fmt::Debug for Upgrade {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Upgrade").field("version", &self.version).finish_non_exhaustive()
+    }
+}
+
+impl Conversion {
+    fn new<Old, New>(up: fn(Old) -> New, down: fn(New) -> Option<Old>) -> Self
+    where
+        Old: Serialize + DeserializeOwned + 'static,
+        New: Serialize + DeserializeOwned + 'static,
+    {
+        let up: Box<Convert> = Box::new(move |old| Ok(Some(encoding::encode(&up(encoding::decode(old)?))?)));
+        let down: Box<Convert> =
+            Box::new(move |new| Ok(down(encoding::decode(new)?).as_ref().map(encoding::encode).transpose()?));
+        Conversion {
+            old: trace::shape::<Old>,
+            new: trace::shape::<New>,
+            functions: Arc::new(AssertUnwindSafe([up, down])),
+        }
+    }
+
+    fn up(&self, old: &[u8]) -> Result<Vec<u8>, MachineError> {
+        Ok(self.functions[0](old)?.expect("every old value has a new form"))
+    }
+
+    fn down(&self, new: &[u8]) -> Result<Option<Vec<u8>>, MachineError> {
+        self.functions[1](new)
+    }
+}
+
+/// The upgrades of an application, in order. The last one gives its version.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Upgrades(Vec<Upgrade>);
+
+impl Upgrades {
+    pub fn add(&mut self, upgrade: Upgrade) {
+        self.0.push(upgrade);
+        self.0.sort_by_key(|upgrade| upgrade.version);
+    }
+
+    pub fn version(&self) -> u32 {
+        self.0.last().map_or(0, |last| last.version)
+    }
+
+    /// Returns the format of each version that the program reads, given the current one.
+    pub fn formats(&self, mut format: Format) -> Result<BTreeMap<u32, Format>, String> {
+        let mut formats = BTreeMap::from([(self.version(), format.clone())]);
+        for (expected, Upgrade { version, commands, parts }) in (0..=self.version()).rev().zip(self.0.iter().rev()) {
+            if *version != expected || *version == 0 {
+                return Err(format!(
+                    "upgrades must lead to consecutive versions from 1 on, but one leads to {version}"
+                ));
+            }
+            for (conversion, shape) in [(commands, &mut format.command), (parts, &mut format.part)] {
+                let Some(conversion) = conversion else { continue };
+                if let Some(difference) = (conversion.new)().difference(shape, false) {
+                    return Err(format!("the upgrade to version {version} converts to another type: {difference}"));
+                }
+                *shape = (conversion.old)();
+            }
+            formats.insert(version - 1, format.clone());
+        }
+        if formats.len() <= self.0.len() { Err("two upgrades lead to the same version".into()) } else { Ok(formats) }
+    }
+
+    /// Converts a command of this version to the current one.
+    pub fn command<'c>(&self, version: u32, command: &'c Blob) -> Result<Cow<'c, Blob>, MachineError> {
+        let mut conversions = self.since(version)?.iter().filter_map(|upgrade| upgrade.commands.as_ref());
+        conversions.try_fold(Cow::Borrowed(command), |old, it| Ok(Cow::Owned(it.up(old.bytes())?[..].into())))
+    }
+
+    /// Converts a snapshot part of this version to the current one.
+    pub fn part(&self, version: u32, part: Vec<u8>) -> Result<Vec<u8>, MachineError> {
+        let mut conversions = self.since(version)?.iter().filter_map(|upgrade| upgrade.parts.as_ref());
+        conversions.try_fold(part, |old, conversion| conversion.up(&old))
+    }
+
+    /// Converts a current command to this version, if that can express it.
+    pub fn downgrade(&self, version: u32, mut command: Blob) -> Result<Option<Blob>, MachineError> {
+        let Ok(upgrades) = self.since(version) else { return Ok(None) };
+        for conversion in upgrades.iter().rev().filter_map(|upgrade| upgrade.commands.as_ref()) {
+            let Some(old) = conversion.down(command.bytes())? else { return Ok(None) };
+            command = old[..].into();
+        }
+        Ok(Some(command))
+    }
+
+    /// Returns the upgrades that data of this version needs.
+    pub fn since(&self, version: u32) -> Result<&[Upgrade], String> {
+        let current = self.version();
+        let first = current.checked_sub(version).map(|count| self.0.len().checked_sub(count as usize));
+        match first {
+            Some(Some(first)) => Ok(&self.0[first..]),
+            Some(None) => Err(format!("the data has version {version}; keep the upgrades from that version on")),
+            None => Err(format!("the data has version {version}, and this program only {current}; run a newer one")),
+        }
+    }
+}

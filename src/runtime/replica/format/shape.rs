@@ -1,0 +1,159 @@
+//! Descriptions of encoded types. The encoding has neither names nor types, so bytes of one type often decode as
+//! another: an inserted enum variant turns every later one into its neighbor. Comparing descriptions detects that.
+
+use super::trace;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+pub(super) const FIELDS: &str = "struct";
+pub(super) const VARIANTS: &str = "enum";
+
+/// The types of an application's commands and snapshot parts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(in crate::runtime::replica) struct Format {
+    pub(super) command: Shape,
+    pub(super) part: Shape,
+}
+
+/// A type, as a tree. A key is the path to a node, such as `/2/0`. A value is the node's kind, followed by a comma and
+/// a name for each child. A part of the type that could not be traced has no node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub(super) struct Shape(pub BTreeMap<String, String>);
+
+impl Format {
+    pub fn of<C: DeserializeOwned, P: DeserializeOwned>() -> Self {
+        Format { command: trace::shape::<C>(), part: trace::shape::<P>() }
+    }
+
+    /// Returns a difference by which this program could misread data of the `written` format. With `may_append`, it
+    /// may have more fields at the very end of a value, which [default](super::super::encoding::decode).
+    pub fn difference(&self, written: &Format, may_append: bool) -> Option<String> {
+        let command = self.command.difference(&written.command, may_append).map(|it| format!("in commands, {it}"));
+        command.or_else(|| self.part.difference(&written.part, may_append).map(|it| format!("in snapshots, {it}")))
+    }
+}
+
+impl Shape {
+    /// Renamed fields and variants, and enum variants at the end, make no difference.
+    pub fn difference(&self, old: &Shape, may_append: bool) -> Option<String> {
+        compare(old.node(String::new())?, self.node(String::new())?, "the type", may_append)
+    }
+
+    fn node(&self, path: String) -> Option<Node<'_>> {
+        let mut words = self.0.get(&path)?.split(',');
+        Some(Node { shape: self, kind: words.next()?, names: words.collect(), path })
+    }
+}
+
+struct Node<'s> {
+    shape: &'s Shape,
+    path: String,
+    kind: &'s str,
+    names: Vec<&'s str>,
+}
+
+impl<'s> Node<'s> {
+    fn child(&self, index: usize) -> Option<Node<'s>> {
+        self.shape.node(format!("{}/{index}", self.path))
+    }
+
+    /// A struct with one field is encoded like that field.
+    fn is_wrapper(&self) -> bool {
+        self.kind == FIELDS && self.names.len() == 1
+    }
+}
+
+fn compare(old: Node<'_>, new: Node<'_>, name: &str, is_at_end: bool) -> Option<String> {
+    if old.kind != new.kind {
+        return match (old.is_wrapper(), new.is_wrapper()) {
+            (true, _) => compare(old.child(0)?, new, name, is_at_end),
+            (_, true) => compare(old, new.child(0)?, name, is_at_end),
+            _ => Some(format!("{name} has changed from {} to {}", old.kind, new.kind)),
+        };
+    }
+    let named = old.names.iter().enumerate().filter(|(index, it)| !it.is_empty() && new.names.get(*index) != Some(it));
+    for (before, child) in named {
+        if let Some(after) = new.names.iter().position(|it| it == child) {
+            return Some(format!("`{child}` has moved from position {} to {}", before + 1, after + 1));
+        }
+    }
+    let (before, after) = (old.names.len(), new.names.len());
+    let is_appended = is_at_end && after > before && new.names.iter().all(|name| !name.is_empty());
+    if old.kind == FIELDS && before != after && !is_appended {
+        return Some(format!("the number of fields of {name} has changed from {before} to {after}"));
+    }
+    (0..before.min(after)).find_map(|index| {
+        let child = if new.names[index].is_empty() { name.to_string() } else { format!("`{}`", new.names[index]) };
+        let is_last = old.kind == VARIANTS || old.kind == FIELDS && index + 1 == before && !new.names[index].is_empty();
+        compare(old.child(index)?, new.child(index)?, &child, is_at_end && is_last)
+    })
+}
+
+#[cfg(test)]
+#[allow(dead_code)]
+mod tests {
+    use super::*;
+    use std::collections::HashMap;
+
+    macro_rules! versions {
+        ($($name:ident $variants:tt)*) => {$(#[derive(Deserialize)] enum $name $variants)*};
+    }
+
+    versions! {
+        First { Balance, Deposit { amount: i64 }, Withdraw { amount: i64 } }
+        Appended { Balance, Deposit { amount: i64 }, Withdraw { amount: i64 }, Close(String) }
+        Renamed { Total, Deposit(i64), Withdraw { sum: i64 } }
+        Aliased { #[serde(alias = "Total")] Balance, Deposit { #[serde(alias = "a")] amount: i64 }, Withdraw(i64) }
+        Inserted { Balance, Deposit { amount: i64 }, Refund { amount: i64 }, Withdraw { amount: i64 } }
+        Removed { Balance, Withdraw { amount: i64 } }
+        Unsigned { Balance, Deposit { amount: u64 }, Withdraw { amount: i64 } }
+        Extended { Balance, Deposit { amount: i64 }, Withdraw { amount: i64, fee: Option<i64> } }
+        Tree { Node(Box<Tree>, Box<Tree>), Leaf(First) }
+        OtherTree { Node(Box<OtherTree>, Box<OtherTree>), Leaf(Inserted) }
+        Picky { Address(std::net::IpAddr), Letter(Invalid, First), Plain(First) }
+        OtherPicky { Address(std::net::IpAddr), Letter(Invalid, First), Plain(Removed) }
+    }
+
+    struct Invalid;
+
+    impl<'d> Deserialize<'d> for Invalid {
+        fn deserialize<D: serde::Deserializer<'d>>(deserializer: D) -> Result<Self, D::Error> {
+            String::deserialize(deserializer).and(Err(serde::de::Error::custom("no sample is valid")))
+        }
+    }
+
+    fn difference<Old: DeserializeOwned, New: DeserializeOwned>(may_append: bool) -> Option<String> {
+        trace::shape::<New>().difference(&trace::shape::<Old>(), may_append)
+    }
+
+    #[test]
+    fn changes_that_keep_the_encoding_are_no_difference() {
+        assert_eq!(difference::<First, Appended>(false), None);
+        assert_eq!(difference::<Appended, First>(false), None);
+        assert_eq!(difference::<First, Renamed>(false), None);
+        assert_eq!(difference::<First, Aliased>(false), None);
+        assert_eq!(difference::<HashMap<String, First>, BTreeMap<String, Box<First>>>(false), None);
+        assert_eq!(difference::<First, Extended>(true), None);
+    }
+
+    #[test]
+    fn changes_of_the_encoding_are_found_at_any_depth() {
+        let moved = Some("`Withdraw` has moved from position 3 to 4".to_string());
+        assert_eq!(difference::<First, Inserted>(true), moved);
+        assert_eq!(
+            difference::<(u8, HashMap<u8, Option<Vec<First>>>), (u8, HashMap<u8, Option<Vec<Inserted>>>)>(true),
+            moved
+        );
+        assert_eq!(difference::<Tree, OtherTree>(true), moved);
+        assert_eq!(difference::<(Tree, First), (Tree, Inserted)>(true), moved);
+        assert_eq!(difference::<Picky, OtherPicky>(true).unwrap(), "`Withdraw` has moved from position 3 to 2");
+        assert_eq!(difference::<First, Unsigned>(true).unwrap(), "`amount` has changed from i64 to u64");
+        let appended = Some("the number of fields of `Withdraw` has changed from 1 to 2".to_string());
+        assert_eq!(difference::<First, Extended>(false), appended);
+        assert_eq!(difference::<Vec<First>, Vec<Extended>>(true), appended);
+        assert_eq!(difference::<(First, u8), (Extended, u8)>(true), appended);
+        assert!(difference::<Extended, First>(true).is_some());
+    }
+}

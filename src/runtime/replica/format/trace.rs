@@ -1,0 +1,253 @@
+//! Finds the [`Shape`] of a type by deserializing sample values, one for each enum variant and each collection.
+//!
+//! The crate serde-reflection does the same, but must be given each nested enum, and fails altogether at a type that
+//! rejects its sample. Here only the rest of that sample stays unknown.
+
+use super::shape::{FIELDS, Shape, VARIANTS};
+use crate::runtime::replica::error::catch_panic;
+use serde::de::value::Error;
+use serde::de::{self, DeserializeOwned, DeserializeSeed, Error as _, IntoDeserializer, Visitor};
+use std::any::type_name;
+use std::collections::VecDeque;
+
+/// The limits on the size and the depth of a shape. A larger type is traced breadth-first, as far as they allow.
+const NODES: usize = 2000;
+const DEPTH: usize = 32;
+
+pub(super) fn shape<T: DeserializeOwned>() -> Shape {
+    let mut tracer = Tracer { targets: VecDeque::from([String::new()]), ..Tracer::default() };
+    while tracer.shape.0.len() < NODES
+        && let Some(target) = tracer.targets.pop_front()
+    {
+        (tracer.target, tracer.path, tracer.ancestors) = (target, String::new(), Vec::new());
+        // What was seen before a failure is recorded.
+        let _ = catch_panic(|| T::deserialize(&mut tracer).map(drop));
+    }
+    tracer.shape
+}
+
+#[derive(Default)]
+struct Tracer {
+    shape: Shape,
+    /// The paths that later samples must reach.
+    targets: VecDeque<String>,
+    target: String,
+    path: String,
+    /// The types of the enums and collections above `path`.
+    ancestors: Vec<&'static str>,
+}
+
+impl Tracer {
+    fn record(&mut self, kind: &str, names: &[&str]) {
+        let node = || names.iter().fold(kind.to_string(), |node, name| node + "," + &name.replace(',', " "));
+        if self.shape.0.len() < NODES {
+            self.shape.0.entry(self.path.clone()).or_insert_with(node);
+        }
+    }
+
+    /// Records an enum or a collection of type `T`, and returns the child that leads to the target, if one does.
+    fn choose<T>(&mut self, kind: &str, names: &[&str], choices: usize) -> Option<usize> {
+        if !self.shape.0.contains_key(&self.path) && !self.ancestors.contains(&type_name::<T>()) {
+            self.targets.extend((0..choices).map(|choice| format!("{}/{choice}", self.path)));
+            self.record(kind, names);
+        }
+        self.target.strip_prefix(&self.path)?.strip_prefix('/')?.split('/').next()?.parse().ok()
+    }
+
+    fn child<T>(&mut self, index: usize, visit: impl FnOnce(&mut Self) -> Result<T, Error>) -> Result<T, Error> {
+        if self.path.matches('/').count() >= DEPTH {
+            return Err(Error::custom("too deep"));
+        }
+        let length = self.path.len();
+        self.path += &format!("/{index}");
+        let value = visit(self);
+        self.path.truncate(length);
+        value
+    }
+
+    fn within<T>(&mut self, visit: impl FnOnce(&mut Self) -> Result<T, Error>) -> Result<T, Error> {
+        self.ancestors.push(type_name::<T>());
+        let value = visit(self);
+        self.ancestors.pop();
+        value
+    }
+
+    /// serde lists aliases among the names, which then say nothing about positions.
+    fn forget_names(&mut self, kind: &str, count: usize) {
+        if let Some(node) = self.shape.0.get_mut(&self.path) {
+            *node = kind.to_string() + &",".repeat(count);
+        }
+    }
+
+    fn fields<'d, V: Visitor<'d>>(&mut self, names: &[&str], visitor: V) -> Result<V::Value, Error> {
+        self.record(FIELDS, names);
+        let mut fields = Children { tracer: self, next: 0, count: names.len() };
+        let (value, count) = (visitor.visit_seq(&mut fields)?, fields.next);
+        if count < names.len() {
+            self.forget_names(FIELDS, count);
+        }
+        Ok(value)
+    }
+}
+
+macro_rules! samples {
+    ($($method:ident $kind:literal $visit:ident $sample:expr;)*) => {$(
+        fn $method<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
+            self.record($kind, &[]);
+            visitor.$visit($sample)
+        }
+    )*};
+}
+
+impl<'d> de::Deserializer<'d> for &mut Tracer {
+    type Error = Error;
+
+    // Numbers may have to be positive, and bytes a UUID.
+    samples! {
+        deserialize_bool "bool" visit_bool false;
+        deserialize_i8 "i8" visit_i8 1;
+        deserialize_i16 "i16" visit_i16 1;
+        deserialize_i32 "i32" visit_i32 1;
+        deserialize_i64 "i64" visit_i64 1;
+        deserialize_i128 "i128" visit_i128 1;
+        deserialize_u8 "u8" visit_u8 1;
+        deserialize_u16 "u16" visit_u16 1;
+        deserialize_u32 "u32" visit_u32 1;
+        deserialize_u64 "u64" visit_u64 1;
+        deserialize_u128 "u128" visit_u128 1;
+        deserialize_f32 "f32" visit_f32 1.0;
+        deserialize_f64 "f64" visit_f64 1.0;
+        deserialize_char "char" visit_char '1';
+        deserialize_str "string" visit_str "1";
+        deserialize_string "string" visit_str "1";
+        deserialize_bytes "bytes" visit_bytes &[1; 16];
+        deserialize_byte_buf "bytes" visit_bytes &[1; 16];
+    }
+
+    serde::forward_to_deserialize_any!(<V: Visitor<'d>> identifier ignored_any);
+
+    fn deserialize_any<V: Visitor<'d>>(self, _: V) -> Result<V::Value, Error> {
+        Err(Error::custom("the encoding does not describe itself"))
+    }
+
+    fn deserialize_unit<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
+        self.record(FIELDS, &[]);
+        visitor.visit_unit()
+    }
+
+    fn deserialize_unit_struct<V: Visitor<'d>>(self, _: &str, visitor: V) -> Result<V::Value, Error> {
+        self.deserialize_unit(visitor)
+    }
+
+    fn deserialize_newtype_struct<V: Visitor<'d>>(self, _: &str, visitor: V) -> Result<V::Value, Error> {
+        visitor.visit_newtype_struct(self)
+    }
+
+    fn deserialize_option<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
+        match self.choose::<V::Value>("option", &[""], 1) {
+            Some(_) => self.within(|tracer| tracer.child(0, |tracer| visitor.visit_some(tracer))),
+            None => visitor.visit_none(),
+        }
+    }
+
+    fn deserialize_seq<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
+        let count = self.choose::<V::Value>("sequence", &[""], 1).map_or(0, |_| 1);
+        self.within(|tracer| visitor.visit_seq(Children { tracer, next: 0, count }))
+    }
+
+    fn deserialize_map<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
+        let count = self.choose::<V::Value>("map", &["", ""], 1).map_or(0, |_| 2);
+        self.within(|tracer| visitor.visit_map(Children { tracer, next: 0, count }))
+    }
+
+    fn deserialize_tuple<V: Visitor<'d>>(self, count: usize, visitor: V) -> Result<V::Value, Error> {
+        self.fields(&vec![""; count], visitor)
+    }
+
+    fn deserialize_tuple_struct<V: Visitor<'d>>(self, _: &str, count: usize, visitor: V) -> Result<V::Value, Error> {
+        self.deserialize_tuple(count, visitor)
+    }
+
+    fn deserialize_struct<V: Visitor<'d>>(self, _: &str, names: &[&str], visitor: V) -> Result<V::Value, Error> {
+        self.fields(names, visitor)
+    }
+
+    fn deserialize_enum<V: Visitor<'d>>(self, _: &str, names: &[&str], visitor: V) -> Result<V::Value, Error> {
+        // Within itself, an enum tries its variants in turn, since one of them ends the recursion.
+        let nesting = self.ancestors.iter().filter(|name| **name == type_name::<V::Value>()).count();
+        let index = self.choose::<V::Value>(VARIANTS, names, names.len()).unwrap_or(nesting % names.len().max(1));
+        self.within(|tracer| visitor.visit_enum(Variant { tracer, index }))
+    }
+
+    fn is_human_readable(&self) -> bool {
+        false
+    }
+}
+
+struct Children<'t> {
+    tracer: &'t mut Tracer,
+    next: usize,
+    count: usize,
+}
+
+impl<'d> de::SeqAccess<'d> for Children<'_> {
+    type Error = Error;
+
+    fn next_element_seed<S: DeserializeSeed<'d>>(&mut self, seed: S) -> Result<Option<S::Value>, Error> {
+        if self.next == self.count {
+            return Ok(None);
+        }
+        self.next += 1;
+        self.tracer.child(self.next - 1, |tracer| seed.deserialize(tracer)).map(Some)
+    }
+}
+
+impl<'d> de::MapAccess<'d> for Children<'_> {
+    type Error = Error;
+
+    fn next_key_seed<S: DeserializeSeed<'d>>(&mut self, seed: S) -> Result<Option<S::Value>, Error> {
+        de::SeqAccess::next_element_seed(self, seed)
+    }
+
+    fn next_value_seed<S: DeserializeSeed<'d>>(&mut self, seed: S) -> Result<S::Value, Error> {
+        de::SeqAccess::next_element_seed(self, seed)?.ok_or_else(|| Error::custom("no key was read"))
+    }
+}
+
+struct Variant<'t> {
+    tracer: &'t mut Tracer,
+    index: usize,
+}
+
+impl<'d> de::EnumAccess<'d> for Variant<'_> {
+    type Error = Error;
+    type Variant = Self;
+
+    fn variant_seed<S: DeserializeSeed<'d>>(self, seed: S) -> Result<(S::Value, Self), Error> {
+        let variant = seed.deserialize((self.index as u32).into_deserializer());
+        if variant.is_err() {
+            self.tracer.forget_names(VARIANTS, self.index);
+        }
+        Ok((variant?, self))
+    }
+}
+
+impl<'d> de::VariantAccess<'d> for Variant<'_> {
+    type Error = Error;
+
+    fn unit_variant(self) -> Result<(), Error> {
+        self.tracer.child(self.index, |tracer| de::Deserialize::deserialize(tracer))
+    }
+
+    fn newtype_variant_seed<S: DeserializeSeed<'d>>(self, seed: S) -> Result<S::Value, Error> {
+        self.tracer.child(self.index, |tracer| seed.deserialize(tracer))
+    }
+
+    fn tuple_variant<V: Visitor<'d>>(self, count: usize, visitor: V) -> Result<V::Value, Error> {
+        self.tracer.child(self.index, |tracer| tracer.fields(&vec![""; count], visitor))
+    }
+
+    fn struct_variant<V: Visitor<'d>>(self, names: &[&str], visitor: V) -> Result<V::Value, Error> {
+        self.tracer.child(self.index, |tracer| tracer.fields(names, visitor))
+    }
+}

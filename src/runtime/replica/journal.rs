@@ -1,0 +1,179 @@
+//! Makes a state machine in memory durable, so that it runs like one on disk.
+//!
+//! One [file](super::state_file) holds a snapshot and the commands since. A flush appends to it, and replaces it with a
+//! new snapshot once it has doubled. The cost of snapshots is therefore proportional to that of the commands.
+
+use super::MachineError;
+use super::application::{Application, NoSpace};
+use super::encoding::{self, Blob, Chunks, Parts};
+use super::format::{Format, Upgrades};
+use super::state_file::{Header, Medium, OVERHEAD, Reader};
+use std::any::Any;
+use std::io::{self, ErrorKind};
+use std::iter;
+
+/// The bytes of a chunk in the file.
+const CHUNK: usize = 1 << 20;
+
+/// A state machine in memory, in terms of encoded values.
+pub(super) trait State: Sized + Send + 'static {
+    type Output: Send + 'static;
+
+    fn format() -> Format;
+    fn apply(&mut self, index: u64, command: &[u8]) -> Result<Self::Output, MachineError>;
+    fn read(&self, query: &[u8]) -> Result<Option<Self::Output>, MachineError>;
+    fn value(&self) -> &dyn Any;
+    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError>;
+    /// Returns a machine with the state of a snapshot.
+    fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError>;
+    /// Adds the state to a checksum, which must be the same in every process.
+    fn hash(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError>;
+}
+
+pub(super) struct Journaled<S> {
+    state: S,
+    index: u64,
+    file: Medium,
+    version: u32,
+    /// The length of the file, and of the snapshot in it. `None` if the file must be replaced.
+    lengths: Option<(u64, u64)>,
+    min_growth: u64,
+    /// The commands since the last flush.
+    pending: Vec<u8>,
+}
+
+impl<S: State> Journaled<S> {
+    pub fn new(state: S) -> Self {
+        let file = Medium::Memory(Default::default());
+        Journaled { state, index: 0, file, version: 0, lengths: None, min_growth: 0, pending: Vec::new() }
+    }
+
+    fn read_snapshot(&self, header: &Header, reader: &mut Reader, upgrades: &Upgrades) -> Result<S, MachineError> {
+        upgrades.since(header.version)?;
+        self.state.restored(&mut encoding::parts(reader.chunks()).map(|part| upgrades.part(header.version, part?)))
+    }
+
+    /// Commands after a damaged frame are dropped. If they were flushed, the replica finds that it has lost state.
+    fn replay(&mut self, upgrades: &Upgrades) -> Result<(), MachineError> {
+        let Some((header, mut reader)) = self.file.open()? else { return Ok(()) };
+        (self.state, self.index) = (self.read_snapshot(&header, &mut reader, upgrades)?, header.index);
+        let snapshot = reader.position;
+        while let Some(frame) = reader.frame()? {
+            for command in encoding::parts(iter::once(Ok(frame[..].into()))) {
+                let stored = Blob::from(&command?[..]);
+                let command = upgrades.command(header.version, &stored)?;
+                self.index += 1;
+                self.state.apply(self.index, command.bytes())?;
+            }
+        }
+        self.lengths = (header.version == self.version).then_some((reader.position, snapshot));
+        Ok(())
+    }
+
+    /// A deleted directory counts as a full disk: the state in memory may be the last copy, and a backup can save it.
+    fn failed(&self, error: io::Error) -> MachineError {
+        use ErrorKind::{FileTooLarge, NotFound, QuotaExceeded, StorageFull};
+        match error.kind() {
+            StorageFull | QuotaExceeded | FileTooLarge | NotFound => NoSpace(error).into(),
+            _ => self.file.named(error.into()),
+        }
+    }
+}
+
+impl<S: State> Application for Journaled<S> {
+    type Output = S::Output;
+
+    const IS_ON_DISK: bool = false;
+
+    fn format() -> Format {
+        S::format()
+    }
+
+    fn hash_initial_state(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
+        self.state.hash(checksum)
+    }
+
+    /// The states are compared in the current encoding, which may differ from the file's.
+    fn has_initial_state(&self, file: &Medium, upgrades: &Upgrades) -> Result<bool, MachineError> {
+        let checksum = |state: &S| {
+            let mut hasher = crc32fast::Hasher::new();
+            state.hash(&mut hasher).map(|()| hasher.finalize())
+        };
+        let mut version = None;
+        if let Some((header, mut reader)) = file.open()? {
+            let stored = self.read_snapshot(&header, &mut reader, upgrades)?;
+            let current = self.state.restored(&mut encoding::parts(self.state.snapshot(CHUNK)?))?;
+            if checksum(&stored)? != checksum(&current)? {
+                return Ok(false);
+            }
+            version = Some(header.version);
+        }
+        if version != Some(upgrades.version()) {
+            file.replace(&Header::new(upgrades.version(), 0, None), &mut self.state.snapshot(CHUNK)?)?;
+        }
+        Ok(true)
+    }
+
+    fn load(&mut self, file: Medium, upgrades: &Upgrades, min_growth: u64) -> Result<(), MachineError> {
+        (self.file, self.version, self.min_growth) = (file, upgrades.version(), min_growth);
+        self.replay(upgrades).map_err(|error| self.file.named(error))
+    }
+
+    fn applied(&self) -> Result<u64, MachineError> {
+        Ok(self.index)
+    }
+
+    fn apply(&mut self, index: u64, command: &[u8]) -> Result<S::Output, MachineError> {
+        let output = self.state.apply(index, command)?;
+        self.index = index;
+        encoding::append(&mut self.pending, command).map(|()| output)
+    }
+
+    fn flush(&mut self) -> Result<(), MachineError> {
+        let added = self.pending.len() as u64;
+        match self.lengths {
+            None if self.index == 0 => Ok(()),
+            Some(_) if added == 0 => Ok(()),
+            Some((length, snapshot)) if length + added - snapshot < snapshot.max(self.min_growth) => {
+                match self.file.append(length, &self.pending) {
+                    Err(error) if error.kind() == ErrorKind::NotFound => return self.checkpoint(),
+                    appended => appended.map_err(|error| self.failed(error))?,
+                }
+                self.lengths = Some((length + OVERHEAD + added, snapshot));
+                self.pending.clear();
+                Ok(())
+            }
+            _ => self.checkpoint(),
+        }
+    }
+
+    fn checkpoint(&mut self) -> Result<(), MachineError> {
+        if self.index > 0 {
+            // After a failure it is unknown which file has the name.
+            self.lengths = None;
+            let header = Header::new(self.version, self.index, None);
+            let length = self.file.replace(&header, &mut self.state.snapshot(CHUNK)?);
+            self.lengths = length.map(|length| Some((length, length))).map_err(|error| self.failed(error))?;
+            self.pending.clear();
+        }
+        Ok(())
+    }
+
+    fn read(&self, query: &[u8]) -> Result<Option<S::Output>, MachineError> {
+        self.state.read(query)
+    }
+
+    fn state(&self) -> &dyn Any {
+        self.state.value()
+    }
+
+    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError> {
+        self.state.snapshot(size)
+    }
+
+    fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
+        (self.state, self.index, self.lengths) = (self.state.restored(parts)?, index, None);
+        self.pending.clear();
+        Ok(())
+    }
+}

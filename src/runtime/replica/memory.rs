@@ -1,0 +1,129 @@
+//! The two kinds of state machine in memory: ordinary values, and those that the model checker can run too.
+
+use super::MachineError;
+use super::encoding::{self, Blob, Chunks, Parts};
+use super::format::Format;
+use super::journal::State;
+use crate::consensus::replicated_log::StateMachine;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::any::Any;
+
+/// A deterministic state machine in memory, for [`Replicated::open`](super::Replicated::open).
+///
+/// It runs on a dedicated thread, so a slow command, query or snapshot does not stall consensus. A snapshot is the
+/// serialized machine, which must be smaller than 4 GiB. Commands and queries wait while it is taken.
+///
+/// [`apply`](Self::apply) must have the same effect on every replica. It must not depend on the time, on randomness, or
+/// on the order in which a `HashMap` iterates. It must not panic: every replica would stop at that command.
+pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
+    /// A command, which changes the state.
+    type Command: Serialize + DeserializeOwned;
+    /// The output of a command.
+    type Output: Send + 'static;
+    /// A query, which is answered on the replica that gets it.
+    type Query: Send + 'static;
+    /// The answer to a query.
+    type Answer: Send + 'static;
+
+    /// Applies a command. Its `index` is one more than that of the last, from 1 on, and is the same on all replicas.
+    fn apply(&mut self, index: u64, command: Self::Command) -> Self::Output;
+
+    /// Answers a query. A panic fails only that call.
+    fn query(&self, query: Self::Query) -> Self::Answer;
+}
+
+pub(super) struct Ordinary<M>(pub M);
+
+impl<M: MemoryStateMachine> State for Ordinary<M> {
+    type Output = M::Output;
+
+    fn format() -> Format {
+        Format::of::<M::Command, M>()
+    }
+
+    fn apply(&mut self, index: u64, command: &[u8]) -> Result<M::Output, MachineError> {
+        Ok(self.0.apply(index, encoding::decode(command)?))
+    }
+
+    fn read(&self, _: &[u8]) -> Result<Option<M::Output>, MachineError> {
+        Ok(None)
+    }
+
+    fn value(&self) -> &dyn Any {
+        &self.0
+    }
+
+    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError> {
+        let failed = |error| format!("cannot take a snapshot of {}: {error}", std::any::type_name::<M>());
+        let mut stream = Vec::new();
+        encoding::append(&mut stream, &encoding::encode(&self.0).map_err(failed)?)?;
+        let chunk = move |start: usize, stream: &[u8]| Blob::from(&stream[start..stream.len().min(start + size)]);
+        Ok(Box::new((0..stream.len()).step_by(size).map(move |start| Ok(chunk(start, &stream)))))
+    }
+
+    fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError> {
+        match (parts.next().transpose()?, parts.next().transpose()?) {
+            (Some(part), None) => encoding::decode(&part).map(Ordinary),
+            _ => Err("the snapshot is not that of a MemoryStateMachine: it does not have exactly one part".into()),
+        }
+    }
+
+    /// Counts the bytes of each value, because the order of a hash map differs between processes.
+    fn hash(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
+        let mut counts = [0_u64; 256];
+        encoding::encode(&self.0)?.into_iter().for_each(|byte| counts[usize::from(byte)] += 1);
+        checksum.update(counts.map(u64::to_le_bytes).as_flattened());
+        Ok(())
+    }
+}
+
+pub(super) struct Checkable<M> {
+    /// A snapshot is restored into a clone of this, as in the engines.
+    initial: M,
+    current: M,
+}
+
+impl<M: Clone> Checkable<M> {
+    pub fn new(initial: M) -> Self {
+        Checkable { current: initial.clone(), initial }
+    }
+}
+
+impl<M> State for Checkable<M>
+where
+    M: StateMachine<Command: DeserializeOwned, Part: Serialize + DeserializeOwned>,
+{
+    type Output = M::Output;
+
+    fn format() -> Format {
+        Format::of::<M::Command, M::Part>()
+    }
+
+    fn apply(&mut self, _: u64, command: &[u8]) -> Result<M::Output, MachineError> {
+        Ok(self.current.apply(&encoding::decode(command)?))
+    }
+
+    fn read(&self, query: &[u8]) -> Result<Option<M::Output>, MachineError> {
+        Ok(Some(self.current.read(&encoding::decode(query)?)))
+    }
+
+    fn value(&self) -> &dyn Any {
+        &self.current
+    }
+
+    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError> {
+        Ok(Box::new(encoding::chunks(self.current.parts().map(Ok), size)))
+    }
+
+    fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError> {
+        let parts: Vec<M::Part> = parts.map(|part| encoding::decode(&part?)).collect::<Result<_, _>>()?;
+        let mut restored = Checkable::new(self.initial.clone());
+        restored.current.restore(parts.iter());
+        Ok(restored)
+    }
+
+    fn hash(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
+        self.snapshot(1 << 16)?.try_for_each(|chunk| chunk.map(|chunk| checksum.update(chunk.bytes())))
+    }
+}

@@ -1,0 +1,108 @@
+//! What a replica records about the application, and compares with its peers and with later programs.
+
+use super::format::Format;
+use super::members::Roster;
+use crate::runtime::host::{Extension, Members, View};
+use serde::{Deserialize, Serialize, Serializer};
+use serde_json::{Map, Value};
+use std::collections::BTreeMap;
+
+/// The field of the member record with the cluster's origin: a checksum of its engine's name, its number of founders,
+/// and its initial state as the founders encoded it. Every message carries it.
+pub(super) const ORIGIN: &str = "origin";
+
+/// The field with the [`Program`], which commit 28eb5bf0 lacks.
+pub(super) const PROGRAM: &str = "program";
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Program {
+    /// The origin that this program would give a new cluster. The replica has verified that it stands for the same
+    /// initial state as the cluster's origin.
+    pub initial: u32,
+    /// The format of each version that the program reads. The last is its own. Only the last two are
+    /// recorded, which bounds the size of an introduction.
+    #[serde(serialize_with = "last_two")]
+    pub formats: BTreeMap<u32, Format>,
+    /// A version that all members are known to run, in which commands are written.
+    pub common_version: u32,
+    /// The ID of the backup or the recovery that founded the cluster, on its founders.
+    pub seed: Option<u64>,
+}
+
+fn last_two<S: Serializer>(formats: &BTreeMap<u32, Format>, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map(formats.iter().rev().take(2))
+}
+
+impl Program {
+    pub fn version(&self) -> u32 {
+        self.formats.last_key_value().map_or(0, |(version, _)| *version)
+    }
+
+    /// Fails unless this program can read data of this version and format.
+    pub fn check_reads(&self, version: u32, written: &Format) -> Result<(), String> {
+        let own = self.version();
+        let Some(format) = self.formats.get(&version) else {
+            let remedy = if version > own { "run a newer program" } else { "keep the upgrades from that version on" };
+            return Err(format!("the data has version {version}, and this program has version {own}; {remedy}"));
+        };
+        format.difference(written, true).map_or(Ok(()), |difference| {
+            Err(format!(
+                "the encoding of version {version} has changed: {difference}; undo that, or keep the old types and \
+                 declare a new version with Options::upgrade"
+            ))
+        })
+    }
+
+    /// Returns the highest version that all `members` are known to run, given the programs of the peers.
+    pub fn common_version_of(
+        &self,
+        own: usize,
+        members: impl Iterator<Item = usize>,
+        peers: &BTreeMap<usize, Program>,
+    ) -> u32 {
+        let lowest = members.filter(|id| *id != own).map(|id| peers.get(&id).map_or(0, Program::version)).min();
+        let known = peers.values().map(|peer| peer.common_version).fold(self.common_version, u32::max);
+        known.max(lowest.unwrap_or(u32::MAX)).min(self.version())
+    }
+}
+
+/// Returns the cluster's origin for a replica that has joined with a newer program, whose encoding of the initial state
+/// differs from the founders'. A member that runs the same program vouches that the state is the same.
+pub(super) fn vouched_origin(members: &Members, own: &Program, peers: &BTreeMap<usize, Program>) -> Option<u32> {
+    if members.id() < members.founders() || members.get(ORIGIN) != Some(own.initial) {
+        return None;
+    }
+    let origins = members.of_peers::<u32>(ORIGIN);
+    let vouching = peers.iter().filter(|(_, peer)| peer.initial == own.initial);
+    vouching.filter_map(|(id, _)| origins.get(id).copied()).find(|origin| *origin != own.initial)
+}
+
+/// The replica's part in the exchanges between hosts.
+#[derive(Debug)]
+pub(super) struct Exchanges;
+
+impl Extension for Exchanges {
+    fn objection(&self, own: &Map<String, Value>, peer: &Map<String, Value>, are_founders: bool) -> Option<String> {
+        let (own, peer) =
+            (Program::deserialize(own.get(PROGRAM)?).ok()?, Program::deserialize(peer.get(PROGRAM)?).ok()?);
+        if are_founders && own.seed != peer.seed {
+            return Some("the two did not restore the same backup".to_string());
+        }
+        own.formats.iter().find_map(|(version, format)| {
+            let difference = format.difference(peer.formats.get(version)?, false)?;
+            Some(format!("its program encodes version {version} differently: {difference}; see Options::upgrade"))
+        })
+    }
+
+    /// Commit 28eb5bf0 sends only the origin and the roster, and ignores the rest.
+    fn encode_view(&self, own: &Map<String, Value>, view: &View) -> Option<Vec<u8>> {
+        let roster = Roster::of_voters(view.founders, &view.changes.clone().at(view.version));
+        let released = postcard::to_stdvec(&(u32::deserialize(own.get(ORIGIN)?).ok()?, roster)).ok()?;
+        Some([released, serde_json::to_vec(view).ok()?].concat())
+    }
+
+    fn decode_view(&self, own: &Map<String, Value>, bytes: &[u8]) -> Option<View> {
+        let ((origin, roster), rest) = postcard::take_from_bytes::<(u32, Roster)>(bytes).ok()?;
+        serde_json::from_slice(rest).ok().or_else(|| (own.get(ORIGIN)? == origin).then(|| roster.view()))
+    }
+}

@@ -1,0 +1,200 @@
+//! The state machine that the engine replicates: the membership, the command count, and the commands that the
+//! application's machine has not stored yet. That machine runs on [another thread](super::applier).
+
+use super::encoding::Blob;
+use super::members::{Role, Roster};
+use crate::consensus::replicated_log::StateMachine;
+use crate::consensus::replicated_log::operations::fitting;
+use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
+use std::iter;
+use std::sync::Arc;
+
+/// The bytes of a part of a snapshot.
+const CHUNK: u64 = 512 << 10;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Command {
+    /// A command of version 0 outside a session, which is all that commit 28eb5bf0 knows.
+    Plain(Blob),
+    Member(usize, Role),
+    Tagged(Tagged),
+}
+
+/// A command of the application.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) struct Tagged {
+    pub bytes: Blob,
+    /// The version of the application's format.
+    pub version: u32,
+    /// The client session, or 0.
+    pub session: u64,
+}
+
+impl Tagged {
+    fn plain(bytes: &Blob) -> Self {
+        Tagged { bytes: bytes.clone(), version: 0, session: 0 }
+    }
+
+    fn is_plain(&self) -> bool {
+        (self.version, self.session) == (0, 0)
+    }
+}
+
+impl From<Tagged> for Command {
+    fn from(command: Tagged) -> Self {
+        if command.is_plain() { Command::Plain(command.bytes) } else { Command::Tagged(command) }
+    }
+}
+
+impl Command {
+    pub fn weight(&self) -> u64 {
+        match self {
+            Command::Plain(bytes) | Command::Tagged(Tagged { bytes, .. }) => bytes.weight(),
+            Command::Member(_, role) => (size_of::<Command>() + role.address().map_or(0, str::len)) as u64,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Output {
+    /// The index of the command, or of the last command before a read.
+    Index(u64),
+    Member(Result<(), String>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Part {
+    /// The first part, with the index of the last command. For a machine in memory, only commit 28eb5bf0 writes it, and
+    /// the chunks of the whole state follow.
+    Head(u64, Arc<Roster>),
+    /// A chunk of such a state.
+    Chunk(Blob),
+    /// Plain commands of the backlog. They matter only to the replica that took the snapshot: another installs it only
+    /// once its machine has stored them all.
+    Backlog(Vec<Blob>),
+    /// The first part for a machine in memory. Commit 28eb5bf0 cannot decode it, and so cannot take it for an empty
+    /// state. If the flag is set, the chunks of the state before the backlog follow.
+    MemoryHead(u64, Arc<Roster>, bool),
+    TaggedBacklog(Vec<Tagged>),
+}
+
+/// A whole state from a snapshot of commit 28eb5bf0.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Image {
+    pub index: u64,
+    pub chunks: Vec<Blob>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct StandIn {
+    is_on_disk: bool,
+    /// The number of the application's commands that are committed.
+    pub index: u64,
+    pub roster: Arc<Roster>,
+    /// The state before the backlog, until the machine has stored it.
+    pub image: Option<Image>,
+    /// The last commands, until they are indicated and the machine has stored them.
+    backlog: VecDeque<Tagged>,
+    pub backlog_bytes: u64,
+}
+
+impl StandIn {
+    pub fn new(is_on_disk: bool, founders: usize) -> Self {
+        let (roster, backlog) = (Arc::new(Roster::new(founders)), VecDeque::new());
+        StandIn { is_on_disk, index: 0, roster, image: None, backlog, backlog_bytes: 0 }
+    }
+
+    /// Returns the commands of the backlog after this index.
+    pub fn commands_after(&self, index: u64) -> Vec<Tagged> {
+        let count = self.index.saturating_sub(index).min(self.backlog.len() as u64) as usize;
+        self.backlog.range(self.backlog.len() - count..).cloned().collect()
+    }
+
+    /// Removes what a machine that has stored this index no longer needs.
+    pub fn release(&mut self, index: u64) {
+        self.image.take_if(|image| image.index <= index);
+        let count = (self.backlog.len() as u64).saturating_sub(self.index.saturating_sub(index)) as usize;
+        self.backlog_bytes -= self.backlog.drain(..count).map(|command| command.bytes.weight()).sum::<u64>();
+    }
+
+    fn push(&mut self, command: Tagged) {
+        self.backlog_bytes += command.bytes.weight();
+        self.backlog.push_back(command);
+    }
+}
+
+impl StateMachine for StandIn {
+    type Command = Command;
+    type Output = Output;
+    type Part = Part;
+
+    fn apply(&mut self, command: &Command) -> Output {
+        self.push(match command {
+            Command::Plain(bytes) => Tagged::plain(bytes),
+            Command::Tagged(command) => command.clone(),
+            Command::Member(id, role) => {
+                return Output::Member(Arc::make_mut(&mut self.roster).change(*id, role.clone()));
+            }
+        });
+        self.index += 1;
+        Output::Index(self.index)
+    }
+
+    fn read(&self, _: &Command) -> Output {
+        Output::Index(self.index)
+    }
+
+    fn weight(command: &Command) -> u64 {
+        command.weight()
+    }
+
+    fn snapshot(&self) -> Vec<Part> {
+        let (index, roster, mut backlog) = (self.index, self.roster.clone(), self.backlog.clone());
+        let head = if self.is_on_disk {
+            Part::Head(index, roster)
+        } else {
+            Part::MemoryHead(index, roster, self.image.is_some())
+        };
+        let chunks = self.image.iter().flat_map(|image| image.chunks.iter().cloned().map(Part::Chunk));
+        let backlog = iter::from_fn(|| {
+            let count = fitting(CHUNK, backlog.iter(), |command| command.bytes.weight()).count();
+            let is_plain = backlog.range(..count).all(Tagged::is_plain);
+            (count > 0).then(|| match is_plain {
+                true => Part::Backlog(backlog.drain(..count).map(|command| command.bytes).collect()),
+                false => Part::TaggedBacklog(backlog.drain(..count).collect()),
+            })
+        });
+        iter::once(head).chain(chunks).chain(backlog).collect()
+    }
+
+    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Part>) {
+        self.release(u64::MAX);
+        let (mut chunks, mut has_image) = (Vec::new(), false);
+        for part in parts {
+            match part {
+                Part::Head(index, roster) => {
+                    (self.index, self.roster, has_image) = (*index, roster.clone(), !self.is_on_disk)
+                }
+                Part::MemoryHead(index, roster, flag) => {
+                    (self.index, self.roster, has_image) = (*index, roster.clone(), *flag)
+                }
+                Part::Chunk(chunk) => chunks.push(chunk.clone()),
+                Part::Backlog(commands) => commands.iter().for_each(|bytes| self.push(Tagged::plain(bytes))),
+                Part::TaggedBacklog(commands) => commands.iter().for_each(|command| self.push(command.clone())),
+            }
+        }
+        self.image = has_image.then(|| Image { index: self.index - self.backlog.len() as u64, chunks });
+    }
+}
+
+impl Part {
+    /// Returns the index that the machine must have stored before a snapshot that begins with this part is installed.
+    pub fn requires(&self, is_on_disk: bool) -> Option<u64> {
+        match self {
+            Part::Head(index, _) if is_on_disk => Some(*index),
+            Part::MemoryHead(index, ..) => Some(*index),
+            _ => None,
+        }
+    }
+}

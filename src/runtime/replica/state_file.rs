@@ -1,0 +1,203 @@
+//! The file format of backups and of [journals](super::journal).
+//!
+//! A file begins with the line `synod state`, and continues with frames: a length and a CRC-32 (four bytes each,
+//! little-endian), and that many bytes. The first frame is the [`Header`] in JSON. The chunks of a snapshot follow, and
+//! an empty frame ends them. In a journal, each further frame holds commands.
+
+use super::MachineError;
+use super::encoding::Blob;
+use super::format::Format;
+use crate::runtime::host::lock;
+use crate::runtime::store::disk::replace_file;
+use serde::{Deserialize, Serialize};
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
+use std::iter;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
+
+const MAGIC: &[u8] = b"synod state\n";
+
+const FORMAT: u32 = 1;
+
+/// The bytes of a frame before its content.
+pub(super) const OVERHEAD: u64 = 8;
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Header {
+    format: u32,
+    /// The version of the application's format.
+    pub version: u32,
+    /// The index of the last command in the snapshot.
+    pub index: u64,
+    /// Only a backup has this.
+    pub backup: Option<Provenance>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Provenance {
+    /// A random number that identifies the backup.
+    pub id: u64,
+    /// The length of the cluster's log.
+    pub log_index: u64,
+    pub types: Format,
+}
+
+impl Header {
+    pub fn new(version: u32, index: u64, backup: Option<Provenance>) -> Self {
+        Header { format: FORMAT, version, index, backup }
+    }
+}
+
+/// Writes a header and a snapshot, and returns their bytes. The error of a chunk is returned within an I/O error.
+pub(super) fn write(
+    to: &mut dyn Write,
+    header: &Header,
+    chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+) -> io::Result<u64> {
+    let mut to = BufWriter::new(to);
+    to.write_all(MAGIC)?;
+    let mut bytes = MAGIC.len() as u64 + write_frame(&mut to, &serde_json::to_vec(header)?)?;
+    for chunk in chunks {
+        bytes += write_frame(&mut to, chunk.map_err(io::Error::other)?.bytes())?;
+    }
+    bytes += write_frame(&mut to, &[])?;
+    to.flush().map(|()| bytes)
+}
+
+fn write_frame(to: &mut dyn Write, content: &[u8]) -> io::Result<u64> {
+    let length = u32::try_from(content.len()).map_err(io::Error::other)?.to_le_bytes();
+    to.write_all([length, checksum(length, content)].as_flattened())?;
+    to.write_all(content).map(|()| OVERHEAD + content.len() as u64)
+}
+
+/// It covers the length, so that zeros are no frame.
+fn checksum(length: [u8; 4], content: &[u8]) -> [u8; 4] {
+    let mut hasher = crc32fast::Hasher::new();
+    hasher.update(&length);
+    hasher.update(content);
+    hasher.finalize().to_le_bytes()
+}
+
+pub(super) struct Reader {
+    from: Box<dyn Read>,
+    /// The end of the last intact frame.
+    pub position: u64,
+}
+
+impl Reader {
+    pub fn open(mut from: Box<dyn Read>) -> Result<(Header, Self), MachineError> {
+        let mut magic = Vec::new();
+        from.by_ref().take(MAGIC.len() as u64).read_to_end(&mut magic)?;
+        if magic != MAGIC {
+            return Err("it is not a replica's backup or state file".into());
+        }
+        let mut reader = Reader { from, position: MAGIC.len() as u64 };
+        let header: serde_json::Value = serde_json::from_slice(&reader.frame()?.ok_or(DAMAGED)?)?;
+        if header["format"] != FORMAT {
+            return Err(format!("it has format {}; use a newer version of Synod", header["format"]).into());
+        }
+        Ok((Header::deserialize(header)?, reader))
+    }
+
+    /// Returns the chunks of the snapshot.
+    pub fn chunks(&mut self) -> impl Iterator<Item = Result<Blob, MachineError>> {
+        let mut next = || -> Result<_, MachineError> {
+            Ok(Some(self.frame()?.ok_or(DAMAGED)?).filter(|chunk| !chunk.is_empty()).map(|chunk| chunk[..].into()))
+        };
+        iter::from_fn(move || next().transpose()).fuse()
+    }
+
+    /// Returns the next frame, or `None` if it is missing, incomplete or damaged.
+    pub fn frame(&mut self) -> io::Result<Option<Vec<u8>>> {
+        let (mut head, mut content) = ([[0; 4]; 2], Vec::new());
+        match self.from.read_exact(head.as_flattened_mut()) {
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
+            read => read?,
+        }
+        self.from.by_ref().take(u32::from_le_bytes(head[0]).into()).read_to_end(&mut content)?;
+        if checksum(head[0], &content) != head[1] {
+            return Ok(None);
+        }
+        self.position += OVERHEAD + content.len() as u64;
+        Ok(Some(content))
+    }
+}
+
+const DAMAGED: &str = "it is truncated or damaged";
+
+/// A file, or its substitute in a sandbox.
+#[derive(Clone, Debug)]
+pub(super) enum Medium {
+    File(PathBuf),
+    Memory(Arc<Mutex<Vec<u8>>>),
+}
+
+impl Medium {
+    /// Opens the file if it exists, and makes it durable: after a crash of the process it may be in the page cache.
+    pub fn open(&self) -> Result<Option<(Header, Reader)>, MachineError> {
+        match self {
+            Medium::File(path) if !path.try_exists()? => Ok(None),
+            Medium::File(path) => {
+                let file = OpenOptions::new().read(true).write(true).open(path)?;
+                file.sync_data()?;
+                Reader::open(Box::new(BufReader::new(file))).map(Some)
+            }
+            Medium::Memory(bytes) => match lock(bytes).clone() {
+                bytes if bytes.is_empty() => Ok(None),
+                bytes => Reader::open(Box::new(io::Cursor::new(bytes))).map(Some),
+            },
+        }
+    }
+
+    /// Replaces the file atomically and durably, and returns its length.
+    pub fn replace(
+        &self,
+        header: &Header,
+        chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+    ) -> io::Result<u64> {
+        let mut length = 0;
+        match self {
+            Medium::File(path) => replace_file(path, &mut |file| write(file, header, chunks).map(|it| length = it))?,
+            Medium::Memory(bytes) => {
+                let mut new = Vec::new();
+                length = write(&mut new, header, chunks)?;
+                *lock(bytes) = new;
+            }
+        }
+        Ok(length)
+    }
+
+    /// Writes a frame at `position` durably, and drops what was there.
+    pub fn append(&self, position: u64, content: &[u8]) -> io::Result<()> {
+        let append = |mut file: &File| {
+            file.set_len(position)?;
+            file.seek(SeekFrom::End(0))?;
+            write_frame(&mut file, content)?;
+            file.sync_data()
+        };
+        match self {
+            Medium::File(path) => {
+                let file = OpenOptions::new().write(true).open(path)?;
+                // After a failed sync, the page cache may show a frame that the disk lacks.
+                append(&file).inspect_err(|_| _ = file.set_len(position))
+            }
+            Medium::Memory(bytes) => write_frame(&mut *lock(bytes), content).map(drop),
+        }
+    }
+
+    pub fn remove(&self) -> io::Result<()> {
+        match self {
+            Medium::File(path) if path.try_exists()? => fs::remove_file(path),
+            _ => Ok(()),
+        }
+    }
+
+    /// Adds the file's name to an error.
+    pub fn named(&self, error: MachineError) -> MachineError {
+        match self {
+            Medium::File(path) => format!("{}: {error}", path.display()).into(),
+            Medium::Memory(_) => error,
+        }
+    }
+}
