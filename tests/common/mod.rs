@@ -2,6 +2,7 @@
 
 pub mod found;
 pub mod od;
+pub mod ports;
 pub mod sample;
 pub mod view_change;
 

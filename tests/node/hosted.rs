@@ -2,7 +2,6 @@
 
 use crate::{soon, until};
 use std::fs;
-use std::net::TcpListener;
 use std::path::Path;
 use std::time::Duration;
 use synod::consensus::paxos::Paxos;
@@ -15,9 +14,9 @@ use synod::runtime::{Config, Handle, Node};
 type PaxosNode = Handle<Propose<String>, Decide<String>>;
 
 fn configs(count: usize) -> Vec<Config> {
-    let ports = Vec::from_iter((0..count).map(|_| TcpListener::bind("127.0.0.1:0").unwrap()));
+    let addresses = Vec::from_iter((0..count).map(|_| synod_tests::ports::free_address()));
     let config = |id| {
-        let mut config = Config::new(id, ports.iter().map(|port| port.local_addr().unwrap().to_string()));
+        let mut config = Config::new(id, &addresses);
         config.transport.backoff_limit = Duration::from_millis(100);
         config
     };

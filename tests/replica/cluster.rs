@@ -2,14 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::net::TcpListener;
 use std::ops::{Index, Range};
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::time::Duration;
 use synod::consensus::raft::StateMachine;
 use synod::runtime::Config;
 use synod::runtime::replica::{Engine, Error, Options, Outcome, Replica};
+pub use synod_tests::ports::free_address;
 use tempfile::TempDir;
 use tokio::task::JoinSet;
 
@@ -187,14 +186,6 @@ pub fn assert_truthful(results: &[(u64, Result<Vec<u64>, Error>)], list: &[u64])
             Err(Outcome::Unknown) => {}
         }
     }
-}
-
-/// Returns a free port below the ephemeral range, so that no connection takes it while its replica is down.
-pub fn free_address() -> String {
-    static TAKEN: AtomicU32 = AtomicU32::new(0);
-    let next =
-        || format!("127.0.0.1:{}", 20_000 + (std::process::id() % 60 * 200 + TAKEN.fetch_add(1, Relaxed)) % 12_000);
-    std::iter::repeat_with(next).find(|address| TcpListener::bind(address).is_ok()).unwrap()
 }
 
 pub async fn until<T>(mut happened: impl FnMut() -> Option<T>) -> T {

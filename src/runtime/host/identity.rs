@@ -103,8 +103,8 @@ impl Introductions for Members {
         if theirs.is_some_and(|theirs| theirs.is_address_new || theirs.algorithm != self.owner.algorithm) {
             return false;
         }
-        let is_first_incarnation = self.live().is_first_incarnation;
+        let is_first_run = self.live().is_first_run;
         let record = self.record();
-        record.stage != Stage::Admitted || is_first_incarnation && record.stores.is_empty()
+        record.stage != Stage::Admitted || is_first_run && record.stores.is_empty()
     }
 }

@@ -19,6 +19,7 @@ use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::io;
+use std::panic::RefUnwindSafe;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 use tokio::sync::watch;
@@ -67,7 +68,8 @@ pub(super) struct Live {
     pub is_admitted: bool,
     /// Whether the node has listened for former peers long enough.
     pub has_listened: bool,
-    pub is_first_incarnation: bool,
+    /// Whether no earlier incarnation has been admitted.
+    pub is_first_run: bool,
 }
 
 /// A node's view of the membership, as it is gossiped.
@@ -82,7 +84,7 @@ pub(in crate::runtime) struct View {
 }
 
 /// What a program adds to the exchanges between hosts. `own` holds its fields of the member record.
-pub(in crate::runtime) trait Extension: Debug + Send + Sync {
+pub(in crate::runtime) trait Extension: Debug + Send + Sync + RefUnwindSafe {
     /// Returns why this node must not talk to a peer with these fields.
     fn objection(&self, own: &Map<String, Value>, peer: &Map<String, Value>, are_founders: bool) -> Option<String>;
     fn encode_view(&self, own: &Map<String, Value>, view: &View) -> Option<Vec<u8>>;

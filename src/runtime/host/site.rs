@@ -42,6 +42,8 @@ pub(in crate::runtime) struct Site {
 
 impl Site {
     pub fn new(directory: PathBuf, file: &str, config: Config, algorithm: String) -> Self {
+        // The process may change its working directory later.
+        let directory = std::path::absolute(Path::new(".").join(&directory)).unwrap_or(directory);
         let owner = Owner { cluster: config.cluster.clone(), node: config.id.into(), algorithm };
         Site { file: directory.join(file), directory, owner, founders: config.addresses.len(), extension: None, config }
     }
@@ -158,8 +160,7 @@ impl Site {
 
     /// Creates the directory if it is missing, and excludes other processes until the storage has its own lock.
     fn lock_directory(&self) -> io::Result<Option<File>> {
-        let directory = if self.directory.as_os_str().is_empty() { Path::new(".") } else { &self.directory };
-        let missing = directory.ancestors().take_while(|it| !it.as_os_str().is_empty() && !it.exists());
+        let missing = self.directory.ancestors().take_while(|it| !it.exists());
         for (height, missing) in Vec::from_iter(missing).into_iter().enumerate().rev() {
             let created = if height == 0 { create_private_directory(missing) } else { fs::create_dir(missing) };
             match created.and_then(|()| sync_parent(missing)) {
@@ -169,7 +170,7 @@ impl Site {
             }
         }
         // Some systems lock only regular files.
-        Ok(File::open(directory).ok().filter(|directory| directory.lock().is_ok()))
+        Ok(File::open(&self.directory).ok().filter(|directory| directory.lock().is_ok()))
     }
 }
 

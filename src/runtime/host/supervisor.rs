@@ -59,7 +59,8 @@ impl Supervisor {
         peers: &Peers,
         counters: &Arc<Counters>,
     ) -> Self {
-        members.live().is_first_incarnation = incarnation == 1;
+        let is_admitted = members.live().is_admitted;
+        members.live().is_first_run = incarnation == 1 || !is_admitted;
         // A disconnected peer dials at least that often.
         let interval = config.transport.keep_alive.min(config.transport.backoff_limit);
         let listening = if members.id() < members.founders() { interval + interval / 4 } else { Duration::ZERO };
