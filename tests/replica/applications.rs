@@ -3,6 +3,7 @@
 use crate::cluster::{Cluster, Command, bounded, push};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::marker::PhantomData;
+use std::time::Duration;
 use synod::consensus::raft::StateMachine;
 use synod::event::Data;
 use synod::runtime::replica::{Engine, Error, Replica};
@@ -16,6 +17,47 @@ async fn a_query_that_panics_fails_only_that_call(engine: Engine) {
         assert!(matches!(&error, Error::QueryPanicked(message) if message == "as requested"), "{error}");
         assert_eq!(cluster[id].propose(push(7)).await.unwrap(), [id as u64 + 1]);
     }
+}
+
+/// A counter whose snapshots take a second.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Large(u64);
+
+impl StateMachine for Large {
+    type Command = ();
+    type Output = ();
+    type Part = u64;
+
+    fn apply(&mut self, (): &()) {
+        self.0 += 1;
+    }
+
+    fn snapshot(&self) -> Vec<u64> {
+        std::thread::sleep(Duration::from_secs(self.0.min(1)));
+        vec![self.0]
+    }
+
+    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p u64>) {
+        self.0 = parts.sum();
+    }
+}
+
+/// On a loaded machine some attempts time out, but without the extension all would.
+#[tokio::test]
+async fn a_snapshot_may_take_longer_than_the_timeout() {
+    bounded(async {
+        let cluster = Cluster::of_one(Engine::Raft);
+        let options = cluster.options(0).timeout(Duration::from_millis(400));
+        let replica = Replica::open(Large(0), options).await.unwrap();
+        while replica.propose(()).await.is_err() {}
+        let index = loop {
+            if let Ok(index) = replica.snapshot().await {
+                break index;
+            }
+        };
+        assert_eq!(index, replica.read_stale(()).await.unwrap().0);
+    })
+    .await
 }
 
 /// Counts commands of type `C`. Its snapshot has a default `P` for each.

@@ -119,6 +119,9 @@ async fn a_machine_on_disk_is_restored_and_recovered(engine: Engine) {
     let restored = open(List::default(), restored.options(0).restore(old.path(8))).await.unwrap();
     let unflushed = List((0..19_000).collect());
     let recovered = open(unflushed, recovered.options(0).recover_with_data_loss(old.path(0))).await.unwrap();
+    let (ahead, elsewhere) = (List((0..20_001).collect()), Cluster::of_one(engine));
+    let ahead = open(ahead, elsewhere.options(0).recover_with_data_loss(old.path(0))).await.unwrap();
+    assert_eq!((ahead.recovery().unwrap().index, ahead.propose(push(0)).await.unwrap()), (20_001, vec![20_002]));
     for replica in [restored, recovered] {
         assert_eq!(replica.read(Command::List).await.unwrap(), Vec::from_iter(0..20_000));
     }

@@ -7,7 +7,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, ChildStdout, Stdio};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use std::{env, thread};
 use synod::random::Random;
 use synod::runtime::Config;
@@ -60,8 +60,13 @@ fn run(engine: Engine, test: &str) {
             scope.spawn(move || client(test, settings, child, history, is_over))
         });
         let progress = || {
-            let before = history.length.load(SeqCst);
+            let (before, start) = (history.length.load(SeqCst), Instant::now());
             while history.length.load(SeqCst) < before + BATCH && !clients.iter().any(|it| it.is_finished()) {
+                if start.elapsed() > Duration::from_secs(300) {
+                    // A panic would wait for the clients.
+                    eprintln!("{test}: the cluster makes no progress");
+                    std::process::exit(1);
+                }
                 thread::sleep(Duration::from_millis(5));
             }
         };

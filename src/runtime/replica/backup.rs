@@ -147,13 +147,15 @@ pub(super) fn restore<A: Application>(
     restore().map_err(|error| Error::Invalid(format!("cannot restore {}: {error}", file.display())))
 }
 
-/// Copies the files of the survivor's machine, and returns a log that has all of its commands.
-pub(super) fn recover<E: Consensus>(
-    survivor: &Path,
-    site: &Site,
-    members: &Members,
-    is_on_disk: bool,
-) -> Result<(DurableOf<StandIn>, Option<Program>), Error> {
+/// What a stopped replica has left.
+pub(super) struct Survivor {
+    pub program: Option<Program>,
+    machine: StandIn,
+    last: Position,
+}
+
+/// Reads the survivor's log, and copies the files of its machine.
+pub(super) fn read_survivor<E: Consensus>(survivor: &Path, site: &Site, is_on_disk: bool) -> Result<Survivor, Error> {
     let recover = || -> Result<_, MachineError> {
         let storage = Site::storage_in(survivor);
         let owner = Owner { algorithm: site.owner.algorithm.clone(), ..owner_of(&storage)? };
@@ -169,14 +171,22 @@ pub(super) fn recover<E: Consensus>(
             }
         }
         let durable = E::durable(&saved);
-        let mut stand_in = apply_all(durable, StandIn::new(is_on_disk, record.founders()));
-        stand_in.roster = Arc::new(Roster::new(1));
-        let recovery = Recovery { term: durable.log.last().term, index: stand_in.index };
-        tracing::warn!("{recovery}");
-        members.set(RECOVERY, recovery);
-        Ok((first_log(&stand_in, 1, durable.log.last().index), record.get(PROGRAM)))
+        let machine = apply_all(durable, StandIn::new(is_on_disk, record.founders()));
+        Ok(Survivor { program: record.get(PROGRAM), machine, last: durable.log.last() })
     };
     recover().map_err(|error| Error::Invalid(format!("cannot recover from {}: {error}", survivor.display())))
+}
+
+impl Survivor {
+    /// Returns the log of the new cluster. A machine that has fetched a snapshot may have `applied` more than the log.
+    pub fn recover(mut self, applied: u64, members: &Members) -> DurableOf<StandIn> {
+        self.machine.release(applied);
+        (self.machine.index, self.machine.roster) = (self.machine.index.max(applied), Arc::new(Roster::new(1)));
+        let recovery = Recovery { term: self.last.term, index: self.machine.index };
+        tracing::warn!("{recovery}");
+        members.set(RECOVERY, recovery);
+        first_log(&self.machine, 1, self.last.index)
+    }
 }
 
 /// A replica alone cannot know which of its last entries were committed, and any of them may have been acknowledged.

@@ -76,27 +76,32 @@ pub(super) fn open<E: Consensus, A: Application>(
         site.correct(&members);
     }
     // Until a replica has an entry, nothing depends on its program.
-    let mut is_empty = durable.is_none_or(|durable| durable.log.last().index == 0);
+    let is_empty = durable.is_none_or(|durable| durable.log.last().index == 0);
     if members.is_new() {
         state.remove().map_err(Error::store)?;
     }
     let mut program = describe(machine, options, site, members.founders())?;
-    let (mut recorded, mut first_log) = (members.get::<Program>(PROGRAM), None);
+    let recorded = members.get::<Program>(PROGRAM);
     program.seed = recorded.as_ref().and_then(|recorded| recorded.seed);
     let has_initial_state = || machine.has_initial_state(&initial, &options.upgrades).is_ok_and(|has| has);
     if is_empty && !(recorded.is_some() && has_initial_state()) {
         initial.remove().map_err(Error::store)?;
         members.set(ORIGIN, program.initial);
     }
-    if let (Some(Seed::Survivor(survivor)), true) = (&options.seed, members.is_new()) {
-        let (log, survivors) = backup::recover::<E>(survivor, site, &members, A::IS_ON_DISK)?;
-        (first_log, recorded, program.seed, is_empty) =
-            (Some(log), survivors, Some(members.store().get().into()), false);
-    }
-    load(machine, &mut program, recorded.filter(|_| !is_empty), [state, initial], options)?;
-    if let (Some(Seed::Backup(file)), true) = (&options.seed, members.is_new()) {
-        first_log = Some(backup::restore(file, machine, &mut program, options)?);
-    }
+    let recorded = recorded.filter(|_| !is_empty);
+    let first_log = match options.seed.as_ref().filter(|_| members.is_new()) {
+        None => load(machine, &mut program, recorded, [state, initial], options).map(|()| None)?,
+        Some(Seed::Backup(file)) => {
+            load(machine, &mut program, None, [state, initial], options)?;
+            Some(backup::restore(file, machine, &mut program, options)?)
+        }
+        Some(Seed::Survivor(directory)) => {
+            let survivor = backup::read_survivor::<E>(directory, site, A::IS_ON_DISK)?;
+            load(machine, &mut program, survivor.program.clone(), [state, initial], options)?;
+            program.seed = Some(members.store().get().into());
+            Some(survivor.recover(machine.applied().map_err(Error::machine)?, &members))
+        }
+    };
     // After a crash of the process, what the machine reports may be in the page cache alone.
     machine.flush().map_err(Error::machine)?;
     if let Some(log) = first_log {

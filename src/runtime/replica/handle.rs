@@ -277,7 +277,7 @@ impl<C, O> Replica<C, O> {
                 Ok(answer) => return answer,
                 Err(reason) => reason,
             },
-            () = shared.progress.stalled(shared.timeout, is_read, &admitted) => shared.unavailable(),
+            () = shared.stalled(is_read, &admitted) => shared.unavailable(),
         };
         Err(if claim.take() || is_read { cause } else { Error::Unknown(cause.into()) })
     }

@@ -1,6 +1,7 @@
 //! The state that the handles, the driver and the machine's thread share.
 
 use super::applied::Subscribers;
+use super::applier::HUNG_IN_SNAPSHOT;
 use super::call::{Action, Call, Reply};
 use super::engine::View;
 use super::format::{Format, Upgrades};
@@ -17,8 +18,8 @@ use crate::runtime::transport::Counters;
 use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, AtomicU64};
-use std::sync::{Arc, Mutex};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::Instant;
@@ -92,7 +93,7 @@ impl Shared {
             engine: options.engine,
             timeout: options.timeout,
             limits: options.limits,
-            directory: options.directory.clone(),
+            directory: members.directory().into(),
             upgrades: options.upgrades.clone(),
             formats: program.formats.clone(),
             sandbox: options.sandbox.clone(),
@@ -131,6 +132,15 @@ impl Shared {
         }
         let peers = self.counters.reachable().into_iter().filter(|id| usize::from(*id) < ProcessSet::LIMIT);
         peers.chain([self.id.into()]).collect()
+    }
+
+    /// Waits until a call has timed out. A snapshot of a large state may take longer than the timeout.
+    pub async fn stalled(&self, is_read: bool, admitted: &OnceLock<Instant>) {
+        let mut waited = Duration::ZERO;
+        while waited.is_zero() || waited < HUNG_IN_SNAPSHOT && self.is_saving.load(Relaxed) {
+            self.progress.stalled(self.timeout, is_read, admitted).await;
+            waited = waited.saturating_add(self.timeout.max(Duration::from_secs(1)));
+        }
     }
 
     /// Returns the error of a call that has timed out.

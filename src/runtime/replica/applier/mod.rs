@@ -31,7 +31,7 @@ const HUNG: Duration = Duration::from_secs(3);
 
 /// That time while a machine in memory takes a snapshot. The other replicas take theirs at about the same command, so
 /// an election would gain nothing.
-const HUNG_IN_SNAPSHOT: Duration = Duration::from_secs(60);
+pub(super) const HUNG_IN_SNAPSHOT: Duration = Duration::from_secs(60);
 
 /// The driver's end of the thread.
 pub(super) struct Applier<O> {
