@@ -79,7 +79,7 @@ impl Introductions for Members {
 
     fn accepts(&self, peer: Id, introduction: &[u8]) -> bool {
         let (peer, Ok(theirs)) = (usize::from(peer), serde_json::from_slice(introduction)) else { return false };
-        // Anybody may dial, with any ID, so only what peers say is kept.
+        // Any node may dial, with any ID, so only the introductions of peers are kept.
         let is_peer = self.peer_addresses().get(peer).is_some_and(|address| !address.is_empty());
         let objection = self.objection(peer, &theirs);
         let mut live = self.live();

@@ -2,7 +2,7 @@
 //!
 //! The configuration lists the initial members. Later changes are replicated, and each node saves those that it has
 //! learned, so editing the configuration cannot change what counts as a majority. A node that has missed changes hears
-//! of them from its peers' gossip, which only says whom to connect to: it is not saved, and never changes who votes.
+//! of them from its peers' gossip, which only provides peer addresses: it is not saved, and never changes the voters.
 
 use super::identity::Introduction;
 use super::record::{Record, Stage};

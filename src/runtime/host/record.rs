@@ -123,7 +123,7 @@ impl Record {
         self.addresses_with(&self.changes)
     }
 
-    /// Takes the addresses that were edited since the last start. That never changes who is a member.
+    /// Takes the addresses that were edited since the last start. That never changes the membership.
     pub fn configure(&mut self, configured: &[String]) {
         for (id, known) in self.addresses().into_iter().enumerate() {
             let wanted = match configured.get(id).filter(|address| !address.is_empty()) {

@@ -72,7 +72,7 @@ impl<O: Send + 'static> Applier<O> {
         Applier { work, ended, shared, held: None, committed: 0, progress: (applied, Instant::now()), is_saving: false }
     }
 
-    /// Commands that nobody waits for are held back, which saves a follower most wakeups of the thread.
+    /// Commands without a pending call are buffered, which saves a follower most wakeups of the thread.
     pub fn committed(&mut self, mut committed: Committed<O>) {
         let is_contiguous = committed.first == self.committed + 1 && committed.image.is_none();
         self.committed = committed.first + committed.commands.len() as u64 - 1;
