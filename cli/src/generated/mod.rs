@@ -162,6 +162,21 @@ mod tests {
         assert_eq!(files.map(|file| file.exists()), [true, false, true, false]);
     }
 
+    /// The copy is compiled against the library without its tests. If it did not compile, its tests would be skipped.
+    #[test]
+    fn no_mutated_module_uses_the_tests_of_another() {
+        let (algorithms, project) = (synod_models::algorithms(), Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
+        for (parent, name, algorithm) in chosen(&algorithms, &[]).unwrap() {
+            let target = Target::new(algorithm.family, algorithm.name, &format!("{parent}/{name}"));
+            let is_foreign = |line: &&str| {
+                line.starts_with("use crate::") && line.contains("::tests::") && !line.contains(&format!("::{name}::"))
+            };
+            for source in Source::read_module(&project, &target.mutated.parent, name).unwrap() {
+                assert_eq!(source.text().lines().find(is_foreign), None, "{}", source.name().display());
+            }
+        }
+    }
+
     #[test]
     fn whole_algorithms_and_shared_modules_are_mutated() {
         let algorithms = synod_models::algorithms();

@@ -46,7 +46,7 @@ mod pending_reads;
 mod proposals;
 mod request;
 #[cfg(test)]
-pub(crate) mod tests;
+mod tests;
 
 pub use client_sessions::{Clients, Operation};
 pub use configuration::{Configuration, ConfigurationError};

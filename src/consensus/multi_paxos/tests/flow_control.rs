@@ -1,7 +1,28 @@
 //! Flow control, message by message.
 
 use super::*;
-use crate::consensus::replicated_log::tests::Large;
+
+/// A machine without state that reports a size, and has a snapshot of many parts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Large;
+
+impl StateMachine for Large {
+    type Command = ();
+    type Output = ();
+    type Part = ();
+
+    fn apply(&mut self, (): &()) {}
+
+    fn size(&self) -> u64 {
+        40
+    }
+
+    fn snapshot(&self) -> Vec<()> {
+        vec![(); 8]
+    }
+
+    fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
+}
 
 type Sent = Body<u64, PieceOf<Journal>>;
 

@@ -2,8 +2,29 @@
 
 use super::*;
 use crate::by_hand::Cluster;
-use crate::consensus::replicated_log::tests::Large;
 use crate::quorum::ProcessSet;
+
+/// A machine without state that reports a size, and has a snapshot of many parts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Large;
+
+impl StateMachine for Large {
+    type Command = ();
+    type Output = ();
+    type Part = ();
+
+    fn apply(&mut self, (): &()) {}
+
+    fn size(&self) -> u64 {
+        40
+    }
+
+    fn snapshot(&self) -> Vec<()> {
+        vec![(); 8]
+    }
+
+    fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
+}
 
 /// Proposes commands, which the third server does not receive. Returns the base of the leader's log.
 fn write(cluster: &mut Cluster<Raft<Large>>, numbers: std::ops::Range<u64>) -> u64 {

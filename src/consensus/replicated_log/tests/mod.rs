@@ -44,28 +44,6 @@ impl StateMachine for Machine {
     fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
 }
 
-/// A machine without state that reports a size, and has a snapshot of many parts.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Large;
-
-impl StateMachine for Large {
-    type Command = ();
-    type Output = ();
-    type Part = ();
-
-    fn apply(&mut self, (): &()) {}
-
-    fn size(&self) -> u64 {
-        40
-    }
-
-    fn snapshot(&self) -> Vec<()> {
-        vec![(); 8]
-    }
-
-    fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
-}
-
 /// Returns a command whose entry has this estimated size.
 fn command(weight: u64, bytes: u64) -> Command {
     let empty = super::limits::bytes_of(Some(&Command::default()));
