@@ -5,13 +5,23 @@ use super::machine::Timescale;
 use crate::event::processes;
 use crate::time::leap::LeapSeconds;
 use crate::time::ntp::Client;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
 /// Selection takes quadratic time at each reading, and more servers than this gain nothing.
 const MAX_SERVERS: usize = 16;
 const MIN_POLL: Duration = Duration::from_millis(10);
+/// The shortest interval between two queries to a server (RFC 4330, section 10).
+const MIN_PUBLIC_POLL: Duration = Duration::from_secs(15);
+const DEFAULT_POLL: Duration = Duration::from_secs(30);
+
+/// The intervals between the queries to one server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Pace {
+    pub shortest: Duration,
+    pub usual: Duration,
+}
 
 /// The servers and settings of [`ClockSource::ntp`](super::ClockSource::ntp).
 #[derive(Clone, Debug)]
@@ -31,12 +41,16 @@ impl NtpConfig {
     }
 
     /// Sets the interval between polls: 30 seconds by default, and at least 10 ms. Public servers expect 64 seconds.
+    ///
+    /// As RFC 4330 requires, a server gets at most one query in 15 seconds. A shorter interval applies only to servers
+    /// with a loopback, private or link-local address.
     pub fn poll(self, poll: Duration) -> Self {
         NtpConfig { poll: Some(poll), ..self }
     }
 
     /// Sets the maximum rate error of the machine's monotonic clock, in parts per million. The default is 200. On
-    /// Linux, the rate includes any slewing by the machine's own time daemon.
+    /// Linux that is `CLOCK_MONOTONIC_RAW`, which is never slewed. Elsewhere it is [`Instant`](std::time::Instant), and
+    /// the rate must include any slewing of that clock by a time daemon.
     pub fn drift(self, drift_ppm: u32) -> Self {
         NtpConfig { drift_ppm: Some(drift_ppm), ..self }
     }
@@ -47,6 +61,16 @@ impl NtpConfig {
     /// Without a table, the error grows by a second while the servers announce a leap second.
     pub fn in_tai(self, table: LeapSeconds, smear: Option<Duration>) -> Self {
         NtpConfig { timescale: Timescale::Tai(Arc::new(table), smear), ..self }
+    }
+
+    pub(super) fn pace(&self, server: &SocketAddr) -> Pace {
+        let is_local = match server.ip().to_canonical() {
+            IpAddr::V4(ip) => ip.is_loopback() || ip.is_private() || ip.is_link_local(),
+            IpAddr::V6(ip) => ip.is_loopback() || ip.is_unique_local() || ip.is_unicast_link_local(),
+        };
+        let usual = self.poll.unwrap_or(DEFAULT_POLL);
+        let shortest = if is_local && usual < MIN_PUBLIC_POLL { Duration::ZERO } else { MIN_PUBLIC_POLL };
+        Pace { shortest, usual: usual.max(shortest) }
     }
 
     /// Returns the actor. A server's ID is its index, and the client's follows them.

@@ -13,17 +13,32 @@ pub(super) fn system_time() -> Duration {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
 }
 
-/// Both of the machine's clocks at one moment.
+/// The machine's clocks at one moment.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Clocks {
     pub monotonic: Instant,
+    /// The time since an arbitrary origin, on a clock that no time daemon slews if the system has one.
+    pub raw: Duration,
     pub system: Duration,
+}
+
+/// A time daemon slews Linux's monotonic clock, chrony by up to 83,333 ppm.
+#[cfg(target_os = "linux")]
+fn raw_time() -> Duration {
+    let now = rustix::time::clock_gettime(rustix::time::ClockId::MonotonicRaw);
+    Duration::new(now.tv_sec as u64, now.tv_nsec as u32)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn raw_time() -> Duration {
+    static ORIGIN: std::sync::LazyLock<Instant> = std::sync::LazyLock::new(Instant::now);
+    ORIGIN.elapsed()
 }
 
 /// Reads the monotonic clock first, so that a suspend just before it shows in the system clock.
 pub(super) fn read() -> Clocks {
     loop {
-        let clocks = Clocks { monotonic: Instant::now(), system: system_time() };
+        let clocks = Clocks { monotonic: Instant::now(), raw: raw_time(), system: system_time() };
         // A thread that was preempted between the two would see a suspend that did not happen.
         if clocks.monotonic.elapsed() < DIVERGENCE / 10 {
             return clocks;

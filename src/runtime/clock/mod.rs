@@ -94,6 +94,7 @@ impl ClockSource {
     /// # Panics
     ///
     /// Its tasks panic unless the runtime has I/O and timers enabled.
+    #[inline]
     pub fn ntp(config: NtpConfig) -> Result<Self, Error> {
         Ok(Self::of(Source::Ntp(Synchronizer::start(config, machine::read)?)))
     }

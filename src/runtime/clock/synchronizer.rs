@@ -1,5 +1,6 @@
 //! Runs the NTP client actor on the machine's monotonic clock, with a task for each server.
 
+use super::config::Pace;
 use super::machine::Clocks;
 use super::packets::{self, Problem};
 use super::{Error, LONGEST_SLEEP, NtpConfig, Status};
@@ -13,7 +14,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 use tokio::sync::watch;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep, sleep_until};
 
 const CONTRACT: &str = "the NTP client indicates each request and response, and sends only to its servers";
 /// The longest pause after a server has limited the rate.
@@ -28,7 +29,7 @@ pub(super) struct Synchronizer {
     problems: Mutex<Vec<Option<Problem>>>,
 }
 
-/// An incarnation of the client. Its local clock begins at the system time, and then follows the monotonic clock.
+/// An incarnation of the client. Its local clock begins at the system time, and then follows the raw clock.
 struct Process {
     core: Core<Client>,
     storage: Option<u64>,
@@ -47,6 +48,8 @@ impl Process {
 }
 
 impl Synchronizer {
+    // `inline` leaves the code of the tasks to the programs that use NTP.
+    #[inline]
     pub fn start(config: NtpConfig, read_clocks: fn() -> Clocks) -> Result<Arc<Self>, Error> {
         let process = Mutex::new(Process::start(config.client()?, &config, None, read_clocks())?);
         let runtime = tokio::runtime::Handle::try_current()
@@ -55,7 +58,8 @@ impl Synchronizer {
         let problems = Mutex::new(vec![None; config.servers.len()]);
         let synchronizer = Arc::new(Synchronizer { config, read_clocks, queries, process, problems });
         for (index, (server, queries)) in synchronizer.config.servers.iter().zip(&synchronizer.queries).enumerate() {
-            runtime.spawn(forward_queries(Arc::downgrade(&synchronizer), index, *server, queries.subscribe()));
+            let pace = synchronizer.config.pace(server);
+            runtime.spawn(forward_queries(Arc::downgrade(&synchronizer), (index, *server), pace, queries.subscribe()));
         }
         let period = synchronizer.config.poll.map_or(LONGEST_SLEEP, |poll| (poll / 2).min(LONGEST_SLEEP));
         let weak = Arc::downgrade(&synchronizer);
@@ -89,7 +93,7 @@ impl Synchronizer {
             tracing::warn!("the machine was suspended or its clock was set; synchronizing again");
         }
         process.last = now;
-        let local = process.epoch + (now.monotonic - process.started.monotonic);
+        let local = process.epoch + (now.raw - process.started.raw);
         let request = arrival.map_or(Request::Read(local), |arrival| Request::Timestamp(arrival, local));
         let mut effects = process.core.react(Input::Request(request)).expect(CONTRACT);
         for (server, message) in effects.sent {
@@ -137,14 +141,14 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// Exchanges packets with one server for each of the actor's queries.
 async fn forward_queries(
     synchronizer: Weak<Synchronizer>,
-    index: usize,
-    server: SocketAddr,
+    (index, server): (usize, SocketAddr),
+    Pace { shortest, usual }: Pace,
     mut queries: watch::Receiver<Option<Origin>>,
 ) {
-    let mut backoff = packets::TIMEOUT;
+    let mut backoff = Duration::ZERO;
     while queries.changed().await.is_ok() {
         let Some(origin) = *queries.borrow_and_update() else { continue };
-        let response = packets::exchange(server).await;
+        let (asked, response) = (Instant::now(), packets::exchange(server).await);
         let Some(synchronizer) = synchronizer.upgrade() else { return };
         let problem = match response.and_then(|packet| packets::server_time(&packet, &synchronizer.config.timescale)) {
             Ok((time, warning)) => synchronizer.receive(index, origin, time).or(warning),
@@ -154,12 +158,14 @@ async fn forward_queries(
         drop(synchronizer);
         match problem {
             Some(Problem::Denied) => return,
-            Some(Problem::RateLimited) => {
-                backoff = (2 * backoff).min(MAX_BACKOFF);
-                sleep(backoff).await;
-                queries.mark_unchanged();
-            }
-            _ => backoff = packets::TIMEOUT,
+            Some(Problem::RateLimited) => backoff = (2 * backoff.max(usual).max(packets::TIMEOUT)).min(MAX_BACKOFF),
+            // The rate recovers gradually, or the server would limit it again at once.
+            _ => backoff = Some(backoff - backoff / 4).filter(|backoff| *backoff > usual).unwrap_or_default(),
+        }
+        // A query ages from the time at which the actor makes it, so those within the pause are skipped.
+        if !shortest.max(backoff).is_zero() {
+            sleep_until(asked + shortest.max(backoff)).await;
+            queries.mark_unchanged();
         }
     }
 }

@@ -128,6 +128,14 @@ async fn a_refusal_names_each_server_and_its_problem() {
     let queries = |index: usize| mocks[index].behavior.lock().unwrap().queries;
     until(|| (queries(0) > 5).then_some(())).await;
     assert_eq!(queries(4), 1, "a server that denies access is not asked again");
+    assert!(queries(3) < queries(0), "a server that limits the rate is asked less often");
+}
+
+#[test]
+fn only_a_local_server_may_be_polled_more_often_than_every_15_seconds() {
+    let shortest = |server: &str, poll| NtpConfig::new([]).poll(poll).pace(&server.parse().unwrap()).shortest.as_secs();
+    assert_eq!(["127.0.0.1:1", "10.0.0.1:1", "[fd00::1]:1"].map(|server| shortest(server, SECOND)), [0; 3]);
+    assert_eq!([shortest("192.0.2.1:1", SECOND), shortest("127.0.0.1:1", 30 * SECOND)], [15; 2]);
 }
 
 #[tokio::test]
