@@ -12,7 +12,6 @@ use super::init::{create, found};
 use super::members::KEY;
 use super::origin::Origin;
 use super::salvage::{self, Salvaged};
-use super::staging::sync_directory;
 use super::{block_on, client, signals};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
@@ -26,6 +25,7 @@ use synod::consensus::raft::{
     Ballot, Configuration, Durable, Log as Entries, Piece, Position, Sessions, Snapshot, StateMachine,
 };
 use synod::event::processes;
+use synod::runtime::store::disk::sync_directory;
 use synod::service::key_value::keyspace::Keyspace;
 use synod::service::key_value::{Command, Condition, KeyValue};
 use tempfile::NamedTempFile;

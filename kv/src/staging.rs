@@ -7,8 +7,9 @@
 use crate::exit::Refusal;
 use std::ffi::OsString;
 use std::fs::{self, DirBuilder, File, TryLockError};
-use std::io::{self, ErrorKind};
+use std::io;
 use std::path::{Path, PathBuf};
+use synod::runtime::store::disk::sync_directory;
 
 const STAGING: &str = "synod.staging";
 
@@ -93,19 +94,6 @@ pub fn tidy(data: &Path) {
         {
             tracing::warn!("cannot make {} readable by its owner alone: {error}", file.display());
         }
-    }
-}
-
-/// Makes the entries of a directory durable, unless its file system has no such operation.
-pub fn sync_directory(directory: &Path) -> io::Result<()> {
-    if cfg!(not(unix)) {
-        return Ok(());
-    }
-    match File::open(directory).and_then(|directory| directory.sync_all()) {
-        Err(error) if matches!(error.kind(), ErrorKind::InvalidInput | ErrorKind::Unsupported) => Ok(()),
-        // A user may be allowed to write to a directory, and not to read it.
-        Err(error) if error.kind() == ErrorKind::PermissionDenied => Ok(()),
-        synced => synced,
     }
 }
 

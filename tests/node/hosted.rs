@@ -6,10 +6,13 @@ use std::path::Path;
 use std::time::Duration;
 use synod::consensus::paxos::Paxos;
 use synod::consensus::{Decide, Propose};
+use synod::link::perfect::PerfectLinks;
+use synod::mutex::{Request, central::Central};
 use synod::quorum::Majority;
 use synod::runtime::node::Error;
 use synod::runtime::store::{Disk, Owner};
 use synod::runtime::{Config, Handle, Node};
+use synod::stack::linked;
 
 type PaxosNode = Handle<Propose<String>, Decide<String>>;
 
@@ -85,4 +88,18 @@ async fn storage_that_was_created_without_a_host_is_adopted() {
         node.shutdown().await.unwrap();
         node = open(directory.path(), &configs[0]).await.unwrap();
     }
+}
+
+#[tokio::test]
+async fn a_crash_stop_node_may_start_again_until_its_cluster_is_founded() {
+    let (directory, configs) = (tempfile::tempdir().unwrap(), configs(2));
+    let open = async |id: usize| {
+        let node = Node::builder(linked(Central::new(), PerfectLinks::new())).config(configs[id].clone());
+        node.open(directory.path().join(id.to_string()), "central").await
+    };
+    open(1).await.unwrap().shutdown().await.unwrap();
+    let (client, _server) = (open(1).await.unwrap(), open(0).await.unwrap());
+    soon(client.call(Request::Enter, |_, _| true)).await.unwrap();
+    client.shutdown().await.unwrap();
+    assert!(matches!(open(1).await, Err(Error::CrashStop(_))));
 }

@@ -1,9 +1,10 @@
 //! The directory of a chunk server, with one file for each replica. These functions block.
 
-use super::chunk_file::{BLOCK, ChunkFile, is_damage, sync_parent};
+use super::chunk_file::{BLOCK, ChunkFile, is_damage};
 use super::error::at;
 use crate::replication::gfs::chunk_server::Task;
 use crate::replication::gfs::{Failure, Handle, Version};
+use crate::runtime::store::disk::sync_parent;
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;

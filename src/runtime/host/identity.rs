@@ -16,6 +16,8 @@ pub(super) struct Introduction {
     founders: usize,
     cluster: Option<u64>,
     store: StoreNumber,
+    #[serde(default)]
+    generation: u64,
     /// Whether the sender dials an edited address, at which it has not met the receiver yet. It may be mistyped.
     is_address_new: bool,
     application: Map<String, Value>,
@@ -45,10 +47,29 @@ impl Members {
         }
     }
 
+    /// Records the peer's storage in place of its former one, if it has a later generation.
+    fn accept_replacement(&self, peer: usize, theirs: &Introduction) {
+        let mut record = self.record();
+        if theirs.generation > record.generations.get(&peer).copied().unwrap_or(0) {
+            record.generations.insert(peer, theirs.generation);
+            if record.stores.get(&peer).is_some_and(|former| *former != theirs.store) {
+                tracing::warn!(
+                    node = self.id(),
+                    "node {peer} has lost its storage, and has started with a replacement"
+                );
+                record.stores.insert(peer, theirs.store);
+                record.seen.remove(&peer);
+            }
+        }
+    }
+
     fn objection(&self, peer: usize, theirs: &Introduction) -> Option<String> {
         let (record, algorithm) = (self.record(), &self.owner.algorithm);
         let is_recorded = record.stores.get(&peer) == Some(&theirs.store);
-        if theirs.algorithm != *algorithm {
+        if record.founders == 0 || theirs.founders == 0 {
+            // Without a founding, nodes have never had to agree on more than the cluster's name.
+            None
+        } else if theirs.algorithm != *algorithm {
             Some(format!("it runs {:?}, and this node {algorithm:?}", theirs.algorithm))
         } else if theirs.founders != record.founders {
             let (there, here) = (theirs.founders, record.founders);
@@ -71,6 +92,7 @@ impl Introductions for Members {
             founders: record.founders,
             cluster: record.cluster,
             store: record.store,
+            generation: record.generation,
             is_address_new: !has_connected && record.edited.contains_key(&peer.into()),
             application: record.application.clone(),
         };
@@ -82,6 +104,9 @@ impl Introductions for Members {
         // Any node may dial, with any ID, so only the introductions of peers are kept.
         let is_peer = self.peer_addresses().get(peer).is_some_and(|address| !address.is_empty());
         let objection = self.objection(peer, &theirs);
+        if objection.is_none() {
+            self.accept_replacement(peer, &theirs);
+        }
         let mut live = self.live();
         match &objection {
             _ if !is_peer => {}
@@ -106,5 +131,13 @@ impl Introductions for Members {
         let is_first_run = self.live().is_first_run;
         let record = self.record();
         record.stage != Stage::Admitted || is_first_run && record.stores.is_empty()
+    }
+
+    fn is_replacement(&self) -> bool {
+        self.record().generation > 0
+    }
+
+    fn has_volatile_peers(&self) -> bool {
+        self.is_static
     }
 }

@@ -31,6 +31,8 @@ pub struct Members {
     /// before the other locks. Only blocking threads take this lock.
     pub(super) saved: Mutex<Option<Saved>>,
     pub(super) has_file: bool,
+    /// Whether the configuration alone lists the members, as it does for every node but a replica.
+    pub(super) is_static: bool,
     pub(super) directory: PathBuf,
     pub(super) owner: Owner,
     pub(super) extension: Option<&'static dyn Extension>,
@@ -117,6 +119,7 @@ impl Members {
         Members {
             saved: Mutex::new(Some(Saved { file: file.into(), record: saved })),
             has_file: true,
+            is_static: false,
             directory: file.parent().unwrap_or(Path::new(".")).into(),
             owner,
             extension: None,
@@ -128,7 +131,16 @@ impl Members {
 
     /// Takes the addresses that were edited in the configuration since the last start.
     pub fn configure(&self, configured: &[String]) {
-        self.record().configure(configured);
+        let mut record = self.record();
+        record.configure(configured);
+        if self.is_static {
+            record.edited.clear();
+        }
+    }
+
+    /// Returns `true` if the node may have taken steps.
+    pub(in crate::runtime) fn is_admitted(&self) -> bool {
+        self.live().is_admitted
     }
 
     /// Returns a field that the program has [set](Self::set).
@@ -366,6 +378,9 @@ impl PeerRegistry for Members {
     }
 
     fn membership(&self) -> Option<Vec<u8>> {
+        if self.is_static {
+            return None;
+        }
         let Record { founders, version, changes, leaving, application, .. } = self.with_gossip();
         let view = View { founders, version, changes, leaving, gone: self.live().gone };
         match self.extension {

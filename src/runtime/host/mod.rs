@@ -1,9 +1,9 @@
 //! The host of a durable node: it opens the node's directory, and provides what the models assume about disks and
 //! clusters.
 //!
-//! [`Builder::open`](super::node::Builder::open), [`Replica`](super::Replica) and the key-value server all use it. Next
-//! to the node's storage it keeps a *member record*: the random ID of that storage, the storage IDs of the peers with
-//! the position at which each was last seen, the ID of the cluster, and the members' addresses.
+//! Every node on a [`Disk`](super::store::Disk) and TCP has one. Next to the node's storage it keeps a *member record*:
+//! the random ID of that storage, the storage IDs of the peers with the position at which each was last seen, the ID of
+//! the cluster, and the members' addresses.
 //!
 //! # The first start
 //!
@@ -14,6 +14,9 @@
 //!
 //! Until its admission a node has promised nothing, so the first start can be interrupted at any point, and repeated
 //! with another ID, cluster name, algorithm or list of founders.
+//!
+//! A node whose application opens the storage itself, instead of calling [`open`](super::node::Builder::open), is
+//! admitted at once, and its cluster has no identity. Only peers that have met it can detect the loss of its disk.
 //!
 //! # Cluster identity
 //!
@@ -35,12 +38,19 @@
 //!
 //! A new founder cannot distinguish its own former cluster from another that still lists a member at its address, and
 //! stops in both cases. A sole founder that no member can reach serves an empty state until one does.
+//!
+//! # Replacements
+//!
+//! Storage with a *generation*, which is the system time of its creation, replaces storage of a lower one, and peers
+//! then reject the former storage. It is either the empty storage of a node that [has promised
+//! nothing](super::node::Builder::replaceable), or a copy of the log of a group's leader.
 
 mod changes;
 mod fallback;
 mod identity;
 mod members;
 mod record;
+mod replacement;
 mod site;
 mod supervisor;
 #[cfg(test)]
@@ -56,10 +66,16 @@ pub use {
 };
 
 pub(super) use members::{Extension, View};
+pub(super) use replacement::Exporter;
 pub(super) use site::{Site, blocking};
 pub(super) use supervisor::Supervisor;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
+
+/// Returns the system time, which orders a node's storage after any that the node had before.
+pub(super) fn micros() -> u64 {
+    std::time::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_micros() as u64)
+}
 
 pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)

@@ -7,7 +7,7 @@ use super::Changes;
 use crate::quorum::majority;
 use crate::runtime::store::Moment;
 use crate::runtime::store::disk::replace_file;
-use crate::runtime::transport::tcp::StoreNumber;
+use crate::runtime::transport::tcp::{START_TIMES, StoreNumber};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
@@ -39,10 +39,13 @@ pub(super) struct Record {
     pub stage: Stage,
     /// This node's storage ID.
     pub store: StoreNumber,
+    /// If not 0, the storage replaces any storage of this node with a lower generation.
+    #[serde(default)]
+    pub generation: u64,
     /// The cluster's ID, once this node knows it.
     #[serde(default)]
     pub cluster: Option<u64>,
-    /// The number of initial members.
+    /// The number of initial members, or 0 if the cluster was not founded on hosts.
     pub founders: usize,
     /// The addresses in the configuration.
     pub configured: Vec<String>,
@@ -61,6 +64,9 @@ pub(super) struct Record {
     pub edited: BTreeMap<usize, String>,
     /// The storage IDs of the peers.
     pub stores: BTreeMap<usize, StoreNumber>,
+    /// The generations of those peers' storage, where they are not 0.
+    #[serde(default)]
+    pub generations: BTreeMap<usize, u64>,
     /// The position at which the storage of each peer was last seen.
     #[serde(default)]
     pub seen: BTreeMap<usize, Moment>,
@@ -89,12 +95,12 @@ struct ReplicaRoster {
 impl Record {
     /// Creates the record of a node with new storage.
     pub fn new(stage: Stage, founders: usize, configured: &[String], changes: Changes) -> Self {
-        // The smallest storage ID is reserved for queries.
-        let store = (RandomState::new().hash_one(founders) as u32).max(2);
+        let store = (RandomState::new().hash_one(founders) as u32).max(START_TIMES.end);
         Record {
             format: FORMAT,
             stage,
-            store: StoreNumber::new(store).expect("it is at least 2"),
+            store: StoreNumber::new(store).expect("it is positive"),
+            generation: 0,
             cluster: None,
             founders,
             configured: configured.to_vec(),
@@ -103,6 +109,7 @@ impl Record {
             leaving: BTreeMap::new(),
             edited: BTreeMap::new(),
             stores: BTreeMap::new(),
+            generations: BTreeMap::new(),
             seen: BTreeMap::new(),
             application: Map::new(),
         }
@@ -168,7 +175,9 @@ impl Record {
         let store = |id| if id == own { Some(self.store) } else { self.stores.get(&id).copied() };
         // FNV-1a, on whole storage IDs. It must be the same in every release.
         let mix = |hash: u64, id| Some((hash ^ u64::from(store(id)?.get())).wrapping_mul(0x100_0000_01b3));
-        self.cluster = self.cluster.or_else(|| (0..self.founders).try_fold(0xcbf2_9ce4_8422_2325, mix));
+        if self.cluster.is_none() && self.founders > 0 {
+            self.cluster = (0..self.founders).try_fold(0xcbf2_9ce4_8422_2325, mix);
+        }
     }
 
     /// Reads the file, if it exists.

@@ -4,7 +4,7 @@
 //! storage is complete, which makes the creation atomic.
 
 use super::record::{Record, Stage};
-use super::{Changes, Extension, Members};
+use super::{Changes, Extension, Members, micros};
 use crate::runtime::Config;
 use crate::runtime::node::{ConfigError, Error};
 use crate::runtime::store::disk::{self, Fault, Form, create_private_directory, sync_parent};
@@ -13,7 +13,7 @@ use crate::runtime::transport::tcp::{StoreNumber, Tcp};
 use serde::{Serialize, de::DeserializeOwned};
 use std::fs::{self, File};
 use std::io;
-use std::io::ErrorKind::{AlreadyExists, NotFound, PermissionDenied};
+use std::io::ErrorKind::{AlreadyExists, NotFound};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,7 +23,7 @@ use tokio::task::{JoinSet, spawn_blocking};
 pub const FILE: &str = "synod.members";
 
 /// The name of the storage's directory within the node's.
-const LOG: &str = "log";
+pub(super) const LOG: &str = "log";
 
 /// The timeout for a peer to report whether it knows this node.
 const INQUIRY: Duration = Duration::from_secs(2);
@@ -36,6 +36,10 @@ pub(in crate::runtime) struct Site {
     /// The number of initial members. A node that joins later has more addresses.
     pub founders: usize,
     pub extension: Option<&'static dyn Extension>,
+    /// Whether the configuration alone lists the members. Nodes other than founders are then admitted at once.
+    pub is_static: bool,
+    /// Whether new storage may take the place of storage that the node has lost.
+    pub is_replaceable: bool,
     file: PathBuf,
     config: Config,
 }
@@ -45,12 +49,29 @@ impl Site {
         // The process may change its working directory later.
         let directory = std::path::absolute(Path::new(".").join(&directory)).unwrap_or(directory);
         let owner = Owner { cluster: config.cluster.clone(), node: config.id.into(), algorithm };
-        Site { file: directory.join(file), directory, owner, founders: config.addresses.len(), extension: None, config }
+        let (file, founders) = (directory.join(file), config.addresses.len());
+        Site { file, directory, owner, founders, extension: None, is_static: false, is_replaceable: false, config }
     }
 
     /// Returns the directory of the storage. Storage that was created without a host is not in a subdirectory.
     pub fn storage_in(directory: &Path) -> PathBuf {
         if directory.join(disk::FILE).exists() { directory.into() } else { directory.join(LOG) }
+    }
+
+    /// Like [`storage_in`](Self::storage_in), but names the directory itself if it has no storage.
+    pub fn existing_storage_in(directory: &Path) -> PathBuf {
+        Some(Self::storage_in(directory)).filter(|storage| storage.exists()).unwrap_or(directory.into())
+    }
+
+    /// Opens or creates the record for storage that the application has opened itself. A new record has no founders:
+    /// the node is admitted at once, as it was before hosts existed.
+    pub fn adopt(storage: &Path, owner: Owner, config: Config, is_replaceable: bool) -> Result<Members, Error> {
+        let parent = storage.parent().filter(|parent| storage.ends_with(LOG) && parent.join(FILE).exists());
+        let site = Site::new(parent.unwrap_or(storage).into(), FILE, config, String::new());
+        let site = Site { owner, founders: 0, is_static: true, is_replaceable, ..site };
+        let members = Members::read(&site.file, site.owner.clone()).map_err(failed)?;
+        let members = site.configured(members.unwrap_or_else(|| site.new_members(Stage::Admitted)));
+        site.complete(&members).map(|()| members)
     }
 
     pub async fn bind(&self) -> Result<Tcp, Error> {
@@ -63,7 +84,7 @@ impl Site {
 
     /// Refuses to create a directory if a peer has evidence that the node had one. Changes nothing.
     pub async fn check_first_start(&self) -> Result<(), Error> {
-        if self.has_record() || self.directory.join(disk::FILE).exists() {
+        if self.is_replaceable || self.has_record() || self.directory.join(disk::FILE).exists() {
             return Ok(());
         }
         if let Some(peer) = knowing_peer(&self.config).await {
@@ -126,14 +147,20 @@ impl Site {
                 (Disk::create(self.directory.join(LOG), &self.owner).map_err(failed)?, members)
             }
         };
+        Ok((store, self.configured(members)))
+    }
+
+    fn configured(&self, mut members: Members) -> Members {
+        (members.extension, members.is_static) = (self.extension, self.is_static);
         members.configure(&self.config.addresses);
-        Ok((store, members.extended(self.extension)))
+        members
     }
 
     /// Saves the record, which makes new storage permanent.
     pub fn complete(&self, members: &Members) -> Result<(), Error> {
         let mut record = members.record();
-        record.stage = record.stage.max(Stage::Waiting);
+        let must_wait = !self.is_static || self.config.id < record.founders;
+        record.stage = record.stage.max(if must_wait { Stage::Waiting } else { Stage::Admitted });
         drop(record);
         members.save().map_err(failed)
     }
@@ -154,7 +181,8 @@ impl Site {
     }
 
     fn new_members(&self, stage: Stage) -> Members {
-        let record = Record::new(stage, self.founders, &self.config.addresses, Changes::default());
+        let mut record = Record::new(stage, self.founders, &self.config.addresses, Changes::default());
+        record.generation = if self.is_replaceable { micros() } else { 0 };
         Members::with(&self.file, self.owner.clone(), record, None)
     }
 
@@ -164,8 +192,8 @@ impl Site {
         for (height, missing) in Vec::from_iter(missing).into_iter().enumerate().rev() {
             let created = if height == 0 { create_private_directory(missing) } else { fs::create_dir(missing) };
             match created.and_then(|()| sync_parent(missing)) {
-                // Another process was faster, or the parent may be written and not read.
-                Err(error) if missing.is_dir() && [AlreadyExists, PermissionDenied].contains(&error.kind()) => {}
+                // Another process was faster.
+                Err(error) if missing.is_dir() && error.kind() == AlreadyExists => {}
                 created => created.map_err(|error| io::Error::other(format!("{}: {error}", missing.display())))?,
             }
         }
@@ -182,11 +210,6 @@ impl Members {
 
     fn has_met_peers(&self) -> bool {
         !self.record().stores.is_empty()
-    }
-
-    fn extended(mut self, extension: Option<&'static dyn Extension>) -> Self {
-        self.extension = extension;
-        self
     }
 }
 
@@ -219,7 +242,7 @@ pub async fn knowing_peer(config: &Config) -> Option<usize> {
     None
 }
 
-fn failed(error: impl std::error::Error + Send + Sync + 'static) -> Error {
+pub(super) fn failed(error: impl std::error::Error + Send + Sync + 'static) -> Error {
     Error::Store(Arc::new(error))
 }
 

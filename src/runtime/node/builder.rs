@@ -20,13 +20,14 @@ use super::volatile::Volatile;
 use crate::crash_stop;
 use crate::event::Module;
 use crate::random::Random;
-use crate::runtime::host::{Members, Policy, Supervisor};
+use crate::runtime::host::{Members, Policy, Site, Supervisor, blocking};
 use crate::runtime::record::{Saving, Scribe, Tape};
 use crate::runtime::store::Owner;
 use crate::runtime::transport::Identity;
 use crate::runtime::{Core, Runnable, Store, Transport};
 use crate::step::MayPrecedeSave;
 use stateright::actor::Id;
+use std::any::TypeId;
 use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::num::NonZeroUsize;
@@ -68,6 +69,7 @@ struct Parts<A: Module> {
     early: Option<Arc<MayPrecedeSave<A>>>,
     expected: usize,
     allows_restart: bool,
+    is_replaceable: bool,
     request_limit: u64,
     save_timeout: Option<Duration>,
     host: Option<(Arc<Members>, Policy)>,
@@ -86,6 +88,8 @@ impl<A: Module> Builder<A> {
             early: None,
             expected: 0,
             allows_restart: false,
+            // Released programs start these nodes without a builder of their own.
+            is_replaceable: TypeId::of::<A>() == TypeId::of::<crate::runtime::map_reduce::Process>(),
             request_limit: REQUEST_LIMIT,
             save_timeout: None,
             host: None,
@@ -135,7 +139,8 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// Sets the node storage, which holds everything that must survive a crash. It runs on a dedicated thread.
     ///
     /// If the storage has an [owner](Store::owner), the owner's node ID must match. Its cluster name must match too,
-    /// unless the configuration has the default name, `synod`.
+    /// unless the configuration has the default name, `synod`. A [`Disk`](crate::runtime::store::Disk) on TCP gets a
+    /// [host](crate::runtime::host), so peers that have met the node refuse it if it returns with another disk.
     pub fn store<U: Store<A::Storage>>(self, store: U) -> Builder<A, T, U> {
         Builder { parts: self.parts, transport: self.transport, store }
     }
@@ -161,6 +166,14 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// crash-recovery faults (`System::crash_recovery`).
     pub fn allow_restart(mut self) -> Self {
         self.parts.allows_restart = true;
+        self
+    }
+
+    /// Declares that the algorithm stays correct if this node forgets all that it has saved. Its peers then accept it
+    /// with a new, empty directory, which they otherwise [refuse](crate::runtime::host). It takes effect when the node
+    /// first starts on a directory.
+    pub fn replaceable(mut self) -> Self {
+        self.parts.is_replaceable = true;
         self
     }
 
@@ -289,9 +302,20 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         config.consistent()?;
         can_record(&config, parts.scribe.is_some())?;
         is_own(&config, store.owner())?;
-        let transport = transport.open(&config).await?;
+        let mut transport = transport.open(&config).await?;
+        let host = match (parts.host, store.owner().cloned().zip(store.on_disk()), transport.as_tcp()) {
+            (None, Some((owner, (directory, history))), Some(tcp)) if !tcp.has_store() => {
+                let (directory, config) = (directory.to_path_buf(), config.clone());
+                let members = blocking(move || Site::adopt(&directory, owner, config, parts.is_replaceable));
+                let members = Arc::new(members.await??);
+                tcp.set_host(members.store(), history, members.clone());
+                Some((members, Policy::NODE))
+            }
+            (host, ..) => host,
+        };
         let id = Id::from(config.id);
-        let guards_restart = store.counts_starts() && !parts.allows_restart;
+        let may_have_run = host.as_ref().is_none_or(|(members, _)| members.is_admitted());
+        let guards_restart = store.counts_starts() && !parts.allows_restart && may_have_run;
         let thread = format!("synod-store-{}", config.id);
         let (committer, (incarnation, durable)) =
             Committer::start(thread, store, parts.save_timeout, parts.runs_in_virtual_time).await?;
@@ -324,7 +348,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let told = Arc::new(Told::default());
         let trouble = committer.trouble();
         let supervise = |(members, policy)| Supervisor::start(members, policy, &config, incarnation, &peers, &counters);
-        let supervisor = parts.host.map(supervise);
+        let supervisor = host.clone().map(supervise);
         let run = Run {
             process,
             limit: config.batch.get(),
@@ -364,6 +388,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             told,
             trouble,
             counters,
+            host: host.map(|(members, _)| members),
             messages: Box::new(move || waiting.upgrade().map_or(0, |inbox| inbox.max_capacity() - inbox.capacity())),
         };
         Ok(Handle { shared: Arc::new(shared) })

@@ -42,7 +42,8 @@ struct Numbered<I> {
 /// The pending calls. The age of a call is its position in request order.
 ///
 /// An abandoned call is removed when an indication reaches it, or at the latest when the number of calls has doubled.
-/// So there are never more than twice as many calls as waiting callers, plus [`FEW`].
+/// So there are never more than twice as many calls as waiting callers, plus [`FEW`]. While the application
+/// does not read indications, more are kept, so that their responses can be recognized and do not stall the node.
 pub(super) struct Calls<R, I> {
     /// The calls with a predicate, by age.
     pending: BTreeMap<u64, Call<R, I>>,
@@ -51,19 +52,27 @@ pub(super) struct Calls<R, I> {
     made: u64,
     /// The number of calls at which abandoned ones are removed.
     limit: usize,
+    /// Whether abandoned calls are kept until their response.
+    pub keeps_abandoned: bool,
+    /// Whether the last indication that was offered answers an abandoned call.
+    pub was_abandoned: bool,
 }
 
 /// The number of calls below which a sweep is not worthwhile.
 const FEW: usize = 64;
 
+/// The number of calls up to which abandoned ones are kept: numbered ones, and those that each indication must scan.
+const KEPT: (usize, usize) = (1 << 17, 1 << 12);
+
 impl<R: Clone, I> Calls<R, I> {
     pub fn new() -> Self {
-        Calls { pending: BTreeMap::new(), numbered: Vec::new(), made: 0, limit: FEW }
+        let (pending, numbered) = (BTreeMap::new(), Vec::new());
+        Calls { pending, numbered, made: 0, limit: FEW, keeps_abandoned: false, was_abandoned: false }
     }
 
     /// Adds a call, which indication number `since` or a later one may answer.
     pub fn add(&mut self, request: &R, matcher: Matcher<R, I>, answer: Answer<I>, since: u64) {
-        if self.len() >= self.limit {
+        if self.len() >= self.limit.max(if self.keeps_abandoned { KEPT.0 } else { 0 }) {
             self.pending.retain(|_, call| !call.caller.answer.is_closed());
             self.numbered.iter_mut().for_each(|group| group.callers.retain(|_, caller| !caller.answer.is_closed()));
             self.limit = FEW.max(2 * self.len());
@@ -86,9 +95,11 @@ impl<R: Clone, I> Calls<R, I> {
 
     /// Gives indication `number` to the oldest call that it answers; returns it when there is none.
     pub fn offer(&mut self, number: u64, mut indication: I) -> Option<I> {
+        self.was_abandoned = false;
         while let Some(caller) = self.take(number, &indication) {
             // If the call was abandoned, the indication is passed on as if the call had not been made.
             indication = caller.answer.send(Ok(indication)).err()?.ok()?;
+            self.was_abandoned = true;
         }
         Some(indication)
     }
@@ -99,8 +110,9 @@ impl<R: Clone, I> Calls<R, I> {
         let numbered = groups.min_by_key(|((_, age), _)| *age);
         let older = ..numbered.as_ref().map_or(u64::MAX, |((_, age), _)| *age);
         let (mut found, mut over) = (None, Vec::new());
+        let keeps_abandoned = self.keeps_abandoned && self.pending.len() <= KEPT.1;
         for (&age, call) in self.pending.range(older).take_while(|(_, call)| call.caller.since <= number) {
-            if call.caller.answer.is_closed() {
+            if !keeps_abandoned && call.caller.answer.is_closed() {
                 over.push((age, None));
                 continue;
             }
@@ -196,6 +208,15 @@ mod tests {
             drop(call(&mut calls, 3, 0));
         }
         assert!(calls.len() <= FEW, "{} calls for which nobody waits", calls.len());
+    }
+
+    #[test]
+    fn the_responses_to_abandoned_calls_are_recognized_if_these_are_kept() {
+        let (mut calls, of): (_, NumberOf<u8>) = (Calls::new(), |&number| Some(number.into()));
+        calls.keeps_abandoned = true;
+        (0..100).for_each(|number| drop((numbered(&mut calls, number, of), call(&mut calls, 100 + number as u8, 1))));
+        assert!((0..=u8::MAX).all(|number| calls.offer(1, number).is_some() && calls.was_abandoned == (number < 200)));
+        assert_eq!(calls.len(), 0);
     }
 
     #[test]

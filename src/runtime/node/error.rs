@@ -38,6 +38,8 @@ pub enum Error {
     /// The node has lost data that it had acknowledged: its [directory](crate::runtime::host) is empty, incomplete,
     /// deleted or an old copy. The text gives the evidence.
     LostState(String),
+    /// No replacement for another node was written. The text gives the reason.
+    Export(String),
     /// The storage failed. Everything that the node acknowledged earlier is durable.
     Store(Cause),
     /// The storage is temporarily unable to save, so the node rejects requests. This request had no effect. The node
@@ -87,8 +89,9 @@ impl fmt::Display for Error {
             Error::LostState(evidence) => write!(
                 f,
                 "this node has lost data: {evidence}; start it on its current directory if that still exists, or else \
-                 replace it with a node that has a new ID"
+                 replace it with a node that has a new ID, or in Spanner and GFS with a replica that the leader exports"
             ),
+            Error::Export(reason) => f.write_str(reason),
             Error::Store(error) => write!(f, "storage failed: {error}"),
             Error::Suspended(error) => {
                 write!(f, "the node is suspended until it can save again; the request had no effect: {error}")
@@ -132,6 +135,33 @@ impl From<Misuse> for Error {
 impl From<ConfigError> for Error {
     fn from(error: ConfigError) -> Self {
         Error::Config(error)
+    }
+}
+
+/// The reason why a call of an async client has failed. `E` is the algorithm's own error.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum CallError<E> {
+    /// The algorithm has refused the request, or could not complete it.
+    Failed(E),
+    /// The node has stopped, or has rejected the request.
+    Node(Error),
+}
+
+impl<E: fmt::Display> fmt::Display for CallError<E> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            CallError::Failed(error) => error.fmt(f),
+            CallError::Node(error) => error.fmt(f),
+        }
+    }
+}
+
+impl<E: std::error::Error> std::error::Error for CallError<E> {}
+
+impl<E> From<Error> for CallError<E> {
+    fn from(error: Error) -> Self {
+        CallError::Node(error)
     }
 }
 

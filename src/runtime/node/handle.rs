@@ -7,6 +7,7 @@ use super::peers::Peers;
 use super::run::{Ask, Reply};
 use super::status::{Status, Told, Waiting};
 use super::suspension::{self, Failing, Suspension, Trouble};
+use crate::runtime::host::Members;
 use crate::runtime::transport::Counters;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -43,6 +44,7 @@ pub(super) struct Shared<R, I> {
     pub told: Arc<Told>,
     pub trouble: watch::Receiver<Trouble>,
     pub counters: Arc<Counters>,
+    pub host: Option<Arc<Members>>,
     /// Returns the number of messages that have arrived and are not handled yet.
     pub messages: Box<dyn Fn() -> usize + Send + Sync>,
 }
@@ -90,8 +92,8 @@ impl<R, I> Handle<R, I> {
     /// Success does not mean that the operation succeeded, because the indication may itself be a refusal. A response
     /// may also never arrive: there is no timeout, so use `tokio::time::timeout` for a deadline.
     ///
-    /// Even an application that only makes calls must read [`Handle::indications`]. Otherwise the queue eventually
-    /// fills up, and the node answers no calls until it is read.
+    /// If the algorithm has indications other than responses, the application must read [`Handle::indications`].
+    /// Otherwise the queue eventually fills up, and the node answers no calls until it is read.
     ///
     /// The node runs `answers` between steps, for each indication and each older pending call, so it should be fast;
     /// typically it compares two numbers. For many concurrent calls that are answered out of order, use
@@ -107,7 +109,8 @@ impl<R, I> Handle<R, I> {
     /// # Cancel safety
     ///
     /// This method is not cancel safe. If the future is dropped after it was polled, the request may still take effect.
-    /// Its response, if any, then goes to [`Handle::indications`].
+    /// Its response, if any, then goes to [`Handle::indications`]. If that method has never been called, such responses
+    /// fill at most half of the queue, and further ones are dropped.
     ///
     /// # Examples
     ///
@@ -240,6 +243,7 @@ impl<R, I> Handle<R, I> {
     /// Indications are never dropped. While the indication queue is full, the node handles no messages, requests or
     /// timers, and its [status](Handle::status) shows it as stalled. It resumes when the application reads.
     pub fn indications(&self) -> Indications<I> {
+        self.shared.indications.open();
         Indications { queue: self.shared.indications.clone() }
     }
 
@@ -341,6 +345,10 @@ impl<R, I> Handle<R, I> {
     /// This method is cancel safe.
     pub async fn stopped(&self) -> Error {
         self.why().await
+    }
+
+    pub(in crate::runtime) fn host(&self) -> Option<Arc<Members>> {
+        self.shared.host.clone()
     }
 
     async fn why(&self) -> Error {

@@ -6,6 +6,7 @@
 use futures_core::Stream;
 use std::collections::VecDeque;
 use std::pin::Pin;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::task::{Context, Poll, Waker};
 use tokio::sync::Notify;
@@ -16,6 +17,8 @@ pub(super) struct Queue<I> {
     content: Mutex<Content<I>>,
     /// Notifies the node that an indication was read.
     read: Notify,
+    /// Whether the application has ever asked for a stream.
+    is_open: AtomicBool,
 }
 
 struct Content<I> {
@@ -28,7 +31,19 @@ struct Content<I> {
 impl<I> Queue<I> {
     pub fn new(bound: usize) -> Self {
         let content = Content { indications: VecDeque::new(), closed: false, readers: Vec::new() };
-        Queue { bound, content: Mutex::new(content), read: Notify::new() }
+        Queue { bound, content: Mutex::new(content), read: Notify::new(), is_open: AtomicBool::new(false) }
+    }
+
+    pub fn open(&self) {
+        self.is_open.store(true, Relaxed);
+    }
+
+    pub fn is_open(&self) -> bool {
+        self.is_open.load(Relaxed)
+    }
+
+    pub fn is_half_full(&self) -> bool {
+        self.len() >= self.bound / 2
     }
 
     pub fn push(&self, indication: I) {

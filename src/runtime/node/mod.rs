@@ -101,7 +101,7 @@ mod volatile;
 pub use builder::{Builder, REQUEST_LIMIT};
 pub(in crate::runtime) use clock_hold::ClockHold;
 pub use config::{Bounds, Config, ConfigError, TimerConfig};
-pub use error::{Cause, Error};
+pub use error::{CallError, Cause, Error};
 pub use handle::Handle;
 pub use indications::Indications;
 pub use peers::{Peers, PeersError};

@@ -237,6 +237,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             self.process.admit(self.present.named());
         }
         self.requested = 0;
+        self.calls.keeps_abandoned = !self.indications.is_open();
         let takes_requests = !self.counters.is_congested();
         match woken {
             Woken::Inbound => self.inbox.next().map_or(Ok(()), |letter| self.letter(letter))?,
@@ -358,7 +359,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
                 progress.sent += 1;
             }
             Departure::Indication(indication) => {
-                if let Some(indication) = calls.offer(progress.indicated, indication) {
+                if let Some(indication) = calls.offer(progress.indicated, indication)
+                    && !(calls.was_abandoned && !indications.is_open() && indications.is_half_full())
+                {
                     indications.push(indication);
                 }
                 progress.indicated += 1;

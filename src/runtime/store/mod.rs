@@ -82,4 +82,10 @@ pub trait Store<S>: Send + 'static {
     fn owner(&self) -> Option<&Owner> {
         None
     }
+
+    /// Returns the directory and the history of a [`Disk`], for the node's [host](super::host).
+    #[doc(hidden)]
+    fn on_disk(&self) -> Option<(&Path, History)> {
+        None
+    }
 }

@@ -78,6 +78,12 @@ pub trait Transport<W>: Send + 'static {
     fn counters(&self) -> Arc<Counters> {
         Arc::default()
     }
+
+    /// Returns the TCP transport, if this is one, for the node's [host](super::host).
+    #[doc(hidden)]
+    fn as_tcp(&mut self) -> Option<&mut tcp::Tcp> {
+        None
+    }
 }
 
 /// The sending side of a transport.

@@ -41,10 +41,28 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         directory: impl Into<PathBuf>,
         algorithm: impl Into<String>,
     ) -> Result<Handle<A::Request, A::Indication>, Error> {
+        let founders = self.parts.config.addresses.len();
+        self.open_with::<F>(directory.into(), algorithm.into(), None, |site| site.founders = founders).await
+    }
+
+    /// Starts the node on its directory, and on `tcp` if its port is bound already. The cluster has no founders unless
+    /// `adapt` sets them.
+    pub(in crate::runtime) async fn open_with<F: Form<A::Storage>>(
+        self,
+        directory: PathBuf,
+        algorithm: String,
+        tcp: Option<Tcp>,
+        adapt: impl FnOnce(&mut host::Site),
+    ) -> Result<Handle<A::Request, A::Indication>, Error> {
         in_runtime()?;
         self.parts.config.consistent()?;
-        let site = host::Site::new(directory.into(), host::FILE, self.parts.config.clone(), algorithm.into());
-        let tcp = site.bind().await?;
+        let mut site = host::Site::new(directory, host::FILE, self.parts.config.clone(), algorithm);
+        (site.founders, site.is_static, site.is_replaceable) = (0, true, self.parts.is_replaceable);
+        adapt(&mut site);
+        let tcp = match tcp {
+            Some(tcp) => tcp,
+            None => site.bind().await?,
+        };
         site.check_first_start().await?;
         let (store, members) = host::blocking(move || {
             let (store, members) = site.open::<A::Storage, F>(|_| true)?;
@@ -65,9 +83,9 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         policy: Policy,
         finish: impl FnOnce(Tcp) -> Tcp,
     ) -> Builder<A, Named<Tcp>, Disk<A::Storage, F>> {
-        let tcp = tcp.with_settings(self.parts.config.transport.clone());
-        let tcp = finish(tcp.with_host(members.store(), store.history(), members.clone()));
-        self.supervised(members, policy).transport(tcp).store(store)
+        let mut tcp = tcp.with_settings(self.parts.config.transport.clone());
+        tcp.set_host(members.store(), store.history(), members.clone());
+        self.supervised(members, policy).transport(finish(tcp)).store(store)
     }
 }
 

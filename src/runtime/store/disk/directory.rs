@@ -23,11 +23,15 @@ pub(in crate::runtime) fn create_private_directory(directory: &Path) -> io::Resu
 }
 
 /// Makes the names of the files in a directory durable. On systems other than Unix, the system does so itself.
-pub(in crate::runtime) fn sync_directory(directory: &Path) -> io::Result<()> {
+pub fn sync_directory(directory: &Path) -> io::Result<()> {
     if cfg!(not(unix)) {
         return Ok(());
     }
-    unless_impossible(File::open(directory)?.sync_all())
+    match File::open(directory) {
+        // A user may be allowed to write to a directory, and not to read it.
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
+        opened => unless_impossible(opened?.sync_all()),
+    }
 }
 
 /// Replaces a file atomically and durably with what `write` writes.

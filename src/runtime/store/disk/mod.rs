@@ -70,6 +70,9 @@ mod tests;
 mod writing;
 
 pub(in crate::runtime) use directory::{create_private_directory, private_file, replace_file, sync_parent};
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub use directory::sync_directory;
 pub use error::{Error, Fault};
 pub use form::{Changes, Form, Whole};
 
@@ -344,6 +347,10 @@ impl<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>> Store<S> for 
 
     fn owner(&self) -> Option<&Owner> {
         Some(&self.owner)
+    }
+
+    fn on_disk(&self) -> Option<(&Path, History)> {
+        Some((&self.directory, self.history()))
     }
 }
 

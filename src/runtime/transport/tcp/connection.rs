@@ -17,7 +17,6 @@ use super::ended::Ended;
 use super::handshake::number;
 use super::peers::{Counted, Holds, Peer, Shared};
 use super::queue::Carries;
-use super::storage_ids;
 use super::{receive, send};
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
@@ -58,7 +57,7 @@ where
     let knows_control = watch::Sender::new(knows_control);
     let outward = async {
         if is_common || dialled {
-            let names_store = storage_ids::store(incarnation).is_some();
+            let names_store = shared.both_have_stores(incarnation);
             if dialled
                 && *knows_control.borrow() == Some(true)
                 && let Err(ended) = send::announce(&mut writer, shared.settings.stall).await

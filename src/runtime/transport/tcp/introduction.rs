@@ -25,6 +25,12 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Returns whether this node may have just replaced one that the caller knew, even if the caller seems to belong to
     /// another cluster. Earlier releases send no introduction.
     fn may_have_replaced(&self, introduction: Option<&[u8]>) -> bool;
+
+    /// Returns whether this node's storage may rightly take the place of storage that its peers have recorded.
+    fn is_replacement(&self) -> bool;
+
+    /// Returns whether peers may lack durable storage, and so use their start time as their incarnation.
+    fn has_volatile_peers(&self) -> bool;
 }
 
 /// On the dialing side: exchanges introductions, after the other node has taken the offer.

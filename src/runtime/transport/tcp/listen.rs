@@ -5,8 +5,8 @@ use super::connection::{self, Connection};
 use super::gossip;
 use super::half_open::HalfOpen;
 use super::handshake::{self, Failure, Hello};
+use super::introduction;
 use super::peers::{Peer, Shared};
-use super::{introduction, storage_ids};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
@@ -163,9 +163,7 @@ async fn check_cluster<W>(
 ) -> Result<(), Failure> {
     let (Some(known), Some(host)) = (&shared.known, shared.host()) else { return Ok(()) };
     let theirs = if is_offered { Some(introduction::take(host, stream, id).await?) } else { None };
-    if storage_ids::store(hello.to).is_some_and(|store| store != known.store)
-        && host.may_have_replaced(theirs.as_deref())
-    {
+    if known.is_other_storage(hello.to) && host.may_have_replaced(theirs.as_deref()) {
         known.refused_by(id);
     }
     if theirs.is_none_or(|theirs| host.accepts(id, &theirs)) { Ok(()) } else { Err(Failure::Refused(Refusal::Cluster)) }

@@ -98,6 +98,7 @@ pub(in crate::runtime) use introduction::Introductions;
 pub use settings::{Settings, TlsFiles};
 #[doc(hidden)]
 pub use storage_ids::PeerRegistry as Acquaintances;
+pub(in crate::runtime) use storage_ids::START_TIMES;
 pub use storage_ids::{PeerRegistry, StoreNumber};
 
 use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
@@ -229,5 +230,9 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
 
     fn counters(&self) -> Arc<Counters> {
         self.counters.clone()
+    }
+
+    fn as_tcp(&mut self) -> Option<&mut Tcp> {
+        Some(self)
     }
 }

@@ -5,7 +5,7 @@ use super::channel::{Protection, Stream};
 use super::handshake::{Failure, number};
 use super::intake::Intake;
 use super::queue::Queue;
-use super::storage_ids::{self, Known};
+use super::storage_ids::Known;
 use crate::runtime::transport::counters::{Line, Refusal, worth_telling};
 use crate::runtime::transport::{Addresses, Counters, Identity, Inbound};
 use stateright::actor::Id;
@@ -155,7 +155,14 @@ impl<W> Shared<W> {
             }
         };
         match known.others.store_of(id) {
-            _ if is_accepted => Ok(()),
+            Some(store) if is_accepted => {
+                // The incarnations of replaced storage do not count.
+                let is_replaced =
+                    |peer: &Arc<Peer>| known.store_in(*peer.latest.borrow()).is_some_and(|it| it != store);
+                self.peer(id).filter(is_replaced).into_iter().for_each(|peer| _ = peer.latest.send_replace(0));
+                Ok(())
+            }
+            None if is_accepted => Ok(()),
             Some(_) => Err(Failure::Refused(Refusal::Store)),
             // This node's disk has failed. A refusal would make the peer conclude that it has lost its own store.
             None => Err(std::io::Error::other("cannot record the peer's storage ID").into()),
@@ -182,8 +189,7 @@ impl<W> Shared<W> {
         peer: &Peer,
         incarnation: u64,
     ) -> Result<(), Failure> {
-        let names_store = storage_ids::store(incarnation).is_some();
-        let Some(known) = self.known.as_ref().filter(|_| names_store) else { return Ok(()) };
+        let Some(known) = self.known.as_ref().filter(|_| self.both_have_stores(incarnation)) else { return Ok(()) };
         let compared = known.compare(stream, peer.id).await;
         if compared.is_err() {
             // The original storage may return with a lower incarnation than the old copy has reached.

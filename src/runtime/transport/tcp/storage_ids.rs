@@ -17,6 +17,7 @@ use crate::runtime::transport::counters::Refusal;
 use stateright::actor::Id;
 use std::fmt::Debug;
 use std::num::NonZeroU32;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpStream;
@@ -25,6 +26,10 @@ use tokio::time::timeout;
 
 /// A storage ID: a random number that is drawn when a node's storage is created.
 pub type StoreNumber = NonZeroU32;
+
+/// The high bits of a time in microseconds between the years 2005 and 2112, which a node without durable storage sends
+/// as its incarnation. New storage IDs are above this range.
+pub(in crate::runtime) const START_TIMES: Range<u32> = 1 << 18..1 << 20;
 
 /// A durable registry of the peers' storage IDs, used to detect a peer whose storage was lost or rolled back.
 pub trait PeerRegistry: Debug + Send + Sync + 'static {
@@ -112,9 +117,22 @@ impl Known {
         let _ = self.is_refused.subscribe().wait_for(|is_refused| *is_refused).await;
     }
 
+    /// Returns the storage ID in a peer's incarnation field, if it has one.
+    pub(super) fn store_in(&self, incarnation: u64) -> Option<StoreNumber> {
+        let may_be_time = self.host.as_ref().is_some_and(|host| host.has_volatile_peers());
+        store(incarnation).filter(|store| !(may_be_time && START_TIMES.contains(&store.get())))
+    }
+
+    /// Returns `true` if a peer has dialed this node expecting storage that this node neither has nor replaces.
+    pub(super) fn is_other_storage(&self, addressee: u64) -> bool {
+        // A peer that does not accept a replacement says so when the replacement dials.
+        store(addressee).is_some_and(|store| store != self.store)
+            && !self.host.as_ref().is_some_and(|host| host.is_replacement())
+    }
+
     /// Returns `true` unless the peer's storage ID conflicts with the recorded one. Earlier versions send none.
     pub(super) fn accepts(&self, peer: Id, incarnation: u64) -> bool {
-        let Some(store) = store(incarnation) else { return true };
+        let Some(store) = self.store_in(incarnation) else { return true };
         match self.others.store_of(peer) {
             Some(known) => known == store,
             // A query has incarnation 0, and records nothing.
@@ -125,7 +143,7 @@ impl Known {
     /// Returns `true` unless the peer expects this node to have another storage ID. That is evidence of a loss, unless
     /// the peer's own storage ID is wrong too, as it is in another cluster.
     pub(super) fn is_meant(&self, peer: Id, incarnation: u64, addressee: u64) -> bool {
-        let is_meant = store(addressee).is_none_or(|store| store == self.store);
+        let is_meant = !self.is_other_storage(addressee);
         if !is_meant && self.others.store_of(peer).is_none_or(|known| store(incarnation) == Some(known)) {
             self.refused_by(peer);
         }
@@ -137,16 +155,25 @@ impl<W> Shared<W> {
     pub(super) fn host(&self) -> Option<&dyn Introductions> {
         self.known.as_ref()?.host.as_deref()
     }
+
+    /// Returns `true` if both this node and the peer with this incarnation field have a storage ID.
+    pub(super) fn both_have_stores(&self, incarnation: u64) -> bool {
+        self.known.as_ref().is_some_and(|known| known.store_in(incarnation).is_some())
+    }
 }
 
 impl Tcp {
     /// Like [`with_store`](Self::with_store), for a registry that also exchanges introductions.
-    pub(in crate::runtime) fn with_host<H>(mut self, store: StoreNumber, history: History, host: Arc<H>) -> Self
+    pub(in crate::runtime) fn set_host<H>(&mut self, store: StoreNumber, history: History, host: Arc<H>)
     where
         H: PeerRegistry + Introductions,
     {
         self.known = Some(Known { host: Some(host.clone()), ..Known::new(store, history, host) });
-        self
+    }
+
+    /// Returns `true` if the transport has a storage ID.
+    pub(in crate::runtime) fn has_store(&self) -> bool {
+        self.known.is_some()
     }
 
     /// Sets this node's storage ID and history, and the registry of its peers' storage. The node then rejects any peer
