@@ -47,7 +47,10 @@ Covers(v, w) == Merge(v, w) = v
 Writes   == {put.versions : put \in puts} \cup deletes
 Possible == {MergeAll(S) : S \in SUBSET Writes}   \* includes all that a node has stored or a client has read
 
-Members(v)  == {p \in Process : (p \in Founders) = (v[p] % 2 = 0)}
+Joined(v)   == {p \in Process : (p \in Founders) = (v[p] % 2 = 0)}
+Departed(v) == {p \in Process \ Joined(v) : v[p] > 0}
+\* After concurrent leaves, the last nodes stay.
+Members(v)  == Joined(v) \cup {p \in Departed(v) : Cardinality(Joined(v) \cup {q \in Departed(v) : q > p}) < N}
 Replicas(v) == {p \in Members(v) : Cardinality({q \in Members(v) : q < p}) < N}
 Latest      == [q \in Process |-> Max({view[p][q] : p \in Process})]
 Views       == {v \in [Process -> 0 .. Max({Latest[q] : q \in Process})] : \A q \in Process : v[q] <= Latest[q]}
@@ -92,6 +95,14 @@ Coordinate(p, q, value, context) ==
      /\ StoreFor(p, q, new)
      /\ UNCHANGED <<view, deletes, acked, confirmed>>
 
+\* A coordinator other than the contact node stores nothing, so its dot may never be used.
+Reserve(p, value, context) ==
+  LET dot == <<p, LastCounter(p) + 1>>
+  IN /\ Cardinality(puts) < Puts
+     /\ puts'    = puts \cup {[value |-> value, versions |-> [clock |-> context \cup {dot}, live |-> {dot}]]}
+     /\ counter' = [counter EXCEPT ![p] = dot[2]]
+     /\ UNCHANGED <<data, hints, view, deletes, acked, stored, hinted, confirmed>>
+
 Delete(context) ==
   /\ Cardinality(deletes) < Deletes
   /\ context # {}
@@ -131,7 +142,7 @@ SetView(p, v) ==
 
 Change(p, q) ==
   /\ view[p][q] < Changes[q + 1]
-  /\ q \in Members(view[p]) => Cardinality(Members(view[p])) > N
+  /\ q \in Joined(view[p]) => Cardinality(Members(view[p])) > N
   /\ SetView(p, [view[p] EXCEPT ![q] = @ + 1])
 
 Learn(p, v) == (\A q \in Process : v[q] >= view[p][q]) /\ SetView(p, v)
@@ -152,6 +163,7 @@ Release(p) ==
 -----------------------------------------------------------------------------
 
 NextCoordinate  == \E p \in Process : \E q \in Addressed : \E value \in Values : \E read \in Possible : Coordinate(p, q, value, read.clock)
+NextReserve     == \E p \in IF Sloppy THEN Process ELSE Addressed : \E value \in Values : \E read \in Possible : Reserve(p, value, read.clock)
 NextDelete      == \E read \in Possible : Delete(read.clock)
 NextStore       == \E p \in Process : \E q \in Addressed : \E write \in Writes : Store(p, q, write)
 NextAcknowledge == \E put \in puts : Acknowledge(put)
@@ -165,6 +177,7 @@ NextRelease     == \E p \in Process : Release(p)
 
 Next ==
   \/ NextCoordinate
+  \/ NextReserve
   \/ NextDelete
   \/ NextStore
   \/ NextAcknowledge
@@ -192,8 +205,8 @@ Has(S)      == HasAcked(Held(S))
 
 UniqueDots == \A a, b \in puts : a.versions.live = b.versions.live => a = b
 
-\* A put is live somewhere, unless the context of some write has it.
-NothingIsLost == \A put \in puts : put.versions.live \subseteq Held(Process).live \cup UNION {Replaced(w) : w \in Writes}
+\* A put that was ever stored is live somewhere, unless the context of some write has it.
+NothingIsLost == UNION {stored[p].clock \cup hinted[p].clock : p \in Process} \subseteq Held(Process).live \cup UNION {Replaced(w) : w \in Writes}
 
 \* Any R nodes that may serve a read have every acknowledged write. It needs strict quorums and a fixed membership.
 FreshReads == \A S \in SUBSET (IF Sloppy THEN Members(Latest) ELSE Replicas(Latest)) : Cardinality(S) = R => Has(S)

@@ -45,7 +45,7 @@ systems! {
     );
     /// two clients write through one coordinator, and one replaces what it reads; no timeout expires
     concurrent_writes_make_siblings: verified(
-        2_787,
+        3_775,
         cluster(&[&[Put('a'), Get(0), Put('c')], &[], &[Put('b'), Get(0)]], nodes(3, 0..2, (2, 1, 2), 1))
             .firings(0)
             .fresh()
@@ -64,17 +64,36 @@ systems! {
     );
     /// strict quorums; the contact node is no replica, and may suspect either replica wrongly
     coordinator_failover: verified(
-        14_418,
+        54_895,
         cluster(&[&[], &[], &[Put('a'), Get(0)]], nodes(3, 0..3, (2, 2, 1), 2).strict()).fresh(),
+    );
+    /// a put fails over from a slow coordinator, and is read and deleted: the value does not return
+    delete_after_failover: verified(
+        3_428,
+        cluster(&[&[], &[], &[Put('a'), Get(0), Delete, Get(0)]], nodes(3, 0..2, (2, 1, 2), 2).strict())
+            .network(Network::fifo())
+            .firings(1)
+            .without_obsolete_values(),
+    );
+    /// strict quorums; a node joins and reads a key that is being transferred to it
+    read_at_new_replica: verified(5_737, transferring(&[&[Join(0), Get(0)], &[Put('a')]]));
+    /// strict quorums; a third node, which has not learned of the join, reads a key that is being transferred
+    read_at_former_replica: verified(1_230, transferring(&[&[], &[Put('a'), Join(0)], &[Get(0)]]));
+    /// sloppy quorums; the replica is slow, and a fallback that lacks the key does not answer for it
+    read_from_slow_replica: verified(
+        840,
+        mixed(&[&[Put('a')], &[Get(0)]], |id| nodes(2, 0..2, (1, 1, 1), 2).gossip(PERIOD.filter(|_| id == 1)))
+            .firings(2)
+            .fresh(),
     );
     /// sloppy quorums, N = W = 2; any one of three nodes crashes, and the write succeeds and survives
     sloppy_quorum_crash: verified(
-        277,
+        465,
         timely(cluster(&[&[Put('a')], &[], &[Put('b')]], nodes(3, 0..3, (2, 1, 2), 3))).crash_stop(1).available(),
     );
     /// the only replica is cut off; a fallback coordinates two writes and hands them off; a message is lost
     hinted_handoff: verified(
-        21_961,
+        49_613,
         timely(cluster(&[&[], &[Put('a'), Put('b')]], nodes(2, 0..2, (1, 1, 1), 2).gossip(PERIOD)))
             .network(Network::unordered().partition([0], [1]).loss(1).copies(1))
             .available()
@@ -82,7 +101,7 @@ systems! {
     );
     /// the only replica may crash and is removed; the new replica takes over the hint
     hint_for_removed_replica: verified(
-        1_438,
+        1_785,
         timely(changing(&[&[], &[Put('a'), Leave(0)]], 0..2, 2))
             .crash_stop(Faults::at_most(1).among([0]))
             .without_property("no acknowledged write is lost")
@@ -110,19 +129,19 @@ systems! {
             .converging_on(&[0, 1]),
     ).slow();
     /// a node joins and takes over two keys that are being written
-    node_joins: verified(5_161, timely(changing(&[&[Join(0)], &[Put('a'), Put('e')]], 1..2, 1)).converging_on(&[0]));
+    node_joins: verified(6_853, timely(changing(&[&[Join(0)], &[Put('a'), Put('e')]], 1..2, 1)).converging_on(&[0]));
     /// a node joins and leaves again, so a key moves there and back
     node_joins_and_leaves: verified(
-        20_806,
+        25_752,
         timely(changing(&[&[Join(0), Leave(0)], &[Put('a'), Put('b')]], 1..2, 1)).converging_on(&[1]),
     );
     /// a node joins, and a delayed write reaches the former replica during the transfer; each timer fires once
     late_write_during_key_transfer: verified(
-        18_076, changing(&[&[Put('b')], &[Put('a'), Join(0)]], 1..2, 1).firings(1),
+        35_122, changing(&[&[Put('b')], &[Put('a'), Join(0)]], 1..2, 1).firings(1),
     );
     /// a node joins and leaves, and each node takes the other for the replica; each timer fires twice
     nodes_disagree_on_ring: verified(
-        30_298,
+        36_482,
         mixed(&[&[Put('a'), Join(0), Leave(0)], &[]], |id| {
             nodes(2, 1..2, (1, 1, 1), 1).gossip(PERIOD.filter(|_| id == 0)).anti_entropy(PERIOD)
         })
@@ -154,14 +173,14 @@ systems! {
     );
     /// sloppy quorums, N = W = 2; both replicas are cut off, and two different fallbacks stand in for them
     two_fallback_nodes: verified(
-        74,
+        160,
         timely(cluster(&[&[], &[], &[Put('a')], &[]], nodes(4, 0..4, (2, 1, 2), 4)))
             .network(Network::unordered().partition([0, 1], [2, 3]).copies(1))
             .available(),
     );
     /// on fair-loss links, a fallback restarts with a hint, and hands it off
     fallback_restarts: verified(
-        308,
+        472,
         restarting(1, &[&[], &[Put('a')]], |id| nodes(2, 0..2, (1, 1, 1), 2).gossip(PERIOD.filter(|_| id == 1)))
             .converging_on(&[0]),
     );
@@ -175,14 +194,14 @@ systems! {
     );
     /// sloppy quorums, R + W > N: expects that a read misses a write that went to a fallback
     stale_read: violated(
-        18,
+        17,
         "a read sees every completed write",
         3,
         cluster(&[&[Get(0)], &[Put('a')]], nodes(2, 0..2, (1, 1, 1), 2)).fresh(),
     );
     /// W = 1: expects that a write is lost with the only node that holds its hint
     write_lost_with_hint: violated(
-        34,
+        40,
         "no acknowledged write is lost",
         4,
         timely(cluster(&[&[], &[Put('a')]], nodes(2, 0..2, (1, 1, 1), 2)))
@@ -191,29 +210,35 @@ systems! {
     );
     /// clients merge carts by union: expects that a concurrent write brings back a removed item
     removed_cart_item_reappears: violated(
-        111,
+        163,
         "a removed item stays removed",
-        9,
+        11,
         cluster(&[&[AddItem('a'), Get(0), RemoveItem('b'), Get(0)], &[Get(0), Put('c')]], nodes(2, 0..1, (1, 1, 1), 1))
             .firings(0)
             .without_removed_items(),
     );
-    /// a put is duplicated: expects that its value returns after it was replaced
+    /// a client repeats a put that has failed: expects that its value returns after it was replaced
     duplicate_put_revives_value: violated(
-        138,
+        1_344,
         "a replaced value stays replaced",
-        6,
-        cluster(&[&[Get(0), Put('b'), Get(0)], &[Put('a')]], nodes(2, 0..1, (1, 1, 1), 1))
-            .network(Network::unordered().duplication(1))
-            .firings(0)
+        12,
+        cluster(&[&[Get(0), Put('b'), Get(0)], &[Put('a'), Put('a')]], nodes(2, 0..1, (1, 1, 1), 1))
+            .firings(1)
             .without_obsolete_values(),
     );
-    /// strict quorums: expects that a node that has just joined serves a read before it has the key
+    /// sloppy quorums: expects that a node that has just joined serves a read before it has the key
     stale_read_at_new_node: violated(
         7,
         "a read sees every completed write",
         3,
-        cluster(&[&[Join(0), Get(0)], &[Put('a')]], nodes(2, 1..2, (1, 1, 1), 1).strict()).fresh(),
+        cluster(&[&[Join(0), Get(0)], &[Put('a')]], nodes(2, 1..2, (1, 1, 1), 1)).fresh(),
+    );
+    /// strict quorums: expects that a node that has not learned of a join misses a write to the new replica
+    stale_read_under_old_membership: violated(
+        7,
+        "a read sees every completed write",
+        3,
+        cluster(&[&[Join(0), Put('a')], &[Get(0)]], nodes(2, 1..2, (1, 1, 1), 1).strict()).fresh(),
     );
 }
 
@@ -260,6 +285,15 @@ fn restarting(node: usize, scripts: &[&[Operation]], dynamo: impl Fn(usize) -> D
         .network(Network::unordered().fair_loss().copies(1))
         .crash_recovery(Faults::at_most(1).among([node]))
         .fair_recovery()
+}
+
+/// Returns a strict cluster whose only founder, node 1, transfers its keys to node 0 once that has joined.
+fn transferring(scripts: &[&[Operation]]) -> Cluster {
+    let node = |id: usize| {
+        let node = nodes(scripts.len(), 1..2, (1, 1, 1), 1).strict();
+        node.gossip(PERIOD.filter(|_| id == scripts.len() - 2)).anti_entropy(PERIOD.filter(|_| id < 2))
+    };
+    mixed(scripts, node).network(Network::fifo()).firings(1).fresh()
 }
 
 /// Lets timers expire only when no message can be delivered.

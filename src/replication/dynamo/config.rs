@@ -81,6 +81,16 @@ impl<K, V> Dynamo<K, V> {
         Ok(node.virtual_nodes(const { NonZeroU16::new(128).expect("it is positive") }))
     }
 
+    /// Returns the number of IDs that are reserved for nodes.
+    pub fn processes(&self) -> usize {
+        self.processes
+    }
+
+    /// Returns the members of the first ring, in ascending order.
+    pub fn founders(&self) -> impl ExactSizeIterator<Item = Id> {
+        self.founders.iter().copied()
+    }
+
     /// Returns N, R and W.
     pub fn quorums(&self) -> (usize, usize, usize) {
         (self.replicas, self.read_quorum, self.write_quorum)

@@ -34,9 +34,10 @@ impl<K: Data, V: Data> Step<'_, K, V> {
 
     pub(super) fn on_message(&mut self, from: Id, message: Message<K, V>) {
         self.state.suspected.remove(&from);
+        self.state.silence.remove(&from);
         match message {
             Message::Coordinate(tag, replica, key, value, context) => {
-                let response = self.coordinate(tag, replica, key, value, context);
+                let response = self.coordinate(from, tag, replica, key, value, context);
                 self.out.wire(from, response);
             }
             Message::Coordinated(tag, dot) => self.on_coordinated(from, tag, dot),
@@ -46,7 +47,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
                 self.out.wire(from, Message::Stored(tag));
             }
             Message::Stored(tag) => self.on_stored(from, tag),
-            Message::Fetch(tag, key) => self.out.wire(from, Message::Fetched(tag, self.versions(&key))),
+            Message::Fetch(tag, key) => self.on_fetch(from, tag, &key),
             Message::Fetched(tag, versions) => self.on_fetched(from, tag, &versions),
             Message::Repair(key, versions) => self.store(key, &versions),
             Message::Gossip(membership) => {

@@ -25,7 +25,7 @@ pub enum Error {
         /// The limit.
         limit: u64,
     },
-    /// The write would give the key more siblings than this limit. After a failover, it may still take effect.
+    /// The write would give the key more siblings than this limit.
     TooManySiblings(usize),
     /// The node already has this many open requests.
     Overloaded(usize),

@@ -23,9 +23,11 @@ pub(super) struct Layout {
 
 impl Layout {
     pub fn new<K, V>(node: &Dynamo<K, V>, id: Id, membership: &VectorClock) -> Arc<Self> {
-        // Joins and leaves alternate, so the maximum of two counts has the later change.
-        let is_member = |id: &Id| node.founders.contains(id) == membership.get(*id).is_multiple_of(2);
-        let members = Vec::from_iter(processes(node.processes).filter(is_member));
+        let known = processes(node.processes).filter(|id| node.is_known(membership, *id));
+        let (mut members, departed): (Vec<_>, Vec<_>) = known.partition(|id| node.has_joined(membership, *id));
+        // Concurrent leaves may remove too many. The last of these nodes then stay until others have joined.
+        members.extend(departed.iter().rev().take(node.replicas.saturating_sub(members.len())));
+        members.sort_unstable();
         let (mut ring, mut tokens) = (Ring::default(), BTreeSet::from([u64::MAX]));
         for &member in &members {
             ring.add_at(member, node.tokens[usize::from(member)].iter().copied());
@@ -35,6 +37,18 @@ impl Layout {
         let (own, foreign) = (firsts.zip(&tokens).map(|(first, last)| Span::new(first, *last)))
             .partition(|span| ring.servers(span.last()).take(node.replicas).any(|replica| *replica == id));
         Arc::new(Layout { members, ring, own, foreign })
+    }
+}
+
+impl<K, V> Dynamo<K, V> {
+    /// Returns `true` if a node has ever been a member.
+    pub(super) fn is_known(&self, membership: &VectorClock, node: Id) -> bool {
+        self.founders.contains(&node) || membership.get(node) > 0
+    }
+
+    /// Joins and leaves alternate, so the maximum of two counts has the later change.
+    fn has_joined(&self, membership: &VectorClock, node: Id) -> bool {
+        self.founders.contains(&node) == membership.get(node).is_multiple_of(2)
     }
 }
 
@@ -57,7 +71,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
     /// Returns the peer that follows `last`, in a cycle through all nodes that have ever been members. A node that has
     /// left may still hold keys and hints.
     pub(super) fn peer_after(&self, last: Id) -> Option<Id> {
-        let is_known = |id: &Id| self.node.founders.contains(id) || self.state.storage.membership.get(*id) > 0;
+        let is_known = |id: &Id| self.node.is_known(&self.state.storage.membership, *id);
         others(self.node.processes, self.id).filter(is_known).min_by_key(|peer| (*peer <= last, *peer))
     }
 
@@ -66,7 +80,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         if usize::from(node) >= self.node.processes {
             return Err(Error::UnknownNode { node: node.into(), processes: self.node.processes });
         }
-        if members.contains(&node) == is_member {
+        if self.node.has_joined(&self.state.storage.membership, node) == is_member {
             return Ok(());
         }
         if !is_member && members.len() <= self.node.replicas {

@@ -19,9 +19,10 @@ pub type Entries<K, V> = Vec<(K, Arc<Versions<V>>)>;
 #[non_exhaustive]
 pub enum Message<K, V> {
     /// Asks the receiver to coordinate a write for a replica: to give the value a dot and to store it. The clock is
-    /// the client's context. If the replica is another node, the receiver stores a hint.
+    /// the client's context. If the replica is the sender, another node only reserves the dot. If it is a third node,
+    /// the receiver stores a hint.
     Coordinate(Tag, Id, K, V, Clock),
-    /// The coordinator has stored the value under this dot.
+    /// The coordinator has given the value this dot.
     Coordinated(Tag, Dot),
     /// The coordinator has refused the write, because the key has too many siblings.
     Refused(Tag),

@@ -26,9 +26,12 @@
 //! - An acknowledged write is durable on W nodes. Only a write or delete whose client had read it replaces it.
 //! - Once faults and requests end, the replicas of a key converge, and no other node keeps the key or a hint for it.
 //! - With [strict](Dynamo::strict) quorums, R + W > N and a fixed membership, a read sees every completed write.
+//! - While members join and leave, such a read still does not report an existing key as absent, provided that its
+//!   contact node knows every change that the write knew, and that links are FIFO.
+//! - The ring has at least N members, also after concurrent changes.
 //! - Every request gets a response, unless its contact node crashes.
 //!
-//! Reads are not linearizable. A put that is retried or duplicated can be stored twice, so its value can reappear as a
+//! Reads are not linearizable. A put that the application repeats can be stored twice, so its value can reappear as a
 //! sibling after it was replaced.
 //!
 //! **Model**: asynchronous crash-recovery processes with stable storage; fair-loss links. A node that has lost its
@@ -39,13 +42,14 @@
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.12.
 //!
 //! **Cost**: a read takes one round trip to N nodes. So does a write whose contact node is a replica; otherwise it
-//! takes one more, to the coordinator. A save is proportional to the keys that have changed. All data is held in
-//! memory, and a deleted key keeps its clock. A clock has one entry per coordinator of its key, whatever the number of
-//! clients. `docs/assurance/performance.md` has measurements.
+//! takes one more, to the coordinator. Under strict quorums, once the membership has changed, a read that finds no
+//! value takes two more, one of them to all nodes. A save is proportional to the keys that have changed. All data is
+//! held in memory, and a deleted key keeps its clock. A clock has one entry per coordinator of its key, whatever the
+//! number of clients. `docs/assurance/performance.md` has measurements.
 //!
 //! **Deviations.** Versions have dots (dotted version vectors): with plain vector clocks, one of two concurrent writes
 //! through the same coordinator is lost. For the same reason a coordinator does not merge its own clocks into a write
-//! after a failover. The coordinator only assigns the dot, and the contact node sends the write to the other replicas.
+//! after a failover. The coordinator only assigns the dot, and the contact node sends the write to the replicas.
 //! Any replica may coordinate. The ring has 64 bits, not 128. Gossip visits the peers in turn, not at random, and each
 //! node detects failures by its own timeouts.
 //!
@@ -56,6 +60,7 @@
 
 #![doc(alias("leaderless replication", "sloppy quorum", "hinted handoff", "dotted version vector"))]
 
+mod absence;
 mod anti_entropy;
 mod config;
 mod coordinator;
@@ -86,7 +91,7 @@ use membership::Layout;
 use requests::Requests;
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use transfer::Release;
 
@@ -98,6 +103,8 @@ pub struct State<K: Ord + Clone, V> {
     tree: MerkleTree<K>,
     layout: Arc<Layout>,
     suspected: BTreeSet<Id>,
+    /// For each node on whose failure a read may depend, the rounds of gossip since its last message.
+    silence: BTreeMap<Id, u8>,
     requests: Requests<K, V>,
     gossip_peer: Id,
     /// The replicas to which a batch of hints is in flight.
@@ -135,6 +142,7 @@ impl<K: Data, V: Data> Actor for Dynamo<K, V> {
             storage,
             tree: MerkleTree::default(),
             suspected: BTreeSet::new(),
+            silence: BTreeMap::new(),
             requests: Requests::default(),
             gossip_peer: id,
             handing_off: BTreeSet::new(),
@@ -166,6 +174,7 @@ impl<K: Data, V: Data> Actor for Dynamo<K, V> {
             Timer::Request(tag) => step.on_request_timeout(tag),
             Timer::Gossip => {
                 step.gossip();
+                step.probe_silent_nodes();
                 step.set_timer(Timer::Gossip);
             }
             Timer::AntiEntropy => {

@@ -1,5 +1,6 @@
 //! Reads and writes at their contact node: quorums, failover, fallbacks and read repair.
 
+use super::absence::Stage;
 use super::{Clock, Context, Error, Indication, Message, Outline, Step, Tag, Timer, Versions};
 use crate::crdt::Dot;
 use crate::event::{Data, Emit};
@@ -9,18 +10,23 @@ use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+/// The unit in which the size of a response is estimated. The number of requests alone bounds smaller ones.
+const RESPONSE_UNIT: u64 = 16 << 10;
+
 /// The open requests of a node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Requests<K, V> {
     started: u64,
     pub active: BTreeMap<Tag, Operation<K, V>>,
     active_bytes: u64,
+    /// The expected size of the response to a read, which is that of the largest recent one.
+    response_bytes: u64,
     waiting: VecDeque<Operation<K, V>>,
 }
 
 impl<K, V> Default for Requests<K, V> {
     fn default() -> Self {
-        Requests { started: 0, active: BTreeMap::new(), active_bytes: 0, waiting: VecDeque::new() }
+        Requests { started: 0, active: BTreeMap::new(), active_bytes: 0, response_bytes: 0, waiting: VecDeque::new() }
     }
 }
 
@@ -32,6 +38,7 @@ pub(super) struct Operation<K, V> {
     key: K,
     bytes: u64,
     phase: Phase<V>,
+    pub stage: Stage,
     replicas: Vec<Id>,
     /// Each node that was asked, with the replica for which it stands: itself, unless it is a fallback.
     asked: BTreeMap<Id, Id>,
@@ -68,10 +75,17 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         if requests.active.len() + requests.waiting.len() >= self.node.max_requests {
             return Err(Error::Overloaded(self.node.max_requests));
         }
-        let (replicas, asked, responded) = Default::default();
-        let number = Some(number);
-        requests.waiting.push_back(Operation { number, key, bytes, phase, replicas, asked, responded, timeouts: 0 });
+        requests.waiting.push_back(Operation::new(number, key, bytes, phase));
         Ok(())
+    }
+
+    /// Ends a read, and lets it wait for another turn with what it has found.
+    fn read_again(&mut self, operation: &mut Operation<K, V>, stage: Stage) {
+        let (Some(number), Phase::Reading(merged, _)) = (operation.number.take(), &operation.phase) else { return };
+        let phase = Phase::Reading(merged.clone(), BTreeMap::new());
+        let next = Operation::new(number, operation.key.clone(), size::of(&operation.key), phase);
+        self.state.requests.waiting.push_front(Operation { stage, timeouts: operation.timeouts, ..next });
+        operation.asked.clear();
     }
 
     /// Starts waiting requests while the window has room.
@@ -82,8 +96,15 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         {
             self.state.requests.started += 1;
             self.state.requests.active_bytes += operation.bytes;
+            if let Phase::Reading(..) = operation.phase {
+                operation.bytes += self.state.requests.response_bytes;
+                self.state.requests.active_bytes += self.state.requests.response_bytes;
+            }
             let tag = (self.state.storage.incarnation, self.state.requests.started);
-            operation.replicas = self.replicas(digest(&operation.key));
+            operation.replicas = match operation.stage {
+                Stage::Search(_) => self.possible_holders(),
+                Stage::First | Stage::Confirm(_) => self.replicas(digest(&operation.key)),
+            };
             self.ask(tag, &mut operation);
             self.state.requests.active.insert(tag, operation);
         }
@@ -99,11 +120,16 @@ impl<K: Data, V: Data> Step<'_, K, V> {
                 (is_suspected, operation.asked.contains_key(&node), node != replica, node != self.id)
             };
             targets = Vec::from_iter(targets.into_iter().min_by_key(rank));
+        } else if let Phase::Reading(..) = operation.phase {
+            let replaced = targets.iter().filter(|(node, replica)| node != replica).map(|(_, replica)| *replica);
+            let slow = Vec::from_iter(replaced.filter(|replica| self.may_be_slow(*replica)));
+            targets.extend(slow.into_iter().map(|replica| (replica, replica)));
         }
         for (node, replica) in targets {
             let key = operation.key.clone();
             let message = match &operation.phase {
                 Phase::Coordinating(value, context) => {
+                    let replica = if node == self.id { replica } else { self.id };
                     Message::Coordinate(tag, replica, key, value.clone(), context.clone())
                 }
                 Phase::Writing(write) => Message::Store(tag, replica, key, write.clone()),
@@ -137,10 +163,10 @@ impl<K: Data, V: Data> Step<'_, K, V> {
 
     pub(super) fn on_coordinated(&mut self, from: Id, tag: Tag, dot: Dot) {
         self.update(tag, |step, operation| {
-            // After a failover, the slower coordinator has stored the value under a dot of its own.
+            // After a failover, the slower coordinator's dot stays unused.
             let Phase::Coordinating(value, context) = &operation.phase else { return };
             operation.phase = Phase::Writing(Arc::new(Versions::put(context.clone(), dot, value.clone())));
-            operation.responded.extend(operation.asked.get(&from));
+            operation.responded.extend(operation.asked.get(&from).filter(|_| from == step.id));
             step.ask(tag, operation);
         });
     }
@@ -158,11 +184,19 @@ impl<K: Data, V: Data> Step<'_, K, V> {
     }
 
     pub(super) fn on_fetched(&mut self, from: Id, tag: Tag, versions: &Versions<V>) {
-        self.update(tag, |_, operation| {
+        let expected = &mut self.state.requests.response_bytes;
+        *expected = size::of(versions).max(*expected / 8 * 7) / RESPONSE_UNIT * RESPONSE_UNIT;
+        self.update(tag, |step, operation| {
             let Phase::Reading(merged, responses) = &mut operation.phase else { return };
             merged.merge(versions);
             responses.insert(from, versions.outline());
-            operation.responded.extend(operation.asked.get(&from));
+            let Some(&replica) = operation.asked.get(&from) else { return };
+            // Without this: mutant fallback_reports_absence.
+            if replica != from && merged.siblings().is_empty() && step.may_be_slow(replica) {
+                operation.asked.remove(&from);
+            } else {
+                operation.responded.insert(replica);
+            }
         });
     }
 
@@ -171,12 +205,21 @@ impl<K: Data, V: Data> Step<'_, K, V> {
             step.state.suspected.extend(operation.silent_nodes());
             operation.timeouts += 1;
             if operation.timeouts < step.node.attempts {
-                step.ask(tag, operation);
+                step.retry(tag, operation);
             } else {
                 let (responses, quorum) = (operation.responded.len(), step.quorum(operation));
                 step.fail(operation, Error::Unavailable { responses, quorum });
             }
         });
+    }
+
+    /// Reads that were admitted before their size was known would overflow the replicas' queues again.
+    fn retry(&mut self, tag: Tag, operation: &mut Operation<K, V>) {
+        if matches!(operation.phase, Phase::Reading(..)) && 2 * operation.bytes < self.state.requests.response_bytes {
+            self.read_again(operation, operation.stage.clone());
+        } else {
+            self.ask(tag, operation);
+        }
     }
 
     fn fail(&mut self, operation: &mut Operation<K, V>, error: Error) {
@@ -187,7 +230,12 @@ impl<K: Data, V: Data> Step<'_, K, V> {
     }
 
     fn quorum(&self, operation: &Operation<K, V>) -> usize {
-        if let Phase::Reading(..) = operation.phase { self.node.read_quorum } else { self.node.write_quorum }
+        match (&operation.phase, &operation.stage) {
+            // These include one of the W nodes that have an acknowledged write.
+            (_, Stage::Search(_)) => (operation.replicas.len() + 1).saturating_sub(self.node.write_quorum),
+            (Phase::Reading(..), _) => self.node.read_quorum,
+            _ => self.node.write_quorum,
+        }
     }
 
     /// Changes an active request. Then responds if it has its quorum, and ends it if it awaits nothing more.
@@ -198,7 +246,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         if operation.responded.len() >= self.quorum(&operation) {
             self.respond(&mut operation);
         }
-        if operation.number.is_some() || operation.silent_nodes().any(|node| !self.state.suspected.contains(&node)) {
+        if operation.number.is_some() || self.expects_responses(&operation) {
             self.state.requests.active.insert(tag, operation);
         } else {
             self.state.requests.active_bytes -= operation.bytes;
@@ -207,7 +255,20 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         }
     }
 
+    fn expects_responses(&self, operation: &Operation<K, V>) -> bool {
+        operation.silent_nodes().any(|node| !self.state.suspected.contains(&node))
+    }
+
     fn respond(&mut self, operation: &mut Operation<K, V>) {
+        if matches!(&operation.phase, Phase::Reading(merged, _) if merged.siblings().is_empty()) {
+            // A node that has lost its disk may have been one of the W, so a search awaits all that can respond.
+            if matches!(operation.stage, Stage::Search(_)) && self.expects_responses(operation) {
+                return;
+            }
+            if let Some(stage) = self.next_stage(operation) {
+                return self.read_again(operation, stage);
+            }
+        }
         let Some(number) = operation.number.take() else { return };
         let Phase::Reading(merged, _) = &operation.phase else {
             return self.out.indicate(self.id, Indication::Done(number));
@@ -219,7 +280,10 @@ impl<K: Data, V: Data> Step<'_, K, V> {
 
     /// Sends the result of a read to the replicas that have responded with less.
     fn repair(&mut self, operation: Operation<K, V>) {
-        let Phase::Reading(merged, responses) = operation.phase else { return };
+        let (Phase::Reading(merged, responses), Stage::First | Stage::Confirm(_)) = (operation.phase, operation.stage)
+        else {
+            return;
+        };
         let merged = Arc::new(merged);
         for (node, outline) in responses {
             // Without this: mutant no_read_repair.
@@ -231,6 +295,11 @@ impl<K: Data, V: Data> Step<'_, K, V> {
 }
 
 impl<K, V> Operation<K, V> {
+    fn new(number: u64, key: K, bytes: u64, phase: Phase<V>) -> Self {
+        let (number, (replicas, asked, responded)) = (Some(number), Default::default());
+        Operation { number, key, bytes, phase, stage: Stage::First, replicas, asked, responded, timeouts: 0 }
+    }
+
     /// Returns the nodes that were asked for a replica that has not responded.
     fn silent_nodes(&self) -> impl Iterator<Item = Id> {
         self.asked.iter().filter(|(_, replica)| !self.responded.contains(replica)).map(|(node, _)| *node)

@@ -1,5 +1,6 @@
 //! Runs that are too long or too large for model checking.
 
+mod absence;
 mod background;
 mod examples;
 mod races;

@@ -75,7 +75,10 @@ fn a_fallback_that_was_asked_to_coordinate_stores_the_write_of_a_faster_coordina
     let tag = *node.state.requests.active.keys().next().unwrap();
     (0..2).for_each(|_| _ = node.step(Input::Timeout(Timer::Request(tag))));
     let sent = node.receive(2, Message::Coordinated(tag, Dot { author: 1.into(), number: 1 })).sent;
-    assert_eq!(sent, [(3.into(), Message::Store(tag, 1.into(), 1, write(1)))]);
+    assert_eq!(
+        sent,
+        [(3, 1), (2, 2)].map(|(to, replica)| (Id::from(to), Message::Store(tag, Id::from(replica), 1, write(1))))
+    );
 }
 
 #[test]

@@ -21,6 +21,8 @@ fn impossible_settings_are_refused() {
     assert!(error(3, (2, 2, 0)).starts_with("W (0) "));
     assert!(error(2, (1, 1, 1)).starts_with("founder ID (2) must be below the number of processes (2)"));
     assert_eq!(Node::new(3, 0..3, (3, 1, 2)).unwrap().quorums(), (3, 1, 2));
+    let node = Node::new(5, 1..3, (1, 1, 1)).unwrap();
+    assert_eq!((node.processes(), Vec::from_iter(node.founders())), (5, vec![1.into(), 2.into()]));
 }
 
 #[test]
