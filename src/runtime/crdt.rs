@@ -1,0 +1,161 @@
+//! A durable replica of a [CRDT](crate::crdt) on a node. It accepts edits while its peers are unreachable.
+//!
+//! ```no_run
+//! use synod::runtime::{Config, crdt::Map};
+//!
+//! # async fn example(id: usize) -> Result<(), Box<dyn std::error::Error>> {
+//! let config = Config::new(id, ["10.0.0.1:7000", "10.0.0.2:7000"]);
+//! let settings = Map::<String, u32>::open(Default::default(), config, "settings").await?;
+//! settings.insert("volume".into(), 7).await?;
+//! assert_eq!(settings.get(&"volume".into()).await?, Some(7));
+//! # Ok(())
+//! # }
+//! ```
+
+use super::node::{self, CallError};
+use super::store::disk::Changes;
+use super::{Config, Handle, Node};
+use crate::broadcast::durable_causal::Logged;
+use crate::crdt::last_writer::LastWriter;
+use crate::crdt::{self, Indication, Mergeable, Put, Refusal, Request};
+use crate::event::Data;
+use crate::stack::Stack;
+use crate::time::vector::VectorClock;
+use serde::{Serialize, de::DeserializeOwned};
+use std::fmt;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use tokio::sync::watch;
+
+/// The reason why an edit or a read has failed.
+pub type Error = CallError<Refusal>;
+
+/// A durable map in which the last writer of a key wins.
+pub type Map<K, V> = Replica<LastWriter<K, V>>;
+
+/// A replica of the CRDT `T`. Clones share its node, which stops when the last one is dropped.
+///
+/// If the future of an edit is dropped, the edit may still take effect.
+#[derive(Clone)]
+pub struct Replica<T: Mergeable> {
+    node: Handle<Request<T::Edit>, Indication<T, T::Change>>,
+    numbers: Arc<AtomicU64>,
+    version: watch::Receiver<VectorClock>,
+}
+
+impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>> Replica<T> {
+    /// Starts a replica on TCP with its data in `directory`, which is created at the first start. All replicas must
+    /// have the same `initial` value and the same number of addresses, at every start.
+    ///
+    /// # Errors
+    ///
+    /// See [`Builder::open`](node::Builder::open). Peers refuse a replica that has lost its directory, because it would
+    /// give new edits the numbers of old ones.
+    pub async fn open(initial: T, config: Config, directory: impl Into<PathBuf>) -> Result<Self, node::Error> {
+        let actor = Stack::new(crdt::Replica::on_log(initial), Logged::new(config.addresses.len()));
+        let node =
+            Node::builder(actor).config(config).open_with::<Changes>(directory.into(), "crdt".into(), None, |_| {});
+        let (node, (sender, version)) = (node.await?, watch::channel(VectorClock::default()));
+        let mut indications = node.indications();
+        tokio::spawn(async move {
+            while let Some(indication) = indications.next().await {
+                match indication {
+                    Indication::Changed { version, .. } => _ = sender.send_replace(version),
+                    Indication::Error(error) => tracing::error!("{error}"),
+                    _ => {}
+                }
+            }
+        });
+        Ok(Replica { node, numbers: Arc::default(), version })
+    }
+}
+
+impl<T: Mergeable> Replica<T> {
+    /// Applies an edit to this replica, and waits until it is durable here. Peers get it in the background.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the type refuses the edit, or the node has stopped.
+    pub async fn edit(&self, edit: T::Edit) -> Result<(), Error> {
+        self.call(|number| Request::Edit { number, edit }).await.map(drop)
+    }
+
+    /// Returns the value of this replica, which may lack edits of its peers.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the node has stopped.
+    pub async fn read(&self) -> Result<T, Error> {
+        match self.call(|number| Request::Read { number }).await? {
+            Indication::Value(_, value) => Ok(value),
+            _ => unreachable!("a read returns the value"),
+        }
+    }
+
+    /// Returns a channel with the replica's version: the number of edits that it has from each process.
+    pub fn subscribe(&self) -> watch::Receiver<VectorClock> {
+        self.version.clone()
+    }
+
+    /// Stops the node, and waits until its storage is closed.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the node had already stopped.
+    pub async fn shutdown(&self) -> Result<(), node::Error> {
+        self.node.shutdown().await
+    }
+
+    /// Waits until the node stops, and returns the reason.
+    pub async fn stopped(&self) -> node::Error {
+        self.node.stopped().await
+    }
+
+    async fn call(&self, request: impl FnOnce(u64) -> Request<T::Edit>) -> Result<Indication<T, T::Change>, Error> {
+        let number_of = |indication: &Indication<T, T::Change>| match indication {
+            Indication::Edited(number) | Indication::Value(number, _) | Indication::Refused(number, _) => Some(*number),
+            _ => None,
+        };
+        let number = self.numbers.fetch_add(1, Relaxed);
+        match self.node.call_numbered(request(number), number, number_of).await? {
+            Indication::Refused(_, refusal) => Err(Error::Failed(refusal)),
+            response => Ok(response),
+        }
+    }
+}
+
+impl<K: Data, V: Data> Map<K, V> {
+    /// Returns the value of a key at this replica.
+    ///
+    /// # Errors
+    ///
+    /// See [`read`](Self::read).
+    pub async fn get(&self, key: &K) -> Result<Option<V>, Error> {
+        Ok(self.read().await?.get(key).cloned())
+    }
+
+    /// Sets the value of a key.
+    ///
+    /// # Errors
+    ///
+    /// See [`edit`](Self::edit).
+    pub async fn insert(&self, key: K, value: V) -> Result<(), Error> {
+        self.edit(Put { key, value: Some(value) }).await
+    }
+
+    /// Removes a key.
+    ///
+    /// # Errors
+    ///
+    /// See [`edit`](Self::edit).
+    pub async fn remove(&self, key: K) -> Result<(), Error> {
+        self.edit(Put { key, value: None }).await
+    }
+}
+
+impl<T: Mergeable> fmt::Debug for Replica<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Replica").field("version", &*self.version.borrow()).finish_non_exhaustive()
+    }
+}

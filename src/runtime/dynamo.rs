@@ -1,0 +1,187 @@
+//! [Dynamo](crate::replication::dynamo) on a node, with an async [`Client`].
+//!
+//! ```no_run
+//! use synod::replication::dynamo::Dynamo;
+//! use synod::runtime::{Config, dynamo::Client};
+//!
+//! # async fn example(id: usize) -> Result<(), Box<dyn std::error::Error>> {
+//! let config = Config::new(id, ["10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000"]);
+//! let shop = Client::<String, String>::open(Dynamo::new(3, 0..3, (3, 2, 2))?, config, "shop").await?;
+//! let (carts, context) = shop.get("cart".into()).await?;
+//! shop.put("cart".into(), carts.concat() + "tea ", context).await?;
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! `examples/cart.rs` is a complete program, and `docs/systems/dynamo.md` is the guide.
+
+use super::node::{self, CallError, Peers};
+use super::store::disk::Changes;
+use super::{Config, Handle, Node};
+use crate::event::Data;
+use crate::replication::dynamo::{self, Context, Dynamo, Indication, Request, Status};
+use serde::{Serialize, de::DeserializeOwned};
+use std::fmt;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+/// The reason why a request has failed.
+pub type Error = CallError<dynamo::Error>;
+
+/// The client of a Dynamo node in this process. Clones share the node, which stops when the last one is dropped.
+///
+/// If the future of a write is dropped, the write may still take effect.
+#[derive(Clone)]
+pub struct Client<K, V> {
+    node: Handle<Request<K, V>, Indication<V>>,
+    numbers: Arc<AtomicU64>,
+}
+
+impl<K, V> Client<K, V>
+where
+    K: Data + Serialize + DeserializeOwned,
+    V: Data + Serialize + DeserializeOwned,
+{
+    /// Starts a node on TCP with its data in `directory`, which is created at the first start. `config` has the
+    /// addresses of the nodes that exist so far. If the founders have the lowest IDs, a new cluster serves requests
+    /// once all of them have connected to one another.
+    ///
+    /// # Errors
+    ///
+    /// See [`Builder::open`](node::Builder::open). A node that has lost its directory must be replaced under a new ID.
+    pub async fn open(
+        dynamo: Dynamo<K, V>,
+        config: Config,
+        directory: impl Into<PathBuf>,
+    ) -> Result<Self, node::Error> {
+        let (processes, founders) = (dynamo.processes(), dynamo.founders().len());
+        let are_first = dynamo.founders().map(usize::from).eq(0..founders) && founders <= config.addresses.len();
+        let builder = Node::builder(dynamo).config(config).reserve_ids(processes);
+        let founders = if are_first { founders } else { 0 };
+        let node =
+            builder.open_with::<Changes>(directory.into(), "dynamo".into(), None, |site| site.founders = founders);
+        node.await.map(Self::new)
+    }
+
+    /// Creates the client of a running node. The application must make no other calls to that node.
+    pub fn new(node: Handle<Request<K, V>, Indication<V>>) -> Self {
+        let mut abandoned = node.indications();
+        tokio::spawn(async move { while abandoned.next().await.is_some() {} });
+        Client { node, numbers: Arc::default() }
+    }
+
+    /// Reads a key from R replicas. Returns its concurrent values, and the context for replacing them.
+    ///
+    /// # Errors
+    ///
+    /// Fails if too few replicas respond, or the node is overloaded.
+    pub async fn get(&self, key: K) -> Result<(Vec<V>, Context), Error> {
+        match self.call(|number| Request::Get { number, key }).await? {
+            Indication::Values(_, values, context) => Ok((values, context)),
+            _ => unreachable!("a read returns values"),
+        }
+    }
+
+    /// Writes a value to W replicas, in place of those that were read with `context`.
+    ///
+    /// # Errors
+    ///
+    /// See [`dynamo::Error`]. After `Unavailable` the write may still take effect, and a retry may store it twice.
+    pub async fn put(&self, key: K, value: V, context: Context) -> Result<(), Error> {
+        self.call(|number| Request::Put { number, key, value, context }).await.map(drop)
+    }
+
+    /// Deletes, on W replicas, the values that were read with `context`.
+    ///
+    /// # Errors
+    ///
+    /// See [`put`](Self::put).
+    pub async fn delete(&self, key: K, context: Context) -> Result<(), Error> {
+        self.call(|number| Request::Delete { number, key, context }).await.map(drop)
+    }
+
+    /// Adds a node to the ring. Every member must have its [address](Self::peers).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the ID is not reserved.
+    pub async fn join(&self, node: usize) -> Result<(), Error> {
+        self.call(|number| Request::Join { number, node: node.into() }).await.map(drop)
+    }
+
+    /// Removes a node from the ring. If it is alive, it must keep running until its status shows no keys and no hints.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the ID is not reserved, or fewer than N members would remain.
+    pub async fn leave(&self, node: usize) -> Result<(), Error> {
+        self.call(|number| Request::Leave { number, node: node.into() }).await.map(drop)
+    }
+
+    /// Returns this node's view of the cluster, and the amount of its data.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the node has stopped.
+    pub async fn status(&self) -> Result<Status, Error> {
+        match self.call(|number| Request::Status { number }).await? {
+            Indication::Status(_, status) => Ok(status),
+            _ => unreachable!("a request for the status returns it"),
+        }
+    }
+
+    /// Returns the list of nodes, to add one or to change an address.
+    pub fn peers(&self) -> Peers {
+        self.node.peers()
+    }
+
+    /// Stops the node, and waits until its storage is closed.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the node had already stopped.
+    pub async fn shutdown(&self) -> Result<(), node::Error> {
+        self.node.shutdown().await
+    }
+
+    /// Waits until the node stops, and returns the reason.
+    pub async fn stopped(&self) -> node::Error {
+        self.node.stopped().await
+    }
+
+    async fn call(&self, request: impl FnOnce(u64) -> Request<K, V>) -> Result<Indication<V>, Error> {
+        let number = self.numbers.fetch_add(1, Relaxed);
+        match self.node.call_numbered(request(number), number, |response| Some(response.number())).await? {
+            Indication::Failed(_, error) => Err(Error::Failed(error)),
+            response => Ok(response),
+        }
+    }
+}
+
+impl<K, V> fmt::Debug for Client<K, V> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Client").field("id", &self.node.status().id).finish_non_exhaustive()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::bytes::Bytes;
+    use crate::runtime::fixtures::{free_address, restore};
+
+    #[tokio::test]
+    async fn the_directories_of_28eb5bf0_open() {
+        let (directory, addresses) = (tempfile::tempdir().unwrap(), [free_address(), free_address()]);
+        restore("dynamo", directory.path());
+        let open = async |id: usize| {
+            let dynamo = Dynamo::<Bytes, Bytes>::new(2, 0..2, (2, 2, 2)).unwrap().strict();
+            Client::open(dynamo, Config::new(id, &addresses), directory.path().join(id.to_string())).await.unwrap()
+        };
+        let (first, second) = (open(0).await, open(1).await);
+        assert_eq!(first.get("cart".into()).await.unwrap().0, ["milk".into(), "tea".into()]);
+        let (values, context) = second.get("gone".into()).await.unwrap();
+        assert!(values.is_empty() && !context.clock().runs().is_empty());
+    }
+}

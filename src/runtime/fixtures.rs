@@ -1,0 +1,24 @@
+//! The directories that commit 28eb5bf0 has written, for the tests of each system.
+
+#[path = "../../tests/common/od.rs"]
+mod od;
+#[path = "../../tests/common/ports.rs"]
+mod ports;
+
+pub use ports::free_address;
+
+use std::fs;
+use std::path::Path;
+
+/// Restores the files of `tests/data/earlier/NAME` in `directory`.
+pub fn restore(name: &str, directory: &Path) {
+    fs::create_dir_all(directory).unwrap();
+    for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/earlier").join(name)).unwrap() {
+        let path = entry.unwrap().path();
+        let stem = path.file_stem().unwrap().to_str().unwrap();
+        match fs::read_to_string(&path) {
+            Ok(dump) => fs::write(directory.join(stem), od::bytes(&dump)).unwrap(),
+            Err(_) => restore(&format!("{name}/{stem}"), &directory.join(stem)),
+        }
+    }
+}
