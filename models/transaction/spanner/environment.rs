@@ -12,6 +12,9 @@ use synod::transaction::spanner::server::{Leading, Log};
 use synod::transaction::spanner::shard::{self, Input, Output, Shard};
 use synod::transaction::spanner::{Error, Indication, Request};
 
+/// A message of the [`IdealLog`]: an input, or `None` to make the receiver the leader.
+pub type Wire = Option<Input<usize, u8>>;
+
 /// The interface of a group without its protocol: replica 0 orders the inputs, and never forgets. With several
 /// replicas, the network must be FIFO and lose nothing.
 #[derive(Clone, Debug)]
@@ -27,7 +30,7 @@ pub struct IdealLog {
 impl IdealLog {
     fn handle(&self, id: Id, state: &mut shard::State<usize, u8>, input: Input<usize, u8>, out: &mut Out<Self>) {
         if id == Id::from(0) {
-            out.wire_all(others(self.replicas, id), &input);
+            out.wire_all(others(self.replicas, id), &Some(input.clone()));
         }
         out.indicate(id, self.shard.apply(state, input));
         out.save(state.clone());
@@ -35,7 +38,7 @@ impl IdealLog {
 }
 
 impl Actor for IdealLog {
-    type Msg = Event<Input<usize, u8>, Output<usize, u8>, Input<usize, u8>>;
+    type Msg = Event<Input<usize, u8>, Output<usize, u8>, Wire>;
     type State = (shard::State<usize, u8>, bool);
     type Storage = shard::State<usize, u8>;
     type Timer = ();
@@ -47,8 +50,9 @@ impl Actor for IdealLog {
 
     fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
         match event {
-            Event::Request(input) if id != Id::from(0) => out.wire(Id::from(0), input),
-            Event::Request(input) | Event::Wire(input) => self.handle(id, &mut state.to_mut().0, input, out),
+            Event::Request(input) if id != Id::from(0) => out.wire(Id::from(0), Some(input)),
+            Event::Request(input) | Event::Wire(Some(input)) => self.handle(id, &mut state.to_mut().0, input, out),
+            Event::Wire(None) => state.to_mut().1 = true,
             Event::Indication(_) => {}
         }
     }
@@ -66,6 +70,11 @@ impl Log<usize, u8> for IdealLog {
     fn output(output: Output<usize, u8>) -> Option<Output<usize, u8>> {
         Some(output)
     }
+
+    fn step_down(&self, state: &mut Cow<Self::State>, to: Id, out: &mut Out<Self>) {
+        state.to_mut().1 = false;
+        out.wire(to, None);
+    }
 }
 
 /// Returns the time of `ticks` in a model. The unit is the least difference between timestamps.
@@ -76,18 +85,21 @@ pub const fn time(ticks: u64) -> Duration {
 /// The largest error of the reading with which a transaction begins.
 pub const CLOCK_ERROR: u64 = 100;
 
-/// The clock of a server. It shows 0 until a request sets it, and repeats its reading periodically.
+/// The time of a [`ServerClock`] that is unusable.
+pub const NO_TIME: u64 = u64::MAX;
+
+/// The clock of a server. It shows one time until a request sets it, and repeats its reading periodically.
 #[derive(Clone, Debug)]
 pub struct ServerClock {
-    /// Whether it gives a reading at startup.
-    pub starts: bool,
+    /// The time of its reading at startup, if it gives one.
+    pub start: Option<u64>,
     /// The period, or `None` for no repetition.
     pub period: Option<Duration>,
 }
 
 impl ServerClock {
     fn read(&self, now: u64, out: &mut Outputs<Self>) {
-        out.request(Reading { earliest: time(now), latest: time(now) });
+        out.request(if now == NO_TIME { Reading::UNKNOWN } else { Reading::around(time(now), Duration::ZERO) });
         self.period.into_iter().for_each(|period| out.set_timer((), period..period));
     }
 }
@@ -103,10 +115,7 @@ impl Layer for ServerClock {
     type Random = ();
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> u64 {
-        if self.starts {
-            self.read(0, out);
-        }
-        0
+        self.start.inspect(|now| self.read(*now, out)).unwrap_or(0)
     }
 
     fn on_request(&self, _me: Id, now: &mut u64, request: u64, out: &mut Outputs<Self>) {
@@ -161,7 +170,10 @@ pub struct Ended {
 /// A commit wait gets its readings at once, each only a little later than the last. Ending early is the worst case for
 /// the order of transactions, and a longer wait is equivalent to a delayed response.
 #[derive(Clone, Debug)]
-pub struct Application;
+pub struct Application {
+    /// Whether it reads for update.
+    pub updates: bool,
+}
 
 /// The state of the [`Application`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -202,11 +214,11 @@ impl Layer for Application {
 
     fn on_indication(&self, _me: Id, progress: &mut Progress, below: Indication<usize, u8>, out: &mut Outputs<Self>) {
         let outcome = match below {
-            Indication::Done(number) => return out.request(progress.next(number)),
+            Indication::Done(number) => return out.request(progress.next(number, self.updates)),
             Indication::Value(number, value) => {
                 let (key, _) = progress.rest.reads.pop_first().expect("a value answers a read");
                 progress.reads.insert(key, value);
-                return out.request(progress.next(number));
+                return out.request(progress.next(number, self.updates));
             }
             Indication::WakeAfter(timestamp) => return out.request(Request::Time(progress.advance(timestamp))),
             Indication::Committed(_, timestamp) => Ok(timestamp),
@@ -223,8 +235,9 @@ impl Layer for Application {
 }
 
 impl Progress {
-    fn next(&mut self, number: u64) -> Request<usize, u8> {
+    fn next(&mut self, number: u64, updates: bool) -> Request<usize, u8> {
         match self.rest.reads.first_key_value() {
+            Some((key, _)) if updates => Request::ReadForUpdate(number, *key),
             Some((key, _)) => Request::Read(number, *key),
             None => match self.rest.writes.pop_first() {
                 Some((key, value)) => Request::Write(number, key, value),

@@ -10,12 +10,12 @@ pub mod properties;
 pub mod spec;
 
 use super::Transaction;
-use environment::{Application, IdealLog, Kind, Run, ServerClock, time};
+use environment::{Application, IdealLog, Kind, NO_TIME, Run, ServerClock, time};
 use invariants::invariants;
 use properties::{Database, History, Properties, observe, shards};
 use std::time::Duration;
 use synod::stack::{Either, Role, Stack};
-use synod::system::{Faults, Limit, Network, Script, System};
+use synod::system::{Faults, Limit, Network, Script, System, Timing};
 use synod::transaction::spanner::{Client, Config, Error, Server};
 use synod_testkit::Algorithm;
 
@@ -48,6 +48,24 @@ systems! {
             .strict()
             .progressing(true),
     );
+    /// as `no_lost_update`, but two of the clients read for update, and take turns
+    read_for_update: verified(
+        3_044,
+        database((1, 1), &[&[update(&[0], &[0], &[2])][..]; 3], 2, |_| leader(None))
+            .firings(0)
+            .terminating()
+            .strict()
+            .progressing(true)
+            .always("one transaction at a time reads a key for update")
+            .processes(|processes| shards(processes).all(|shard| {
+                let updaters = shard.active().filter(|name| usize::from(name.client) <= 2);
+                updaters.flat_map(|name| shard.read_locks(name)).count() <= 1
+            })),
+    );
+    /// the first leader of three replicas has a clock that is far ahead; the majority contradicts it, and it steps down
+    leader_clock_ahead: verified(16_946, with_sick_leader(1_000 * LEASE));
+    /// the first leader of three replicas has no usable clock, and steps down
+    leader_without_time: verified(16_946, with_sick_leader(NO_TIME));
     /// each of two clients reads on one shard and writes on the other
     no_write_skew: verified(
         1_897, calm(2, &[&[update(&[0], &[1], &[4])], &[update(&[1], &[0], &[2])]]).strict().progressing(true),
@@ -291,20 +309,39 @@ fn calm(shards: usize, scripts: &[&[Step]]) -> Database {
 
 /// Returns shards of one process each, whose clocks repeat their readings with `period`.
 fn single(shards: usize, scripts: &[&[Step]], period: Option<Duration>) -> Database {
-    database(shards, 1, scripts, |_| (ServerClock { starts: true, period }, true))
+    database((shards, 1), scripts, 0, |_| leader(period))
+}
+
+fn leader(period: Option<Duration>) -> (ServerClock, bool) {
+    (ServerClock { start: Some(0), period }, true)
 }
 
 /// Returns one shard of two replicas. Replica `first` asks for the lease at startup, and `leaders` at each reading.
 fn replicated(first: usize, leaders: &[usize], scripts: &[&[Step]]) -> Database {
-    let server = |replica| (ServerClock { starts: replica == first, period: None }, leaders.contains(&replica));
-    database(1, 2, scripts, server).network(Network::fifo()).firings(0)
+    let server =
+        |replica| (ServerClock { start: (replica == first).then_some(0), period: None }, leaders.contains(&replica));
+    database((1, 2), scripts, 0, server).network(Network::fifo()).firings(0)
 }
 
-/// Returns the servers, and a client for each script. Each transaction writes its number plus one, which is unique.
+/// Returns one shard of three replicas with synchronous timeouts, whose first leader's clock shows `shown`. The true
+/// time is beyond the first lease, so a commit needs a leader with a correct clock.
+fn with_sick_leader(shown: u64) -> Database {
+    const NOW: u64 = 3 * LEASE;
+    let clock = |replica| ServerClock { start: Some(if replica == 0 { shown } else { NOW }), period: PERIOD };
+    database((1, 3), &[&[update(&[], &[0], &[NOW])]], 0, |replica| (clock(replica), replica == 0))
+        .network(Network::fifo())
+        .timing(Timing::Synchronous { unit: Duration::from_millis(100) })
+        .strict()
+        .progressing(false)
+        .terminating()
+}
+
+/// Returns the servers, and a client for each script. Each transaction writes its number plus one, which is unique. The
+/// first `updaters` clients read for update.
 fn database(
-    shards: usize,
-    replicas: usize,
+    (shards, replicas): (usize, usize),
     scripts: &[&[Step]],
+    updaters: usize,
     server: impl Fn(usize) -> (ServerClock, bool),
 ) -> Database {
     let config = Config::new(shards, replicas, move |key: &usize| key % shards)
@@ -317,7 +354,8 @@ fn database(
         let server = Server::with_log(config.clone(), id, |shard, _| IdealLog { shard, replicas, is_leader });
         Role::First(Stack::new(clock, server.expect("the ID is that of a server")))
     });
-    let clients = scripts.iter().map(|_| Role::Second(Stack::new(Application, Client::new(config.clone()))));
+    let client = |index| Stack::new(Application { updates: index < updaters }, Client::new(config.clone()));
+    let clients = (0..scripts.len()).map(client).map(Role::Second);
     let system = System::new(servers.chain(clients)).observing(History::default(), observe).ordered();
     let mut system = invariants(system, shards, replicas);
     for (client, script) in scripts.iter().enumerate() {

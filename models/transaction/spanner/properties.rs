@@ -1,6 +1,6 @@
 //! The history of the clients, and the properties.
 
-use super::environment::{Application, Ended, IdealLog, Kind, Run, ServerClock, time};
+use super::environment::{Application, Ended, IdealLog, Kind, Run, ServerClock, Wire, time};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,12 +8,11 @@ use synod::consistency::{Call, HistoryChecker, Linearizable};
 use synod::stack::{Either, Role, Stack};
 use synod::system::{self, Observation, ObservationOf, Processes, System};
 use synod::transaction::Tables;
-use synod::transaction::spanner::shard::{self, Input};
+use synod::transaction::spanner::shard;
 use synod::transaction::spanner::{Client, Error, Server};
 
 /// A server with its clock, or a client with its application.
-pub type Node =
-    Role<Stack<ServerClock, Server<usize, u8, IdealLog>>, Stack<Application, Client<usize, u8, Input<usize, u8>>>>;
+pub type Node = Role<Stack<ServerClock, Server<usize, u8, IdealLog>>, Stack<Application, Client<usize, u8, Wire>>>;
 /// A system of servers and clients.
 pub type Database = System<Node, History>;
 

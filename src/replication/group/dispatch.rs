@@ -79,6 +79,16 @@ enum Role<'s, A: Replicable, L: Log<A>> {
 }
 
 impl<A: Replicable, L: Log<A>> Group<A, L> {
+    /// A handler for a leader that cannot serve: asks the log to make the node `to` the leader. It has no effect unless
+    /// this node leads, `to` is a voter of its group, and the log supports transfers, as Raft does.
+    pub fn transfer_leadership(&self, state: &mut Cow<StateOf<A, L>>, to: Id, out: &mut Out<Self>) {
+        if let Role::Replica(mut server) = self.role(state, out)
+            && self.layout.process_of(to) == Some(self.process)
+        {
+            server.transfer_leadership(to);
+        }
+    }
+
     fn role<'s>(&'s self, state: &'s mut Cow<StateOf<A, L>>, out: &'s mut Out<Self>) -> Role<'s, A, L> {
         match (&mut state.to_mut().0, &self.log) {
             (Node::Replica(state), Some(log)) => Role::Replica(Server { group: self, log, state, out }),

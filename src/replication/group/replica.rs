@@ -82,6 +82,11 @@ impl<A: Replicable, L: Log<A>> Server<'_, A, L> {
         self.propose_waiting();
     }
 
+    pub fn transfer_leadership(&mut self, to: Id) {
+        let request = Event::Request(Request::Transfer { number: u64::MAX, to: self.group.member(to) });
+        self.run_log(|log, id, state, out| log.on_msg(id, state, id, request, out));
+    }
+
     fn submit(&mut self, command: CommandOf<A>) {
         self.state.waiting.push_back(command);
         self.propose_waiting();

@@ -61,7 +61,10 @@ impl<K: Storable, V: Storable> Client<K, V> {
             return Err(Error::Config(ConfigError::Role { id, servers }));
         }
         let actor = spanner::Client::<K, V, <Log<K, V> as Module>::Wire>::new(config);
-        let node = options.start(actor, servers, |builder| builder).await?;
+        let node = match options.builder(actor, servers)? {
+            (builder, Some(listener)) => builder.transport(listener).start().await?,
+            (builder, None) => builder.start().await?,
+        };
         let (aborts, aborted) = mpsc::unbounded_channel();
         let task = Task(tokio::spawn(attend(node.clone(), clock.clone(), aborted)));
         // Numbers must not repeat after a restart, and no client begins a transaction every nanosecond.
@@ -92,9 +95,13 @@ impl<K: Storable, V: Storable> Client<K, V> {
 
     /// Runs `body` in a read-write transaction and commits it. Returns the commit timestamp and the result of `body`.
     ///
-    /// After a conflict it runs `body` again, with the priority of the first attempt, so it cannot starve. It gives up
-    /// after three attempts have expired. `body` should have no other effects: an attempt that does not commit, also
-    /// one that `body` ends with its own error, may have read an inconsistent state.
+    /// After a conflict it runs `body` again, with the priority of the first attempt, so it cannot starve. Keys that
+    /// an earlier attempt has written are then [read for update](Transaction::read_for_update). It gives up after three
+    /// attempts have expired. `body` should have no other effects: an attempt that does not commit, also one that
+    /// `body` ends with its own error, may have read an inconsistent state.
+    ///
+    /// In a spawned task, `body` must be an `async move` closure that owns what it captures. The compiler cannot yet
+    /// prove that the future of a borrowing async closure is `Send`.
     ///
     /// # Errors
     ///
@@ -104,10 +111,10 @@ impl<K: Storable, V: Storable> Client<K, V> {
         &self,
         mut body: impl AsyncFnMut(&mut Transaction<K, V>) -> Result<T, E>,
     ) -> Result<(Duration, T), E> {
-        let (mut first_begun, mut expiries) = (None, 0);
+        let (mut first_begun, mut written, mut expiries) = (None, BTreeSet::new(), 0);
         loop {
             let mut transaction = Transaction::begin(self.clone(), first_begun).await?;
-            first_begun = Some(transaction.first_begun);
+            (first_begun, transaction.written) = (Some(transaction.first_begun), written);
             let error = match body(&mut transaction).await {
                 Ok(result) => match transaction.finish().await {
                     Ok(timestamp) => return Ok((timestamp, result)),
@@ -119,6 +126,7 @@ impl<K: Storable, V: Storable> Client<K, V> {
             if !transaction.failure.is_some_and(|failure| failure.is_retryable()) || expiries == EXPIRIES {
                 return Err(error);
             }
+            written = std::mem::take(&mut transaction.written);
         }
     }
 

@@ -3,18 +3,22 @@
 //! ```no_run
 //! use synod::runtime::spanner::{Client, Error};
 //!
-//! async fn transfer(bank: &Client<String, i64>, from: &str, to: &str, amount: i64) -> Result<(), Error> {
+//! async fn transfer(bank: Client<String, i64>, from: String, to: String, amount: i64) -> Result<(), Error> {
 //!     let (_timestamp, ()) = bank
-//!         .transact(async |transaction| {
-//!             for (account, change) in [(from, -amount), (to, amount)] {
-//!                 let balance = transaction.read(account.to_string()).await?.unwrap_or(0);
-//!                 transaction.write(account.to_string(), balance + change).await?;
+//!         .transact(async move |transaction| {
+//!             for (account, change) in [(from.clone(), -amount), (to.clone(), amount)] {
+//!                 let balance = transaction.read_for_update(account.clone()).await?.unwrap_or(0);
+//!                 transaction.write(account, balance + change).await?;
 //!             }
 //!             Ok::<_, Error>(())
 //!         })
 //!         .await?;
 //!     Ok(())
 //! }
+//!
+//! # fn example(bank: Client<String, i64>) {
+//! tokio::spawn(transfer(bank.clone(), "checking".into(), "savings".into(), 10));
+//! # }
 //! ```
 //!
 //! Every server and client is a node, with an ID and an address that all servers know. `examples/spanner.rs` starts a
@@ -35,7 +39,7 @@ pub use transaction::Transaction;
 use super::clock::ClockSource;
 use super::node::{Builder, Config as NodeConfig};
 use super::transport::tcp::Tcp;
-use super::{Handle, Node, Runnable, Store};
+use super::{Node, Runnable};
 use crate::event::Data;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -65,21 +69,13 @@ impl Options {
         Options { listener: Some(listener), ..self }
     }
 
-    async fn start<A: Runnable, S: Store<A::Storage>>(
-        self,
-        actor: A,
-        servers: usize,
-        complete: impl FnOnce(Builder<A>) -> Builder<A, super::node::OverTcp, S>,
-    ) -> Result<Handle<A::Request, A::Indication>, Error> {
+    /// Returns the builder of the process's node, and its port if that is bound already.
+    fn builder<A: Runnable>(self, actor: A, servers: usize) -> Result<(Builder<A>, Option<Tcp>), Error> {
         if self.node.addresses.len() < servers {
             return Err(Error::Addresses { addresses: self.node.addresses.len(), servers });
         }
         let listener = self.listener.map(|listener| listener.with_settings(self.node.transport.clone()));
-        let builder = complete(Node::builder(actor).config(self.node));
-        Ok(match listener {
-            Some(listener) => builder.transport(listener).start().await?,
-            None => builder.start().await?,
-        })
+        Ok((Node::builder(actor).config(self.node), listener))
     }
 }
 

@@ -1,17 +1,19 @@
 //! A replica of one shard, on TCP and a disk.
 
 use super::{Error, Options, Storable, Task};
-use crate::replication::group::Group;
+use crate::replication::group::{self, Group};
 use crate::runtime::Handle;
+use crate::runtime::host::{Exporter, Site, micros};
 use crate::runtime::node::{self, Config as NodeConfig, Peers};
 use crate::runtime::store::{Disk, Owner, disk::Changes};
 use crate::stack::Either;
 use crate::time::clock::Reading;
-use crate::transaction::spanner::server::Leading;
+use crate::transaction::spanner::server::{Leading, Storage};
 use crate::transaction::spanner::shard::Shard;
 use crate::transaction::spanner::{self, Config};
 use std::fmt;
-use std::path::Path;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -25,12 +27,31 @@ const READINGS_PER_LEASE: u32 = 10;
 pub struct Server {
     node: Handle<Reading, Leading>,
     is_leader: Arc<AtomicBool>,
+    /// The IDs of the replicas of its shard.
+    group: Range<usize>,
+    exporter: Exporter,
     _task: Task,
 }
 
 impl Server {
-    /// Creates the directory of a server of a new database. Never do so for a server that has run before: it would have
-    /// forgotten its votes.
+    /// Starts a server with its data in `directory`, which is created at the first start. A new database serves
+    /// requests once all of its servers have connected to one another.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the options are invalid, if the directory is damaged or belongs to another server or layout,
+    /// or if the port cannot be bound. A server that has lost its directory fails with [`node::Error::LostState`], now
+    /// or once a peer is up; [`export_replica`](Self::export_replica) replaces it.
+    pub async fn open<K: Storable, V: Storable>(
+        config: Config<K>,
+        options: Options,
+        directory: impl AsRef<Path>,
+    ) -> Result<Self, Error> {
+        Self::launch::<K, V>(config, options, directory.as_ref(), None).await
+    }
+
+    /// Creates the directory of a server of a new database, for [`Server::start`]. Peers refuse a server that has run
+    /// before, because it would have forgotten its votes.
     ///
     /// # Errors
     ///
@@ -55,16 +76,40 @@ impl Server {
         options: Options,
         directory: impl AsRef<Path>,
     ) -> Result<Self, Error> {
+        Actor::<K, V>::new(config.clone(), options.node.id).map_err(Error::Config)?;
+        let storage = Site::existing_storage_in(directory.as_ref());
+        let store = Store::<K, V>::open(storage, &owner(&config, &options.node)).map_err(Error::Storage)?;
+        Self::launch(config, options, directory.as_ref(), Some(store)).await
+    }
+
+    async fn launch<K: Storable, V: Storable>(
+        config: Config<K>,
+        options: Options,
+        directory: &Path,
+        store: Option<Store<K, V>>,
+    ) -> Result<Self, Error> {
         let actor = Actor::<K, V>::new(config.clone(), options.node.id).map_err(Error::Config)?;
-        let store = Store::<K, V>::open(directory, &owner(&config, &options.node)).map_err(Error::Storage)?;
-        let clock = options.clock.clone().max_error(config.max_clock_error());
-        let node = options.start(actor, config.servers(), |builder| {
-            builder.store(store).sending_early(|durable, message| {
-                let Either::Second(message) = message else { return false };
-                Log::<K, V>::may_precede_save(durable.and_then(|storage| storage.log()), message)
-            })
+        let (first, algorithm) =
+            (options.node.id / config.replicas() * config.replicas(), owner(&config, &options.node).algorithm);
+        let (clock, exporter) = (options.clock.clone().max_error(config.max_clock_error()), Exporter::default());
+        let ((builder, listener), observer) = (options.builder(actor, config.servers())?, exporter.clone());
+        let builder = builder.sending_early(|durable, message| {
+            let Either::Second(message) = message else { return false };
+            Log::<K, V>::may_precede_save(durable.and_then(|storage| storage.log()), message)
         });
-        let (node, is_leader) = (node.await?, Arc::new(AtomicBool::new(false)));
+        let builder = builder.observe_state(move |state| {
+            observer
+                .observe(state.log().log(), |log| Storage::replacement(micros(), group::Storage::<(), _>::Log(log)));
+        });
+        let node = match (store, listener) {
+            (Some(store), Some(listener)) => builder.store(store).transport(listener).start().await?,
+            (Some(store), None) => builder.store(store).start().await?,
+            (None, listener) => {
+                let found = |site: &mut Site| site.founders = config.servers();
+                builder.open_with::<Changes>(directory.into(), algorithm, listener, found).await?
+            }
+        };
+        let is_leader = Arc::new(AtomicBool::new(false));
         let (handle, flag, period) = (node.clone(), is_leader.clone(), config.lease() / READINGS_PER_LEASE);
         let task = tokio::spawn(async move {
             let mut indications = handle.indications();
@@ -76,7 +121,18 @@ impl Server {
             };
             tokio::join!(clock.supply(&handle, period), watch);
         });
-        Ok(Server { node, is_leader, _task: Task(task) })
+        Ok(Server { node, is_leader, group: first..first + config.replicas(), exporter, _task: Task(task) })
+    }
+
+    /// Writes a replacement for the server `lost`, which has lost its disk, to an empty `directory`. Move that
+    /// directory to the server's machine, and start the server on it under the same ID. Its former directory is refused
+    /// from then on.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error unless this server leads a majority of the same shard, and `lost` is stopped.
+    pub async fn export_replica(&self, lost: usize, directory: impl Into<PathBuf>) -> Result<(), Error> {
+        Ok(self.exporter.export(&self.node, self.group.clone(), lost, directory.into()).await?)
     }
 
     /// Returns `true` if this server leads its shard, as far as it knows.

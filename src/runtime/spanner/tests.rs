@@ -1,6 +1,8 @@
-//! Two shards of one replica each, and a client, on TCP and disks.
+//! Small databases on TCP and disks.
 
 use super::*;
+use crate::runtime::fixtures::{free_address, restore};
+use crate::runtime::node;
 use crate::transaction::spanner::{self, Config, ConfigError};
 use std::path::Path;
 use std::time::Duration;
@@ -107,4 +109,48 @@ async fn wrong_ids_directories_and_clocks_are_refused() {
     let inaccurate = Options { clock: ClockSource::system(Duration::from_secs(1)), ..third };
     let client = Client::<u8, u32>::start(config(2), inaccurate).await.unwrap();
     assert!(matches!(client.begin().await, Err(Error::Transaction(spanner::Error::NoTime))));
+}
+
+#[tokio::test]
+async fn the_directory_of_28eb5bf0_opens() {
+    let (directory, addresses) = (tempfile::tempdir().unwrap(), [free_address(), free_address()]);
+    restore("spanner/0", directory.path());
+    let options = |id| Options::new(NodeConfig::new(id, &addresses), ClockSource::system(ERROR));
+    let config = Config::new(1, 1, |_: &u8| 0).unwrap();
+    let _server = Server::open::<u8, u32>(config.clone(), options(0), directory.path()).await.unwrap();
+    let client = Client::<u8, u32>::start(config, options(1)).await.unwrap();
+    assert_eq!(client.read_only([1, 2]).await.unwrap().values, [(1, Some(2)), (2, Some(300))].into());
+}
+
+#[tokio::test]
+async fn a_server_that_has_lost_its_disk_is_refused_and_replaced() {
+    let (directory, addresses) = (tempfile::tempdir().unwrap(), [(); 4].map(|()| free_address()));
+    let (config, path) = (Config::new(1, 3, |_: &u8| 0).unwrap(), |id: usize| directory.path().join(id.to_string()));
+    let options = |id| Options::new(NodeConfig::new(id, &addresses), ClockSource::system(ERROR));
+    let open = async |id| Server::open::<u8, u32>(config.clone(), options(id), path(id)).await;
+    let refusal = async |id| match open(id).await {
+        Ok(server) => server.stopped().await.into(),
+        Err(error) => error,
+    };
+    let servers = [open(0).await.unwrap(), open(1).await.unwrap(), open(2).await.unwrap()];
+    let client = Client::start(config.clone(), options(3)).await.unwrap();
+    increment(client.clone()).await;
+    servers[2].shutdown().await.unwrap();
+    std::fs::remove_dir_all(path(2)).unwrap();
+    assert!(matches!(refusal(2).await, Error::Node(node::Error::LostState(_))));
+    _ = std::fs::remove_dir_all(path(2));
+
+    increment(client.clone()).await;
+    assert!(
+        servers[0].export_replica(3, path(3)).await.unwrap_err().to_string().contains("not a replica in the group")
+    );
+    for server in servers[..2].iter().cycle() {
+        if server.export_replica(2, path(2)).await.is_ok() {
+            break;
+        }
+    }
+    let _replacement = open(2).await.unwrap();
+    servers[0].shutdown().await.unwrap();
+    increment(client.clone()).await;
+    assert_eq!(client.read_only([0]).await.unwrap().values[&0], Some(3));
 }

@@ -2,6 +2,7 @@
 
 use super::{Client, Error, Storable};
 use crate::transaction::spanner::{self, Indication, Request};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// A read-write transaction. Dropping it before the commit aborts it.
@@ -15,6 +16,8 @@ pub struct Transaction<K: Ord, V> {
     number: u64,
     pub(super) first_begun: Duration,
     pub(super) failure: Option<spanner::Error>,
+    /// The keys that this attempt or an earlier one has written.
+    pub(super) written: BTreeSet<K>,
     has_committed: bool,
 }
 
@@ -22,7 +25,8 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     pub(super) async fn begin(client: Client<K, V>, first_begun: Option<Duration>) -> Result<Self, Error> {
         let (number, now) = client.number_and_time()?;
         let first_begun = first_begun.unwrap_or(now.latest);
-        let mut transaction = Transaction { client, number, first_begun, failure: None, has_committed: false };
+        let mut transaction =
+            Transaction { client, number, first_begun, failure: None, written: BTreeSet::new(), has_committed: false };
         transaction.call(Request::Begin { number, now, first_begun: Some(first_begun) }).await?;
         Ok(transaction)
     }
@@ -33,7 +37,22 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// Returns an error if the transaction was aborted, or the shard is unavailable.
     pub async fn read(&mut self, key: K) -> Result<Option<V>, Error> {
-        match self.call(Request::Read(self.number, key)).await? {
+        let request = if self.written.contains(&key) { Request::ReadForUpdate } else { Request::Read };
+        self.value(request(self.number, key)).await
+    }
+
+    /// Like [`read`](Self::read), for a key that the transaction will write. Transactions that read a key in this way
+    /// take turns, where plain reads would let the first commit abort all others.
+    ///
+    /// # Errors
+    ///
+    /// See [`read`](Self::read).
+    pub async fn read_for_update(&mut self, key: K) -> Result<Option<V>, Error> {
+        self.value(Request::ReadForUpdate(self.number, key)).await
+    }
+
+    async fn value(&mut self, request: Request<K, V>) -> Result<Option<V>, Error> {
+        match self.call(request).await? {
             Indication::Value(_, value) => Ok(value),
             _ => unreachable!("a read returns a value"),
         }
@@ -45,6 +64,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// Returns an error if the transaction was aborted, or its writes exceed [`WRITE_LIMIT`](spanner::WRITE_LIMIT).
     pub async fn write(&mut self, key: K, value: V) -> Result<(), Error> {
+        self.written.insert(key.clone());
         self.call(Request::Write(self.number, key, Some(value))).await.map(drop)
     }
 
@@ -54,6 +74,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// See [`Transaction::write`].
     pub async fn delete(&mut self, key: K) -> Result<(), Error> {
+        self.written.insert(key.clone());
         self.call(Request::Write(self.number, key, None)).await.map(drop)
     }
 

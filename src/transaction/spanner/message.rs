@@ -80,7 +80,7 @@ pub enum Message<K: Ord, V> {
         /// The keys of this shard.
         keys: BTreeSet<K>,
     },
-    /// Replica to client: the response to `ReadAt`.
+    /// Replica to client: the response to `ReadAt`. Replica to leader: a report of its clock, without values.
     Snapshot {
         /// The client's number for the read.
         number: u64,
@@ -91,6 +91,8 @@ pub enum Message<K: Ord, V> {
         /// Whether the replica is the leader.
         is_leader: bool,
     },
+    /// Client to shard: lock this key for reading, and exclude other transactions that intend to write it.
+    ReadForUpdate(Name, K),
 }
 
 /// A message without its payload. A message and its retransmissions have the same subject.
@@ -107,10 +109,15 @@ pub(super) enum Kind<K> {
 }
 
 impl<K: Ord + Clone, V> Message<K, V> {
+    /// Returns a report of a replica's time. It has the form of a message that earlier releases decode and ignore.
+    pub(super) fn clock_report(time: Option<Duration>) -> Self {
+        Message::Snapshot { number: 0, timestamp: Duration::ZERO, result: Ok((Values::new(), time)), is_leader: false }
+    }
+
     /// Returns the subject of a message that goes through a shard's log.
     pub(super) fn subject(&self, from: Address) -> Option<Subject<K>> {
         let (name, kind) = match self {
-            Message::Read(name, key) => (name, Kind::Read(key.clone())),
+            Message::Read(name, key) | Message::ReadForUpdate(name, key) => (name, Kind::Read(key.clone())),
             Message::Prepare(name, _) => (name, Kind::Prepare),
             Message::Vote(name, _) => (name, Kind::Vote),
             Message::Abort(name) => (name, Kind::Abort),

@@ -21,7 +21,8 @@
 //!
 //! **Model**: asynchronous crash-recovery processes; fair-loss links; servers have stable storage. The
 //! [readings](crate::time::clock) of the clients must contain the true time, or else transactions are serializable but
-//! not strictly so. Those of the servers matter only for liveness.
+//! not strictly so. Those of the servers matter only for liveness, and a group of three or more tolerates wrong
+//! ones in a minority.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!

@@ -46,6 +46,9 @@ pub enum Request<K: Ord, V> {
     },
     /// Supplies a clock reading, as [`Indication::WakeAfter`] demands. There is no response.
     Time(Reading),
+    /// Like `Read`, for a key that the transaction will write. Such transactions take turns, instead of aborting each
+    /// other when they commit.
+    ReadForUpdate(u64, K),
 }
 
 impl<K: Ord, V> From<Reading> for Request<K, V> {

@@ -107,7 +107,8 @@ impl<K: Data, V: Data, W: Data> Step<'_, K, V, W> {
     fn on_request(&mut self, request: Request<K, V>) {
         let (number, result) = match request {
             Request::Begin { number, now, first_begun } => (number, self.begin(number, now, first_begun)),
-            Request::Read(number, key) => (number, self.read(number, key)),
+            Request::Read(number, key) => (number, self.read(number, key, false)),
+            Request::ReadForUpdate(number, key) => (number, self.read(number, key, true)),
             Request::Write(number, key, value) => (number, self.write(number, key, value)),
             Request::Commit(number) => (number, self.commit(number)),
             Request::ReadOnly { number, now, keys, at, replica } => {

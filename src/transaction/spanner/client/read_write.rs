@@ -21,7 +21,8 @@ pub(super) struct ReadWrite<K: Ord, V> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Phase<K> {
     Idle,
-    Reading(usize, K),
+    /// The shard, the key, and whether the read is for an update.
+    Reading(usize, K, bool),
     Committing,
 }
 
@@ -33,7 +34,8 @@ impl<K: Data, V: Data> ReadWrite<K, V> {
     pub(super) fn unanswered(&self) -> Vec<(usize, Message<K, V>)> {
         match &self.phase {
             Phase::Idle => Vec::new(),
-            Phase::Reading(shard, key) => vec![(*shard, Message::Read(self.name, key.clone()))],
+            Phase::Reading(shard, key, false) => vec![(*shard, Message::Read(self.name, key.clone()))],
+            Phase::Reading(shard, key, true) => vec![(*shard, Message::ReadForUpdate(self.name, key.clone()))],
             Phase::Committing => {
                 // The number spreads the coordinators over the shards.
                 let (participants, number) = (self.shards.len(), self.name.number as usize);
@@ -57,7 +59,7 @@ impl<K: Data, V: Data, W: Data> Step<'_, K, V, W> {
         Ok(())
     }
 
-    pub(super) fn read(&mut self, number: u64, key: K) -> Result<(), Error> {
+    pub(super) fn read(&mut self, number: u64, key: K, is_for_update: bool) -> Result<(), Error> {
         let shard = self.config.shard_of(&key);
         let (transaction, shard) = (self.idle(number)?, shard?);
         if size::of(&key) > WRITE_LIMIT {
@@ -66,7 +68,7 @@ impl<K: Data, V: Data, W: Data> Step<'_, K, V, W> {
         if let Some(value) = transaction.shards.entry(shard).or_default().get(&key).cloned() {
             self.respond(number, Indication::Value(number, value));
         } else {
-            transaction.phase = Phase::Reading(shard, key);
+            transaction.phase = Phase::Reading(shard, key, is_for_update);
             self.start_operation(number, None);
         }
         Ok(())
@@ -127,7 +129,7 @@ impl<K: Data, V: Data, W: Data> Step<'_, K, V, W> {
 
     pub(super) fn on_value(&mut self, name: Name, key: K, value: Option<V>) {
         if let Some(phase) = self.phase(name)
-            && matches!(phase, Phase::Reading(_, awaited) if *awaited == key)
+            && matches!(phase, Phase::Reading(_, awaited, _) if *awaited == key)
         {
             *phase = Phase::Idle;
             self.respond(name.number, Indication::Value(name.number, value));

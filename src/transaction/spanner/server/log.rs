@@ -5,6 +5,8 @@ use crate::event::{Data, Module};
 use crate::replication::group::{self, Group};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use stateright::actor::{Id, Out};
+use std::borrow::Cow;
 
 /// A replica of one [`Shard`], whose peers have the IDs from 0.
 ///
@@ -19,6 +21,9 @@ pub trait Log<K: Data, V: Data>: Module<Request = Input<K, V>> {
 
     /// Returns the output in an indication, or `None` if it says that this replica has missed outputs.
     fn output(indication: Self::Indication) -> Option<Output<K, V>>;
+
+    /// Asks the log to make the replica `to` its leader. By default it does nothing.
+    fn step_down(&self, _state: &mut Cow<Self::State>, _to: Id, _out: &mut Out<Self>) {}
 }
 
 impl<K, V> Log<K, V> for Group<Shard<K, V>>
@@ -39,5 +44,9 @@ where
             group::Indication::Refused { request, .. } => Some(request.empty_output()),
             indication => indication.into_inner(),
         }
+    }
+
+    fn step_down(&self, state: &mut Cow<Self::State>, to: Id, out: &mut Out<Self>) {
+        self.transfer_leadership(state, to, out);
     }
 }

@@ -1,5 +1,6 @@
 //! A server: one replica of a shard. With the leader lease it feeds the log, and it serves snapshot reads in any case.
 
+mod clocks;
 mod log;
 mod reads;
 mod storage;
@@ -14,6 +15,7 @@ use crate::event::{Data, Emit, Event};
 use crate::replication::group::{Group, Layout};
 use crate::stack::{Either, inner};
 use crate::time::clock::Reading;
+use clocks::Clocks;
 use reads::Reads;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -26,7 +28,8 @@ use std::time::Duration;
 /// A replica of a shard with keys `K` and values `V`, on the replicated log `L`.
 ///
 /// Its requests are clock readings, and it needs about ten per [lease](Config::lease). It has no timers of its own:
-/// each reading at the leader renews the lease, advances the safe time, and drives retransmission and expiry.
+/// each reading at the leader renews the lease, advances the safe time, and drives retransmission and expiry. A leader
+/// whose readings are unknown, or are contradicted by the majority of its group, steps down.
 #[derive(Clone, Debug)]
 pub struct Server<K, V, L> {
     config: Config<K>,
@@ -58,6 +61,7 @@ pub struct State<K, S> {
     submitted: BTreeSet<Subject<K>>,
     reads: Reads<K>,
     leaders: Leaders,
+    clocks: Clocks,
 }
 
 impl<K, S> State<K, S> {
@@ -130,6 +134,7 @@ impl<K: Data, V: Data, L: Log<K, V>> Actor for Server<K, V, L> {
             submitted: BTreeSet::new(),
             reads: Reads::new(),
             leaders: Leaders::default(),
+            clocks: Clocks::default(),
         };
         out.save(Storage { incarnation, log });
         self.step(&mut state, out, |step| step.perform(commands));
@@ -173,7 +178,9 @@ impl<K: Data, V: Data, L: Log<K, V>> Server<K, V, L> {
     fn refusal(&self, message: &Message<K, V>) -> Option<Message<K, V>> {
         let is_foreign = |key: &K| self.config.shard_of(key) != Ok(self.shard);
         match message {
-            Message::Read(name, key) if is_foreign(key) => Some(Message::Decision(*name, Err(Error::NoShard))),
+            Message::Read(name, key) | Message::ReadForUpdate(name, key) if is_foreign(key) => {
+                Some(Message::Decision(*name, Err(Error::NoShard)))
+            }
             Message::Prepare(name, part)
                 if part.coordinator >= self.config.shards || part.writes.keys().any(is_foreign) =>
             {
@@ -212,9 +219,7 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
         self.state.reads.unblock_while(|name| name.begun < horizon);
         // Retransmissions must reach a new leader.
         self.state.leaders = Leaders::default();
-        if L::is_leader(&self.state.log) && now.earliest <= now.latest {
-            self.submit(Body::Tick(now, self.shard().holder));
-        }
+        self.use_reading(now);
     }
 
     fn on_message(&mut self, from: Id, message: Message<K, V>) {
@@ -226,7 +231,16 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
         let limit = self.shard().lease.expires().saturating_add(config.lease);
         match message {
             Message::ReadAt { timestamp, .. } if timestamp > limit => {}
-            Message::Read(name, _) | Message::Prepare(name, _) | Message::Abort(name) if name.begun > limit => {}
+            Message::Read(name, _)
+            | Message::ReadForUpdate(name, _)
+            | Message::Prepare(name, _)
+            | Message::Abort(name)
+                if name.begun > limit => {}
+            Message::Snapshot { result: Ok((_, time)), .. }
+                if config.address(from) == Address::Shard(self.server.shard) =>
+            {
+                self.on_clock_report(from, time);
+            }
             Message::ReadAt { number, timestamp, keys } => {
                 self.state.promised = self.state.promised.max(timestamp);
                 self.state.reads.insert((timestamp, from, number), keys);

@@ -12,6 +12,11 @@ pub struct Storage<S> {
 }
 
 impl<S> Storage<S> {
+    /// Creates the storage of a server that replaces another, whose incarnations must all be below `incarnation`.
+    pub fn replacement(incarnation: u64, log: S) -> Self {
+        Storage { incarnation, log: Some(log) }
+    }
+
     /// Returns the storage of the log, if it has saved any.
     pub fn log(&self) -> Option<&S> {
         self.log.as_ref()

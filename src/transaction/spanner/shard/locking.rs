@@ -8,12 +8,12 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 impl<K: Data, V: Data> Step<'_, K, V> {
-    pub(super) fn on_read(&mut self, name: Name, key: K) {
+    pub(super) fn on_read(&mut self, name: Name, key: K, mode: Mode) {
         let active = self.active(name);
         if active.reads.contains(&key) {
             self.send_value(name, key);
         } else if active.part.is_none() && active.awaited.get_or_insert_with(|| key.clone()) == &key {
-            self.state.awaited.insert(&key, Mode::Shared, name);
+            self.state.awaited.insert(&key, mode, name);
             self.resume(name);
         }
     }
@@ -36,8 +36,8 @@ impl<K: Data, V: Data> Step<'_, K, V> {
     fn resume(&mut self, name: Name) {
         match self.state.active.get(&name) {
             Some(Active { awaited: Some(key), .. }) => {
-                let key = key.clone();
-                if self.acquire(name, std::slice::from_ref(&key), Mode::Shared) {
+                let (key, mode) = (key.clone(), self.state.awaited.read_mode(key, name));
+                if self.acquire(name, std::slice::from_ref(&key), mode) {
                     self.active(name).awaited = None;
                     self.active(name).reads.insert(key.clone());
                     self.send_value(name, key);
@@ -88,7 +88,8 @@ impl<K: Data, V: Data> Step<'_, K, V> {
 
     /// Releases all locks that a transaction holds or awaits.
     pub(super) fn release(&mut self, name: Name, active: &Active<K, V>) {
-        let reads = active.reads.iter().chain(&active.awaited).map(|key| (key, Mode::Shared));
+        let reads =
+            active.reads.iter().chain(&active.awaited).flat_map(|key| [(key, Mode::Shared), (key, Mode::Update)]);
         let writes = active.part.iter().flat_map(|part| part.writes.keys()).map(|key| (key, Mode::Exclusive));
         for (key, mode) in reads.chain(writes) {
             self.state.held.remove(key, mode, name);
@@ -96,6 +97,8 @@ impl<K: Data, V: Data> Step<'_, K, V> {
             let writer = self.state.awaited.on(key, Mode::Exclusive).next().map(rank);
             let readers = self.state.awaited.on(key, Mode::Shared).map(rank);
             self.woken.extend(readers.take_while(|reader| writer.is_none_or(|writer| *reader < writer)).chain(writer));
+            // Without this: mutant release_wakes_no_updater.
+            self.woken.extend(self.state.awaited.on(key, Mode::Update).next().map(rank));
         }
     }
 

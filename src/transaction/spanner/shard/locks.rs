@@ -9,13 +9,16 @@ use std::time::Duration;
 pub(super) enum Mode {
     Shared,
     Exclusive,
+    /// A read lock of a transaction that intends to write.
+    Update,
 }
 
 impl Mode {
     pub(super) fn conflicting(self) -> &'static [Mode] {
         match self {
             Mode::Shared => &[Mode::Exclusive],
-            Mode::Exclusive => &[Mode::Shared, Mode::Exclusive],
+            Mode::Exclusive => &[Mode::Shared, Mode::Exclusive, Mode::Update],
+            Mode::Update => &[Mode::Exclusive, Mode::Update],
         }
     }
 }
@@ -44,6 +47,11 @@ impl<K: Ord + Clone> Locks<K> {
 
     pub(super) fn remove(&mut self, key: &K, mode: Mode, name: Name) {
         self.0.remove(&(key.clone(), mode, rank(name)));
+    }
+
+    /// Returns the mode in which a transaction with a read lock on `key` has it.
+    pub(super) fn read_mode(&self, key: &K, name: Name) -> Mode {
+        if self.0.contains_key(&(key.clone(), Mode::Update, rank(name))) { Mode::Update } else { Mode::Shared }
     }
 
     /// Returns the transactions with a lock on `key` in `mode`, oldest first.

@@ -224,7 +224,8 @@ struct Step<'a, K: Data, V: Data> {
 impl<K: Data, V: Data> Step<'_, K, V> {
     fn on_message(&mut self, from: Address, message: Message<K, V>) {
         match (from, message) {
-            (_, Message::Read(name, key)) if self.admit(from, name) => self.on_read(name, key),
+            (_, Message::Read(name, key)) if self.admit(from, name) => self.on_read(name, key, Mode::Shared),
+            (_, Message::ReadForUpdate(name, key)) if self.admit(from, name) => self.on_read(name, key, Mode::Update),
             (_, Message::Prepare(name, part)) if self.admit(from, name) => self.on_prepare(name, part),
             (Address::Shard(voter), Message::Vote(name, vote)) if self.admit(from, name) => {
                 self.on_vote(name, voter, vote);

@@ -8,7 +8,7 @@ use crate::by_hand::Process;
 use crate::step::{Change, Input as Step};
 
 /// A log that applies its inputs on a random choice, whose value decides if outputs are reported. A timeout deposes it.
-struct Lagging(Shard<u32, String>);
+pub(super) struct Lagging(pub Shard<u32, String>);
 
 impl Actor for Lagging {
     type Msg = Event<Input<u32, String>, Option<Output<u32, String>>, ()>;
@@ -51,6 +51,10 @@ impl Log<u32, String> for Lagging {
 
     fn output(output: Option<Output<u32, String>>) -> Option<Output<u32, String>> {
         output
+    }
+
+    fn step_down(&self, _: &mut Cow<Self::State>, to: Id, out: &mut Out<Self>) {
+        out.wire(to, ());
     }
 }
 

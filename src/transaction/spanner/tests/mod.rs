@@ -1,5 +1,6 @@
 //! Scripted runs on unreplicated shards, and a simulation of the whole database.
 
+mod clocks;
 mod examples;
 mod histories;
 mod leases;
