@@ -53,6 +53,8 @@ pub enum ServerInput {
     Damage(Handle),
     /// The next write fails.
     Fail(Failure),
+    /// The disk is full from now on.
+    Fill,
     /// The server restarts at once, so that no message is lost.
     Restart,
 }
@@ -69,6 +71,7 @@ pub struct ServerState {
     /// Whether the first task is a copy that waits for its source.
     is_fetching: bool,
     failure: Option<Failure>,
+    is_full: bool,
 }
 
 impl ServerHost {
@@ -128,8 +131,8 @@ impl ServerHost {
             }
             Task::Write(mutation) => {
                 state.writes.entry(mutation.handle).and_modify(|(_, writes)| *writes += 1);
-                let replica =
-                    state.failure.take().map_or(replicas.get_mut(&mutation.handle).ok_or(Failure::Refused), Err);
+                let failure = state.failure.take().or(state.is_full.then_some(Failure::Full));
+                let replica = failure.map_or(replicas.get_mut(&mutation.handle).ok_or(Failure::Refused), Err);
                 replica.map(|replica| write(&mut replica.cells, mutation))
             }
             Task::Copy(handle, version, ref sources) => {
@@ -174,7 +177,7 @@ impl Actor for ServerHost {
         let server = self.server.on_start(me, &saved.as_ref().map(|disk| disk.epoch), &mut commands);
         let found = Request::Found(disk.replicas.iter().map(|(handle, replica)| (*handle, replica.version)).collect());
         let (writes, tasks) = Default::default();
-        let mut state = ServerState { server, writes, disk, tasks, is_fetching: false, failure: None };
+        let mut state = ServerState { server, writes, disk, tasks, is_fetching: false, failure: None, is_full: false };
         self.pass_on(&mut state, commands, out);
         self.request(me, &mut state, Request::Clock(after(0)), out);
         let mut first = Out::new();
@@ -197,6 +200,10 @@ impl Actor for ServerHost {
             Event::Request(ServerInput::Damage(handle)) => self.request(me, state, Request::Damaged(handle), out),
             Event::Request(ServerInput::Restart) => *state = self.on_start(me, &Some(state.disk.clone()), out),
             Event::Request(ServerInput::Fail(failure)) => state.failure = Some(failure),
+            Event::Request(ServerInput::Fill) => {
+                state.is_full = true;
+                self.request(me, state, Request::Full(true), out);
+            }
             Event::Wire(Wire::Control(message)) => self.deliver(me, state, from, Event::Wire(message), out),
             Event::Wire(Wire::Fetch(attempt, handle, version)) => {
                 let replica = state.disk.replicas.get(&handle).filter(|replica| replica.version >= version);

@@ -54,8 +54,10 @@ systems! {
     duplicated_namespace_changes: verified(237, namespace());
     /// a replica lacks the pushed data, and the client retries under a new lease
     write_fails: verified(2_438, live(2, failing(Failure::Refused, Setup::patient(2).system(TWO))));
-    /// the disk of a replica is full, and the client gets that error
-    disk_full: verified(53, ending(failing(Failure::Full, Setup::new(2).system(&[&[APPEND, APPEND]])))
+    /// the disk of the primary fills up, and the master replaces that replica without waiting for its lease
+    full_replica_replaced: verified(4_302, live(1, at_server(2, &[ServerInput::Fill], Setup::patient(3).system(ONE))));
+    /// the disk of a replica is full, no server can take its place, and the client gets that error
+    disk_full: verified(90, ending(at_server(1, &[ServerInput::Fill], Setup::patient(2).system(ONE)))
         .sometimes("an append fails").history(|history| history.errors.contains(&Error::Full)));
     /// the primary's lease ends unless its heartbeat has it extended; safety only
     lease_expires: verified(1_383, succeeding(2, expiring()));
@@ -72,14 +74,14 @@ systems! {
     master_restarts: verified(5_204,
         restoring(live(2, at_master(&[MasterInput::Restart], Setup::timed(2).system(&[&[APPEND, READ]])))));
     /// a server is suspected falsely, and the extra replica is deleted when it returns
-    extra_replica_deleted: verified(17_747, recovering(at_master(&[suspect(1)], Setup::timed(3).system(ONE))));
+    extra_replica_deleted: verified(17_887, recovering(at_master(&[suspect(1)], Setup::timed(3).system(ONE))));
     /// one message is lost
     message_loss: verified(1_773, live(1, Setup::timed(2).system(ONE).network(network().loss(1))));
     /// the primary is suspected falsely, and reports its replica after it has become stale; safety only
-    stale_replica: verified(52_294, succeeding(2, at_server(2, &[ServerInput::Heartbeat], suspected(TWO))));
+    stale_replica: verified(57_199, succeeding(2, at_server(2, &[ServerInput::Heartbeat], suspected(TWO))));
     /// a message is duplicated, and a replica is damaged; safety only
     duplication_and_corruption: verified(
-        9_382, succeeding(1, damaged(Setup::new(2).system(ONE).network(network().duplication(1)))),
+        9_596, succeeding(1, damaged(Setup::new(2).system(ONE).network(network().duplication(1)))),
     );
     /// disks are slow, the client times out at any time, and a chunk server restarts; safety only
     slow_disks: verified(3_326,
@@ -92,7 +94,7 @@ systems! {
     /// a file is deleted, and its replicas are collected
     file_deletion: verified(347, deletion());
     /// a server with replicas of two chunks crashes, and they are copied one at a time
-    two_chunks_rereplicated: verified(13_990, restoring(live(2,
+    two_chunks_rereplicated: verified(13_976, restoring(live(2,
         Setup { copies: 1, ..Setup::timed(3) }.system(&[&[LARGE, LARGE]]).crash_stop(among(1..=1)))));
     /// a server crashes, and so does the server that gets the copy
     rereplication_target_crashes: verified(23_639,

@@ -106,7 +106,7 @@ fn state(view: &View<'_, Process, History>) -> State {
                 commands.push(command("advance", epoch, base, version));
             }
             &Wire::Control(Message::Copy { epoch, version, .. }) => commands.push(command("copy", epoch, 0, version)),
-            Wire::Control(Message::Stored { version, .. }) => {
+            Wire::Control(Message::Stored { version, .. } | Message::Copied { version, .. }) => {
                 reports.push(record([("from", process(sent.from)), ("version", number(*version))]));
             }
             Wire::Content(None, _, version, Some(replica)) => {

@@ -80,11 +80,21 @@ struct Session {
     length: Option<u32>,
     mutations: InOrder<Mutation>,
     primary: Option<Id>,
+    /// Whether the disk had no room for a mutation.
+    is_full: bool,
     /// The remaining fields are used at the primary.
     lease: Lease,
     next_serial: u64,
     /// The replicas for which each mutation waits.
     unapplied: SharedMap<u64, BTreeSet<Id>>,
+}
+
+impl Session {
+    fn extend(&mut self, lease: Lease) {
+        if !self.is_full {
+            self.lease = self.lease.max(lease);
+        }
+    }
 }
 
 /// The state of a chunk server.
@@ -186,7 +196,7 @@ impl ChunkServer {
         out: &mut Out<Self>,
     ) -> Option<()> {
         let session = state.session(handle, version)?;
-        session.lease = session.lease.max(lease?);
+        session.extend(lease?);
         let length = session.length?;
         let extent = place(offset.unwrap_or(length), bytes, self.settings.chunk_bytes);
         if !state.is_primary(handle) || offset.is_some() && extent.is_padding {
@@ -227,14 +237,19 @@ impl ChunkServer {
         }
     }
 
+    fn on_written(&self, state: &mut State, mutation: Mutation, result: Result<(), Failure>, out: &mut Out<Self>) {
+        let Some(session) = state.session(mutation.handle, mutation.version) else { return };
+        // Without this: mutant full_replica_not_reported.
+        if result == Err(Failure::Full) && !session.is_full {
+            (session.is_full, session.lease) = (true, Lease::default());
+            out.wire(self.master, Message::Full(mutation.handle, mutation.version));
+        }
+        out.wire_all(session.primary, &Message::Applied(mutation, result));
+    }
+
     fn on_done(&self, state: &mut State, task: Task, result: Result<u32, Failure>, out: &mut Out<Self>) {
         let (handle, version) = match task {
-            Task::Write(mutation) => {
-                if let Some(Session { primary: Some(primary), .. }) = state.session(mutation.handle, mutation.version) {
-                    out.wire(*primary, Message::Applied(mutation, result.map(drop)));
-                }
-                return;
-            }
+            Task::Write(mutation) => return self.on_written(state, mutation, result.map(drop), out),
             Task::Advance { handle, version, .. } => match (state.session(handle, version), result) {
                 (Some(session), Ok(length)) => {
                     session.length = Some(length);
@@ -243,7 +258,10 @@ impl ChunkServer {
                 (Some(_), Err(_)) => return drop(state.sessions.remove(&handle)),
                 (None, _) => return,
             },
-            Task::Copy(handle, version, _) if state.copying.remove(&handle) && result.is_ok() => (handle, version),
+            Task::Copy(handle, version, _) if state.copying.remove(&handle) && result.is_ok() => {
+                state.replicas.insert(handle, version);
+                return out.wire(self.master, Message::Copied { epoch: state.epoch, handle, version });
+            }
             Task::Copy(..) | Task::Delete(_) => return,
         };
         state.replicas.insert(handle, version);
@@ -299,8 +317,11 @@ impl ChunkServer {
             }
             Message::Extend(handle, version, lease) => {
                 if let Some(session) = state.session(handle, version) {
-                    session.lease = session.lease.max(lease);
+                    session.extend(lease);
                 }
+            }
+            Message::Renew(handle, version) if state.session(handle, version).is_some() => {
+                state.used_leases.insert((handle, version));
             }
             Message::Delete(handle, below)
                 if (1..below).contains(&state.version(handle)) && !state.has_begun(handle, below) =>

@@ -52,6 +52,9 @@ pub enum Request {
     Shadowed(Ticket, Result<Answer, Error>),
     /// Ends an operation as if its deadline had passed.
     Cancel(Ticket),
+    /// An [`Indication::Transfer`] has moved more data, so its timeout starts again. In the first attempt at an
+    /// operation, so does the deadline.
+    Progress(Attempt),
 }
 
 /// An indication to the client's application. It begins with the number of the operation.
@@ -96,6 +99,8 @@ struct Open {
     /// The index of the chunk. For a record append, the lowest that may have room.
     index: u32,
     failed: Option<(Handle, Version)>,
+    /// The number of attempts that a full disk has failed.
+    full_disks: usize,
 }
 
 impl Open {
@@ -167,7 +172,10 @@ impl Client {
         if matches!(&operation, Operation::Query(query) if !query.is_read_only()) {
             state.changes.insert(ticket);
         }
-        state.open.insert(ticket, Open { number, operation, phase: Phase::Asking, attempt: 0, index, failed: None });
+        state.open.insert(
+            ticket,
+            Open { number, operation, phase: Phase::Asking, attempt: 0, index, failed: None, full_disks: 0 },
+        );
         out.set_timer(Timer::Deadline(ticket), self.settings.deadline..self.settings.deadline);
         self.locate(me, state, ticket, out);
     }
@@ -230,6 +238,18 @@ impl Client {
         }
     }
 
+    fn on_progress(&self, state: &State, Attempt { ticket, number, .. }: Attempt, out: &mut Out<Self>) {
+        let open = state.open.get(&ticket).filter(|open| open.attempt == number);
+        let Some(Open { phase: Phase::Transferring(location), failed, .. }) = open else { return };
+        out.set_timer(Timer::Retry(ticket), self.settings.timeout..self.settings.timeout);
+        if failed.is_none() {
+            out.set_timer(Timer::Deadline(ticket), self.settings.deadline..self.settings.deadline);
+        }
+        if location.lease.is_some() {
+            out.wire(location.replicas[0], Message::Renew(location.handle, location.version));
+        }
+    }
+
     fn on_transferred(&self, me: Id, state: &mut State, data: Attempt, succeeded: bool, out: &mut Out<Self>) {
         let open = state.open.get(&data.ticket).filter(|open| open.attempt == data.number);
         let Some(Open { phase: Phase::Transferring(location), operation, .. }) = open.cloned() else { return };
@@ -263,6 +283,11 @@ impl Client {
                 Self::end(me, state, ticket, Ok(Answer::Written { index: location.index, offset: extent.offset }), out);
             }
             Err(Failure::Refused) => self.fail(me, state, ticket, &location, out),
+            // The master may replace one full replica after each attempt.
+            Err(Failure::Full) if open.full_disks < self.settings.replicas => {
+                open.full_disks += 1;
+                self.fail(me, state, ticket, &location, out);
+            }
             Err(Failure::Full) => Self::end(me, state, ticket, Err(Error::Full), out),
         }
     }
@@ -318,6 +343,7 @@ impl Actor for Client {
             Event::Request(Request::Transferred(data, succeeded)) => {
                 self.on_transferred(me, state, data, succeeded, out)
             }
+            Event::Request(Request::Progress(data)) => self.on_progress(state, data, out),
             Event::Request(Request::Cancel(ticket)) => Self::end(me, state, ticket, Err(Error::TimedOut), out),
             Event::Request(Request::Shadowed(ticket, result)) => self.on_reply(me, state, ticket, result, out),
             Event::Wire(Message::Reply(ticket, result)) => {

@@ -264,6 +264,13 @@ impl Actor for Master {
                 self.on_replica(state, from, handle, version, out);
                 self.tend(state, handle, out);
             }
+            Event::Wire(Message::Copied { epoch, handle, version })
+                if state.servers.get(&from).is_some_and(|server| server.epoch == epoch) =>
+            {
+                self.on_replica(state, from, handle, version, out);
+                self.continue_repair(state, handle, out);
+            }
+            Event::Wire(Message::Full(handle, version)) => self.on_full(state, from, handle, version, out),
             _ => {}
         }
     }

@@ -159,4 +159,17 @@ pub enum Message {
     Extend(Handle, Version, Lease),
     /// Master to chunk server: deletes the replica if its version is below this one.
     Delete(Handle, Version),
+    /// Chunk server to master: the replica has no room for the mutations of this version, and no longer is its primary.
+    Full(Handle, Version),
+    /// Client to primary: the data of a mutation under this version is still being pushed, so the lease is in use.
+    Renew(Handle, Version),
+    /// Chunk server to master: like `Stored`, after a `Copy`. The master then starts the next copies.
+    Copied {
+        /// The server's epoch.
+        epoch: u64,
+        /// The chunk.
+        handle: Handle,
+        /// The version of the replica.
+        version: Version,
+    },
 }

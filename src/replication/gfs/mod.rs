@@ -14,7 +14,7 @@
 //! writes to several chunks have no common order.
 //!
 //! **Model**: asynchronous crash-recovery processes on lossy links. Any chunk server may be suspected falsely. A
-//! replica may be damaged, which its checksums reveal, and a disk may be full.
+//! replica may be damaged, which its checksums reveal, and a disk may be full; the master replaces both kinds.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!

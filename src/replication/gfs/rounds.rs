@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::{Id, Out};
 use std::collections::BTreeSet;
 
+/// The number of chunks that the master examines after a copy. Heartbeats cover the others.
+const REPAIR_SCAN: usize = 256;
+
 /// A change of a chunk's version. Once one member has the new version, no mutation under an older lease can succeed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -71,6 +74,42 @@ impl Master {
         }
         state.waiting.entry(handle).or_default().insert((client, ticket, index));
         self.tend(state, handle, out);
+    }
+
+    /// Makes a replica stale that has no room to grow, if the chunk can accept writes without it.
+    pub(super) fn on_full(&self, state: &mut State, from: Id, handle: Handle, version: Version, out: &mut Out<Self>) {
+        let Some(server) = state.servers.get_mut(&from) else { return };
+        server.is_full = true;
+        let grant = state.saved.chunks.get(&handle).and_then(|chunk| chunk.grant.as_ref());
+        let Some(primary) = grant.filter(|grant| grant.version == version).map(|grant| grant.replicas[0]) else {
+            return;
+        };
+        let holders = state.holders(handle);
+        let mut others = state.rounds.get(&handle).map_or(holders.clone(), |round| round.members.clone());
+        let Some(position) = others.iter().position(|member| *member == from) else { return };
+        others.remove(position);
+        let has_spare = others.len() + 1 >= self.settings.replicas.max(2) && !state.spares(&holders).is_empty();
+        if has_spare || others.iter().filter(|other| state.has_room(other)).count() >= self.settings.min_replicas {
+            if let Some(grant) = state.saved.chunks[&handle].grant.as_mut().filter(|_| primary == from) {
+                grant.lease = None;
+            }
+            state.end_round(handle);
+            Self::start(state, handle, others, None, out);
+        }
+    }
+
+    /// Completes the round of a chunk that has been copied, and starts those of the next chunks that lack a replica.
+    pub(super) fn continue_repair(&self, state: &mut State, copied: Handle, out: &mut Out<Self>) {
+        self.tend(state, copied, out);
+        let mut last = copied;
+        for _ in 0..REPAIR_SCAN {
+            let Some((&next, _)) = state.saved.chunks.range(last + 1..).next() else { return };
+            if state.targets.len() >= self.settings.copies {
+                return;
+            }
+            self.tend(state, next, out);
+            last = next;
+        }
     }
 
     /// Takes the next step for a chunk: continues its round, or starts one if the chunk needs a lease or has the wrong

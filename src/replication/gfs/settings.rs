@@ -24,9 +24,11 @@ pub struct Settings {
     pub lease: Duration,
     /// The interval between a chunk server's heartbeats. The default is 1 s.
     pub heartbeat: Duration,
-    /// The time after which the master suspects a silent chunk server, and a client retries. The default is 10 s.
+    /// The time after which the master suspects a silent chunk server, and a client retries a transfer that
+    /// makes no progress. The default is 10 s.
     pub timeout: Duration,
-    /// The time after which a client gives up an operation. The default is 3 min.
+    /// The time after which a client gives up an operation, unless its first transfer is still making progress. The
+    /// default is 3 min.
     pub deadline: Duration,
     /// The longest time for which a client caches a location. The default is 60 s.
     pub cache: Duration,

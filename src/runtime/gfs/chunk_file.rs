@@ -10,6 +10,7 @@
 //! replica or the new one. An overwrite goes through a redo file, which [`ChunkFile::recover`] replays.
 
 use crate::replication::gfs::{CHUNK_BYTES_MAX, Handle, Version};
+use crate::runtime::store::disk::sync_parent;
 use crc32fast::Hasher;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
@@ -33,6 +34,12 @@ pub(super) struct ChunkFile {
 /// Returns `true` if the error means that the replica is damaged or missing, rather than that the disk has failed.
 pub(super) fn is_damage(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::InvalidData | ErrorKind::UnexpectedEof | ErrorKind::NotFound)
+}
+
+/// Returns `true` if a read has failed because of this file, and would fail again.
+pub(super) fn is_unreadable(error: &io::Error) -> bool {
+    const EIO: i32 = 5;
+    matches!(error.kind(), ErrorKind::PermissionDenied | ErrorKind::IsADirectory) || error.raw_os_error() == Some(EIO)
 }
 
 fn verify(is_intact: bool, part: &str) -> io::Result<()> {
@@ -177,11 +184,6 @@ impl ChunkFile {
         self.write_at(0, &self.header())?;
         self.file.sync_data().map_err(io::Error::other)
     }
-}
-
-/// Makes the directory entry of `path` durable, where the platform can.
-pub(super) fn sync_parent(path: &Path) -> io::Result<()> {
-    path.parent().filter(|_| cfg!(unix)).map_or(Ok(()), |directory| File::open(directory)?.sync_all())
 }
 
 #[cfg(test)]

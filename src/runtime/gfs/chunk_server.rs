@@ -1,14 +1,15 @@
 //! The application of a chunk server: receives and serves data, executes tasks, and looks for damage.
 
-use super::chunk_file::{ChunkFile, is_damage};
+use super::chunk_file::{ChunkFile, is_damage, is_unreadable};
+use super::clock::Clocks;
 use super::error::at;
-use super::flow::{self, Call, PUSH_BYTES_MAX, Peers, Piece, within};
+use super::flow::{self, Call, PUSH_BYTES_MAX, Peers, Piece, STILL_RECEIVING, within};
+use super::progress::Progress;
 use super::replicas::{PIECE, Replicas, Work, unless_full};
 use super::staging::{Staged, Staging};
 use super::{Cluster, NodeHandle};
 use crate::replication::gfs::chunk_server::{Request, Task};
 use crate::replication::gfs::{Attempt, Failure, Handle, Settings, Version};
-use crate::runtime::clock::ClockSource;
 use crate::stack::Either;
 use crate::time::clock::Reading;
 use stateright::actor::Id;
@@ -20,6 +21,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 use std::{fs, io};
 use tokio::io::AsyncWriteExt;
+use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::{JoinSet, spawn_blocking};
 
@@ -27,7 +29,7 @@ pub(super) struct ChunkServer {
     node: NodeHandle,
     settings: Settings,
     scrub_rate: u64,
-    clock: ClockSource,
+    clock: Clocks,
     peers: Peers,
     staging: Staging,
     replicas: Arc<Replicas>,
@@ -44,7 +46,7 @@ struct Troubles {
 type Queued = (Task, Option<Staged>);
 
 impl ChunkServer {
-    pub async fn open(cluster: &Cluster, node: NodeHandle, clock: ClockSource, path: PathBuf) -> io::Result<Arc<Self>> {
+    pub async fn open(cluster: &Cluster, node: NodeHandle, clock: Clocks, path: PathBuf) -> io::Result<Arc<Self>> {
         let Cluster { settings, capacity, scrub_rate, .. } = *cluster;
         let (replicas, found) = spawn_blocking(move || Replicas::open(path, capacity)).await??;
         let (peers, staging, replicas, troubles) = (cluster.peers(), Staging::new(), replicas.into(), Mutex::default());
@@ -85,7 +87,10 @@ impl ChunkServer {
     async fn report_conditions(&self) {
         // A reading must hold until the next one.
         let lasting = |now: Reading| Reading { latest: now.latest.saturating_add(self.settings.heartbeat), ..now };
-        let now = self.clock.now().inspect_err(|why| tracing::warn!("refusing to act as a primary: {why}"));
+        let now = self.clock.now(self.settings.heartbeat / 4).await;
+        if now.is_none() {
+            tracing::warn!("refusing to act as a primary: neither this server nor a master has a usable clock");
+        }
         self.request(Request::Clock(now.map_or(Reading::UNKNOWN, lasting))).await;
         let was_full = self.troubles().full.is_some_and(|when| when.elapsed() < self.settings.timeout);
         self.request(Request::Full(was_full || !self.replicas.has_room(self.settings.chunk_bytes as usize))).await;
@@ -181,7 +186,12 @@ impl ChunkServer {
         loop {
             let (start, end) = (chunk.length() as u32, (chunk.length() + 4 * PIECE) as u32);
             buffer.clear();
-            if self.peers.read(source, (handle, version), (start, end), &mut buffer).await.is_err() {
+            if self
+                .peers
+                .read(source, (handle, version), (start, end), &mut buffer, &Progress::default())
+                .await
+                .is_err()
+            {
                 return Ok(Err(Failure::Refused));
             }
             if !replicas.has_room(chunk.length() + buffer.len()) {
@@ -197,51 +207,57 @@ impl ChunkServer {
 
     async fn serve(self: Arc<Self>, mut stream: TcpStream) -> io::Result<()> {
         loop {
-            match flow::receive(&mut stream).await? {
+            let (call, wants_progress) = flow::receive_call(&mut stream).await?;
+            match call {
                 Call::Push { data, bytes, checksum, chain } if bytes as usize <= PUSH_BYTES_MAX => {
-                    let push = self.receive_push(&mut stream, data, (bytes, checksum), &chain);
-                    let is_stored = within(self.settings.timeout, push).await?;
+                    let ((mut reader, mut writer), progress) = (stream.split(), Progress::default());
+                    let is_stored = tokio::select! {
+                        result = self.receive_push(&mut reader, data, (bytes, checksum), &chain, &progress) => result?,
+                        error = self.report_progress(&mut writer, &progress), if wants_progress => return Err(error),
+                        error = progress.stall(self.settings.timeout) => return Err(error),
+                    };
                     flow::send(&mut stream, &is_stored).await?;
                 }
                 Call::Read { handle, version, start, end } => {
                     self.send_range(&mut stream, (handle, version), start as usize..end as usize).await?;
                 }
-                Call::Push { .. } | Call::Shadow { .. } => return Ok(()),
+                Call::Push { .. } | Call::Shadow { .. } | Call::Time => return Ok(()),
+            }
+        }
+    }
+
+    /// The sender cannot see how far its data has come, because the network buffers megabytes of it.
+    async fn report_progress(&self, sender: &mut WriteHalf<'_>, progress: &Progress) -> io::Error {
+        loop {
+            progress.next(self.settings.timeout).await;
+            if let Err(error) = flow::send(sender, &STILL_RECEIVING).await {
+                return error;
             }
         }
     }
 
     async fn receive_push(
         &self,
-        stream: &mut TcpStream,
+        stream: &mut ReadHalf<'_>,
         data: Attempt,
         (bytes, checksum): (u32, u32),
         chain: &[Id],
+        progress: &Progress,
     ) -> io::Result<bool> {
         let room = self.staging.reserve(bytes).await;
-        let mut next = None;
-        if let Some((&server, rest)) = chain.split_first() {
-            next = Some((
-                server,
-                self.peers.call(server, &Call::Push { data, bytes, checksum, chain: rest.to_vec() }).await?,
-            ));
-        }
-        let (mut buffer, mut hasher) = (Vec::with_capacity(bytes as usize), crc32fast::Hasher::new());
-        while buffer.len() < bytes as usize {
-            let start = buffer.len();
-            flow::receive_data(stream, &mut buffer, (bytes as usize - start).min(PIECE / 4)).await?;
-            hasher.update(&buffer[start..]);
-            if let Some((_, next)) = &mut next {
-                next.write_all(&buffer[start..]).await?;
+        let (buffer, is_forwarded) = match chain.split_first() {
+            None => (receive_piecewise(stream, bytes, checksum, None, progress).await?, true),
+            Some((&server, rest)) => {
+                let mut next =
+                    self.peers.call(server, &Call::Push { data, bytes, checksum, chain: rest.to_vec() }).await?;
+                let (mut reader, writer) = next.split();
+                let relay = receive_piecewise(stream, bytes, checksum, Some(writer), progress);
+                let received = tokio::try_join!(relay, flow::receive_outcome(&mut reader, progress))?;
+                self.peers.release(server, next);
+                received
             }
-        }
-        if hasher.finalize() != checksum {
-            return Ok(false);
-        }
-        let is_forwarded = match next {
-            Some((server, next)) => self.peers.response(server, next).await?,
-            None => true,
         };
+        let Some(buffer) = buffer else { return Ok(false) };
         if is_forwarded {
             self.staging.insert(data, Staged { bytes: Arc::new(buffer), _room: room });
         }
@@ -260,7 +276,7 @@ impl ChunkServer {
         let result;
         (result, *buffer) = read.await.ok()?;
         match &result {
-            Err(error) if is_damage(error) => self.report_damage(replica.0, error).await,
+            Err(error) if is_damage(error) || is_unreadable(error) => self.report_damage(replica.0, error).await,
             Err(error) => tracing::warn!("cannot read {}: {error}", self.replicas.path(replica.0, "chunk").display()),
             Ok(_) => {}
         }
@@ -280,7 +296,7 @@ impl ChunkServer {
                 return Ok(());
             }
             range.start += piece.len();
-            within(self.settings.timeout, stream.write_all(&buffer[piece])).await?;
+            within(self.settings.deadline, stream.write_all(&buffer[piece])).await?;
         }
         flow::send(stream, &None::<Piece>).await
     }
@@ -304,4 +320,24 @@ impl ChunkServer {
             }
         }
     }
+}
+
+/// Receives the data of a push, and forwards it while it arrives. Returns `None` if its checksum is wrong.
+async fn receive_piecewise(
+    stream: &mut ReadHalf<'_>,
+    bytes: u32,
+    checksum: u32,
+    mut next: Option<WriteHalf<'_>>,
+    progress: &Progress,
+) -> io::Result<Option<Vec<u8>>> {
+    let (mut buffer, mut hasher) = (Vec::with_capacity(bytes as usize), crc32fast::Hasher::new());
+    while buffer.len() < bytes as usize {
+        let start = buffer.len();
+        flow::receive_data(stream, &mut buffer, (bytes as usize - start).min(PIECE / 16), progress).await?;
+        hasher.update(&buffer[start..]);
+        if let Some(next) = &mut next {
+            next.write_all(&buffer[start..]).await?;
+        }
+    }
+    Ok((hasher.finalize() == checksum).then_some(buffer))
 }

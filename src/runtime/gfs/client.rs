@@ -1,11 +1,11 @@
 //! The application of a client: runs operations through the actor, and moves their data.
 
 use super::flow::{Call, Peers, Shadowed};
+use super::progress::Progress;
 use super::{Cluster, Error, File, NodeHandle, RecordId, micros, request};
 use crate::replication::gfs::client::{Indication, Operation, Request};
 use crate::replication::gfs::{self, Access, Answer, Attempt, LIST_MAX, Location, Metadata, Query, Settings};
 use crate::stack::Either;
-use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -81,6 +81,8 @@ async fn dispatch(node: NodeHandle, open: Arc<Open>) {
 }
 
 impl Client {
+    // `inline` leaves the code of the tasks to the programs that use GFS.
+    #[inline]
     pub(super) fn new(cluster: &Cluster, node: NodeHandle, user: u32) -> Self {
         let (open, mut dispatcher, status) = (Arc::<Open>::default(), JoinSet::new(), node.status());
         dispatcher.spawn(dispatch(node.clone(), open.clone()));
@@ -221,7 +223,11 @@ impl Client {
                 // The actor has already moved on.
                 _ if !indications.is_empty() => {}
                 Indication::Transfer(_, attempt, location) => {
-                    let succeeded = self.transfer(attempt, location, &mut payload, filled).await;
+                    let progress = Progress::default();
+                    let succeeded = tokio::select! {
+                        succeeded = self.transfer(attempt, location, (&mut payload, filled), &progress) => succeeded,
+                        error = self.report(attempt, &progress) => return Err(error),
+                    };
                     self.request(Request::Transferred(attempt, succeeded)).await?;
                 }
                 Indication::Unanswered(_, ticket, query) => {
@@ -233,20 +239,36 @@ impl Client {
         }
     }
 
-    async fn transfer(&self, attempt: Attempt, location: Location, payload: &mut Payload<'_>, filled: usize) -> bool {
+    /// Keeps the actor from giving up a transfer that advances, until the node stops.
+    async fn report(&self, attempt: Attempt, progress: &Progress) -> Error {
+        loop {
+            progress.next(self.0.settings.timeout).await;
+            if let Err(error) = self.request(Request::Progress(attempt)).await {
+                return error;
+            }
+        }
+    }
+
+    async fn transfer(
+        &self,
+        attempt: Attempt,
+        location: Location,
+        (payload, filled): (&mut Payload<'_>, usize),
+        progress: &Progress,
+    ) -> bool {
         let Location { handle, version, mut replicas, .. } = location;
         match payload {
             Payload::Push(bytes) => {
                 // With one order for all chains, servers that wait for each other's memory cannot form a cycle.
                 replicas.sort();
-                self.0.servers.push(attempt, &replicas, bytes).await.unwrap_or(false)
+                self.0.servers.push(attempt, &replicas, bytes, progress).await.unwrap_or(false)
             }
             Payload::Fetch(range, buffer, length) => {
                 let first = (handle as usize + usize::from(attempt.client) + attempt.number as usize) % replicas.len();
                 replicas.rotate_left(first);
                 for server in replicas {
                     buffer.truncate(filled);
-                    if let Ok(bytes) = self.0.servers.read(server, (handle, version), *range, buffer).await {
+                    if let Ok(bytes) = self.0.servers.read(server, (handle, version), *range, buffer, progress).await {
                         **length = bytes;
                         return true;
                     }
@@ -259,7 +281,7 @@ impl Client {
 
     async fn ask_shadows(&self, query: Query) -> Option<Shadowed> {
         let (call, shadows) = (Call::Shadow { user: self.0.user, query }, &self.0.shadows);
-        for shadow in (0..shadows.len()).map(Id::from) {
+        for shadow in shadows.ids() {
             if let Ok(stream) = shadows.call(shadow, &call).await
                 && let Ok(answer) = shadows.response::<Shadowed>(shadow, stream).await
                 && answer != Err(gfs::Error::Unavailable)

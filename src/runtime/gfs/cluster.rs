@@ -114,9 +114,17 @@ impl Cluster {
     }
 
     /// Returns the shadows, numbered from 0.
+    #[inline]
     pub(super) fn shadow_peers(&self) -> Peers {
         let addresses = self.shadows.iter().map(|address| address.data.clone());
         Peers::new(iter::zip((0..).map(Id::from), addresses).collect(), self.settings.timeout / 3)
+    }
+
+    /// Returns the masters other than `node`.
+    #[inline]
+    pub(super) fn master_peers(&self, node: usize) -> Peers {
+        let addresses = iter::zip((0..).map(Id::from), self.masters.iter().map(|address| address.data.clone()));
+        Peers::new(addresses.filter(|(id, _)| *id != node.into()).collect(), self.settings.timeout)
     }
 
     pub(super) fn is_chunk_server(&self, node: usize) -> bool {
@@ -124,6 +132,7 @@ impl Cluster {
     }
 
     /// Returns the chunk servers, under the IDs that the actors use. The whole master is process 0.
+    #[inline]
     pub(super) fn peers(&self) -> Peers {
         let addresses = self.chunk_servers.iter().map(|address| address.data.clone());
         Peers::new(iter::zip((1..).map(Id::from), addresses).collect(), self.settings.timeout)

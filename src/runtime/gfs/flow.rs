@@ -1,5 +1,6 @@
 //! The data flow: pushes, reads and queries to a shadow master, on TCP connections of their own.
 
+use super::progress::Progress;
 use crate::replication::gfs::{Answer, Attempt, Error, Handle, Query, Version};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -8,7 +9,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 
@@ -16,6 +17,8 @@ use tokio::task::JoinSet;
 pub(super) const PUSH_BYTES_MAX: usize = 16 << 20;
 const HEADER_BYTES_MAX: u32 = 1 << 20;
 const IDLE_MAX: usize = 16;
+/// An interim response to a push: more of its data has arrived. The final response is 0 or 1.
+pub(super) const STILL_RECEIVING: u8 = 2;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Call {
@@ -26,6 +29,8 @@ pub(super) enum Call {
     Read { handle: Handle, version: Version, start: u32, end: u32 },
     /// The response is a [`Shadowed`].
     Shadow { user: u32, query: Query },
+    /// The response is the reading of a master's own clock, if it has one.
+    Time,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -36,13 +41,33 @@ pub(super) struct Piece {
 
 pub(super) type Shadowed = Result<Answer, Error>;
 
-pub(super) async fn send(stream: &mut TcpStream, header: &impl Serialize) -> io::Result<()> {
+pub(super) async fn send(stream: &mut (impl AsyncWrite + Unpin), header: &impl Serialize) -> io::Result<()> {
     let body = postcard::to_stdvec(header).map_err(io::Error::other)?;
     let (length, checksum) = ((body.len() as u32).to_be_bytes(), crc32fast::hash(&body).to_be_bytes());
     stream.write_all(&[&length[..], &checksum, &body].concat()).await
 }
 
-pub(super) async fn receive<T: DeserializeOwned>(stream: &mut TcpStream) -> io::Result<T> {
+pub(super) async fn receive<T: DeserializeOwned>(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<T> {
+    postcard::from_bytes(&receive_frame(stream).await?).map_err(io::Error::other)
+}
+
+/// Returns a call, and whether the caller accepts interim responses. It says so in a byte that 28eb5bf0 ignores.
+pub(super) async fn receive_call(stream: &mut TcpStream) -> io::Result<(Call, bool)> {
+    let frame = receive_frame(stream).await?;
+    postcard::take_from_bytes(&frame).map(|(call, rest)| (call, !rest.is_empty())).map_err(io::Error::other)
+}
+
+/// Waits for the final response to a push, and returns `true` if all servers have the data.
+pub(super) async fn receive_outcome(stream: &mut (impl AsyncRead + Unpin), progress: &Progress) -> io::Result<bool> {
+    loop {
+        match receive(stream).await? {
+            STILL_RECEIVING => progress.mark(),
+            outcome => return Ok(outcome == 1),
+        }
+    }
+}
+
+async fn receive_frame(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
     let prefix = stream.read_u64().await?;
     let (length, checksum) = ((prefix >> 32) as u32, prefix as u32);
     if length > HEADER_BYTES_MAX {
@@ -53,17 +78,23 @@ pub(super) async fn receive<T: DeserializeOwned>(stream: &mut TcpStream) -> io::
     if crc32fast::hash(&body) != checksum {
         return Err(io::Error::other("a header has a wrong checksum"));
     }
-    postcard::from_bytes(&body).map_err(io::Error::other)
+    Ok(body)
 }
 
 /// Appends exactly `bytes` from the stream to `buffer`.
-pub(super) async fn receive_data(stream: &mut TcpStream, buffer: &mut Vec<u8>, bytes: usize) -> io::Result<()> {
+pub(super) async fn receive_data(
+    stream: &mut (impl AsyncRead + Unpin),
+    buffer: &mut Vec<u8>,
+    bytes: usize,
+    progress: &Progress,
+) -> io::Result<()> {
     buffer.reserve(bytes);
     let mut rest = stream.take(bytes as u64);
     while rest.limit() > 0 {
         if rest.read_buf(buffer).await? == 0 {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
+        progress.mark();
     }
     Ok(())
 }
@@ -102,8 +133,8 @@ impl Peers {
         Peers { addresses, idle: Mutex::default(), timeout }
     }
 
-    pub fn len(&self) -> usize {
-        self.addresses.len()
+    pub fn ids(&self) -> impl Iterator<Item = Id> {
+        self.addresses.keys().copied()
     }
 
     fn take_idle(&self, peer: Id) -> Option<TcpStream> {
@@ -123,7 +154,7 @@ impl Peers {
             }
         };
         stream.set_nodelay(true)?;
-        send(&mut stream, call).await.map(|()| stream)
+        send(&mut stream, &(call, true)).await.map(|()| stream)
     }
 
     pub fn release(&self, peer: Id, stream: TcpStream) {
@@ -142,13 +173,19 @@ impl Peers {
     }
 
     /// Pushes data along a chain of servers. Returns `true` if all have it.
-    pub async fn push(&self, data: Attempt, chain: &[Id], bytes: &[u8]) -> io::Result<bool> {
+    pub async fn push(&self, data: Attempt, chain: &[Id], bytes: &[u8], progress: &Progress) -> io::Result<bool> {
         let Some((&first, rest)) = chain.split_first() else { return Ok(true) };
         let call =
             Call::Push { data, bytes: bytes.len() as u32, checksum: crc32fast::hash(bytes), chain: rest.to_vec() };
         let mut stream = self.call(first, &call).await?;
-        within(self.timeout, stream.write_all(bytes)).await?;
-        self.response(first, stream).await
+        let (mut reader, mut writer) = stream.split();
+        let exchange = async { tokio::try_join!(writer.write_all(bytes), receive_outcome(&mut reader, progress)) };
+        let ((), outcome) = tokio::select! {
+            result = exchange => result?,
+            error = progress.stall(self.timeout) => return Err(error),
+        };
+        self.release(first, stream);
+        Ok(outcome)
     }
 
     /// Appends `start..end` of a replica to `buffer`, as far as it exists. Returns the replica's length.
@@ -158,6 +195,7 @@ impl Peers {
         (handle, version): (Handle, Version),
         (start, end): (u32, u32),
         buffer: &mut Vec<u8>,
+        progress: &Progress,
     ) -> io::Result<u32> {
         let (mut stream, mut left) =
             (self.call(server, &Call::Read { handle, version, start, end }).await?, end - start);
@@ -171,7 +209,10 @@ impl Peers {
                 return Ok(replica_bytes);
             }
             left = left.checked_sub(bytes).ok_or(io::ErrorKind::InvalidData)?;
-            within(timeout, receive_data(&mut stream, buffer, bytes as usize)).await?;
+            tokio::select! {
+                result = receive_data(&mut stream, buffer, bytes as usize, progress) => result?,
+                error = progress.stall(timeout) => return Err(error),
+            }
         }
     }
 }

@@ -7,7 +7,7 @@ use crate::replication::gfs::FileId;
 /// The length of the header that precedes each appended record.
 pub const RECORD_HEADER_BYTES: usize = 32;
 
-pub(super) const MAGIC: [u8; 4] = *b"\xF5gfs";
+pub(in crate::runtime) const MAGIC: [u8; 4] = *b"\xF5gfs";
 
 /// The ID of one call of [`File::append`](super::File::append). Duplicates of a record have the same.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -15,6 +15,13 @@ pub struct RecordId {
     pub(super) client: u32,
     pub(super) incarnation: u64,
     pub(super) number: u64,
+}
+
+impl RecordId {
+    /// Returns the block of 64 consecutive IDs that has this one, and its bit there.
+    pub(in crate::runtime) fn in_bitmap(self) -> (RecordId, u64) {
+        (RecordId { number: self.number / 64, ..self }, 1 << (self.number % 64))
+    }
 }
 
 pub(super) fn checksum(file: FileId, rest: &[u8]) -> [u8; 4] {

@@ -1,8 +1,7 @@
 //! GFS on nodes: stores the files whose metadata and mutations [`gfs`] manages.
 //!
-//! 1. Bind an [`Endpoint`] for each node, and describe the [`Cluster`] by their addresses.
-//! 2. [Format](Cluster::format) a directory for each node, once.
-//! 3. [Serve](Cluster::serve) the masters, shadows and chunk servers, and [connect](Cluster::connect) the clients.
+//! Describe the [`Cluster`] by the addresses of its nodes. Then start each master, shadow and chunk server with
+//! [`Cluster::open_server`], and each client with [`Cluster::open_client`].
 //!
 //! The master is a Raft [`Group`], whose log is the operation log and whose snapshots are the checkpoints. A shadow is
 //! a learner of that group. File data flows on a second port of each node, without encryption or authentication, so
@@ -13,11 +12,13 @@
 mod chunk_file;
 mod chunk_server;
 mod client;
+mod clock;
 mod cluster;
 mod error;
 mod file;
 mod flow;
 mod frame;
+mod progress;
 mod records;
 mod replicas;
 mod server;
@@ -30,11 +31,13 @@ pub use client::Client;
 pub use cluster::{Address, Cluster};
 pub use error::Error;
 pub use file::File;
+pub(super) use frame::MAGIC as RECORD_MAGIC;
 pub use frame::{RECORD_HEADER_BYTES, RecordId};
 pub use records::{Record, Records};
 pub use server::Server;
 pub use start::Endpoint;
 
+use super::host::micros;
 use super::{Handle, node};
 use crate::event::Module;
 use crate::replication::gfs;
@@ -45,11 +48,6 @@ type Process = Group<Role<gfs::Master, Role<gfs::ChunkServer, gfs::Client>>>;
 type NodeState = StateOf<Role<gfs::Master, Role<gfs::ChunkServer, gfs::Client>>>;
 type Request = <Process as Module>::Request;
 type NodeHandle = Handle<Request, <Process as Module>::Indication>;
-
-/// Returns the system time, which distinguishes a node from one that had its ID before.
-fn micros() -> u64 {
-    std::time::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_micros() as u64)
-}
 
 /// Makes a request, and waits while the node's disk is full. If the node has stopped, its indications end too.
 async fn request(node: &NodeHandle, request: Request) {

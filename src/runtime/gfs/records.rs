@@ -29,6 +29,7 @@ pub struct Records {
     /// The number of bytes of the buffer that have been examined.
     used: usize,
     is_at_end: bool,
+    has_skipped_data: bool,
 }
 
 impl File {
@@ -44,7 +45,12 @@ impl File {
 
 impl Records {
     fn new(file: File) -> Self {
-        Records { file, buffer: Vec::new(), start: 0, used: 0, is_at_end: false }
+        Records { file, buffer: Vec::new(), start: 0, used: 0, is_at_end: false, has_skipped_data: false }
+    }
+
+    /// Returns `true` if any bytes so far were neither records nor zeros, which is all that appends leave.
+    pub(in crate::runtime) fn has_skipped_data(&self) -> bool {
+        self.has_skipped_data
     }
 
     /// Returns `true` if the buffer has this many unexamined bytes, after reading more if necessary.
@@ -83,8 +89,11 @@ impl Records {
                 }
             }
             let rest = &self.buffer[self.used + 1..];
-            self.used += 1 + rest.iter().position(|byte| *byte == MAGIC[0]).unwrap_or(rest.len());
+            let skipped = 1 + rest.iter().position(|byte| *byte == MAGIC[0]).unwrap_or(rest.len());
+            self.has_skipped_data |= self.buffer[self.used..][..skipped].iter().any(|byte| *byte != 0);
+            self.used += skipped;
         }
+        self.has_skipped_data |= self.buffer[self.used..].iter().any(|byte| *byte != 0);
         Ok(None)
     }
 }

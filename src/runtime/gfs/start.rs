@@ -1,16 +1,20 @@
-//! Formats and starts the nodes of a cluster.
+//! Creates and starts the nodes of a cluster.
 
+use super::clock::Clocks;
+use super::error::at;
 use super::{Address, Client, Cluster, Error, NodeHandle, NodeState, Process, Server, micros};
 use crate::replication::gfs;
 use crate::replication::group::{Group, Layout, Storage};
-use crate::runtime::Node;
 use crate::runtime::clock::ClockSource;
-use crate::runtime::store::{Disk, Store as _, disk::Changes};
+use crate::runtime::host::{Exporter, Site};
+use crate::runtime::store::disk::{Changes, sync_parent};
+use crate::runtime::store::{Disk, Store as _};
 use crate::runtime::transport::tcp::Tcp;
+use crate::runtime::{Config, Node};
 use crate::stack::{Either, Role};
 use stateright::actor::Actor;
-use std::io;
 use std::path::Path;
+use std::{fs, io};
 use tokio::net::TcpListener;
 
 type Store = Disk<<Process as Actor>::Storage, Changes>;
@@ -43,14 +47,72 @@ impl Endpoint {
 }
 
 impl Cluster {
-    /// Creates the storage of a node in `directory`, before its first start. A chunk server or a client that has lost
-    /// its directory may be formatted again. A master must not, because it would forget its votes.
+    /// Starts a master, a shadow or a chunk server with its data in `directory`, which is created at the first start.
+    /// Without an `endpoint`, it binds the node's addresses. The clock bounds the leases.
+    ///
+    /// A new cluster serves requests once all of its masters have connected to one another. A chunk server that has
+    /// lost its directory starts empty, and gets new replicas.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the cluster is invalid, the node is a client, or the directory belongs to another node. A master or
+    /// shadow that has lost its directory is refused, now or once a peer is up; [`Server::export_replica`] replaces it.
+    pub async fn open_server(
+        &self,
+        node: usize,
+        endpoint: impl Into<Option<Endpoint>>,
+        directory: impl AsRef<Path>,
+        clock: ClockSource,
+    ) -> Result<Server, Error> {
+        let endpoint = self.prepare(node, endpoint.into(), directory.as_ref()).await?;
+        self.start_server(node, endpoint, directory.as_ref(), clock, node < self.group()).await
+    }
+
+    /// Starts a client that acts for `user`, as [`open_server`](Self::open_server) starts a server. Users are not
+    /// authenticated. A client may lose its directory.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the cluster is invalid, the node is no client, or the directory belongs to another node.
+    pub async fn open_client(
+        &self,
+        node: usize,
+        endpoint: impl Into<Option<Endpoint>>,
+        directory: impl AsRef<Path>,
+        user: u32,
+    ) -> Result<Client, Error> {
+        self.connect(node, self.prepare(node, endpoint.into(), directory.as_ref()).await?, directory, user).await
+    }
+
+    /// Binds the node's ports, and creates its storage unless the host does that.
+    async fn prepare(&self, node: usize, endpoint: Option<Endpoint>, directory: &Path) -> Result<Endpoint, Error> {
+        self.owner(node)?;
+        let endpoint = match endpoint {
+            Some(endpoint) => endpoint,
+            None => Endpoint::bind(self.addresses().nth(node).expect("the node has an owner")).await?,
+        };
+        let (storage, draft) = (directory.join("node"), directory.join("node.new"));
+        if node >= self.group() && !storage.exists() {
+            _ = fs::remove_dir_all(&draft);
+            self.create_storage(node, &draft)?;
+            fs::rename(&draft, &storage).and_then(|()| sync_parent(&storage)).map_err(at(&storage))?;
+        }
+        Ok(endpoint)
+    }
+
+    /// Creates the storage of a node in `directory`, for [`serve`](Self::serve) or [`connect`](Self::connect). A chunk
+    /// server or a client that has lost its directory may be formatted again. Peers refuse a master that is.
     ///
     /// # Errors
     ///
     /// Fails if the cluster or its settings are invalid, or if the directory already has a node's storage.
     pub fn format(&self, node: usize, directory: impl AsRef<Path>) -> Result<(), Error> {
-        let mut store = Store::create(directory.as_ref().join("node"), &self.owner(node)?)?;
+        self.create_storage(node, &directory.as_ref().join("node"))
+    }
+
+    #[inline]
+    fn create_storage(&self, node: usize, directory: &Path) -> Result<(), Error> {
+        let mut store = Store::create(directory, &self.owner(node)?)?;
         if node >= self.group() {
             // A node that replaces another must have higher epochs or incarnations than that one had.
             let first = if self.is_chunk_server(node) { Either::First(micros()) } else { Either::Second(micros()) };
@@ -72,18 +134,30 @@ impl Cluster {
         directory: impl AsRef<Path>,
         clock: ClockSource,
     ) -> Result<Server, Error> {
-        let (directory, Endpoint { control, data, .. }) = (directory.as_ref(), endpoint);
+        self.start_server(node, endpoint, directory.as_ref(), clock, false).await
+    }
+
+    async fn start_server(
+        &self,
+        node: usize,
+        Endpoint { control, data, .. }: Endpoint,
+        directory: &Path,
+        clock: ClockSource,
+        may_create: bool,
+    ) -> Result<Server, Error> {
+        let clock = Clocks { own: clock, masters: self.master_peers(node).into() };
         if node < self.group() {
-            let (view, observer) = Server::view();
-            let handle = self.start(node, Role::First(gfs::Master::new(self.settings)?), control, directory, observer);
-            return Ok(Server::master(self, handle.await?, data, clock, view));
+            let (role, exporter) = (Role::First(gfs::Master::new(self.settings)?), Exporter::default());
+            let (view, observer) = Server::view(exporter.clone());
+            let handle = self.start(node, role, control, (directory, may_create), observer).await?;
+            return Ok(Server::master(self, handle, data, clock, view, exporter));
         }
         if !self.is_chunk_server(node) {
             self.owner(node)?;
             return Err(Error::Layout(format!("node {node} is a client: start it with Cluster::connect")));
         }
         let role = Role::Second(Role::First(gfs::ChunkServer::new(0.into(), self.settings)?));
-        let handle = self.start(node, role, control, directory, |_| {}).await?;
+        let handle = self.start(node, role, control, (directory, false), |_| {}).await?;
         Server::chunk_server(self, handle, data, clock, directory.join("chunks")).await
     }
 
@@ -103,7 +177,7 @@ impl Cluster {
             return Err(Error::Layout(format!("node {node} is no client: start it with Cluster::serve")));
         }
         let role = Role::Second(Role::Second(gfs::Client::new(0.into(), user, self.settings)?));
-        let handle = self.start(node, role, endpoint.control, directory.as_ref(), |_| {}).await?;
+        let handle = self.start(node, role, endpoint.control, (directory.as_ref(), false), |_| {}).await?;
         Ok(Client::new(self, handle, user))
     }
 
@@ -112,14 +186,21 @@ impl Cluster {
         node: usize,
         role: Role<gfs::Master, Role<gfs::ChunkServer, gfs::Client>>,
         control: Tcp,
-        directory: &Path,
+        (directory, may_create): (&Path, bool),
         observer: impl FnMut(&NodeState) + Send + 'static,
     ) -> Result<NodeHandle, Error> {
-        let store = Store::open(directory.join("node"), &self.owner(node)?)?;
+        let (owner, directory) = (self.owner(node)?, directory.join("node"));
         let others = self.chunk_servers.len() + self.clients.len();
         let layout = Layout::new().group_with_learners(self.masters.len(), self.shadows.len()).singles(others);
-        let builder = Node::builder(Group::raft(role, &layout, node.into())).id(node).observe_state(observer);
-        let builder = builder.addresses(self.addresses().map(Address::control));
+        let mut config = Config::new(node, self.addresses().map(Address::control));
+        config.cluster.clone_from(&owner.cluster);
+        let builder = Node::builder(Group::raft(role, &layout, node.into())).config(config).observe_state(observer);
+        if may_create {
+            let found = |site: &mut Site| site.founders = self.masters.len();
+            return Ok(builder.open_with::<Changes>(directory, owner.algorithm, Some(control), found).await?);
+        }
+        let store = Store::open(Site::existing_storage_in(&directory), &owner)?;
+        let builder = if node < self.group() { builder } else { builder.replaceable() };
         Ok(builder.transport(control).store(store).start().await?)
     }
 }

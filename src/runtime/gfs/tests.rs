@@ -3,6 +3,7 @@
 use super::*;
 use crate::replication::gfs::{Access, Error as Reason, PathError, Settings};
 use crate::runtime::clock::ClockSource;
+use crate::runtime::fixtures::{free_address, restore};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
@@ -25,6 +26,10 @@ async fn until(mut condition: impl AsyncFnMut() -> bool) {
         }
     };
     tokio::time::timeout(Duration::from_secs(300), wait).await.expect("the condition holds eventually");
+}
+
+fn clock() -> ClockSource {
+    ClockSource::system(Duration::from_millis(1))
 }
 
 fn pattern(bytes: usize) -> Vec<u8> {
@@ -70,6 +75,29 @@ impl Fixture {
         fixture
     }
 
+    /// Starts the master, the chunk server and the client of `tests/data/earlier/gfs`.
+    pub async fn of_28eb5bf0() -> Self {
+        let (directory, addresses) =
+            (tempfile::tempdir().unwrap(), [(); 3].map(|()| Address::new(free_address(), free_address())));
+        restore("gfs", directory.path());
+        let [heartbeat, timeout] = [100, 2_000].map(Duration::from_millis);
+        let cluster =
+            Cluster::new("files", Settings { replicas: 1, min_replicas: 1, heartbeat, timeout, ..Settings::default() });
+        let [master, server, client] = addresses.clone();
+        let cluster = cluster.masters([master]).chunk_servers([server]).clients([client]);
+        let mut fixture =
+            Fixture { servers: Vec::new(), clients: Vec::new(), cluster, addresses: addresses.into(), directory };
+        for node in 0..2 {
+            fixture.servers.push(Some(fixture.open(node, clock()).await.unwrap()));
+        }
+        fixture.clients.push(fixture.cluster.open_client(2, None, fixture.path(2), 0).await.unwrap());
+        fixture
+    }
+
+    async fn open(&self, node: usize, clock: ClockSource) -> Result<Server, Error> {
+        self.cluster.open_server(node, None, self.path(node), clock).await
+    }
+
     pub fn client(&self) -> &Client {
         &self.clients[0]
     }
@@ -79,7 +107,7 @@ impl Fixture {
     }
 
     async fn serve(&self, node: usize, endpoint: Endpoint) -> Result<Server, Error> {
-        self.cluster.serve(node, endpoint, self.path(node), ClockSource::system(Duration::from_millis(1))).await
+        self.cluster.serve(node, endpoint, self.path(node), clock()).await
     }
 
     async fn stop(&mut self, node: usize) {
@@ -229,10 +257,70 @@ async fn a_chunk_server_with_a_new_disk_is_refilled() {
     let file = fixture.client().create("/file").await.unwrap();
     file.write_at(0, b"text").await.unwrap();
     fixture.stop(1).await;
+    fixture.restart(1).await;
+    file.write_at(0, b"text").await.unwrap();
+    fixture.stop(1).await;
     fs::remove_dir_all(fixture.path(1)).unwrap();
     fixture.cluster.format(1, fixture.path(1)).unwrap();
     fixture.restart(1).await;
     until(async || fixture.replicas(1).len() == 2).await;
     fixture.stop(2).await;
     assert_eq!(content(&file).await, b"text");
+}
+
+#[tokio::test]
+async fn the_directories_of_28eb5bf0_open() {
+    let fixture = Fixture::of_28eb5bf0().await;
+    assert_eq!(content(&fixture.client().open("/text").await.unwrap()).await, b"one two");
+    let log = fixture.client().open("/log").await.unwrap();
+    log.append(b"third").await.unwrap();
+    let mut records = log.records().await.unwrap();
+    for expected in ["first", "second", "third"] {
+        assert_eq!(records.next().await.unwrap().unwrap().bytes, expected.as_bytes());
+    }
+}
+
+#[tokio::test]
+async fn a_master_that_has_lost_its_disk_is_refused_and_replaced_although_clocks_are_sick() {
+    let addresses = Vec::from_iter((0..5).map(|_| Address::new(free_address(), free_address())));
+    let [heartbeat, timeout, lease] = [100, 2_000, 2_000].map(Duration::from_millis);
+    let settings = Settings { replicas: 1, min_replicas: 1, heartbeat, timeout, lease, ..Settings::default() };
+    let cluster = Cluster::new("test", settings).masters(addresses[..3].to_vec());
+    let cluster = cluster.chunk_servers([addresses[3].clone()]).clients([addresses[4].clone()]);
+    let directory = tempfile::tempdir().unwrap();
+    let mut fixture = Fixture { servers: Vec::new(), clients: Vec::new(), cluster, addresses, directory };
+    let (ahead, unusable) = (clock().ahead(Duration::from_secs(3_600)), clock().max_error(Duration::ZERO));
+    for (node, clock) in [clock(), clock(), ahead, unusable].into_iter().enumerate() {
+        fixture.servers.push(Some(fixture.open(node, clock).await.unwrap()));
+    }
+    let client = fixture.cluster.open_client(4, None, fixture.path(4), 0).await.unwrap();
+    let file = client.create("/file").await.unwrap();
+    file.write_at(0, b"text").await.unwrap();
+
+    fixture.stop(2).await;
+    fs::remove_dir_all(fixture.path(2)).unwrap();
+    let refusal = match fixture.open(2, clock()).await {
+        Ok(mut server) => server.stopped().await,
+        Err(error) => error,
+    };
+    assert!(matches!(refusal, Error::Node(node::Error::LostState(_))), "{refusal}");
+    _ = fs::remove_dir_all(fixture.path(2));
+    until(async || {
+        let Some(leader) = fixture.servers.iter().flatten().find(|server| server.is_leader()) else { return false };
+        leader.export_replica(2, fixture.path(2)).await.is_ok()
+    })
+    .await;
+    fixture.servers[2] = Some(fixture.open(2, clock()).await.unwrap());
+    fixture.stop(0).await;
+    client.rename("/file", "/kept").await.unwrap();
+    assert_eq!(content(&file).await, b"text");
+}
+
+#[tokio::test]
+async fn an_unreadable_replica_is_replaced() {
+    let fixture = Fixture::start(1, 0, 2).await;
+    fixture.client().create("/file").await.unwrap().write_at(0, b"text").await.unwrap();
+    let path = fixture.replicas(1).remove(0);
+    fs::remove_file(&path).and_then(|()| fs::create_dir(&path)).unwrap();
+    until(async || path.is_file()).await;
 }

@@ -1,5 +1,6 @@
 //! What the systems do not check: the source's examples, the namespace, limits, and long sequences of late messages.
 
+mod full;
 mod one_chunk;
 mod one_client;
 mod one_master;

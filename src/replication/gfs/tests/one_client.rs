@@ -116,12 +116,36 @@ fn a_retried_append_ignores_its_failed_lease_and_the_result_of_its_earlier_attem
 }
 
 #[test]
-fn a_full_disk_ends_an_append_and_its_timers() {
+fn progress_restarts_the_timeout_renews_the_lease_and_extends_only_the_first_attempt() {
     let mut client = client();
     start(&mut client, Operation::Append(1, 1));
-    locate(&mut client, 0, 0);
-    client.request(Request::Transferred(attempt(0, 0), true));
-    let ended = client.receive(1, Message::Written(attempt(0, 0), Err(Failure::Full)));
+    for number in 0..2 {
+        let location = Location {
+            index: 0,
+            handle: 1,
+            version: 1 + u64::from(number),
+            replicas: vec![1.into()],
+            lease: Some(Lease::default()),
+        };
+        client.receive(0, Message::Reply(ticket(0), Ok(Answer::Chunk(location.clone()))));
+        assert_eq!(client.request(Request::Progress(attempt(0, 7))).changes, []);
+        let effects = client.request(Request::Progress(attempt(0, number)));
+        assert!(sets(&effects, Timer::Retry(ticket(0))));
+        assert_eq!(sets(&effects, Timer::Deadline(ticket(0))), number == 0);
+        assert_eq!(effects.sent, [(1.into(), Message::Renew(1, location.version))]);
+        client.request(Request::Transferred(attempt(0, number), false));
+    }
+}
+
+#[test]
+fn full_disks_end_an_append_and_its_timers_after_a_retry_for_each_replica() {
+    let mut client = client();
+    start(&mut client, Operation::Append(1, 1));
+    let [.., ended] = [0, 1, 2].map(|number| {
+        locate(&mut client, 0, number);
+        client.request(Request::Transferred(attempt(0, number), true));
+        client.receive(1, Message::Written(attempt(0, number), Err(Failure::Full)))
+    });
     assert_eq!(ended.indications, [Indication::Ended(0, Err(Error::Full))]);
     assert_eq!(ended.changes, [Timer::Retry(ticket(0)), Timer::Deadline(ticket(0))].map(Change::CancelTimer));
 }

@@ -87,7 +87,9 @@ fn a_repeated_command_waits_for_its_task_and_restarts_it_only_after_a_failure() 
         assert_eq!(server.request(Request::Done(task.clone(), Err(Failure::Full))).sent, []);
         assert_eq!(server.request(Request::Done(task.clone(), Ok(0))).sent, [], "the task is not running");
         assert_eq!(server.receive(0, command.clone()).indications, std::slice::from_ref(&task));
-        assert_eq!(server.request(Request::Done(task, Ok(0))).sent, stored(2));
+        let copied = [(0.into(), Message::Copied { epoch: 1, handle: 1, version: 2 })];
+        let expected = if matches!(command, Message::Copy { .. }) { copied } else { stored(2) };
+        assert_eq!(server.request(Request::Done(task, Ok(0))).sent, expected);
         assert_eq!(server.receive(0, command).sent, stored(2));
     }
 }
