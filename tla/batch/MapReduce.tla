@@ -25,7 +25,8 @@ VARIABLES
   committed,    \* saved: the committed partitions, each with its file
   failed,       \* saved: whether the job has failed
   mapped,       \* the splits that have map output, each with its file
-  failures,     \* <<task, n>> for the nth failed attempt of a task
+  failures,     \* counted: <<task, n>> for the nth counted failure of a task; at: <<task, w, n>> for its nth failure
+                \* at worker w; strikes[w]: the consecutive failures of w, which is excluded at 2
   slot,         \* slot[w]: what the coordinator knows about worker w
   worker,       \* worker[w]: its last attempt (saved), and the assignment that it runs or the outcome that it reports
   assigns,      \* the assignments that were sent
@@ -44,11 +45,12 @@ Weight(s) == 3^s
 
 Free(status, attempt) == [status |-> status, attempt |-> attempt, assignment |-> {}]
 Resting(attempt, finished) == [attempt |-> attempt, running |-> {}, finished |-> finished]
+NoFailures == [counted |-> {}, at |-> {}, strikes |-> [w \in Worker |-> 0]]
 Report(w, state) == [from |-> w, attempt |-> state.attempt, finished |-> state.finished]
 
 Init ==
   /\ job = "none" /\ committed = {} /\ failed = FALSE
-  /\ mapped = {} /\ failures = {}
+  /\ mapped = {} /\ failures = NoFailures
   /\ slot = [w \in Worker |-> Free("unavailable", 0)]
   /\ worker = [w \in Worker |-> Resting(0, {})]
   /\ assigns = {}
@@ -61,68 +63,91 @@ Init ==
 Without(all, done) == {i \in all : \A d \in done : d.index # i}
 IsRunning(j, c, f) == j = "current" /\ ~f /\ Without(0 .. R-1, c) # {}
 
-\* If worker w is idle, it gets an open task that no worker has, or else one that only stragglers have.
-Offer(s, w, phase, open, inputs) ==
-  LET Copies(i) == {v \in Worker : \E a \in s[v].assignment : a.task = [phase |-> phase, index |-> i]}
-      fresh     == {i \in open : Copies(i) = {}}
-      late      == {i \in open : \A v \in Copies(i) : s[v].status = "straggling"}
-      task      == [phase |-> phase, index |-> Min(IF fresh = {} THEN late ELSE fresh)]
+FailuresAt(h, t, w) == Cardinality({x \in h.at : x[1] = t /\ x[2] = w})
+Penalty(h, t, w) == 2 * FailuresAt(h, t, w) + (IF h.strikes[w] = 2 THEN 1 ELSE 0)
+HasBetter(h, s, t, w, statuses) == \E v \in Worker : s[v].status \in statuses /\ Penalty(h, t, v) < Penalty(h, t, w)
+
+\* Adds the failure of the optional task at worker w. It is not counted while a live worker has a lower penalty.
+Charge(h, s, tasks, w) ==
+  IF tasks = {} THEN h
+  ELSE LET t == Only(tasks)
+           n == Cardinality({x \in h.counted : x[1] = t})
+       IN [counted |-> IF HasBetter(h, s, t, w, {"idle", "assigned", "straggling"}) THEN h.counted
+                       ELSE h.counted \cup {<<t, n + 1>>},
+           at      |-> h.at \cup {<<t, w, Min({MaxAttempts, FailuresAt(h, t, w) + 1})>>},
+           strikes |-> [h.strikes EXCEPT ![w] = Min({2, @ + 1})]]
+
+\* If worker w is idle, it gets an open task that no worker has, or else one that only stragglers have. It gets none
+\* that a timely worker is better for.
+Offer(s, h, w, phase, open, inputs) ==
+  LET Task(i)   == [phase |-> phase, index |-> i]
+      Copies(i) == {v \in Worker : \E a \in s[v].assignment : a.task = Task(i)}
+      suitable  == {i \in open : ~HasBetter(h, s, Task(i), w, {"idle", "assigned"})}
+      fresh     == {i \in suitable : Copies(i) = {}}
+      late      == {i \in suitable : \A v \in Copies(i) : s[v].status = "straggling"}
+      task      == Task(Min(IF fresh = {} THEN late ELSE fresh))
       attempt   == s[w].attempt + 1
   IN IF s[w].status # "idle" \/ late = {} THEN s
      ELSE [s EXCEPT ![w] = [status |-> "assigned", attempt |-> attempt,
                             assignment |-> {[to |-> w, attempt |-> attempt, task |-> task, inputs |-> inputs]}]]
 
-RECURSIVE OfferFrom(_, _, _, _, _)
-OfferFrom(s, w, phase, open, inputs) ==
-  IF w > N THEN s ELSE OfferFrom(Offer(s, w, phase, open, inputs), w + 1, phase, open, inputs)
+RECURSIVE OfferFrom(_, _, _, _, _, _)
+OfferFrom(s, h, w, phase, open, inputs) ==
+  IF w > N THEN s ELSE OfferFrom(Offer(s, h, w, phase, open, inputs), h, w + 1, phase, open, inputs)
 
-\* Ends a step with the given job, commits, failure, map output and slots, and assigns tasks. Reduces wait for all maps.
-Schedule(j, c, f, m, slots) ==
-  /\ job' = j /\ committed' = c /\ failed' = f
-  /\ mapped' = IF IsRunning(j, c, f) THEN m ELSE {}
-  /\ slot' = IF ~IsRunning(j, c, f) THEN slots
-             ELSE IF Without(0 .. M-1, m) # {} THEN OfferFrom(slots, 1, "map", Without(0 .. M-1, m), {})
-             ELSE OfferFrom(slots, 1, "reduce", Without(0 .. R-1, c), {d.file : d \in m})
-  /\ assigns' = assigns \cup UNION {slot'[v].assignment : v \in Worker}
+\* Ends a step with the given job, commits, failures, map output and slots, and assigns tasks. Reduces wait for all maps.
+Schedule(j, c, h, m, slots) ==
+  LET f == failed \/ \E x \in h.counted : x[2] = MaxAttempts
+  IN /\ job' = j /\ committed' = c /\ failed' = f
+     /\ mapped' = IF IsRunning(j, c, f) THEN m ELSE {}
+     /\ failures' = IF IsRunning(j, c, f) THEN h ELSE NoFailures
+     /\ slot' = IF ~IsRunning(j, c, f) THEN slots
+                ELSE IF Without(0 .. M-1, m) # {} THEN OfferFrom(slots, h, 1, "map", Without(0 .. M-1, m), {})
+                ELSE OfferFrom(slots, h, 1, "reduce", Without(0 .. R-1, c), {d.file : d \in m})
+     /\ assigns' = assigns \cup UNION {slot'[v].assignment : v \in Worker}
 
 NotAt(w) == {d \in mapped : d.file.worker # w}
 
+IsOpen(t, m) ==
+  IsRunning(job, committed, failed) /\ \A d \in (IF t.phase = "map" THEN m ELSE committed) : d.index # t.index
+
 Submit ==
   /\ 0 \notin down /\ job = "none"
-  /\ Schedule("current", committed, failed, mapped, slot)
-  /\ UNCHANGED <<failures, worker, reports, down, suspicions, fetches, crashes>>
+  /\ Schedule("current", committed, failures, mapped, slot)
+  /\ UNCHANGED <<worker, reports, down, suspicions, fetches, crashes>>
 
-\* A report that is older than the worker's assignment causes only a retransmission, which changes nothing here.
+\* A report that is older than the worker's assignment causes only a retransmission, which changes nothing here. One
+\* without an outcome shows that the worker has restarted.
 Receive(r) ==
   LET w      == r.from
-      ours   == {o \in r.finished : \E a \in slot[w].assignment : a.task = o.task}
-      needed == {o \in ours : /\ IsRunning(job, committed, failed)
-                              /\ \A d \in (IF o.task.phase = "map" THEN mapped ELSE committed) : d.index # o.task.index}
+      lapsed == {[task |-> a.task, kind |-> "failed", file |-> {}, holder |-> {}] : a \in slot[w].assignment}
+      ours   == IF r.finished = {} THEN lapsed ELSE {o \in r.finished : \E a \in slot[w].assignment : a.task = o.task}
+      needed == {o \in ours : IsOpen(o.task, mapped)}
       Done(phase) == {[index |-> o.task.index, file |-> Only(o.file)] :
                         o \in {p \in needed : p.kind = "done" /\ p.task.phase = phase}}
-      lost   == UNION {o.holder : o \in needed}
-      again  == {o.task : o \in {p \in needed : p.kind = "failed"}}
-      counts == failures \cup {<<t, 1 + Cardinality({x \in failures : x[1] = t})>> : t \in again}
-      c      == committed \cup Done("reduce")
-      f      == failed \/ \E x \in counts : x[2] = MaxAttempts
+      lost   == (UNION {o.holder : o \in needed}) \cap {d.file.worker : d \in mapped}
       status == IF \E o \in ours : o.kind = "failed" THEN "unavailable" ELSE "idle"
       latest == IF r.attempt > slot[w].attempt THEN r.attempt ELSE slot[w].attempt
+      slots  == [slot EXCEPT ![w] = Free(status, latest)]
+      h      == Charge(failures, slots, {o.task : o \in {p \in needed : p.kind = "failed" \/ lost # {}}}, w)
+      Strikes(v) == IF v \in lost THEN 2 ELSE IF v = w /\ \E o \in needed : o.kind = "done" THEN 0 ELSE h.strikes[v]
   IN /\ 0 \notin down
      /\ \A a \in slot[w].assignment : r.attempt >= a.attempt
-     /\ failures' = IF IsRunning(job, c, f) THEN counts ELSE {}
-     /\ Schedule(job, c, f, {d \in mapped : d.file.worker \notin lost} \cup Done("map"),
-                 [slot EXCEPT ![w] = Free(status, latest)])
+     /\ Schedule(job, committed \cup Done("reduce"), [h EXCEPT !.strikes = [v \in Worker |-> Strikes(v)]],
+                 {d \in mapped : d.file.worker \notin lost} \cup Done("map"), slots)
      /\ UNCHANGED <<worker, reports, down, suspicions, fetches, crashes>>
 
 Suspect(w) ==
-  /\ 0 \notin down /\ suspicions < MaxSuspicions /\ suspicions' = suspicions + 1
-  /\ Schedule(job, committed, failed, NotAt(w), [slot EXCEPT ![w] = Free("unavailable", slot[w].attempt)])
-  /\ UNCHANGED <<failures, worker, reports, down, fetches, crashes>>
+  LET slots == [slot EXCEPT ![w] = Free("unavailable", slot[w].attempt)]
+      tasks == {t \in {a.task : a \in slot[w].assignment} : IsOpen(t, NotAt(w))}
+  IN /\ 0 \notin down /\ suspicions < MaxSuspicions /\ suspicions' = suspicions + 1
+     /\ Schedule(job, committed, Charge(failures, slots, tasks, w), NotAt(w), slots)
+     /\ UNCHANGED <<worker, reports, down, fetches, crashes>>
 
 Straggle(w) ==
   /\ Backups /\ slot[w].status = "assigned"
-  /\ Schedule(job, committed, failed, mapped, [slot EXCEPT ![w].status = "straggling"])
-  /\ UNCHANGED <<failures, worker, reports, down, suspicions, fetches, crashes>>
+  /\ Schedule(job, committed, failures, mapped, [slot EXCEPT ![w].status = "straggling"])
+  /\ UNCHANGED <<worker, reports, down, suspicions, fetches, crashes>>
 
 Acknowledge ==
   /\ 0 \notin down /\ job = "current" /\ ~IsRunning(job, committed, failed)
@@ -167,7 +192,8 @@ Crash(p) ==
   /\ p \notin down /\ crashes < MaxCrashes /\ crashes' = crashes + 1
   /\ down' = down \cup {p}
   /\ IF p = 0
-     THEN mapped' = {} /\ failures' = {} /\ slot' = [w \in Worker |-> Free("unavailable", 0)] /\ UNCHANGED worker
+     THEN /\ mapped' = {} /\ failures' = NoFailures /\ slot' = [w \in Worker |-> Free("unavailable", 0)]
+          /\ UNCHANGED worker
      ELSE worker' = [worker EXCEPT ![p] = Resting(worker[p].attempt, {})] /\ UNCHANGED table
   /\ UNCHANGED <<saved, assigns, reports, suspicions, fetches>>
 
@@ -220,7 +246,7 @@ OneFilePerPartition == \A d, e \in committed : d.index = e.index => d = e
 
 CommitsStay == [][job' = "current" => committed \subseteq committed']_vars
 
-FailsOnlyIfMapPanics == failed => Panics
+FailsOnlyIfMapPanics == failed => Panics \/ suspicions + fetches + crashes >= MaxAttempts
 
 Termination == <>(job = "acknowledged")
 

@@ -22,6 +22,8 @@ pub enum Program {
     Nondeterministic,
     /// Fails in every attempt.
     Panic,
+    /// Makes its worker restart in every attempt.
+    Abort,
 }
 
 /// A file: a split, or the output of a task.
@@ -66,6 +68,8 @@ pub struct CoordinatorHost {
     pub coordinator: Coordinator<Program, File>,
     /// Whether tasks may take long enough for backups.
     pub backups: bool,
+    /// The number of workers whose first heartbeat has arrived before the run begins.
+    pub known_workers: usize,
 }
 
 /// An input of a [`CoordinatorHost`].
@@ -75,6 +79,8 @@ pub enum Input {
     Submit(Job<Program, File>),
     /// The timeout for this worker expires, although the worker may be alive.
     Suspect(Id),
+    /// Cancels the job.
+    Cancel,
 }
 
 type Actual = Coordinator<Program, File>;
@@ -129,6 +135,9 @@ impl Actor for CoordinatorHost {
         let mut commands = Out::new();
         let mut state = Host::new(self.coordinator.on_start(me, saved, &mut commands));
         self.pass_on(me, &mut state, commands, out);
+        for worker in (1..=self.known_workers).map(Id::from) {
+            self.deliver(me, &mut state, worker, Event::Wire(Message::Idle { attempt: 0, finished: None }), out);
+        }
         state
     }
 
@@ -138,6 +147,9 @@ impl Actor for CoordinatorHost {
         match event {
             Event::Request(Input::Submit(job)) => {
                 self.deliver(me, state, me, Event::Request(coordinator::Request::Submit(job)), out);
+            }
+            Event::Request(Input::Cancel) => {
+                self.deliver(me, state, me, Event::Request(coordinator::Request::Cancel), out);
             }
             Event::Request(Input::Suspect(worker)) => _ = silent.insert(worker),
             Event::Wire(Wire::Protocol(message)) => self.deliver(me, state, from, Event::Wire(message), out),
@@ -173,6 +185,8 @@ pub struct WorkerHost {
     pub heartbeats: bool,
     /// Whether tasks never finish.
     pub hangs: bool,
+    /// Whether every task fails.
+    pub is_broken: bool,
 }
 
 /// A transient fault of the running task, if there is one.
@@ -274,7 +288,11 @@ impl Actor for WorkerHost {
     }
 
     fn on_random(&self, me: Id, state: &mut Cow<Self::State>, assignment: &Self::Random, out: &mut Out<Self>) {
-        let outcome = execute(me, assignment, state.crashed);
+        if assignment.program == Program::Abort {
+            return *state = Cow::Owned(self.on_start(me, &Some(state.actor.attempt), out));
+        }
+        let outcome =
+            if self.is_broken { Outcome::Failed(String::new()) } else { execute(me, assignment, state.crashed) };
         self.finish(me, state.to_mut(), outcome, out);
     }
 

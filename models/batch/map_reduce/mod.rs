@@ -35,22 +35,33 @@ systems! {
     /// worker 1 never finishes a task, and backups complete the job
     straggler: verified(343, live(Setup { backups: true, hanging: true, ..Setup::new(2, 2) }.system()));
     /// either worker crashes, also after its map and before the shuffle
-    worker_crashes: verified(4_702, live(crashing(Setup::new(2, 2).system())));
+    worker_crashes: verified(5_644, live(crashing(Setup::new(2, 2).with_extra_attempts(1).system())));
     /// either worker is suspected falsely
-    false_suspicion: verified(3_264, live(Setup { suspicions: 1, ..Setup::new(2, 2) }.system()));
+    false_suspicion: verified(3_181, live(Setup { suspicions: 1, ..Setup::new(2, 2) }.system()));
     /// the only worker is suspected falsely, and its heartbeat brings it back
     suspected_worker_returns: verified(3_905, live(Setup { suspicions: 1, ..Setup::alone(1, 1) }.system()));
     /// a reduce cannot fetch from a live worker
-    fetch_fails: verified(625, live(faulty(Fault::Unreachable(Id::from(2)), Setup::new(2, 2).system())));
+    fetch_fails: verified(624, live(faulty(Fault::Unreachable(Id::from(2)), Setup::new(2, 2).system())));
     /// one attempt fails, and the next succeeds
     attempt_fails: verified(1_674, live(faulty(Fault::Error, Setup::alone(1, 1).system())));
     /// map fails in every attempt, and the coordinator restarts
     map_panics: verified(7_266,
         failing(restarting(0, Setup { program: Program::Panic, ..Setup::alone(1, 1) }.system())));
+    /// every task fails at worker 1, and worker 2 completes the job
+    broken_worker: verified(4_878, live(Setup { broken: true, ..Setup::new(2, 1) }.system())
+        .always("no worker makes more attempts than there are tasks")
+        .history(|history| history.attempts.values().all(|attempt| *attempt <= 3)));
+    /// map makes its worker restart in every attempt, and the job fails
+    map_kills_worker: verified(322, failing(Setup { program: Program::Abort, ..Setup::alone(1, 1) }.system())
+        .always("a task runs at most max_attempts times")
+        .history(|history| history.attempts.values().all(|attempt| *attempt <= u64::from(MAX_ATTEMPTS.get()))));
+    /// a job is canceled at any time, and the coordinator restarts
+    job_canceled: verified(1_850, draining(restarting(0, Setup { cancels: true, ..Setup::alone(0, 1) }.system()))
+        .sometimes("the job fails").history(|history| history.succeeded == Some(false)));
     /// messages are lost, duplicated and reordered
     message_loss: verified(2_102, live(Setup::alone(1, 2).system().network(fair_loss().duplication(1))));
     /// the worker restarts
-    worker_restarts: verified(4_691, live(restarting(1, Setup::alone(1, 1).system())));
+    worker_restarts: verified(4_841, live(restarting(1, Setup::alone(1, 1).system())));
     /// the coordinator restarts, and with it the job
     coordinator_restarts: verified(7_820, live(restarting(0, Setup::alone(1, 1).system())));
     /// a backup of the first job may finish during the second
@@ -66,13 +77,14 @@ systems! {
     /// the coordinator restarts with two workers; safety only
     restart_with_two_workers: verified(9_340,
         succeeding(1, Setup::new(1, 2).system()).network(any_network()).crash_recovery(Faults::at_most(1).among([0])));
-    /// backups, a false suspicion and a crash in one run; safety only
-    backups_suspicion_and_crash: verified(42_541,
-        crashing(succeeding(1, Setup { backups: true, suspicions: 1, ..Setup::new(1, 1) }.system()))).slow();
+    /// backups, a false suspicion and a crash in one run, which together can end four attempts; safety only
+    backups_suspicion_and_crash: verified(52_964, crashing(succeeding(1,
+        Setup { suspicions: 1, ..Setup::new(1, 1) }.with_backups().with_extra_attempts(2).system()))).slow();
     /// backups and a crash, with two splits and two partitions
-    backups_and_crash: verified(54_033, live(crashing(Setup { backups: true, ..Setup::new(2, 2) }.system()))).slow();
+    backups_and_crash: verified(65_612,
+        live(crashing(Setup::new(2, 2).with_backups().with_extra_attempts(1).system()))).slow();
     /// map is nondeterministic: expects that two reduces read different executions of it
-    nondeterministic_map_wrong_output: violated(1_127, "the output equals that of a sequential run", 16,
+    nondeterministic_map_wrong_output: violated(1_100, "the output equals that of a sequential run", 16,
         Setup { program: Program::Nondeterministic, suspicions: 1, ..Setup::new(1, 2) }.system());
     /// worker 1 never finishes a task, and there are no backups: expects that the job never ends
     straggler_blocks_without_backups: violated(
@@ -105,6 +117,10 @@ pub struct Setup {
     heartbeats: bool,
     /// Whether worker 1 never finishes a task.
     hanging: bool,
+    /// Whether every task fails at worker 1, which sends heartbeats.
+    broken: bool,
+    cancels: bool,
+    max_attempts: NonZeroU32,
     /// The number of false suspicions.
     suspicions: usize,
 }
@@ -112,8 +128,32 @@ pub struct Setup {
 impl Setup {
     /// Returns one job for two workers. Their heartbeat timers do not expire, which keeps the system small.
     pub fn new(splits: u8, partitions: u32) -> Self {
-        let (program, backups, heartbeats, hanging) = (Program::Count, false, false, false);
-        Setup { workers: 2, jobs: 1, splits, partitions, program, backups, heartbeats, hanging, suspicions: 0 }
+        let (backups, heartbeats, hanging, broken, cancels) = Default::default();
+        let (workers, jobs, program, max_attempts, suspicions) = (2, 1, Program::Count, MAX_ATTEMPTS, 0);
+        Setup {
+            workers,
+            jobs,
+            splits,
+            partitions,
+            program,
+            backups,
+            heartbeats,
+            hanging,
+            broken,
+            cancels,
+            max_attempts,
+            suspicions,
+        }
+    }
+
+    /// Enables backups, and allows each task one more attempt, because a fault can end both of its copies.
+    fn with_backups(self) -> Self {
+        Setup { backups: true, ..self }.with_extra_attempts(1)
+    }
+
+    /// One crash can end two attempts, because a late message of the worker gets it another.
+    fn with_extra_attempts(self, count: u32) -> Self {
+        Setup { max_attempts: self.max_attempts.saturating_add(count), ..self }
     }
 
     /// Returns one job for one worker that sends heartbeats.
@@ -133,22 +173,25 @@ impl Setup {
 
     /// Returns the system, with the safety properties.
     pub fn system(self) -> MapReduce {
-        let coordinator = Coordinator::new(5 * PERIOD, PERIOD).max_attempts(MAX_ATTEMPTS);
+        let coordinator = Coordinator::new(5 * PERIOD, PERIOD).max_attempts(self.max_attempts);
         let worker = |id| {
             let worker = Worker::new(Id::from(0), PERIOD);
-            Role::Second(WorkerHost { worker, heartbeats: self.heartbeats, hangs: self.hanging && id == 1 })
+            let (hangs, is_broken) = (self.hanging && id == 1, self.broken && id == 1);
+            Role::Second(WorkerHost { worker, heartbeats: self.heartbeats || is_broken, hangs, is_broken })
         };
-        let mut processes = vec![Role::First(CoordinatorHost { coordinator, backups: self.backups })];
+        let known_workers = if self.broken { self.workers } else { 0 };
+        let mut processes = vec![Role::First(CoordinatorHost { coordinator, backups: self.backups, known_workers })];
         processes.extend((1..=self.workers).map(worker));
         let submissions = (0..self.jobs).map(|job| vec![Either::First(Input::Submit(self.job(job)))]);
         let suspicion = Vec::from_iter((1..=self.workers).map(|id| Either::First(Input::Suspect(Id::from(id)))));
-        let mut script = Script::choosing(submissions.chain(vec![suspicion; self.suspicions]));
+        let cancellation = self.cancels.then(|| vec![Either::First(Input::Cancel)]);
+        let mut script = Script::choosing(submissions.chain(vec![suspicion; self.suspicions]).chain(cancellation));
         if self.jobs > 1 {
             script = script.waiting_for(|_, indication| {
                 matches!(indication, Either::First(Indication::Ready | Indication::Refused(_)))
             });
         }
-        safe(processes).network(Network::unordered().copies(1)).script(0, script)
+        safe(processes, self.max_attempts.get()).network(Network::unordered().copies(1)).script(0, script)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The history of a run, and the properties of MapReduce.
 
 use super::hosts::{File, Host, Input, Program};
-use super::{MAX_ATTEMPTS, MapReduce, Process};
+use super::{MapReduce, Process};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use synod::batch::map_reduce::coordinator::{Saved, Status, Tasks, Timer};
@@ -80,7 +80,7 @@ fn host<'a>(processes: Processes<'a, Process>) -> Option<&'a Host<Coordinator>> 
 }
 
 /// Each split is mapped or not, and each partition committed or not. A job that has ended has no tasks.
-fn tasks_match_the_job(Coordinator { saved, tasks, .. }: &Coordinator) -> bool {
+fn tasks_match_the_job(Coordinator { saved, tasks, .. }: &Coordinator, max_attempts: u32) -> bool {
     let is_running = |job: &&Arc<Job<_, _>>| saved.failure.is_none() && saved.committed.len() < job.partitions as usize;
     let Some(job) = saved.job.as_ref().filter(is_running) else { return *tasks == Tasks::default() };
     let are_all = |mut indices: Vec<u32>, count: u32| {
@@ -94,10 +94,11 @@ fn tasks_match_the_job(Coordinator { saved, tasks, .. }: &Coordinator) -> bool {
         && tasks
             .failures
             .iter()
-            .all(|(task, failures)| task.job == saved.number && (1..MAX_ATTEMPTS.get()).contains(failures))
+            .all(|(task, failures)| task.job == saved.number && (1..max_attempts).contains(failures))
 }
 
-/// A task has at most one attempt that is not straggling. While a worker is idle, every task that can run has one.
+/// A task has at most one attempt that is not straggling. While a worker without failures is idle, every task that can
+/// run has one.
 fn tasks_are_scheduled(Coordinator { saved, tasks, workers, .. }: &Coordinator) -> bool {
     let timely = Vec::from_iter(workers.values().filter_map(|slot| match &slot.status {
         Status::Assigned { assignment, straggling: false } => Some(assignment.task),
@@ -106,8 +107,10 @@ fn tasks_are_scheduled(Coordinator { saved, tasks, workers, .. }: &Coordinator) 
     let (phase, open) =
         if tasks.unmapped.is_empty() { (Phase::Reduce, &tasks.unreduced) } else { (Phase::Map, &tasks.unmapped) };
     let is_running = |index: &u32| timely.contains(&Task { job: saved.number, phase, index: *index });
+    let has_failed = |id: &Id| tasks.strikes.contains_key(id) || tasks.failed_at.keys().any(|(_, at)| at == id);
     BTreeSet::from_iter(&timely).len() == timely.len()
-        && (workers.values().all(|slot| slot.status != Status::Idle) || open.iter().all(is_running))
+        && (workers.iter().all(|(id, slot)| slot.status != Status::Idle || has_failed(id))
+            || open.iter().all(is_running))
 }
 
 /// Every available worker has a timeout, and only a worker with a task has a timer for backups.
@@ -123,7 +126,7 @@ fn timers_match_the_workers(processes: Processes<'_, Process>) -> bool {
 }
 
 /// Returns a system with the safety properties.
-pub fn safe(processes: Vec<Process>) -> MapReduce {
+pub fn safe(processes: Vec<Process>, max_attempts: u32) -> MapReduce {
     System::new(processes)
         .observing(History::default(), |history: &mut History, seen| history.observe(seen))
         .always("the output equals that of a sequential run")
@@ -146,7 +149,7 @@ pub fn safe(processes: Vec<Process>) -> MapReduce {
             _ => false,
         })
         .always("the task table matches the job")
-        .processes(|all| host(all).is_none_or(|host| tasks_match_the_job(&host.actor)))
+        .processes(move |all| host(all).is_none_or(|host| tasks_match_the_job(&host.actor, max_attempts)))
         .always("tasks start promptly, and only stragglers run twice")
         .processes(|all| host(all).is_none_or(|host| tasks_are_scheduled(&host.actor)))
         .always("the timers match the workers")

@@ -128,13 +128,18 @@ fn state(view: &View<'_, Process, History>) -> State {
     let committed = saved.into_iter().flat_map(|saved| saved.committed.iter());
     let mapped = table.into_iter().flat_map(|table| &table.tasks.mapped);
     let failures = table.into_iter().flat_map(|table| &table.tasks.failures);
+    let counted = failures.flat_map(|(failed, n)| (1..=*n).map(|n| tuple([task(*failed), number(n)])));
+    let failed_at = table.into_iter().flat_map(|table| &table.tasks.failed_at);
+    let at =
+        failed_at.flat_map(|(&(failed, at), n)| (1..=*n).map(move |n| tuple([task(failed), process(at), number(n)])));
+    let strikes = |id: Id| number(table.and_then(|table| table.tasks.strikes.get(&id)).copied().unwrap_or(0));
     let known = |id: Id| slot(id, table.and_then(|table| table.workers.get(&id)).unwrap_or(&Slot::default()));
     variables([
         ("job", string(job)),
         ("committed", set(committed.map(|(partition, output)| entry(*partition, output)))),
         ("failed", Value::Bool(saved.is_some_and(|saved| saved.failure.is_some()))),
         ("mapped", set(mapped.map(|(split, _, output)| entry(*split, output)))),
-        ("failures", set(failures.flat_map(|(failed, n)| (1..=*n).map(|n| tuple([task(*failed), number(n)]))))),
+        ("failures", record([("counted", set(counted)), ("at", set(at)), ("strikes", by_worker(&strikes))])),
         ("slot", by_worker(&known)),
         ("worker", by_worker(&worker)),
         ("assigns", set(assigns)),

@@ -4,12 +4,14 @@ pub use super::interface::{Failure, Indication, Refusal, Request, TASKS_MAX};
 pub use super::saved::Saved;
 pub use super::table::{Slot, Status, Tasks};
 
+use super::table::EXCLUDED;
 use super::{Assignment, Job, Message, Outcome, Phase, Task};
 use crate::event::{Data, Emit, Event};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
+use std::mem::replace;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
@@ -57,8 +59,10 @@ impl<P: Data, D: Data> Coordinator<P, D> {
         Coordinator { timeout, backup_after, max_attempts: const { NonZeroU32::new(4).unwrap() }, data: PhantomData }
     }
 
-    /// Sets the number of [failed](Outcome::Failed) attempts of one task at which the job fails. The default is 4. The
-    /// count starts again when the coordinator restarts.
+    /// Sets the number of failed attempts of one task at which the job fails. The default is 4.
+    ///
+    /// An attempt also fails if its worker restarts or times out, or cannot fetch its input. A failure does not count
+    /// while another live worker has failed less. The count starts again when the coordinator restarts.
     pub fn max_attempts(self, max_attempts: NonZeroU32) -> Self {
         Coordinator { max_attempts, ..self }
     }
@@ -79,6 +83,15 @@ impl<P: Data, D: Data> Coordinator<P, D> {
             out.save(state.saved.clone());
             out.wire_all(state.workers.keys().copied(), &Message::Discard(number));
             out.indicate(me, Indication::Ready);
+        }
+    }
+
+    fn on_cancel(me: Id, state: &mut State<P, D>, out: &mut Out<Self>) {
+        if !state.tasks.unreduced.is_empty() {
+            state.saved.failure = Some(Failure::canceled(state.saved.number, me));
+            // Without this: mutant cancellation_not_saved.
+            out.save(state.saved.clone());
+            Self::end_if_decided(me, state, out);
         }
     }
 
@@ -117,8 +130,10 @@ impl<P: Data, D: Data> Coordinator<P, D> {
                 out.wire(worker, Message::Assign(assignment.clone()));
                 return None;
             }
+            // Without this: mutant worker_restart_not_counted.
+            let restarted = || Some((assignment.task, Outcome::Failed("the worker restarted".to_string())));
             // Before a restart, the coordinator may have used the same attempt number for another task.
-            outcome = finished.filter(|(task, _)| *task == assignment.task);
+            outcome = finished.or_else(restarted).filter(|(task, _)| *task == assignment.task);
             out.cancel_timer(Timer::Straggling(worker));
         }
         // A pause after a failure lets other workers try the task first.
@@ -145,6 +160,9 @@ impl<P: Data, D: Data> Coordinator<P, D> {
         if !tasks.open(task.phase).contains(&task.index) {
             return;
         }
+        if let Outcome::Done(_) = outcome {
+            tasks.strikes.remove(&worker);
+        }
         match (outcome, task.phase) {
             (Outcome::Done(output), Phase::Map) => {
                 tasks.unmapped.remove(&task.index);
@@ -158,34 +176,62 @@ impl<P: Data, D: Data> Coordinator<P, D> {
                 out.save(saved.clone());
                 out.indicate(me, Indication::Commit { partition: task.index, output });
             }
-            (Outcome::Failed(reason), _) => {
-                let attempts = tasks.failures.entry(task).or_default();
-                *attempts += 1;
-                if *attempts == self.max_attempts.get() {
-                    saved.failure = Some(Failure { task, attempts: *attempts, worker, reason });
-                    out.save(saved.clone());
+            (Outcome::Failed(reason), _) => self.on_failure(state, (task, worker), reason, out),
+            // Either worker may be the cause, unless the holder is already known to have failed.
+            (Outcome::Unreachable(holder), _) => {
+                if Self::lose_output(me, tasks, holder, out) {
+                    let reason = format!("cannot fetch map output from worker {}", usize::from(holder));
+                    self.on_failure(state, (task, worker), reason, out);
+                    state.tasks.strikes.insert(holder, EXCLUDED);
                 }
             }
-            (Outcome::Unreachable(holder), _) => Self::lose_output(me, tasks, holder, out),
         }
         Self::end_if_decided(me, state, out);
     }
 
-    fn lose_output(me: Id, tasks: &mut Tasks<D>, holder: Id, out: &mut Out<Self>) {
+    fn on_failure(&self, state: &mut State<P, D>, (task, worker): (Task, Id), reason: String, out: &mut Out<Self>) {
+        let State { saved, tasks, workers } = state;
+        if !tasks.has_better((task, worker), workers, true) {
+            let attempts = tasks.failures.entry(task).or_default();
+            *attempts += 1;
+            if *attempts == self.max_attempts.get() {
+                saved.failure = Some(Failure { task, attempts: *attempts, worker, reason });
+                out.save(saved.clone());
+            }
+        }
+        let (failures, strikes) =
+            (tasks.failed_at.entry((task, worker)).or_default(), tasks.strikes.entry(worker).or_default());
+        (*failures, *strikes) = (self.max_attempts.get().min(*failures + 1), EXCLUDED.min(*strikes + 1));
+    }
+
+    fn on_silent(&self, me: Id, state: &mut State<P, D>, worker: Id, out: &mut Out<Self>) {
+        out.cancel_timer(Timer::Straggling(worker));
+        Self::lose_output(me, &mut state.tasks, worker, out);
+        let status = state.workers.get_mut(&worker).map(|slot| replace(&mut slot.status, Status::Unavailable));
+        if let Some(Status::Assigned { assignment, .. }) = status {
+            let outcome = Outcome::Failed("the worker stopped responding".to_string());
+            self.on_outcome(me, state, worker, (assignment.task, outcome), out);
+        }
+    }
+
+    /// Returns `true` if the worker held any output.
+    fn lose_output(me: Id, tasks: &mut Tasks<D>, holder: Id, out: &mut Out<Self>) -> bool {
         let before = tasks.mapped.len();
         // Without this: mutant keeps_dead_workers_output.
         tasks.forget_output_of(holder);
-        if tasks.mapped.len() != before {
+        let has_lost = tasks.mapped.len() != before;
+        if has_lost {
             out.indicate(me, Indication::Mapped(tasks.mapped.len()));
         }
+        has_lost
     }
 
     /// Assigns tasks to idle workers.
     fn schedule(&self, State { saved, tasks, workers }: &mut State<P, D>, out: &mut Out<Self>) {
-        while let Some(job) = &saved.job
-            && let Some(task) = tasks.next(saved.number, workers)
-            && let Some((&worker, slot)) = workers.iter_mut().find(|(_, slot)| matches!(slot.status, Status::Idle))
-        {
+        let idle = workers.iter().filter(|(_, slot)| matches!(slot.status, Status::Idle));
+        for worker in Vec::from_iter(idle.map(|(worker, _)| *worker)) {
+            let (Some(job), Some(task)) = (&saved.job, tasks.next(saved.number, worker, workers)) else { continue };
+            let slot = workers.entry(worker).or_default();
             let inputs = match task.phase {
                 Phase::Map => [job.splits[task.index as usize].clone()].into(),
                 Phase::Reduce => tasks.mapped.iter().map(|(.., output)| output.clone()).collect(),
@@ -222,6 +268,7 @@ impl<P: Data, D: Data> Actor for Coordinator<P, D> {
         match event {
             Event::Request(Request::Submit(job)) => Self::on_submit(me, state, job, out),
             Event::Request(Request::Acknowledge(number)) => Self::on_acknowledge(me, state, number, out),
+            Event::Request(Request::Cancel) => Self::on_cancel(me, state, out),
             Event::Wire(Message::Idle { attempt, finished }) => {
                 let slot = state.workers.entry(from).or_default();
                 if let Some(outcome) = Self::on_idle(slot, from, attempt, finished, out) {
@@ -236,11 +283,7 @@ impl<P: Data, D: Data> Actor for Coordinator<P, D> {
     fn on_timeout(&self, me: Id, state: &mut Cow<State<P, D>>, timer: &Timer, out: &mut Out<Self>) {
         let state = state.to_mut();
         match *timer {
-            Timer::Silent(worker) => {
-                state.workers.entry(worker).and_modify(|slot| slot.status = Status::Unavailable);
-                out.cancel_timer(Timer::Straggling(worker));
-                Self::lose_output(me, &mut state.tasks, worker, out);
-            }
+            Timer::Silent(worker) => self.on_silent(me, state, worker, out),
             Timer::Straggling(worker) => {
                 if let Some(Slot { status: Status::Assigned { straggling, .. }, .. }) = state.workers.get_mut(&worker) {
                     *straggling = true;

@@ -1,6 +1,6 @@
 //! The requests and indications of the coordinator.
 
-use super::{Job, Task};
+use super::{Job, Phase, Task};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::fmt;
@@ -18,6 +18,8 @@ pub enum Request<P, D> {
     /// Confirms that the application has handled the commits and the result of the job with this number. It is ignored
     /// unless that job is the current one and has ended.
     Acknowledge(u64),
+    /// Ends the running job, if there is one, with a failure that [says so](Failure::is_canceled).
+    Cancel,
 }
 
 /// An indication to the coordinator's application.
@@ -88,7 +90,7 @@ impl fmt::Display for Refusal {
 
 impl std::error::Error for Refusal {}
 
-/// The reason why a job has failed: one of its tasks has used up its attempts.
+/// The reason why a job has failed: one of its tasks has used up its attempts, or the job was canceled.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Failure {
@@ -102,8 +104,23 @@ pub struct Failure {
     pub reason: String,
 }
 
+impl Failure {
+    pub(super) fn canceled(job: u64, coordinator: Id) -> Self {
+        let task = Task { job, phase: Phase::Map, index: 0 };
+        Failure { task, attempts: 0, worker: coordinator, reason: String::new() }
+    }
+
+    /// Returns `true` if the job was [canceled](Request::Cancel). The fields then give only the number of the job.
+    pub fn is_canceled(&self) -> bool {
+        self.attempts == 0
+    }
+}
+
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_canceled() {
+            return write!(f, "job {} was canceled", self.task.job);
+        }
         let Failure { task: Task { job, phase, index }, attempts, worker, reason } = self;
         let (phase, worker) = (format!("{phase:?}").to_lowercase(), usize::from(*worker));
         write!(f, "{phase} task {index} of job {job} failed in attempt {attempts}, at worker {worker}: {reason}")

@@ -5,9 +5,9 @@
 //! `D`; the job's program, of type `P`, is opaque too. To run jobs on files, use `runtime::map_reduce`.
 //!
 //! **Guarantees**, if map and reduce are deterministic: the output equals that of a sequential run, although a task may
-//! run several times. Each partition is committed once, and each job has one result. A job fails only if one task has
-//! failed [`max_attempts`](Coordinator::max_attempts) times. A job ends if the coordinator and one worker eventually
-//! stay up, and live workers eventually no longer time out.
+//! run several times. Each partition is committed once, and each job has one result. A job fails only if it is
+//! canceled, or one task has failed [`max_attempts`](Coordinator::max_attempts) times; a worker that always fails
+//! cannot cause that while a sound one is live. A job ends if the coordinator and one worker eventually stay up.
 //!
 //! **Model**: asynchronous crash-recovery processes on fair-loss links. Any worker may be suspected falsely. A map's
 //! output is on its worker's disk and is lost with it. Splits and the output of reduces are in storage that all
@@ -124,7 +124,7 @@ pub enum Outcome<D> {
     Done(D),
     /// The attempt failed for this reason, and counts toward the task's limit.
     Failed(String),
-    /// A reduce could not fetch its input from this worker, whose maps must run again.
+    /// A reduce could not fetch its input from this worker, whose maps must run again. That counts as a failure.
     Unreachable(Id),
 }
 

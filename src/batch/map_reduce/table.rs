@@ -4,6 +4,9 @@ use super::{Assignment, Phase, Task};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The number of consecutive failures after which a worker gets only the tasks that no other worker is better for.
+pub(super) const EXCLUDED: u32 = 2;
+
 /// The tasks of the running job. The table is empty if no job is running.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
@@ -14,8 +17,12 @@ pub struct Tasks<D> {
     pub mapped: BTreeSet<(u32, Id, D)>,
     /// The partitions that are not committed.
     pub unreduced: BTreeSet<u32>,
-    /// The number of failed attempts of each task that has any.
+    /// The number of failed attempts that count toward the limit, for each task that has any.
     pub failures: BTreeMap<Task, u32>,
+    /// The number of failed attempts of each task at each worker, up to that limit.
+    pub failed_at: BTreeMap<(Task, Id), u32>,
+    /// The number of consecutive failures of each worker, up to 2, at which it is excluded.
+    pub strikes: BTreeMap<Id, u32>,
 }
 
 /// What the coordinator knows about a worker.
@@ -53,8 +60,8 @@ impl<P, D> Default for Slot<P, D> {
 
 impl<D> Default for Tasks<D> {
     fn default() -> Self {
-        let (unmapped, unreduced) = (BTreeSet::new(), BTreeSet::new());
-        Tasks { unmapped, mapped: BTreeSet::new(), unreduced, failures: BTreeMap::new() }
+        let (unmapped, mapped, unreduced, failures, failed_at, strikes) = Default::default();
+        Tasks { unmapped, mapped, unreduced, failures, failed_at, strikes }
     }
 }
 
@@ -67,9 +74,31 @@ impl<D: Ord> Tasks<D> {
         }
     }
 
+    /// Returns how unlikely a worker is to complete a task.
+    fn penalty(&self, task: Task, worker: Id) -> (u32, bool) {
+        (self.failed_at.get(&(task, worker)).copied().unwrap_or(0), self.strikes.get(&worker) == Some(&EXCLUDED))
+    }
+
+    /// Returns `true` if a worker that is idle or has a task has a lower penalty for `task` than `worker` has.
+    pub(super) fn has_better<P>(
+        &self,
+        (task, worker): (Task, Id),
+        workers: &BTreeMap<Id, Slot<P, D>>,
+        with_stragglers: bool,
+    ) -> bool {
+        workers.iter().any(|(other, slot)| {
+            let is_candidate = match slot.status {
+                Status::Unavailable => false,
+                Status::Idle => true,
+                Status::Assigned { straggling, .. } => with_stragglers || !straggling,
+            };
+            is_candidate && self.penalty(task, *other) < self.penalty(task, worker)
+        })
+    }
+
     /// Returns the task for an idle worker: the first that no worker has, or else the first that only stragglers have.
-    /// Each search ends after at most one task per worker.
-    pub(super) fn next<P>(&self, job: u64, workers: &BTreeMap<Id, Slot<P, D>>) -> Option<Task> {
+    /// It skips the tasks that wait for a better worker. Each search ends after one task per worker and failure.
+    pub(super) fn next<P>(&self, job: u64, worker: Id, workers: &BTreeMap<Id, Slot<P, D>>) -> Option<Task> {
         // Without this: mutant reduces_before_maps_finish.
         let phase = if self.unmapped.is_empty() { Phase::Reduce } else { Phase::Map };
         let open = || self.open(phase).iter().map(|&index| Task { job, phase, index });
@@ -79,8 +108,11 @@ impl<D: Ord> Tasks<D> {
                 _ => None,
             })
         };
-        let backup = || open().find(|task| copies(*task).all(|straggling| straggling));
-        open().find(|task| copies(*task).next().is_none()).or_else(backup)
+        let first = open().take(workers.len() + self.failed_at.len() + 1);
+        // Without this: mutant retries_at_failing_worker.
+        let mut suitable = first.filter(|task| !self.has_better((*task, worker), workers, false));
+        let fresh = suitable.clone().find(|task| copies(*task).next().is_none());
+        fresh.or_else(|| suitable.find(|task| copies(*task).all(|straggling| straggling)))
     }
 
     /// Forgets the map output that a worker holds, so that these maps run again.

@@ -92,6 +92,55 @@ fn an_unreachable_workers_maps_run_again() {
     coordinator.receive(1, idle(1, task(Phase::Map, 0), Outcome::Done(7)));
     let effects = coordinator.receive(2, idle(1, task(Phase::Reduce, 1), Outcome::Unreachable(1.into())));
     assert_eq!(assigned(&effects), [(2, 2, task(Phase::Map, 0))]);
+    let effects = coordinator.receive(1, idle(2, task(Phase::Reduce, 0), Outcome::Unreachable(3.into())));
+    assert_eq!((effects.indications, coordinator.state.tasks.failures.len()), (vec![], 1), "worker 3 held nothing");
+    let effects = coordinator.receive(2, idle(2, task(Phase::Map, 0), Outcome::Done(7)));
+    let reduce = |index| task(Phase::Reduce, index);
+    assert_eq!(assigned(&effects), [(2, 3, reduce(0)), (3, 1, reduce(1))], "worker 1 is excluded");
+    let ended = coordinator.receive(3, idle(1, reduce(1), Outcome::Unreachable(2.into()))).indications;
+    let [_, Indication::Ended(Err(failure))] = &ended[..] else { panic!("{ended:?}") };
+    assert_eq!(failure.reason, "cannot fetch map output from worker 2");
+}
+
+#[test]
+fn a_restart_and_a_timeout_of_a_worker_count_as_attempts() {
+    let mut coordinator = coordinator();
+    coordinator.request(job(1, 1));
+    coordinator.receive(1, Message::Idle { attempt: 1, finished: None });
+    let ended = coordinator.step(Input::Timeout(Timer::Silent(2.into()))).indications;
+    let [Indication::Ended(Err(failure))] = &ended[..] else { panic!("{ended:?}") };
+    assert_eq!((failure.attempts, &*failure.reason), (2, "the worker stopped responding"));
+}
+
+#[test]
+fn a_worker_that_fails_twice_gets_only_the_tasks_of_stragglers_and_its_failures_do_not_count() {
+    let (mut coordinator, map) = (coordinator(), |index| task(Phase::Map, index));
+    coordinator.request(job(9, 1));
+    let fail = |coordinator: &mut Process<Actor>, attempt, index| {
+        let report = idle(attempt, map(index), Outcome::Failed(String::new()));
+        coordinator.receive(1, report.clone());
+        assigned(&coordinator.receive(1, report))
+    };
+    assert_eq!([fail(&mut coordinator, 1, 0), fail(&mut coordinator, 2, 3)], [vec![(1, 2, map(3))], vec![]]);
+    coordinator.step(Input::Timeout(Timer::Straggling(2.into())));
+    assert_eq!(assigned(&coordinator.step(Input::Timeout(Timer::Straggling(3.into())))), [(1, 3, map(0))]);
+    assert_eq!([3, 4].map(|attempt| fail(&mut coordinator, attempt, 0).len()), [1, 1]);
+    assert_eq!(
+        (coordinator.state.tasks.failures[&map(0)], coordinator.state.tasks.failed_at[&(map(0), 1.into())]),
+        (1, 2)
+    );
+    coordinator.receive(1, idle(5, map(0), Outcome::Done(7)));
+    assert!(coordinator.state.tasks.strikes.is_empty());
+}
+
+#[test]
+fn only_a_running_job_is_canceled() {
+    let mut coordinator = coordinator();
+    assert!(coordinator.request(Request::Cancel).is_empty());
+    coordinator.request(job(1, 1));
+    let ended = coordinator.request(Request::Cancel).indications;
+    assert!(matches!(&ended[..], [Indication::Ended(Err(failure))] if failure.to_string() == "job 1 was canceled"));
+    assert!(coordinator.request(Request::Cancel).is_empty());
 }
 
 #[test]

@@ -19,13 +19,17 @@ pub struct Plan {
 pub enum Data {
     Split(Split),
     Written(Attempt),
+    /// The records that were appended to a file in GFS, up to the end of the split.
+    Records(Split),
 }
 
 impl Data {
     pub(super) fn attempt(&self) -> io::Result<Attempt> {
         match self {
             Data::Written(attempt) => Ok(*attempt),
-            Data::Split(_) => Err(io::Error::other("expected the output of a task, but got a split")),
+            Data::Split(_) | Data::Records(_) => {
+                Err(io::Error::other("expected the output of a task, but got a split"))
+            }
         }
     }
 }

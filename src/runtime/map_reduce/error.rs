@@ -10,7 +10,7 @@ use std::{fmt, io};
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum Error {
-    /// A task has failed in all of its attempts.
+    /// A task has failed in all of its attempts, or the job was [canceled](Failure::is_canceled).
     Failed(Failure),
     /// The job has too many splits, or an invalid number of partitions. It has not started.
     Refused(Refusal),
@@ -20,6 +20,8 @@ pub enum Error {
     OutputComplete(PathBuf),
     /// The output directory has other files. The job has not started.
     OutputNotEmpty(PathBuf),
+    /// Another coordinator has claimed the output directory with this file. The job has not started.
+    OutputInUse(PathBuf),
     /// The heartbeat interval, which comes first, is 0 or not below the timeout.
     Heartbeat(Duration, Duration),
     /// The node with this ID has the other role.
@@ -41,6 +43,10 @@ impl fmt::Display for Error {
             }
             Error::OutputNotEmpty(path) => {
                 write!(f, "output {} must be an empty directory: empty it or choose another", path.display())
+            }
+            Error::OutputInUse(claim) => {
+                let claim = claim.display();
+                write!(f, "another job uses the output: choose another, or remove {claim} if that job is not running")
             }
             Error::Heartbeat(heartbeat, timeout) => {
                 write!(

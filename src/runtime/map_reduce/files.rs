@@ -1,19 +1,12 @@
-//! The splits of a job's input, and its output in a file system that all processes share.
+//! A job's files in a file system that all processes share.
 
-use super::data::{Output, Split};
+use super::Data;
+use super::data::Output;
 use super::error::at;
-use super::storage::Storage;
-use super::{Data, Error, Record};
-use crate::batch::map_reduce::coordinator::Refusal;
-use crate::batch::map_reduce::splits;
+use crate::runtime::store::disk::sync_directory;
 use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, BufWriter, ErrorKind, Read};
-use std::num::NonZeroU64;
-use std::ops::Range;
+use std::io::{self, BufWriter};
 use std::path::{Path, PathBuf};
-
-/// The length of the longest line, in bytes, including its line ending.
-pub const LINE_BYTES_MAX: usize = 16 << 20;
 
 pub(super) const TEMPORARY: &str = "_temporary";
 pub(super) const SUCCESS: &str = "_SUCCESS";
@@ -25,27 +18,6 @@ pub(super) fn absolute(path: &Path) -> io::Result<PathBuf> {
         Some(_) => Ok(path),
         None => Err(at(&path)(io::Error::other("the path must be valid UTF-8: rename the file"))),
     }
-}
-
-/// Divides files into splits. A directory stands for its files, except those whose names begin with `_` or `.`.
-pub(super) fn split(
-    storage: &dyn Storage,
-    inputs: &[PathBuf],
-    size: NonZeroU64,
-    partitions: u32,
-) -> Result<Vec<Split>, Error> {
-    let mut files = Vec::new();
-    for input in inputs {
-        files.extend(storage.list(input)?);
-    }
-    let count = files.iter().fold(0_u64, |count, (_, bytes)| count.saturating_add(bytes.div_ceil(size.get())));
-    if let Some(refusal) = Refusal::of_size(count.try_into().unwrap_or(usize::MAX), partitions) {
-        return Err(Error::Refused(refusal));
-    }
-    let of_file = |(file, file_bytes): (PathBuf, u64)| {
-        splits(file_bytes, size).map(move |Range { start, end }| Split { file: file.clone(), file_bytes, start, end })
-    };
-    Ok(files.into_iter().flat_map(of_file).collect())
 }
 
 pub(super) fn list(input: &Path) -> io::Result<Vec<PathBuf>> {
@@ -63,60 +35,32 @@ pub(super) fn list(input: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-impl Split {
-    /// Calls `visit` with each line. Its errors get the file and the offset.
-    pub(super) fn read(
-        &self,
-        storage: &dyn Storage,
-        mut visit: impl FnMut(Record<'_>) -> io::Result<()>,
-    ) -> io::Result<()> {
-        let mut offset = self.start;
-        let mut read = || {
-            // The previous byte shows whether a line begins exactly at the start.
-            let first = self.start.saturating_sub(1);
-            let ((file, now), before) = (storage.open(&self.file, first)?, self.file_bytes);
-            if now != before {
-                let rule = "input must not change while a job runs";
-                return Err(io::Error::other(format!("the file has {now} bytes, but had {before}: {rule}")));
-            }
-            let mut reader = BufReader::with_capacity(1 << 16, file);
-            if self.start > 0 {
-                offset = first + reader.by_ref().take(self.end - first).skip_until(b'\n')? as u64;
-            }
-            let mut buffer = Vec::new();
-            while offset < self.end {
-                buffer.clear();
-                let bytes = reader.by_ref().take(LINE_BYTES_MAX as u64 + 1).read_until(b'\n', &mut buffer)?;
-                if bytes == 0 {
-                    return Err(ErrorKind::UnexpectedEof.into());
-                }
-                if bytes > LINE_BYTES_MAX {
-                    return Err(io::Error::other(format!("a line must have at most {LINE_BYTES_MAX} bytes: break it")));
-                }
-                let line = buffer.strip_suffix(b"\r\n").or(buffer.strip_suffix(b"\n")).unwrap_or(&buffer);
-                visit(Record { line, file: &self.file, offset })?;
-                offset += bytes as u64;
-            }
-            Ok(())
-        };
-        read().map_err(|error| io::Error::other(format!("{}, offset {offset}: {error}", self.file.display())))
-    }
-}
-
 impl Output {
-    /// Creates the directory, unless it has files already.
-    pub fn prepare(&self) -> Result<(), Error> {
-        let Output(directory) = self;
-        fs::create_dir_all(directory).map_err(at(directory))?;
-        if directory.join(SUCCESS).exists() {
-            return Err(Error::OutputComplete(directory.clone()));
-        }
-        for entry in fs::read_dir(directory).map_err(at(directory))? {
-            if entry.map_err(at(directory))?.file_name() != TEMPORARY {
-                return Err(Error::OutputNotEmpty(directory.clone()));
+    /// Returns the paths of the entries and of the temporary files, relative to the directory. It may not exist.
+    pub fn entries(&self) -> io::Result<Vec<String>> {
+        let mut entries = Vec::new();
+        for prefix in [String::new(), format!("{TEMPORARY}/")] {
+            let directory = self.0.join(&prefix);
+            match fs::read_dir(&directory) {
+                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+                listing => {
+                    for entry in listing.map_err(at(&directory))? {
+                        entries.push(format!("{prefix}{}", entry.map_err(at(&directory))?.file_name().display()));
+                    }
+                }
             }
         }
-        Ok(fs::create_dir_all(directory.join(TEMPORARY)).map_err(at(directory))?)
+        entries.retain(|entry| entry != TEMPORARY);
+        Ok(entries)
+    }
+
+    /// Creates or removes an empty temporary file.
+    pub fn set_marker(&self, name: &str, exists: bool) -> io::Result<()> {
+        let (directory, path) = (self.0.join(TEMPORARY), self.0.join(TEMPORARY).join(name));
+        match exists {
+            true => fs::create_dir_all(directory).and_then(|()| File::create(&path)).map(drop).map_err(at(&path)),
+            false => fs::remove_file(&path).map_err(at(&path)),
+        }
     }
 
     /// Writes the output of an attempt durably, under a name that readers ignore. This fails once the job has ended.
@@ -157,7 +101,6 @@ impl Output {
     }
 }
 
-/// Makes the entries of a directory durable, where the platform can.
 fn sync(directory: &Path) -> io::Result<()> {
-    if cfg!(unix) { File::open(directory).and_then(|file| file.sync_all()).map_err(at(directory)) } else { Ok(()) }
+    sync_directory(directory).map_err(at(directory))
 }

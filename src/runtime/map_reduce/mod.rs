@@ -3,8 +3,9 @@
 //! It is meant for embedding in an application, and for study. For jobs at the scale of a cluster, use Spark or Flink.
 //!
 //! 1. Implement [`Program`]: `map`, `reduce` and optionally `combine`.
-//! 2. Start a [`Node`](super::Node) with storage for each [`Options::process`]. Node 0 is the coordinator.
-//! 3. Run an [`Executor`] on each other node, and submit [`Job`]s through a [`Client`] on node 0.
+//! 2. To use the cores of one machine, call [`Job::run_local`].
+//! 3. For a cluster, start each node with [`Options::open`]. Submit [`Job`]s through a [`Client`] on node 0, which is
+//!    the coordinator, and run an [`Executor`] on each other node.
 //!
 //! Input and output are in a file system that all processes share, or [in GFS](Job::in_gfs). A map writes to its
 //! worker's own directory, and a reduce fetches that output over the node's transport. The output directory gets one
@@ -18,6 +19,8 @@ mod data;
 mod error;
 mod executor;
 mod files;
+mod input;
+mod local;
 mod program;
 mod runs;
 mod shuffle;
@@ -30,10 +33,11 @@ pub use buffer::Emitter;
 pub use client::{Client, Job, Progress};
 pub use error::Error;
 pub use executor::Executor;
-pub use files::LINE_BYTES_MAX;
+pub use input::LINE_BYTES_MAX;
 pub use program::{Program, Record};
 
-use super::{Handle, node};
+use super::store::disk::Whole;
+use super::{Config, Handle, Node, node};
 use crate::batch::map_reduce::{Coordinator, Worker};
 use crate::event::Module;
 use crate::link::fair_loss::PlainLinks;
@@ -41,6 +45,7 @@ use crate::stack::{Both, Role};
 use data::{Attempt, Data, Plan};
 use std::io;
 use std::num::NonZeroU32;
+use std::path::PathBuf;
 use std::time::Duration;
 
 const COORDINATOR: usize = 0;
@@ -61,7 +66,7 @@ pub struct Options {
     pub timeout: Duration,
     /// The running time of a task after which an idle worker runs a backup of it. The default is 10 s.
     pub backup_after: Duration,
-    /// The number of failed attempts of one task at which the job fails. The default is 4.
+    /// The number of failed attempts of one task at which the job fails, including crashes. The default is 4.
     pub max_attempts: NonZeroU32,
 }
 
@@ -73,6 +78,17 @@ impl Default for Options {
 }
 
 impl Options {
+    /// Starts a node on TCP with its storage in `directory`, which is created at the first start. A node that has lost
+    /// its directory may start with a new one; a coordinator has then forgotten its job.
+    ///
+    /// # Errors
+    ///
+    /// See [`process`](Self::process) and [`Builder::open`](node::Builder::open).
+    pub async fn open(self, config: Config, directory: impl Into<PathBuf>) -> Result<ProcessHandle, Error> {
+        let node = Node::builder(self.process(config.id)?).config(config);
+        Ok(node.open_with::<Whole>(directory.into(), "map_reduce".into(), None, |_| {}).await?)
+    }
+
     /// Returns the actor of node `id`: the coordinator for 0, and otherwise a worker.
     ///
     /// # Errors

@@ -10,7 +10,8 @@ use std::path::Path;
 /// The functions must be deterministic and free of side effects, because a task may run more than once. To reject a
 /// record, panic: the attempt fails, and the error names the file and the offset. This needs `panic = "unwind"`.
 pub trait Program: Send + Sync + 'static {
-    /// An intermediate value.
+    /// An intermediate value. One that does not survive a [round trip](crate::runtime::round_trip) is stored as JSON,
+    /// which is slower.
     type Value: Serialize + DeserializeOwned;
 
     /// Emits any number of key-value pairs for one line of input.

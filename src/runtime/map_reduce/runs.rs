@@ -1,13 +1,16 @@
 //! Sorted runs on a worker's disk, and their merge.
 //!
 //! A run has one bucket for each partition. A bucket holds pairs in key order, each as two 32-bit lengths, the key and
-//! the value. The file ends with an index of the buckets in reverse order, so it can be read without their number.
+//! the value. A value that does not survive postcard's format is in JSON, and its length has the highest bit set. The
+//! file ends with an index of the buckets in reverse order, so it can be read without their number.
 
 use super::error::at;
+use crate::runtime::round_trip::compare;
 use serde::{Serialize, de::DeserializeOwned};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::collections::binary_heap::PeekMut;
+use std::fmt::Display;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Take, Write};
 use std::path::{Path, PathBuf};
@@ -16,6 +19,7 @@ use std::path::{Path, PathBuf};
 const FAN_IN: usize = 64;
 const BUFFER_BYTES: usize = 1 << 16;
 const INDEX_ENTRY_BYTES: usize = 20;
+const IS_JSON: u32 = 1 << 31;
 
 pub(super) type Combine<'a, V> = &'a dyn Fn(&mut V, V) -> Option<V>;
 
@@ -43,6 +47,10 @@ fn array<const N: usize>(reader: &mut impl Read) -> io::Result<[u8; N]> {
     reader.read_exact(&mut bytes).map(|()| bytes)
 }
 
+fn unreadable(error: impl Display) -> io::Error {
+    io::Error::other(format!("a value cannot be serialized and read back: {error}"))
+}
+
 pub(super) struct Run {
     pub path: PathBuf,
     pub buckets: Vec<Bucket>,
@@ -53,25 +61,51 @@ pub(super) struct Writer {
     file: File,
     buffer: Vec<u8>,
     bucket: Bucket,
+    /// For checking that a value can be read back.
+    again: Vec<u8>,
 }
 
 impl Writer {
     pub fn create(path: PathBuf) -> io::Result<Self> {
         let file = File::create(&path).map_err(at(&path))?;
-        Ok(Writer { run: Run { path, buckets: Vec::new() }, file, buffer: Vec::new(), bucket: Bucket::EMPTY })
+        Ok(Writer {
+            run: Run { path, buckets: Vec::new() },
+            file,
+            buffer: Vec::new(),
+            bucket: Bucket::EMPTY,
+            again: Vec::new(),
+        })
     }
 
-    pub fn push(&mut self, key: &[u8], value: &impl Serialize) -> io::Result<()> {
-        let length = |bytes: usize| u32::try_from(bytes).map_err(|_| io::Error::other("a key or value exceeds 4 GiB"));
+    pub fn push<V: Serialize + DeserializeOwned>(&mut self, key: &[u8], value: &V) -> io::Result<()> {
+        let length = |bytes: usize| {
+            let length = u32::try_from(bytes).ok().filter(|length| *length < IS_JSON);
+            length.ok_or_else(|| io::Error::other("a key or value exceeds 2 GiB"))
+        };
         let start = self.buffer.len();
         self.buffer.extend_from_slice(&length(key.len())?.to_le_bytes());
         self.buffer.extend_from_slice(&[0; 4]);
         self.buffer.extend_from_slice(key);
-        self.buffer = postcard::to_extend(value, std::mem::take(&mut self.buffer))
-            .map_err(|error| io::Error::other(format!("cannot serialize a value: {error}")))?;
-        let value_bytes = length(self.buffer.len() - start - 8 - key.len())?;
+        let (first, mut flag) = (self.buffer.len(), 0);
+        if !self.push_compact(value) {
+            self.buffer.truncate(first);
+            serde_json::to_writer(&mut self.buffer, value).map_err(unreadable)?;
+            serde_json::from_slice::<V>(&self.buffer[first..]).map_err(unreadable)?;
+            flag = IS_JSON;
+        }
+        let value_bytes = length(self.buffer.len() - first)? | flag;
         self.buffer[start + 4..start + 8].copy_from_slice(&value_bytes.to_le_bytes());
         if self.buffer.len() >= BUFFER_BYTES { self.flush() } else { Ok(()) }
+    }
+
+    /// Appends a value in postcard's format, and returns whether it can be read back.
+    fn push_compact<V: Serialize + DeserializeOwned>(&mut self, value: &V) -> bool {
+        let first = self.buffer.len();
+        self.again.clear();
+        postcard::to_io(value, &mut self.buffer).is_ok()
+            && matches!(postcard::take_from_bytes::<V>(&self.buffer[first..]),
+                Ok((read, [])) if postcard::to_io(&read, &mut self.again).is_ok())
+            && compare(Some(&self.again), &self.buffer[first..]).is_ok()
     }
 
     fn flush(&mut self) -> io::Result<()> {
@@ -107,6 +141,7 @@ struct Head {
     key: Vec<u8>,
     run: usize,
     value: Vec<u8>,
+    is_json: bool,
 }
 
 impl Head {
@@ -116,8 +151,9 @@ impl Head {
             return Ok(false);
         }
         let lengths = [u32::from_le_bytes(array(reader)?), u32::from_le_bytes(array(reader)?)];
+        self.is_json = lengths[1] & IS_JSON != 0;
         for (part, length) in [&mut self.key, &mut self.value].into_iter().zip(lengths) {
-            part.resize(length as usize, 0);
+            part.resize((length & !IS_JSON) as usize, 0);
             reader.read_exact(part)?;
         }
         Ok(true)
@@ -155,8 +191,10 @@ impl Merge {
     pub fn next_value<V: DeserializeOwned>(&mut self, key: &[u8]) -> io::Result<Option<V>> {
         let Some(mut top) = self.heads.peek_mut().filter(|top| top.0.key == key) else { return Ok(None) };
         let Reverse(head) = &mut *top;
-        let value = postcard::from_bytes(&head.value)
-            .map_err(|error| io::Error::other(format!("cannot deserialize a value: {error}")))?;
+        let value = match head.is_json {
+            true => serde_json::from_slice(&head.value).map_err(unreadable)?,
+            false => postcard::from_bytes(&head.value).map_err(unreadable)?,
+        };
         if !head.advance(&mut self.readers[head.run])? {
             PeekMut::pop(top);
         }

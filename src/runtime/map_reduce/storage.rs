@@ -3,9 +3,11 @@
 use super::data::Output;
 use super::error::at;
 use super::files::{self, SUCCESS, TEMPORARY};
+use super::input::MIXED;
 use super::{Data, Error};
 use crate::replication::gfs::Error::{Exists, NotFound};
 use crate::runtime::gfs;
+use std::collections::HashMap;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
@@ -13,6 +15,14 @@ use std::sync::Arc;
 
 /// The size of a transfer to or from GFS.
 const TRANSFER_BYTES: usize = 4 << 20;
+
+/// The number of bytes by which the format of a file is recognized.
+const HEAD_BYTES: usize = 16;
+
+/// The prefix of the temporary file by which a coordinator claims an output directory.
+const CLAIM: &str = "_claim-";
+
+type VisitRecord<'a> = &'a mut dyn FnMut(u64, &[u8]) -> io::Result<()>;
 
 pub(super) type Writer<'a> = Box<dyn FnOnce(&mut BufWriter<File>) -> io::Result<()> + 'a>;
 
@@ -24,10 +34,50 @@ pub(super) trait Storage: Send + Sync {
     fn list(&self, input: &Path) -> io::Result<Vec<(PathBuf, u64)>>;
     /// Returns a reader from `offset` on, and the length of the file.
     fn open(&self, path: &Path, offset: u64) -> io::Result<(Box<dyn Read>, u64)>;
-    fn prepare(&self, output: &Output) -> Result<(), Error>;
+    /// Returns the first bytes of a file.
+    fn head(&self, path: &Path) -> io::Result<Vec<u8>>;
+    fn entries(&self, output: &Output) -> io::Result<Vec<String>>;
+    fn set_marker(&self, output: &Output, name: &str, exists: bool) -> io::Result<()>;
     fn write(&self, output: &Output, name: &str, scratch: &Path, write: Writer<'_>) -> io::Result<()>;
     fn commit(&self, output: &Output, partition: u32, attempt: &Data) -> io::Result<()>;
     fn finish(&self, output: &Output, succeeded: bool) -> io::Result<()>;
+
+    /// Returns `true` if files may have appended records.
+    fn supports_records(&self) -> bool {
+        false
+    }
+
+    fn has_records(&self, _path: &Path) -> io::Result<bool> {
+        Ok(false)
+    }
+
+    /// Visits each distinct record that begins before `end`, with the offset of its content.
+    fn records(&self, _path: &Path, _end: u64, _visit: VisitRecord<'_>) -> io::Result<()> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    /// Claims an empty output directory for the coordinator with this ID. Of two that try at once, at least one sees
+    /// the other's claim.
+    fn prepare(&self, output: &Output, coordinator: u64) -> Result<(), Error> {
+        let (name, temporary) = (format!("{CLAIM}{coordinator:x}"), format!("{TEMPORARY}/"));
+        let check = || {
+            let entries = self.entries(output)?;
+            let is_foreign =
+                |it: &&String| it.strip_prefix(&temporary).is_some_and(|it| it.starts_with(CLAIM) && it != name);
+            if entries.iter().any(|entry| entry == SUCCESS) {
+                Err(Error::OutputComplete(output.0.clone()))
+            } else if let Some(claim) = entries.iter().find(is_foreign) {
+                Err(Error::OutputInUse(output.0.join(claim)))
+            } else if entries.iter().any(|entry| !entry.starts_with(&temporary)) {
+                Err(Error::OutputNotEmpty(output.0.clone()))
+            } else {
+                Ok(())
+            }
+        };
+        check()?;
+        self.set_marker(output, &name, true)?;
+        check().inspect_err(|_| _ = self.set_marker(output, &name, false))
+    }
 }
 
 /// Returns the storage of a job. It must be called in a tokio runtime.
@@ -62,8 +112,17 @@ impl Storage for Local {
         Ok((Box::new(file), length))
     }
 
-    fn prepare(&self, output: &Output) -> Result<(), Error> {
-        output.prepare()
+    fn head(&self, path: &Path) -> io::Result<Vec<u8>> {
+        let mut head = Vec::new();
+        File::open(path)?.take(HEAD_BYTES as u64).read_to_end(&mut head).map(|_| head)
+    }
+
+    fn entries(&self, output: &Output) -> io::Result<Vec<String>> {
+        output.entries()
+    }
+
+    fn set_marker(&self, output: &Output, name: &str, exists: bool) -> io::Result<()> {
+        output.set_marker(name, exists)
     }
 
     fn write(&self, output: &Output, name: &str, _scratch: &Path, write: Writer<'_>) -> io::Result<()> {
@@ -141,13 +200,47 @@ impl Storage for Gfs {
         Ok((Box::new(Reader { gfs: self.clone(), file, offset, length, buffer: io::Cursor::default() }), length))
     }
 
-    fn prepare(&self, output: &Output) -> Result<(), Error> {
-        let (paths, temporary) = (self.wait(self.client.list(&text(&output.0)))?, child(output, TEMPORARY) + "/");
-        if paths.contains(&child(output, SUCCESS)) {
-            return Err(Error::OutputComplete(output.0.clone()));
+    fn head(&self, path: &Path) -> io::Result<Vec<u8>> {
+        let (file, mut head) = (self.wait(self.client.open(&text(path)))?, Vec::new());
+        self.wait(file.read_at(0, HEAD_BYTES, &mut head)).map(|_| head)
+    }
+
+    fn supports_records(&self) -> bool {
+        true
+    }
+
+    fn has_records(&self, path: &Path) -> io::Result<bool> {
+        let file = self.wait(self.client.open(&text(path)))?;
+        Ok(self.wait(self.wait(file.records())?.next())?.is_some())
+    }
+
+    fn records(&self, path: &Path, end: u64, visit: VisitRecord<'_>) -> io::Result<()> {
+        let file = self.wait(self.client.open(&text(path)))?;
+        let (mut records, mut seen) = (self.wait(file.records())?, HashMap::new());
+        while let Some(record) = self.wait(records.next())?.filter(|record| record.offset < end) {
+            let (block, bit) = record.id.in_bitmap();
+            let bits: &mut u64 = seen.entry(block).or_default();
+            if std::mem::replace(bits, *bits | bit) & bit == 0 {
+                visit(record.offset + gfs::RECORD_HEADER_BYTES as u64, &record.bytes)?;
+            }
         }
-        let is_empty = paths.iter().all(|path| path.starts_with(&temporary)) && self.find(&text(&output.0))?.is_none();
-        if is_empty { Ok(()) } else { Err(Error::OutputNotEmpty(output.0.clone())) }
+        if records.has_skipped_data() { Err(io::Error::other(MIXED)) } else { Ok(()) }
+    }
+
+    /// A file with the path of the directory counts as an entry.
+    fn entries(&self, output: &Output) -> io::Result<Vec<String>> {
+        let directory = text(&output.0);
+        let below = self.wait(self.client.list(&directory))?.into_iter().map(|path| path[directory.len() + 1..].into());
+        Ok(below.chain(self.find(&directory)?.map(|_| String::new())).collect())
+    }
+
+    fn set_marker(&self, output: &Output, name: &str, exists: bool) -> io::Result<()> {
+        let path = child(output, &format!("{TEMPORARY}/{name}"));
+        match (exists, self.find(&path)?) {
+            (true, None) => self.wait(self.client.create(&path)).map(drop),
+            (false, Some(_)) => self.wait(self.client.delete(&path)),
+            _ => Ok(()),
+        }
     }
 
     /// The output goes to a local file first, because a reduce writes in small pieces.

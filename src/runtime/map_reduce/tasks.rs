@@ -1,45 +1,65 @@
 //! The execution of a map or a reduce. These functions block.
 
-use super::Program;
 use super::buffer::Emitter;
-use super::data::Split;
 use super::runs::{self, Merge, Run};
 use super::storage::Storage;
+use super::{Data, Program, input};
 use std::fs::File;
 use std::io::{self, BufWriter};
 use std::num::NonZeroU32;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
+use tokio_util::sync::CancellationToken;
 
-/// A [`Program`] without its types. `scratch` is a directory for temporary files.
+/// What a task needs besides its input and output.
+pub(super) struct Context<'a> {
+    /// A directory for temporary files.
+    pub scratch: &'a Path,
+    pub buffer_bytes: usize,
+    /// Canceled once the job is over.
+    pub abandoned: &'a CancellationToken,
+}
+
+impl Context<'_> {
+    /// Fails if the job is over. The check takes a lock, so it happens only for every 64th record or key.
+    fn check(&self, count: &mut u64) -> io::Result<()> {
+        *count += 1;
+        if count.is_multiple_of(64) && self.abandoned.is_cancelled() {
+            Err(io::ErrorKind::Interrupted.into())
+        } else {
+            Ok(())
+        }
+    }
+}
+
+/// A [`Program`] without its types.
 pub(super) trait Tasks: Send + Sync {
     fn run_map(
         &self,
         storage: &dyn Storage,
-        split: &Split,
+        split: &Data,
         partitions: NonZeroU32,
-        buffer_bytes: usize,
-        scratch: &Path,
+        context: Context<'_>,
         output: &Path,
     ) -> io::Result<()>;
 
     /// Reduces runs of one bucket each.
-    fn run_reduce(&self, inputs: Vec<Run>, scratch: &Path, output: &mut BufWriter<File>) -> io::Result<()>;
+    fn run_reduce(&self, inputs: Vec<Run>, context: Context<'_>, output: &mut BufWriter<File>) -> io::Result<()>;
 }
 
 impl<P: Program> Tasks for P {
     fn run_map(
         &self,
         storage: &dyn Storage,
-        split: &Split,
+        split: &Data,
         partitions: NonZeroU32,
-        buffer_bytes: usize,
-        scratch: &Path,
+        context: Context<'_>,
         output: &Path,
     ) -> io::Result<()> {
         let combine = |total: &mut P::Value, value| self.combine(total, value);
-        let mut emitter = Emitter::new(&combine, partitions, scratch, buffer_bytes);
-        split.read(storage, |record| {
+        let (mut emitter, mut count) = (Emitter::new(&combine, partitions, context.scratch, context.buffer_bytes), 0);
+        input::read(storage, split, &mut |record| {
+            context.check(&mut count)?;
             caught("map", || {
                 self.map(record, &mut emitter);
                 emitter.check()
@@ -48,11 +68,12 @@ impl<P: Program> Tasks for P {
         caught("combine", || emitter.finish(output))
     }
 
-    fn run_reduce(&self, inputs: Vec<Run>, scratch: &Path, output: &mut BufWriter<File>) -> io::Result<()> {
+    fn run_reduce(&self, inputs: Vec<Run>, context: Context<'_>, output: &mut BufWriter<File>) -> io::Result<()> {
         let combine = |total: &mut P::Value, value| self.combine(total, value);
-        let inputs = caught("combine", || runs::narrow(inputs, scratch, &combine))?;
-        let (mut merge, mut key) = (Merge::open(&inputs, 0)?, Vec::new());
+        let inputs = caught("combine", || runs::narrow(inputs, context.scratch, &combine))?;
+        let (mut merge, mut key, mut count) = (Merge::open(&inputs, 0)?, Vec::new(), 0);
         while merge.next_key(&mut key) {
+            context.check(&mut count)?;
             let mut unreadable = None;
             let mut values =
                 std::iter::from_fn(|| merge.next_value(&key).map_err(|error| unreadable = Some(error)).ok()?).fuse();

@@ -1,9 +1,10 @@
 //! Jobs on real files, with a coordinator and two workers in one program. No result depends on timing.
 
 use super::data::Output;
-use super::files;
-use super::storage::Local;
+use super::input;
+use super::storage::{Local, Storage};
 use super::*;
+use crate::runtime::fixtures::{free_address, restore};
 use crate::runtime::store::{Disk, Owner};
 use crate::runtime::{Node, transport::tcp::Tcp};
 use std::collections::{BTreeMap, BTreeSet};
@@ -155,7 +156,9 @@ async fn word_count_and_set_difference_match_the_source_examples() {
 fn every_split_size_yields_every_line_once() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("input");
-    let cases: [(&[u8], &[(u64, &[u8])]); 4] = [
+    let cases: [(&[u8], &[(u64, &[u8])]); 6] = [
+        (b"\xEF\xBB\xBF", &[]),
+        (b"\xEF\xBB\xBFa\n\xEF\xBB\xBF", &[(3, b"a"), (5, b"\xEF\xBB\xBF")]),
         (b"", &[]),
         (b"\n", &[(0, b"")]),
         (
@@ -168,12 +171,12 @@ fn every_split_size_yields_every_line_once() {
         fs::write(&path, text).unwrap();
         for size in (1..=text.len() as u64 + 1).filter_map(NonZeroU64::new) {
             let mut seen = Vec::new();
-            for split in files::split(&Local, std::slice::from_ref(&path), size, 1).unwrap() {
-                let visit = |record: Record| {
+            for split in input::split(&Local, std::slice::from_ref(&path), size, 1).unwrap() {
+                let mut visit = |record: Record| {
                     seen.push((record.offset, record.line.to_vec()));
                     Ok(())
                 };
-                split.read(&Local, visit).unwrap();
+                input::read(&Local, &split, &mut visit).unwrap();
             }
             assert!(
                 seen.iter().map(|(offset, line)| (*offset, &line[..])).eq(expected.iter().copied()),
@@ -188,8 +191,8 @@ fn a_line_that_is_too_long_and_a_file_that_has_changed_are_named() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("input");
     fs::write(&path, [&b"a\n"[..], &vec![b'b'; LINE_BYTES_MAX + 1]].concat()).unwrap();
-    let split = files::split(&Local, std::slice::from_ref(&path), NonZeroU64::MAX, 1).unwrap().remove(0);
-    let error = || split.read(&Local, |_| Ok(())).unwrap_err().to_string();
+    let split = input::split(&Local, std::slice::from_ref(&path), NonZeroU64::MAX, 1).unwrap().remove(0);
+    let error = || input::read(&Local, &split, &mut |_| Ok(())).unwrap_err().to_string();
     assert!(error().contains("input, offset 2: a line must have at most 16777216 bytes"), "{}", error());
     fs::write(&path, "a\n").unwrap();
     assert!(error().contains("the file has 2 bytes, but had 16777219"), "{}", error());
@@ -346,7 +349,9 @@ fn output_is_invisible_until_it_is_committed_and_a_commit_can_be_repeated() {
     let directory = tempfile::tempdir().unwrap();
     let output = Output(directory.path().to_path_buf());
     let [first, backup] = [1, 2].map(|worker| Attempt { job: 1, worker: worker.into(), number: 1 });
-    output.prepare().unwrap();
+    Local.prepare(&output, 1).unwrap();
+    assert!(matches!(Local.prepare(&output, 2), Err(Error::OutputInUse(claim)) if claim.ends_with("_claim-1")));
+    Local.prepare(&output, 1).unwrap();
     output.write(&first.file_name(), |file| writeln!(file, "whole")).unwrap();
     output.write(&backup.file_name(), |file| writeln!(file, "half").and(Err(io::Error::other("full")))).unwrap_err();
     assert!(!output.part(0).exists());
@@ -381,9 +386,96 @@ async fn a_job_in_gfs_has_the_result_of_one_on_local_files() {
         assert!(!bytes.is_empty() && bytes == fs::read(local).unwrap());
     }
 
+    let log = gfs.create("/log").await.unwrap();
+    for record in ["error disk\n", "error", "two\r\nlines\n"] {
+        log.append(record.as_bytes()).await.unwrap();
+    }
+    // The same bytes again, as retried appends leave them.
+    let mut frames = Vec::new();
+    log.read_at(0, usize::MAX, &mut frames).await.unwrap();
+    log.write_at(frames.len() as u64 + 7, &frames).await.unwrap();
+    cluster.client.run(job("/log", "/counts").partitions(1).split_bytes(9), drop).await.unwrap();
+    assert_eq!(read_in_gfs(&gfs, "/counts/part-00000").await, "disk 1\nerror 2\nlines 1\ntwo 1\n");
+
     let error = async |job| cluster.client.run(job, drop).await.unwrap_err();
+    log.write_at(log.length().await.unwrap(), b"text").await.unwrap();
+    gfs.open("/text/a").await.unwrap().append(b"record").await.unwrap();
+    for mixed in ["/log", "/text/a"] {
+        assert!(error(job(mixed, "/mixed")).await.to_string().contains("both appended records and other data"));
+    }
     assert!(matches!(error(job("/text", "/out")).await, Error::OutputComplete(_)));
     assert!(matches!(error(job("/out", "/text")).await, Error::OutputNotEmpty(_)));
     assert_eq!(error(job("/none", "/new")).await.to_string(), "\"/none\": no such file");
     assert_eq!(error(job("/text", "new")).await.to_string(), "new: a path must begin with /");
+}
+
+async fn read_in_gfs(gfs: &crate::runtime::gfs::Client, path: &str) -> String {
+    let mut bytes = Vec::new();
+    gfs.open(path).await.unwrap().read_at(0, usize::MAX, &mut bytes).await.unwrap();
+    String::from_utf8(bytes).unwrap()
+}
+
+#[tokio::test]
+async fn a_canceled_job_ends_although_its_map_hangs_and_the_next_one_runs() {
+    let (cluster, _, running, _gate) = interrupted().await;
+    cluster.client.cancel().await.unwrap();
+    assert!(matches!(running.await.unwrap(), Err(Error::Failed(failure)) if failure.is_canceled()));
+    assert_eq!(cluster.run(cluster.job("count", "a\nb").split_bytes(2)).await.unwrap(), ["a 1", "b 1"]);
+}
+
+#[tokio::test]
+async fn a_local_job_takes_any_value_type_and_refuses_compressed_input() {
+    #[derive(serde::Serialize, serde::Deserialize)]
+    struct Visit {
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        referrer: Option<String>,
+        seconds: u64,
+    }
+
+    struct Visits;
+
+    impl Program for Visits {
+        type Value = Visit;
+
+        fn map(&self, record: Record, out: &mut Emitter<Visit>) {
+            out.emit("page", Visit { referrer: record.line.is_empty().then(String::new), seconds: record.offset });
+        }
+
+        fn reduce(&self, _: &[u8], visits: impl Iterator<Item = Visit>, out: &mut impl Write) -> io::Result<()> {
+            writeln!(out, "{:?}", Vec::from_iter(visits.map(|visit| (visit.referrer.is_some(), visit.seconds))))
+        }
+    }
+
+    let directory = tempfile::tempdir().unwrap();
+    let run = |name: &str, text: &[u8]| {
+        fs::write(directory.path().join(name), text).unwrap();
+        let job = Job::new("visits", [directory.path().join(name)], directory.path().join("output"));
+        tokio::spawn(job.split_bytes(2).run_local(Visits))
+    };
+    for (name, text) in [("gzip", &b"\x1f\x8b\x08\0"[..]), ("UTF-16", b"\xff\xfea\0"), ("bzip2", b"BZh91AY&SY")] {
+        let error = run("refused", text).await.unwrap().unwrap_err().to_string();
+        assert!(error.contains(name) && error.contains("refused: "), "{error}");
+    }
+    assert_eq!(lines(&run("text", b"a\n\nb").await.unwrap().unwrap()), ["[(false, 0), (true, 2), (false, 3)]"]);
+}
+
+/// Its second job, which counts the words of `/text` in GFS, was interrupted during the map.
+#[tokio::test]
+async fn the_directories_of_28eb5bf0_open_and_a_worker_may_lose_its_own() {
+    let (directory, addresses) = (tempfile::tempdir().unwrap(), [free_address(), free_address()]);
+    let (path, files) = (directory.path(), crate::runtime::gfs::tests::Fixture::of_28eb5bf0().await);
+    restore("map_reduce", path);
+    let open = async |id| {
+        let options = Options { heartbeat: Duration::from_millis(20), ..Options::default() };
+        options.open(Config::new(id, &addresses), path.join(format!("store-{id}"))).await.unwrap()
+    };
+    let client = Client::with_gfs(open(0).await, files.client().clone()).unwrap();
+    for output in ["/out", "/again"] {
+        let (worker, executor) = (open(1).await, Executor::new(path.join("work")).program("words", WordCount));
+        tokio::spawn(executor.gfs(files.client().clone()).run(worker.clone()));
+        client.run(Job::new("words", ["/text"], output).in_gfs().partitions(1), drop).await.unwrap();
+        assert_eq!(read_in_gfs(files.client(), &format!("{output}/part-00000")).await, "one 1\ntwo 1\n");
+        worker.shutdown().await.unwrap();
+        fs::remove_dir_all(path.join("store-1")).unwrap();
+    }
 }
