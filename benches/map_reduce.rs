@@ -15,8 +15,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 use synod::runtime::map_reduce::{Client, Executor, Job, Options};
-use synod::runtime::transport::tcp::Tcp;
-use word_count::{Count, Fallible, generate, read, sorted_lines, start, words};
+use word_count::{Count, Fallible, free_addresses, generate, read, sorted_lines, start, words};
 
 /// Elapsed seconds, and CPU seconds of this process and its children.
 type Seconds = [f64; 2];
@@ -68,18 +67,13 @@ async fn cluster(directory: &Path) -> Fallible<Client> {
     // On a busy machine every task looks like a straggler, and backups would make the work depend on the load.
     let mut options = Options::default();
     options.backup_after = Duration::from_secs(3_600);
-    let mut ports = Vec::new();
-    for _ in 0..4 {
-        ports.push(Tcp::bind("127.0.0.1:0").await?);
-    }
-    let addresses = Vec::from_iter(ports.iter().map(|port| port.address().to_string())).join(" ");
-    let coordinator = ports.remove(0);
-    for (id, port) in (1..).zip(ports) {
-        let node = start(options, id, port, &addresses, directory).await?;
+    let addresses = free_addresses(4);
+    for id in 1..4 {
+        let node = start(options, id, &addresses, directory).await?;
         let count = Count(|line, out| words(line).for_each(|word| out.emit(word, 1)));
         tokio::spawn(Executor::new(directory.join(format!("worker-{id}"))).program("words", count).run(node));
     }
-    Ok(Client::new(start(options, 0, coordinator, &addresses, directory).await?)?)
+    Ok(Client::new(start(options, 0, &addresses, directory).await?)?)
 }
 
 fn main() -> Fallible {

@@ -5,131 +5,87 @@
 
 mod process;
 
-use process::{Process, addresses};
+use process::{Process, free_addresses, next_line};
 use std::error::Error;
-use std::io::stdin;
 use std::net::TcpListener;
 use std::ops::Range;
 use std::path::Path;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use synod::bytes::Bytes;
-use synod::replication::dynamo::{self, Context, Dynamo, Indication, Request, Storage};
-use synod::runtime::store::{Disk, Owner, disk::Changes};
-use synod::runtime::{Handle, Node, transport::tcp::Tcp};
+use synod::replication::dynamo::{Context, Dynamo, Error::Unavailable};
+use synod::runtime::{Config, dynamo};
 use tokio::task::JoinSet;
 
 type Fallible<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
-type Store = Disk<Storage<Bytes, Bytes>, Changes>;
+type Shop = dynamo::Client<Bytes, Bytes>;
 
-#[derive(Clone)]
-struct Client(Handle<Request<Bytes, Bytes>, Indication<Bytes>>);
-
-impl Client {
-    /// Retries while too few replicas respond. A put that is stored twice is read as one value.
-    async fn call(&self, request: impl Fn(u64) -> Request<Bytes, Bytes>) -> Fallible<Indication<Bytes>> {
-        static NUMBERS: AtomicU64 = AtomicU64::new(0);
-        loop {
-            let number = NUMBERS.fetch_add(1, Ordering::Relaxed);
-            match self.0.call_numbered(request(number), number, |response| Some(response.number())).await? {
-                Indication::Failed(_, dynamo::Error::Unavailable { .. }) => continue,
-                Indication::Failed(_, error) => return Err(error.into()),
-                response => return Ok(response),
-            }
+/// Retries while too few replicas respond. A put that is stored twice is read as one value.
+async fn retrying<T, F: Future<Output = Result<T, dynamo::Error>>>(call: impl Fn() -> F) -> Fallible<T> {
+    loop {
+        match call().await {
+            Err(dynamo::Error::Failed(Unavailable { .. })) => continue,
+            result => return Ok(result?),
         }
-    }
-
-    async fn get(&self, key: &str) -> Fallible<(Vec<String>, Context)> {
-        let Indication::Values(_, values, context) =
-            self.call(|number| Request::Get { number, key: key.into() }).await?
-        else {
-            return Err("a read returns values".into());
-        };
-        Ok((values.iter().map(|value| String::from_utf8_lossy(value).into()).collect(), context))
-    }
-
-    async fn put(&self, key: &str, value: &str, context: Context) -> Fallible {
-        self.call(|number| Request::Put { number, key: key.into(), value: value.into(), context: context.clone() })
-            .await
-            .map(drop)
-    }
-
-    /// Replaces all siblings of the cart by their union with `item`.
-    async fn add_to_cart(&self, item: &str) -> Fallible {
-        let (carts, context) = self.get("cart").await?;
-        let mut items = Vec::from_iter(carts.iter().flat_map(|cart| cart.split('+')).chain([item]));
-        items.sort();
-        items.dedup();
-        self.put("cart", &items.join("+"), context).await
-    }
-
-    /// Reads again if a key seems absent: while its replicas are slow, fallbacks that never had it can form the quorum.
-    async fn verify(&self, key: &str, value: &str) -> Fallible {
-        for _ in 0..100 {
-            match &self.get(key).await?.0[..] {
-                [] => tokio::time::sleep(Duration::from_millis(100)).await,
-                [found] if found == value => return Ok(()),
-                found => return Err(format!("{key} has the values {found:?}").into()),
-            }
-        }
-        Err(format!("{key} is missing").into())
-    }
-
-    /// Writes or verifies a range of keys, with 256 requests in flight.
-    async fn bulk(&self, keys: Range<usize>, is_write: bool) -> Fallible {
-        let mut tasks = JoinSet::<Fallible>::new();
-        for task in 0..256 {
-            let (client, keys) = (self.clone(), keys.clone());
-            tasks.spawn(async move {
-                for (key, value) in keys.skip(task).step_by(256).map(|key| (format!("key {key}"), key.to_string())) {
-                    if is_write {
-                        client.put(&key, &value, Context::default()).await?;
-                    } else {
-                        client.verify(&key, &value).await?;
-                    }
-                }
-                Ok(())
-            });
-        }
-        tasks.join_all().await.into_iter().collect()
     }
 }
 
-/// Runs a server. It prints its address, reads all servers' addresses, and then answers each input line with one line.
+async fn get(shop: &Shop, key: &str) -> Fallible<(Vec<String>, Context)> {
+    let (values, context) = retrying(|| shop.get(key.into())).await?;
+    Ok((values.iter().map(|value| String::from_utf8_lossy(value).into()).collect(), context))
+}
+
+/// Replaces all siblings of the cart by their union with `item`.
+async fn add_to_cart(shop: &Shop, item: &str) -> Fallible {
+    let (carts, context) = get(shop, "cart").await?;
+    let mut items = Vec::from_iter(carts.iter().flat_map(|cart| cart.split('+')).chain([item]));
+    items.sort();
+    items.dedup();
+    retrying(|| shop.put("cart".into(), items.join("+").as_str().into(), context.clone())).await
+}
+
+/// Writes or verifies a range of keys, with 256 requests in flight.
+async fn visit(shop: &Shop, keys: Range<usize>, is_write: bool) -> Fallible {
+    let task = |first| {
+        let (shop, keys) = (shop.clone(), keys.clone().skip(first).step_by(256));
+        async move {
+            for (key, value) in keys.map(|key| (format!("key {key}"), key.to_string())) {
+                if is_write {
+                    retrying(|| shop.put(key.as_str().into(), value.as_str().into(), Context::default())).await?;
+                } else {
+                    assert_eq!(get(&shop, &key).await?.0, [value]);
+                }
+            }
+            Ok(())
+        }
+    };
+    JoinSet::<Fallible>::from_iter((0..256).map(task)).join_all().await.into_iter().collect()
+}
+
+/// Runs a server, which answers each input line with one line.
 #[tokio::main(flavor = "current_thread")]
-async fn serve(id: usize, directory: &Path) -> Fallible {
-    let port = Tcp::bind("127.0.0.1:0").await?;
-    println!("{}", port.address());
-    let read_line = || tokio::task::spawn_blocking(|| stdin().lines().next()?.ok());
-    let addresses = read_line().await?.ok_or("no addresses")?;
+async fn serve(id: usize, addresses: &str, directory: &Path) -> Fallible {
     let interval = Some(Duration::from_millis(200));
     let dynamo = Dynamo::new(6, 0..5, (3, 2, 2))?.cluster("shop").gossip(interval).anti_entropy(interval);
-    let node = Node::builder(dynamo).id(id).addresses(addresses.split(' ')).reserve_ids(6).transport(port);
-    let client = Client(node.store(Store::open(directory.join(id.to_string()), &owner(id))?).start().await?);
-    while let Some(line) = read_line().await? {
+    let shop = Shop::open(dynamo, Config::new(id, addresses.split(' ')), directory.join(id.to_string())).await?;
+    println!("{}", addresses.split(' ').nth(id).ok_or("no address")?);
+    while let Some(line) = next_line().await {
         let mut answer = String::new();
         match Vec::from_iter(line.split(' '))[..] {
-            ["write", first, end] => client.bulk(first.parse()?..end.parse()?, true).await?,
-            ["verify", first, end] => client.bulk(first.parse()?..end.parse()?, false).await?,
-            ["add", item] => client.add_to_cart(item).await?,
-            ["cart"] => answer = client.get("cart").await?.0.join(" | "),
-            ["route", peer, address] => client.0.peers().change(peer.parse()?, address)?,
-            ["meet", peer, address] => client.0.peers().add(peer.parse()?, address)?,
-            ["join"] => _ = client.call(|number| Request::Join { number, node: id.into() }).await?,
+            ["write", first, end] => visit(&shop, first.parse()?..end.parse()?, true).await?,
+            ["verify", first, end] => visit(&shop, first.parse()?..end.parse()?, false).await?,
+            ["add", item] => add_to_cart(&shop, item).await?,
+            ["cart"] => answer = get(&shop, "cart").await?.0.join(" | "),
+            ["route", peer, address] => shop.peers().change(peer.parse()?, address)?,
+            ["join"] => shop.join(id).await?,
             ["status"] => {
-                if let Indication::Status(_, status) = client.call(|number| Request::Status { number }).await? {
-                    answer = format!("{} {} {}", status.members.len(), status.keys, status.transferring + status.hints);
-                }
+                let status = shop.status().await?;
+                answer = format!("{} {} {}", status.members.len(), status.keys, status.transferring + status.hints);
             }
             _ => return Err(format!("unknown command: {line}").into()),
         }
         println!("{answer}");
     }
     Ok(())
-}
-
-fn owner(id: usize) -> Owner {
-    Owner { cluster: "shop".into(), node: id.into(), algorithm: "dynamo".into() }
 }
 
 /// Has all servers run a command at once, each on its share of the keys.
@@ -165,16 +121,13 @@ fn settle(servers: &mut [Process], keys: usize) -> Fallible<Vec<usize>> {
 
 fn main() -> Fallible {
     let keys: usize = match &Vec::from_iter(std::env::args())[..] {
-        [_, id, directory] => return serve(id.parse()?, Path::new(directory)),
+        [_, id, addresses, directory] => return serve(id.parse()?, addresses, Path::new(directory)),
         [_, keys] => keys.parse().map_err(|_| format!("KEYS ({keys}) must be a number, such as 1000000"))?,
         _ => 1_000,
     };
-    let directory = tempfile::tempdir()?;
-    let directory = directory.path();
-    (0..6).try_for_each(|id| Store::create(directory.join(id.to_string()), &owner(id)).map(drop))?;
-    let mut servers = (0..5).map(|id| Process::node(&[id], directory)).collect::<Result<Vec<_>, _>>()?;
-    let all = addresses(&servers);
-    servers.iter_mut().try_for_each(|server| server.send(&all))?;
+    let (directory, addresses) = (tempfile::tempdir()?, free_addresses(6));
+    let start = |id: usize| Process::node(&[&id.to_string(), &addresses], directory.path());
+    let mut servers = (0..5).map(start).collect::<Result<Vec<_>, _>>()?;
 
     bulk(&mut servers, "write", 0..keys)?;
     servers[0].call("add milk")?;
@@ -197,16 +150,10 @@ fn main() -> Fallible {
     servers[2].call("add jam")?;
 
     servers.pop();
-    servers.push(Process::node(&[4], directory)?);
-    let (all, line) = (addresses(&servers), format!("route 4 {}", servers[4].address));
-    servers[4].send(&all)?;
-    servers[..4].iter_mut().try_for_each(|server| server.call(&line).map(drop))?;
+    servers.push(start(4)?);
     println!("merged, and read from a server that was killed: {}", servers[4].call("cart")?);
 
-    servers.push(Process::node(&[5], directory)?);
-    let (all, line) = (addresses(&servers), format!("meet 5 {}", servers[5].address));
-    servers[..5].iter_mut().try_for_each(|server| server.call(&line).map(drop))?;
-    servers[5].send(&all)?;
+    servers.push(start(5)?);
     servers[5].call("join")?;
     let total = keys + keys / 10;
     bulk(&mut servers, "write", keys..total)?;

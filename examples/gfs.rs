@@ -6,7 +6,7 @@
 
 mod process;
 
-use process::{Process, peak_megabytes};
+use process::{Process, free_addresses, next_line, peak_megabytes};
 use std::collections::BTreeSet;
 use std::error::Error;
 use std::fs;
@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use synod::replication::gfs::Settings;
 use synod::runtime::clock::ClockSource;
-use synod::runtime::gfs::{Address, Client, Cluster, Endpoint};
+use synod::runtime::gfs::{Address, Client, Cluster};
 use tokio::time::sleep;
 
 type Fallible<T = ()> = Result<T, Box<dyn Error>>;
@@ -40,37 +40,25 @@ fn cluster(addresses: &str, megabytes: u64) -> Cluster {
     cluster.chunk_servers(nodes.by_ref().take(SERVERS.len())).clients(nodes).scrub_rate(32 << 20)
 }
 
-async fn bind() -> Fallible<(Endpoint, String)> {
-    let endpoint = Endpoint::bind(&Address::new("127.0.0.1:0", "127.0.0.1:0")).await?;
-    let addresses = format!("{} {}", endpoint.address().control(), endpoint.address().data());
-    Ok((endpoint, addresses))
-}
-
-async fn next_line() -> Fallible<Option<String>> {
-    Ok(tokio::task::spawn_blocking(|| io::stdin().lines().next().transpose()).await??)
-}
-
 fn record(client: usize, number: u64) -> Vec<u8> {
     format!("record {number} of client {client}\n").repeat(50).into_bytes()
 }
 
-/// Runs a node. It prints its addresses, reads those of all nodes, answers each further line, and ends with its input.
-async fn node(id: usize, megabytes: u64, directory: &Path) -> Fallible {
-    let (endpoint, addresses) = bind().await?;
-    println!("{addresses}");
-    let cluster = cluster(&next_line().await?.ok_or("no addresses")?, megabytes);
-    cluster.format(id, directory)?;
+/// Runs a node. It answers each input line, and ends with its input.
+async fn node(id: usize, cluster: Cluster, directory: &Path) -> Fallible {
     if !APPENDERS.contains(&id) {
-        let server = cluster.serve(id, endpoint, directory, ClockSource::system(Duration::from_millis(10))).await?;
-        while next_line().await?.is_some() {
+        let server = cluster.open_server(id, None, directory, ClockSource::system(Duration::from_millis(10))).await?;
+        println!("ready");
+        while next_line().await.is_some() {
             println!("{}", server.is_leader());
         }
         return Ok(());
     }
-    let client = cluster.connect(id, endpoint, directory, 0).await?;
-    next_line().await?;
+    let client = cluster.open_client(id, None, directory, 0).await?;
+    println!("ready");
+    next_line().await;
     let (log, mut acknowledged) = (client.open("/log").await?, 0);
-    let stop = tokio::task::spawn_blocking(|| io::stdin().lines().next().map(drop));
+    let stop = tokio::spawn(next_line());
     while !stop.is_finished() || acknowledged == 0 {
         log.append(&record(id, acknowledged)).await?;
         if acknowledged == 0 {
@@ -80,7 +68,8 @@ async fn node(id: usize, megabytes: u64, directory: &Path) -> Fallible {
         sleep(Duration::from_millis(100)).await;
     }
     println!("{acknowledged}");
-    next_line().await.map(drop)
+    next_line().await;
+    Ok(())
 }
 
 /// Returns one of the 16 MB parts of the large file, or one of 16 parts of a smaller one. Each kilobyte is numbered.
@@ -120,14 +109,12 @@ async fn check_records(client: &Client, mut missing: BTreeSet<Vec<u8>>) -> Falli
 }
 
 async fn coordinate(megabytes: u64, directory: &Path) -> Fallible {
-    let start = |id: usize| Process::node(&[id as u64, megabytes], &directory.join(id.to_string()));
+    let addresses = free_addresses(2 * (WRITER + 1));
+    let start = |id: usize| {
+        Process::node(&[&id.to_string(), &megabytes.to_string(), &addresses], &directory.join(id.to_string()))
+    };
     let mut nodes = (0..WRITER).map(start).collect::<io::Result<Vec<_>>>()?;
-    let (endpoint, own) = bind().await?;
-    let addresses = format!("{} {own}", process::addresses(&nodes));
-    nodes.iter_mut().try_for_each(|node| node.send(&addresses))?;
-    let (cluster, own) = (cluster(&addresses, megabytes), directory.join("writer"));
-    cluster.format(WRITER, &own)?;
-    let client = cluster.connect(WRITER, endpoint, &own, 0).await?;
+    let client = cluster(&addresses, megabytes).open_client(WRITER, None, directory.join("writer"), 0).await?;
     let (large, _) = (client.create("/large").await?, client.create("/log").await?);
 
     let parts = megabytes.div_ceil(16).max(16);
@@ -182,7 +169,9 @@ async fn coordinate(megabytes: u64, directory: &Path) -> Fallible {
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Fallible {
     let megabytes = match &Vec::from_iter(std::env::args().skip(1))[..] {
-        [id, megabytes, directory] => return node(id.parse()?, megabytes.parse()?, Path::new(directory)).await,
+        [id, megabytes, addresses, directory] => {
+            return node(id.parse()?, cluster(addresses, megabytes.parse()?), Path::new(directory)).await;
+        }
         [] => Some(16),
         [megabytes] => megabytes.parse().ok().filter(|megabytes| (1..=1_000_000).contains(megabytes)),
         _ => None,

@@ -2,6 +2,7 @@
 #![allow(dead_code, reason = "each example uses a part of it")]
 
 use std::io::{self, BufRead, BufReader, Write};
+use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 
@@ -9,7 +10,7 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 pub(crate) struct Process {
     child: Child,
     output: BufReader<ChildStdout>,
-    /// The node's address, if it was started with [`Process::node`].
+    /// The first line of a process that was started with [`Process::node`], which is its address if it chooses one.
     pub(crate) address: String,
 }
 
@@ -20,7 +21,7 @@ impl Process {
         Ok(Process { child, output, address: String::new() })
     }
 
-    /// Runs this program again as `PROGRAM ARGUMENTS… DIRECTORY`, and reads its address from its first line.
+    /// Runs this program again as `PROGRAM ARGUMENTS… DIRECTORY`, and waits for its first line.
     pub(crate) fn node(arguments: &[impl ToString], directory: &Path) -> io::Result<Self> {
         let arguments = arguments.iter().map(ToString::to_string);
         let mut process = Process::spawn(Command::new(std::env::current_exe()?).args(arguments).arg(directory))?;
@@ -53,6 +54,19 @@ impl Drop for Process {
     fn drop(&mut self) {
         self.kill();
     }
+}
+
+/// In a child, waits for the next line from its parent. Returns `None` once that has ended.
+pub(crate) async fn next_line() -> Option<String> {
+    tokio::task::spawn_blocking(|| io::stdin().lines().next()?.ok()).await.ok()?
+}
+
+/// Returns free local addresses, separated by spaces. They are below the ephemeral ports, so that no connection takes
+/// the port of a node that is restarting.
+pub(crate) fn free_addresses(count: usize) -> String {
+    let candidates =
+        (0..9_600).map(|port| format!("127.0.0.1:{}", 10_000 + (std::process::id() % 300 * 32 + port) % 9_600));
+    Vec::from_iter(candidates.filter(|address| TcpListener::bind(address).is_ok()).take(count)).join(" ")
 }
 
 /// Returns the addresses of nodes, separated by spaces.

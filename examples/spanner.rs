@@ -5,16 +5,15 @@
 
 mod process;
 
-use process::Process;
+use process::{Process, free_addresses, next_line};
 use std::error::Error;
-use std::io::stdin;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 use synod::random::Random;
+use synod::runtime;
 use synod::runtime::clock::ClockSource;
 use synod::runtime::spanner::{self, Client, Options, Server};
-use synod::runtime::{self, transport::tcp::Tcp};
 use synod::transaction::Values;
 use synod::transaction::spanner::Config;
 use synod::transaction::spanner::history::{self, Record};
@@ -34,24 +33,18 @@ fn config() -> Fallible<Config<usize>> {
 }
 
 /// The clocks are 4 ms behind, exact, and 4 ms ahead, in turn.
-fn options(id: usize, addresses: &str, port: Tcp) -> Options {
+fn options(id: usize, addresses: &str) -> Options {
     let (clock, skew) = (ClockSource::system(CLOCK_ERROR), Duration::from_millis(4));
     let clock = [clock.clone().behind(skew), clock.clone(), clock.ahead(skew)][id % 3].clone();
-    Options::new(runtime::Config::new(id, addresses.split(' ')), clock).listener(port)
+    Options::new(runtime::Config::new(id, addresses.split(' ')), clock)
 }
 
-/// Runs a server. It prints its address, reads all addresses, and then answers each input line with one line.
+/// Runs a server, which answers each input line with whether it leads.
 #[tokio::main(flavor = "current_thread")]
-async fn serve(id: usize, directory: &Path) -> Fallible {
-    let port = Tcp::bind("127.0.0.1:0").await?;
-    println!("{}", port.address());
-    let read_line = || tokio::task::spawn_blocking(|| stdin().lines().next()?.ok());
-    let options = options(id, &read_line().await?.ok_or("no addresses")?, port);
-    let server = Server::start::<usize, i64>(config()?, options, directory.join(id.to_string())).await?;
-    while let Some(line) = read_line().await? {
-        if let Some((peer, address)) = line.split_once(" is at ") {
-            server.peers().change(peer.parse()?, address)?;
-        }
+async fn serve(id: usize, addresses: &str, directory: &Path) -> Fallible {
+    let server = Server::open::<usize, i64>(config()?, options(id, addresses), directory.join(id.to_string())).await?;
+    println!("ready");
+    while next_line().await.is_some() {
         println!("{}", server.is_leader());
     }
     Ok(())
@@ -78,7 +71,7 @@ impl Ledger {
         let booking = bank.transact(async move |transaction| {
             let (mut reads, mut writes) = (Values::new(), Values::new());
             for (account, change) in changes.clone() {
-                let balance = transaction.read(account).await?;
+                let balance = transaction.read_for_update(account).await?;
                 reads.insert(account, balance);
                 writes.insert(account, Some(balance.unwrap_or(0) + change));
             }
@@ -124,19 +117,11 @@ async fn teller(ledger: Arc<Ledger>, bank: Bank, seed: usize, transactions: usiz
 
 #[tokio::main(flavor = "current_thread")]
 async fn run(transactions: usize, directory: &Path) -> Fallible {
-    let (mut servers, mut addresses, mut ports, mut banks) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-    for id in 0..SERVERS {
-        Server::create::<usize, i64>(&config()?, &runtime::Config::new(id, [""; 0]), directory.join(id.to_string()))?;
-        servers.push(Process::node(&[id], directory)?);
-        addresses.push(servers[id].address.clone());
-    }
-    for _ in 0..3 {
-        ports.push(Tcp::bind("127.0.0.1:0").await?);
-    }
-    addresses.extend(ports.iter().map(|port| port.address().to_string()));
-    servers.iter_mut().try_for_each(|server| server.send(&addresses.join(" ")))?;
-    for (id, port) in (SERVERS..).zip(ports) {
-        banks.push(Bank::start(config()?, options(id, &addresses.join(" "), port)).await?);
+    let (addresses, mut banks) = (free_addresses(SERVERS + 3), Vec::new());
+    let start = |id: usize| Process::node(&[&id.to_string(), &addresses], directory);
+    let mut servers = (0..SERVERS).map(start).collect::<Result<Vec<_>, _>>()?;
+    for id in SERVERS..SERVERS + 3 {
+        banks.push(Bank::start(config()?, options(id, &addresses)).await?);
     }
 
     let ledger = Arc::new(Ledger { epoch: Instant::now(), records: Mutex::default() });
@@ -150,16 +135,10 @@ async fn run(transactions: usize, directory: &Path) -> Fallible {
             tokio::time::sleep(Duration::from_millis(20)).await;
             leader = 3 * shard + (leader + 1) % 3;
         }
-        drop(servers.remove(leader));
+        servers[leader].kill();
         // The shard must stay available without its old leader.
         banks[0].transact(async |transaction| transaction.read(shard).await).await?;
-        let server = Process::node(&[leader], directory)?;
-        let address = server.address.clone();
-        servers.iter_mut().try_for_each(|server| server.call(&format!("{leader} is at {address}")).map(drop))?;
-        banks.iter().try_for_each(|bank| bank.peers().change(leader, &address))?;
-        addresses[leader] = address;
-        servers.insert(leader, server);
-        servers[leader].send(&addresses.join(" "))?;
+        servers[leader] = start(leader)?;
         println!("killed and restarted the leader of shard {shard}");
     }
     tellers.join_all().await.into_iter().collect::<Fallible>()?;
@@ -172,7 +151,7 @@ async fn run(transactions: usize, directory: &Path) -> Fallible {
 
 fn main() -> Fallible {
     let transactions = match &Vec::from_iter(std::env::args())[..] {
-        [_, id, directory] => return serve(id.parse()?, Path::new(directory)),
+        [_, id, addresses, directory] => return serve(id.parse()?, addresses, Path::new(directory)),
         [_, count] => count.parse().ok().filter(|count| *count > 0).ok_or("TRANSACTIONS must be a positive number")?,
         _ => 200,
     };

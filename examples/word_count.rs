@@ -6,6 +6,7 @@
 
 mod process;
 
+pub(crate) use process::free_addresses;
 use process::{Process, peak_megabytes};
 use std::error::Error;
 use std::fs::{self, File};
@@ -15,9 +16,8 @@ use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use synod::random::Random;
+use synod::runtime::Config;
 use synod::runtime::map_reduce::{Client, Emitter, Executor, Job, Options, ProcessHandle, Program, Progress, Record};
-use synod::runtime::store::{Disk, Owner};
-use synod::runtime::{Node, transport::tcp::Tcp};
 
 pub(crate) type Fallible<T = ()> = Result<T, Box<dyn Error>>;
 
@@ -55,24 +55,14 @@ fn options() -> Options {
     options
 }
 
-pub(crate) async fn start(
-    options: Options,
-    id: usize,
-    port: Tcp,
-    addresses: &str,
-    directory: &Path,
-) -> Fallible<ProcessHandle> {
-    let owner = Owner { cluster: "words".into(), node: id.into(), algorithm: "map_reduce".into() };
-    let store: Disk<_> = Disk::create(directory.join(format!("store-{id}")), &owner)?;
-    let node = Node::builder(options.process(id)?).id(id).addresses(addresses.split(' '));
-    Ok(node.transport(port).store(store).start().await?)
+pub(crate) async fn start(options: Options, id: usize, addresses: &str, directory: &Path) -> Fallible<ProcessHandle> {
+    Ok(options.open(Config::new(id, addresses.split(' ')), directory.join(format!("store-{id}"))).await?)
 }
 
-/// Runs a worker. It prints its address, reads those of all processes, and ends when its input is closed.
-async fn work(id: usize, directory: &Path) -> Fallible {
-    let port = Tcp::bind("127.0.0.1:0").await?;
-    println!("{}", port.address());
-    let node = start(options(), id, port, &io::stdin().lines().next().ok_or("no addresses")??, directory).await?;
+/// Runs a worker, which ends when its input is closed.
+async fn work(id: usize, addresses: &str, directory: &Path) -> Fallible {
+    let node = start(options(), id, addresses, directory).await?;
+    println!("ready");
     std::thread::spawn(|| std::process::exit(io::stdin().lines().count() as i32));
     let executor = Executor::new(directory.join(format!("worker-{id}")))
         .program("words", Count(|line, out| words(line).for_each(|word| out.emit(word, 1))))
@@ -124,11 +114,10 @@ pub(crate) fn read(files: &[PathBuf]) -> io::Result<String> {
 async fn coordinate(megabytes: u64, directory: &Path) -> Fallible {
     let text = directory.join("text");
     generate(&text, megabytes * 1_000_000)?;
-    let port = Tcp::bind("127.0.0.1:0").await?;
-    let mut workers = (1..=3).map(|id| Process::node(&[id], directory)).collect::<io::Result<Vec<_>>>()?;
-    let addresses = format!("{} {}", port.address(), process::addresses(&workers));
-    workers.iter_mut().try_for_each(|worker| worker.send(&addresses))?;
-    let client = Client::new(start(options(), 0, port, &addresses, directory).await?)?;
+    let addresses = free_addresses(4);
+    let worker = |id: usize| Process::node(&[&id.to_string(), &addresses], directory);
+    let workers = (1..=3).map(worker).collect::<io::Result<Vec<_>>>()?;
+    let client = Client::new(start(options(), 0, &addresses, directory).await?)?;
 
     // Worker 1 is killed after a quarter of the maps. Worker 2 is paused after half of them, until the first commit.
     let peaks = Arc::new(Mutex::new(Vec::new()));
@@ -172,7 +161,7 @@ async fn coordinate(megabytes: u64, directory: &Path) -> Fallible {
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Fallible {
     let megabytes = match &Vec::from_iter(std::env::args().skip(1))[..] {
-        [id, directory] => return work(id.parse()?, Path::new(directory)).await,
+        [id, addresses, directory] => return work(id.parse()?, addresses, Path::new(directory)).await,
         [] => Some(32),
         [megabytes] => megabytes.parse().ok().filter(|megabytes| (1..=1_000_000).contains(megabytes)),
         _ => None,

@@ -4,6 +4,7 @@ mod algorithms;
 mod calls;
 mod catching_up;
 mod choices;
+mod clients;
 mod cluster;
 mod config;
 mod crash_stop;
