@@ -11,13 +11,22 @@ use crate::transaction::Values;
 use crate::transaction::spanner::{self, Config, ConfigError, Indication, Request};
 use std::collections::BTreeSet;
 use std::fmt;
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{Semaphore, mpsc, watch};
 
 /// The number of attempts of [`Client::transact`] that may expire. A transaction that is too slow always does.
 const EXPIRIES: u32 = 3;
+
+/// The bytes of large commits that a client has in flight. More would overflow the transport's queues, and their
+/// retransmissions would keep these full.
+const COMMIT_WINDOW: usize = 2 << 20;
+/// The size up to which a commit does not count toward that window.
+const SMALL_COMMIT: u64 = 16 << 10;
+/// The time for which a commit counts toward the window. It may be waiting for a lock of a commit that is queued.
+const WINDOW_TIMEOUT: Duration = Duration::from_secs(1);
 
 type Node<K, V> = Handle<Request<K, V>, Indication<K, V>>;
 
@@ -35,6 +44,7 @@ struct Shared<K: Ord, V> {
     node: Node<K, V>,
     clock: ClockSource,
     numbers: AtomicU64,
+    window: Semaphore,
     aborts: mpsc::UnboundedSender<u64>,
     _task: Task,
 }
@@ -69,7 +79,14 @@ impl<K: Storable, V: Storable> Client<K, V> {
         let task = Task(tokio::spawn(attend(node.clone(), clock.clone(), aborted)));
         // Numbers must not repeat after a restart, and no client begins a transaction every nanosecond.
         let first = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_nanos() as u64;
-        let shared = Shared { node, clock, numbers: AtomicU64::new(first), aborts, _task: task };
+        let shared = Shared {
+            node,
+            clock,
+            numbers: AtomicU64::new(first),
+            window: Semaphore::new(COMMIT_WINDOW),
+            aborts,
+            _task: task,
+        };
         Ok(Client { shared: Arc::new(shared), replica: None })
     }
 
@@ -158,6 +175,21 @@ impl<K: Storable, V: Storable> Client<K, V> {
         match self.call(number, Request::ReadOnly { number, now, keys, at, replica: self.replica }).await? {
             Indication::Snapshot(_, timestamp, values) => Ok(Snapshot { timestamp, values }),
             _ => unreachable!("a read-only transaction returns a snapshot"),
+        }
+    }
+
+    /// Runs a commit that writes this many bytes, once the window has room.
+    pub(super) async fn in_window<T>(&self, bytes: u64, commit: impl Future<Output = T>) -> T {
+        if bytes <= SMALL_COMMIT {
+            return commit.await;
+        }
+        let (room, mut commit) =
+            (self.shared.window.acquire_many(bytes.min(spanner::WRITE_LIMIT) as u32).await, pin!(commit));
+        let outcome = tokio::time::timeout(WINDOW_TIMEOUT, &mut commit).await;
+        drop(room);
+        match outcome {
+            Ok(outcome) => outcome,
+            Err(_) => commit.await,
         }
     }
 

@@ -1,6 +1,7 @@
 //! An open read-write transaction.
 
 use super::{Client, Error, Storable};
+use crate::size;
 use crate::transaction::spanner::{self, Indication, Request};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -18,6 +19,7 @@ pub struct Transaction<K: Ord, V> {
     pub(super) failure: Option<spanner::Error>,
     /// The keys that this attempt or an earlier one has written.
     pub(super) written: BTreeSet<K>,
+    written_bytes: u64,
     has_committed: bool,
 }
 
@@ -25,8 +27,15 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     pub(super) async fn begin(client: Client<K, V>, first_begun: Option<Duration>) -> Result<Self, Error> {
         let (number, now) = client.number_and_time()?;
         let first_begun = first_begun.unwrap_or(now.latest);
-        let mut transaction =
-            Transaction { client, number, first_begun, failure: None, written: BTreeSet::new(), has_committed: false };
+        let mut transaction = Transaction {
+            client,
+            number,
+            first_begun,
+            failure: None,
+            written: BTreeSet::new(),
+            written_bytes: 0,
+            has_committed: false,
+        };
         transaction.call(Request::Begin { number, now, first_begun: Some(first_begun) }).await?;
         Ok(transaction)
     }
@@ -65,6 +74,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     /// Returns an error if the transaction was aborted, or its writes exceed [`WRITE_LIMIT`](spanner::WRITE_LIMIT).
     pub async fn write(&mut self, key: K, value: V) -> Result<(), Error> {
         self.written.insert(key.clone());
+        self.written_bytes += size::of(&(&key, &value));
         self.call(Request::Write(self.number, key, Some(value))).await.map(drop)
     }
 
@@ -93,7 +103,10 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     }
 
     pub(super) async fn finish(&mut self) -> Result<Duration, Error> {
-        let Indication::Committed(_, timestamp) = self.call(Request::Commit(self.number)).await? else {
+        let (client, bytes) = (self.client.clone(), self.written_bytes);
+        let Indication::Committed(_, timestamp) =
+            client.in_window(bytes, self.call(Request::Commit(self.number))).await?
+        else {
             unreachable!("a commit returns a timestamp")
         };
         self.has_committed = true;
