@@ -69,7 +69,7 @@ systems! {
     );
     /// a put fails over from a slow coordinator, and is read and deleted: the value does not return
     delete_after_failover: verified(
-        3_428,
+        11_262,
         cluster(&[&[], &[], &[Put('a'), Get(0), Delete, Get(0)]], nodes(3, 0..2, (2, 1, 2), 2).strict())
             .network(Network::fifo())
             .firings(1)

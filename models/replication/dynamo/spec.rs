@@ -23,8 +23,8 @@ pub fn suite() -> Suite {
     let transfer = logging(&[&[Join(0), Leave(0)], &[Put('a')]], background(nodes(2, 1..2, (1, 1, 1), 1).strict()));
     let instances = [
         conforming("MCDynamo", replicas.firings(0)).taking(48),
-        conforming("MCDynamoHandoff", handoff.firings(2)).taking(26),
-        conforming("MCDynamoTransfer", transfer.firings(1)).taking(59),
+        conforming("MCDynamoHandoff", handoff.firings(2)).taking(51),
+        conforming("MCDynamoTransfer", transfer.firings(1)).taking(64),
     ];
     let scripts: [&[_]; 3] = [&[Put('a'), Get(0), Delete], &[Get(0), Put('b')], &[Put('c'), Leave(0)]];
     let sampled = logging(&scripts, background(nodes(3, 0..3, (2, 1, 2), 2))).network(Network::unordered().loss(1));

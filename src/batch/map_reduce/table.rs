@@ -108,7 +108,7 @@ impl<D: Ord> Tasks<D> {
                 _ => None,
             })
         };
-        let first = open().take(workers.len() + self.failed_at.len() + 1);
+        let first = open().take(workers.len() + self.failed_at.len());
         // Without this: mutant retries_at_failing_worker.
         let mut suitable = first.filter(|task| !self.has_better((*task, worker), workers, false));
         let fresh = suitable.clone().find(|task| copies(*task).next().is_none());

@@ -225,3 +225,22 @@ fn splits_and_partitions_do_not_overflow() {
     assert_eq!(Vec::from_iter(splits(u64::MAX, size(1 << 63))), [0..1 << 63, 1 << 63..u64::MAX]);
     assert_eq!(partition(u64::MAX - 1, NonZeroU32::MAX), u32::MAX - 1);
 }
+
+#[test]
+fn a_failure_is_charged_to_the_worker_of_the_attempt_which_then_pauses() {
+    let (map, reduce) = (task(Phase::Map, 0), task(Phase::Reduce, 0));
+    let failures = |coordinator: &Process<Actor>| Vec::from_iter(coordinator.state.tasks.failed_at.keys().copied());
+    let mut silent = coordinator();
+    silent.request(job(1, 1));
+    silent.step(Input::Timeout(Timer::Silent(1.into())));
+    assert_eq!(failures(&silent), [(map, 1.into())]);
+    silent.receive(2, idle(1, map, Outcome::Done(7)));
+    silent.receive(2, idle(2, reduce, Outcome::Failed(String::new())));
+    assert_eq!(silent.state.workers[&2.into()].status, coordinator::Status::Unavailable);
+
+    let mut fetching = coordinator();
+    fetching.request(job(1, 2));
+    fetching.receive(1, idle(1, map, Outcome::Done(7)));
+    fetching.receive(2, idle(1, task(Phase::Reduce, 1), Outcome::Unreachable(1.into())));
+    assert_eq!(failures(&fetching), [(task(Phase::Reduce, 1), 2.into())]);
+}

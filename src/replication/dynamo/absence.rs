@@ -33,7 +33,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         let versions = self.versions(key);
         // The reader may not know of the change under which this node has transferred the key.
         // Without this: mutant former_replica_hides_the_change.
-        if versions.siblings().is_empty() && self.must_search() && from != self.id {
+        if versions.siblings().is_empty() && self.must_search() {
             self.out.wire(from, Message::Alive(self.state.storage.membership.clone()));
         }
         self.out.wire(from, Message::Fetched(tag, versions));
@@ -70,7 +70,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
 
     pub(super) fn probe_silent_nodes(&mut self) {
         let timeout = if self.node.is_sloppy { REPLICA_TIMEOUT } else { FORMER_MEMBER_TIMEOUT };
-        for former in Vec::from_iter(self.former_members().filter(|node| !self.node.is_sloppy && *node != self.id)) {
+        for former in Vec::from_iter(self.former_members().filter(|_| !self.node.is_sloppy)) {
             self.state.silence.entry(former).or_default();
         }
         for (node, rounds) in self.state.silence.iter_mut().filter(|(_, rounds)| **rounds < timeout) {

@@ -40,7 +40,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
                 let response = self.coordinate(from, tag, replica, key, value, context);
                 self.out.wire(from, response);
             }
-            Message::Coordinated(tag, dot) => self.on_coordinated(from, tag, dot),
+            Message::Coordinated(tag, dot) => self.on_coordinated(tag, dot),
             Message::Refused(tag) => self.on_refused(tag),
             Message::Store(tag, replica, key, write) => {
                 self.store_for(replica, key, &write);

@@ -85,7 +85,6 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         let phase = Phase::Reading(merged.clone(), BTreeMap::new());
         let next = Operation::new(number, operation.key.clone(), size::of(&operation.key), phase);
         self.state.requests.waiting.push_front(Operation { stage, timeouts: operation.timeouts, ..next });
-        operation.asked.clear();
     }
 
     /// Starts waiting requests while the window has room.
@@ -161,12 +160,11 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         targets
     }
 
-    pub(super) fn on_coordinated(&mut self, from: Id, tag: Tag, dot: Dot) {
+    pub(super) fn on_coordinated(&mut self, tag: Tag, dot: Dot) {
         self.update(tag, |step, operation| {
             // After a failover, the slower coordinator's dot stays unused.
             let Phase::Coordinating(value, context) = &operation.phase else { return };
             operation.phase = Phase::Writing(Arc::new(Versions::put(context.clone(), dot, value.clone())));
-            operation.responded.extend(operation.asked.get(&from).filter(|_| from == step.id));
             step.ask(tag, operation);
         });
     }

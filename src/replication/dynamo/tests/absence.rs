@@ -70,11 +70,11 @@ fn reads_of_large_values_take_turns_once_their_size_is_known() {
 #[test]
 fn concurrent_leaves_keep_n_members_until_another_joins() {
     let mut test = Test::new(ordered(&[0, 1, 2, 3], 3, (2, 1, 1)));
-    (1..3).for_each(|node| change(&mut test, node, node, false));
+    (0..2).for_each(|node| change(&mut test, node, node, false));
     test.rounds(Timer::Gossip);
-    assert_eq!(test.status(1).members, [0.into(), 2.into()]);
+    assert_eq!(test.status(1).members, [1.into(), 2.into()]);
     change(&mut test, 1, 3, true);
-    assert_eq!(test.status(1).members, [0.into(), 3.into()]);
+    assert_eq!(test.status(1).members, [2.into(), 3.into()]);
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn a_search_asks_each_node_once_between_two_reads_and_starts_again_after_a_chang
 #[test]
 fn a_search_awaits_every_node_that_is_not_suspected() {
     let mut test = Test::new(ordered(&[1, 0, 2, 3], 4, (2, 1, 2)).strict());
-    test.cluster.act(3, |node| node.receive(2, Message::Repair(1, races::write(1))));
+    test.cluster.act(2, |node| node.receive(3, Message::Repair(1, races::write(1))));
     change(&mut test, 0, 2, false);
     assert_eq!(test.get(0, 1).0, [0]);
 }
@@ -142,7 +142,8 @@ fn a_read_asks_a_suspected_replica_besides_its_fallback_and_a_write_does_not() {
     node.step(Input::Timeout(Timer::Request((1, 1))));
     assert_eq!(node.state.suspected, [1.into()].into(), "the fallback has responded");
     assert_eq!(node.request(Request::Delete { number: 1, key: 1, context: Context::default() }).sent.len(), 1);
-    (0..3).for_each(|_| _ = node.step(Input::Timeout(Timer::Gossip)));
+    let messages = [(); 4].map(|()| node.step(Input::Timeout(Timer::Gossip)).sent.len());
+    assert_eq!(messages, [1, 2, 1, 1], "the replica is probed unless it is its turn for gossip");
     assert_eq!(node.request(Request::Get { number: 2, key: 1 }).sent.len(), 1);
     node.receive(1, Message::Alive(Default::default()));
     assert!(node.state.silence.is_empty());
@@ -166,4 +167,13 @@ fn the_expected_size_of_a_response_decays_and_affects_only_reads() {
             assert!(node.state.requests.active.contains_key(&tag), "a request of the expected size keeps its turn");
         }
     }
+}
+
+#[test]
+fn without_gossip_a_fallback_reports_absence_at_once_and_no_read_awaits_more_than_its_quorum() {
+    let mut test = Test::new(ordered(&[1, 2, 0], 3, (1, 1, 1)).gossip(None));
+    test.down = vec![1];
+    assert!(test.get(0, 1).0.is_empty());
+    let mut node = Process::new(ordered(&[0, 1], 2, (2, 1, 1)), 0, 2);
+    assert_eq!(node.request(Request::Get { number: 0, key: 1 }).indications.len(), 1);
 }

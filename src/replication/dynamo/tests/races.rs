@@ -128,3 +128,20 @@ fn confirmations_count_only_for_their_versions_and_their_membership() {
         assert_eq!((node.state.storage.data.len(), node.state.storage.counters.len()), (remaining, 0));
     }
 }
+
+#[test]
+fn a_coordinator_stores_the_write_unless_the_contact_node_names_itself() {
+    for (contact, replica, stored) in [(1, 0, (1, 0)), (0, 0, (1, 0)), (1, 1, (0, 0)), (1, 2, (0, 1))] {
+        let mut node = Process::new(ordered(&[0, 1, 2], 3, (1, 1, 1)), 0, 3);
+        node.receive(contact, Message::Coordinate((1, 1), Id::from(replica), 7, 0, Clock::default()));
+        assert_eq!((node.state.storage.data.len(), node.state.storage.hints.len()), stored);
+    }
+}
+
+#[test]
+fn a_retry_skips_the_replicas_that_have_responded() {
+    let mut node = Process::new(ordered(&[1, 2, 0], 2, (2, 2, 2)), 0, 3);
+    node.request(Request::Get { number: 0, key: 1 });
+    node.receive(1, Message::Fetched((1, 1), Versions::default()));
+    assert_eq!(node.step(Input::Timeout(Timer::Request((1, 1)))).sent, [(2.into(), Message::Fetch((1, 1), 1))]);
+}

@@ -51,10 +51,18 @@ fn a_full_replica_ends_a_copy_and_the_last_replica_is_kept() {
     cell.cluster.timeout(3, Either::Second(Either::First(())));
     assert_eq!(report(&mut cell, 1, 1), [2]);
     assert_eq!(report(&mut cell, 2, 1), [2]);
+    let mut cell = written(3, 1, &[]);
+    cell.server(3, chunk_server::Request::Damaged(1));
+    cell.cluster.deliver(0);
+    assert_eq!((report(&mut cell, 1, 1), cell.master().targets.len()), (vec![2], 0));
     let mut cell = written(2, 2, &[]);
     cell.server(1, chunk_server::Request::Damaged(1));
     cell.cluster.deliver(0);
     assert_eq!((cell.master().targets.len(), report(&mut cell, 2, 1)), (1, vec![2]));
+    let mut cell = written(3, 2, &[]);
+    cell.server(3, chunk_server::Request::Damaged(1));
+    cell.cluster.deliver(0);
+    assert_eq!(report(&mut cell, 1, 1), [2, 1], "only one replica at a time may be missing");
 }
 
 #[test]
@@ -83,6 +91,9 @@ fn each_copy_starts_the_next_without_a_heartbeat() {
     cell.cluster.timeout(0, Either::First(Timer::Silent(1.into())));
     cell.cluster.act(0, |master| master.receive(3, Message::Copied { epoch: 0, handle: 1, version: 2 }));
     assert_eq!(cell.master().holders(1), [2.into()], "a report from an earlier epoch is void");
+    cell.cluster.act(0, |master| master.receive(2, Message::Stored { epoch: 1, handle: 1, version: 2 }));
+    cell.cluster.act(0, |master| master.receive(3, Message::Copied { epoch: 1, handle: 1, version: 2 }));
+    assert_eq!((cell.master().targets.len(), cell.master().targets.contains_key(&1)), (4, false));
     cell.settle();
     assert!((1..=30).all(|handle| cell.master().holders(handle).len() == 2));
 }

@@ -117,7 +117,9 @@ fn a_retried_append_ignores_its_failed_lease_and_the_result_of_its_earlier_attem
 
 #[test]
 fn progress_restarts_the_timeout_renews_the_lease_and_extends_only_the_first_attempt() {
-    let mut client = client();
+    let (mut client, Settings { timeout, deadline, .. }) = (client(), settings());
+    let timers = [(Timer::Retry(ticket(0)), timeout), (Timer::Deadline(ticket(0)), deadline)];
+    let timers = timers.map(|(timer, after)| Change::SetTimer(timer, after..after));
     start(&mut client, Operation::Append(1, 1));
     for number in 0..2 {
         let location = Location {
@@ -130,16 +132,18 @@ fn progress_restarts_the_timeout_renews_the_lease_and_extends_only_the_first_att
         client.receive(0, Message::Reply(ticket(0), Ok(Answer::Chunk(location.clone()))));
         assert_eq!(client.request(Request::Progress(attempt(0, 7))).changes, []);
         let effects = client.request(Request::Progress(attempt(0, number)));
-        assert!(sets(&effects, Timer::Retry(ticket(0))));
-        assert_eq!(sets(&effects, Timer::Deadline(ticket(0))), number == 0);
+        assert_eq!(effects.changes, timers[..2 - number as usize]);
         assert_eq!(effects.sent, [(1.into(), Message::Renew(1, location.version))]);
         client.request(Request::Transferred(attempt(0, number), false));
     }
+    start(&mut client, Operation::Read(1, 0));
+    locate(&mut client, 1, 0);
+    assert_eq!(client.request(Request::Progress(attempt(1, 0))).sent, [], "a read has no lease");
 }
 
 #[test]
 fn full_disks_end_an_append_and_its_timers_after_a_retry_for_each_replica() {
-    let mut client = client();
+    let mut client = Process::new(Client::new(0.into(), 0, Settings { min_replicas: 1, ..settings() }).unwrap(), 2, 3);
     start(&mut client, Operation::Append(1, 1));
     let [.., ended] = [0, 1, 2].map(|number| {
         locate(&mut client, 0, number);

@@ -59,9 +59,8 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
     }
 
     fn report(&mut self, time: Option<Duration>) {
-        let leader = self.shard().holder.map(|holder| holder.server).filter(|it| *it != self.state.holder.server);
-        if let Some(leader) = leader.filter(|_| self.compares_clocks()) {
-            self.out.wire(leader, Either::First(Message::clock_report(time)));
+        if let Some(leader) = self.shard().holder.filter(|_| self.compares_clocks()) {
+            self.out.wire(leader.server, Either::First(Message::clock_report(time)));
         }
     }
 
@@ -98,7 +97,7 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
     /// Returns the replica that should lead instead of this one, which has the given time.
     fn successor(&self, time: Option<Duration>) -> Option<usize> {
         let (replica, replicas) = (self.server.replica, self.server.config.replicas);
-        let may_guess = time.is_none() && self.state.clocks.reports.is_empty() && replicas > 1;
+        let may_guess = time.is_none() && self.state.clocks.reports.is_empty();
         self.reported_times().next().map(|(other, _)| other).or(may_guess.then_some((replica + 1) % replicas))
     }
 }

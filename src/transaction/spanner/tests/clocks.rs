@@ -38,6 +38,10 @@ fn a_minority_of_wrong_stopped_or_unusable_clocks_is_outvoted() {
     let (right, wrong) = (Some(HOUR), Some(2 * HOUR));
     assert!(uses(&mut leader(3), &[(1, right), (2, wrong), (2, wrong), (2, wrong)], HOUR));
     assert!(uses(&mut leader(3), &[(1, wrong), (2, wrong), (1, right), (2, None)], HOUR));
+    for (newer, is_displaced) in [(3, false), (4, true)] {
+        let reports = [vec![(1, right)], vec![(2, None); newer]].concat();
+        assert_eq!(uses(&mut leader(3), &reports, HOUR), !is_displaced);
+    }
     assert!(!uses(&mut leader(5), &[(1, wrong), (2, right), (3, right), (4, right)], 2 * HOUR));
 }
 
@@ -46,7 +50,7 @@ fn the_lease_breaks_a_tie() {
     let mut leader = leader(3);
     assert!(uses(&mut leader, &[(1, Some(HOUR))], HOUR));
     assert!(uses(&mut leader, &[(1, Some(2 * HOUR))], HOUR + 4_000));
-    assert!(!uses(&mut leader, &[], HOUR + 8_001));
+    assert!((0..12).all(|_| !uses(&mut leader, &[(1, Some(2 * HOUR)); 4], HOUR + 8_001)));
 }
 
 #[test]
@@ -97,7 +101,7 @@ fn only_readings_in_a_row_at_a_leader_whose_log_advances_count_as_rejected() {
 }
 
 #[test]
-fn a_former_leader_keeps_no_reports_and_sends_none_to_itself() {
+fn a_former_leader_keeps_no_reports() {
     let (mut former, mut other) = (replica(0, 3), replica(0, 3));
     let report = Either::First(Message::clock_report(None));
     former.receive(1, report.clone());
@@ -111,7 +115,7 @@ fn a_former_leader_keeps_no_reports_and_sends_none_to_itself() {
 }
 
 #[test]
-fn a_read_for_update_is_refused_at_the_wrong_shard_and_ignored_far_in_the_future() {
+fn a_read_for_update_is_refused_at_the_wrong_shard_or_after_an_abort_and_ignored_far_in_the_future() {
     let read = |begun| Either::First(Message::ReadForUpdate(Name { begun: ms(begun), ..Name::least() }, X));
     let refusal = replica(0, 1).receive(6, read(0)).sent;
     assert!(matches!(refusal[..], [(_, Either::First(Message::Decision(_, Err(Error::NoShard))))]));
@@ -119,6 +123,10 @@ fn a_read_for_update_is_refused_at_the_wrong_shard_and_ignored_far_in_the_future
     receivers(&mut leader, [reading(0, 0)]);
     leader.receive(6, read(HOUR));
     assert_eq!(leader.state.log().1, []);
+    leader.receive(6, Either::First(Message::Abort(Name::least())));
+    leader.receive(6, read(0));
+    let sent = leader.step(Step::Random(true)).sent;
+    assert!(matches!(sent.last(), Some((_, Either::First(Message::Decision(_, Err(Error::Conflict)))))), "{sent:?}");
 }
 
 #[test]
@@ -144,4 +152,28 @@ fn a_raft_group_hands_over_to_a_replica_with_a_clock() {
     cluster.settle();
     assert_eq!(cluster.processes[2].state.log().leader(), Some(1.into()));
     assert_eq!(server::Storage::replacement(7, ()).incarnation(), 7);
+}
+
+#[test]
+fn a_follower_reports_its_clock_only_in_a_group_of_three() {
+    for (replicas, reports) in [(2, 0), (3, 1)] {
+        let config = Config::new(1, replicas, |_: &u32| 0).unwrap();
+        let mut cluster = Cluster::new(Vec::from_iter(
+            (0..replicas).map(|id| Server::<u32, String, _>::new(config.clone(), id).unwrap()),
+        ));
+        cluster.timeout(0, group::Timer::Log(raft::Timer::Election));
+        for _ in 0..3 {
+            cluster.settle();
+            cluster.request(0, reading(0, 0));
+        }
+        cluster.settle();
+        assert_eq!(cluster.processes[1].request(reading(0, 0)).sent.len(), reports);
+    }
+}
+
+#[test]
+fn a_tie_does_not_end_with_the_wait_for_reports() {
+    let mut leader = leader(3);
+    (0..10).for_each(|_| _ = uses(&mut leader, &[], HOUR));
+    assert!(!uses(&mut leader, &[(1, Some(2 * HOUR))], HOUR));
 }
