@@ -13,6 +13,13 @@ const CACHE: usize = 4 << 20;
 /// The place of the database's flags in redb's file format (the "god byte" of its design document).
 const FLAGS_AT: u64 = head::LENGTH + 9;
 
+/// The places of redb's two commit slots, and their length.
+const SLOTS_AT: [u64; 2] = [head::LENGTH + 64, head::LENGTH + 192];
+const SLOT_BYTES: usize = 128;
+
+/// The flag that selects the slot of the last complete commit.
+const PRIMARY_SLOT: u8 = 1;
+
 /// The flag of a database that was not closed.
 const RECOVERY_REQUIRED: u8 = 2;
 
@@ -41,6 +48,10 @@ impl Contained {
         // A database that was not closed may also have a later, incomplete commit.
         if flags[0] & (VERIFIED_WHEN_WRITTEN | RECOVERY_REQUIRED) == VERIFIED_WHEN_WRITTEN {
             unclosed.write(FLAGS_AT, &[flags[0] & !VERIFIED_WHEN_WRITTEN | RECOVERY_REQUIRED])?;
+            // After an interrupted recovery, the other slot can have an incomplete commit, which redb would now prefer.
+            let (primary, mut slot) = (usize::from(flags[0] & PRIMARY_SLOT), [0; SLOT_BYTES]);
+            unclosed.read(SLOTS_AT[primary], &mut slot)?;
+            unclosed.write(SLOTS_AT[1 - primary], &slot)?;
             let body = Body(Arc::new(unclosed));
             let mut builder = Builder::new();
             // redb has found the last commit incomplete. Only a crash justifies a rollback, and there was none.

@@ -197,3 +197,22 @@ fn a_crash_during_log_creation_loses_nothing() {
     }
     assert!(begun > 50, "the log was there after {begun} crashes");
 }
+
+#[test]
+fn a_store_opens_after_an_interrupted_close_and_an_interrupted_recovery() {
+    let (told, crashed) = crashed::<Changes>(changes::<Changes>().0);
+    let open_and_close = |image: &Simulated, crash_after| {
+        let medium = image.after_crash();
+        medium.fail(Faults { crash_after, ..Faults::default() });
+        drop(open::<Changes>(&medium));
+        medium
+    };
+    for first in 0..open_and_close(&crashed, None).changes() {
+        let image = open_and_close(&crashed, Some(first));
+        for second in 0..6 {
+            let reopened = found::<Changes>(&open_and_close(&image, Some(second)).after_crash());
+            let (_, saved) = reopened.unwrap_or_else(|fault| panic!("crashes after {first} and {second}: {fault}"));
+            assert!(saved == told.saved, "crashes after {first} and {second}");
+        }
+    }
+}
