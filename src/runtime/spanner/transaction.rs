@@ -1,6 +1,7 @@
 //! An open read-write transaction.
 
 use super::{Client, Error, Storable};
+use crate::merkle::digest;
 use crate::size;
 use crate::transaction::spanner::{self, Indication, Request};
 use std::collections::BTreeSet;
@@ -17,8 +18,8 @@ pub struct Transaction<K: Ord, V> {
     number: u64,
     pub(super) first_begun: Duration,
     pub(super) failure: Option<spanner::Error>,
-    /// The keys that this attempt or an earlier one has written.
-    pub(super) written: BTreeSet<K>,
+    /// The digests of the keys that this attempt or an earlier one has written.
+    pub(super) written: BTreeSet<u64>,
     written_bytes: u64,
     has_committed: bool,
 }
@@ -46,7 +47,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// Returns an error if the transaction was aborted, or the shard is unavailable.
     pub async fn read(&mut self, key: K) -> Result<Option<V>, Error> {
-        let request = if self.written.contains(&key) { Request::ReadForUpdate } else { Request::Read };
+        let request = if self.written.contains(&digest(&key)) { Request::ReadForUpdate } else { Request::Read };
         self.value(request(self.number, key)).await
     }
 
@@ -73,7 +74,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// Returns an error if the transaction was aborted, or its writes exceed [`WRITE_LIMIT`](spanner::WRITE_LIMIT).
     pub async fn write(&mut self, key: K, value: V) -> Result<(), Error> {
-        self.written.insert(key.clone());
+        self.written.insert(digest(&key));
         self.written_bytes += size::of(&(&key, &value));
         self.call(Request::Write(self.number, key, Some(value))).await.map(drop)
     }
@@ -84,7 +85,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     ///
     /// See [`Transaction::write`].
     pub async fn delete(&mut self, key: K) -> Result<(), Error> {
-        self.written.insert(key.clone());
+        self.written.insert(digest(&key));
         self.call(Request::Write(self.number, key, None)).await.map(drop)
     }
 
