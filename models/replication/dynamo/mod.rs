@@ -73,7 +73,8 @@ systems! {
         cluster(&[&[], &[], &[Put('a'), Get(0), Delete, Get(0)]], nodes(3, 0..2, (2, 1, 2), 2).strict())
             .network(Network::fifo())
             .firings(1)
-            .without_obsolete_values(),
+            .without_obsolete_values()
+            .with_successful_read(),
     );
     /// strict quorums; a node joins and reads a key that is being transferred to it
     read_at_new_replica: verified(5_737, transferring(&[&[Join(0), Get(0)], &[Put('a')]]));
@@ -84,7 +85,8 @@ systems! {
         840,
         mixed(&[&[Put('a')], &[Get(0)]], |id| nodes(2, 0..2, (1, 1, 1), 2).gossip(PERIOD.filter(|_| id == 1)))
             .firings(2)
-            .fresh(),
+            .fresh()
+            .with_successful_read(),
     );
     /// sloppy quorums, N = W = 2; any one of three nodes crashes, and the write succeeds and survives
     sloppy_quorum_crash: verified(
@@ -293,7 +295,7 @@ fn transferring(scripts: &[&[Operation]]) -> Cluster {
         let node = nodes(scripts.len(), 1..2, (1, 1, 1), 1).strict();
         node.gossip(PERIOD.filter(|_| id == scripts.len() - 2)).anti_entropy(PERIOD.filter(|_| id < 2))
     };
-    mixed(scripts, node).network(Network::fifo()).firings(1).fresh()
+    mixed(scripts, node).network(Network::fifo()).firings(1).fresh().with_successful_read()
 }
 
 /// Lets timers expire only when no message can be delivered.

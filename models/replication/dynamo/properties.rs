@@ -140,6 +140,8 @@ pub trait Properties {
     fn without_removed_items(self) -> Self;
     /// No request fails.
     fn available(self) -> Self;
+    /// Some read returns a value, so that the properties of reads do not hold merely because all of them fail.
+    fn with_successful_read(self) -> Self;
     /// Some read returns siblings.
     fn with_siblings(self) -> Self;
     /// In the end, these nodes have the same data, the other live nodes have none, and no live node has a hint.
@@ -180,6 +182,11 @@ impl Properties for Cluster {
 
     fn available(self) -> Self {
         self.always("no request fails").history(|history| !history.has_failure)
+    }
+
+    fn with_successful_read(self) -> Self {
+        self.sometimes("a read returns a value")
+            .history(|history| history.clients.iter().flatten().any(|client| !client.read.is_empty()))
     }
 
     fn with_siblings(self) -> Self {
