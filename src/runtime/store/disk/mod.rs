@@ -168,8 +168,8 @@ pub struct Disk<S, F = Whole> {
     is_latest: bool,
     /// The log, once the process has started.
     log: Option<Log>,
-    /// Whether a checkpoint has failed on a full disk. The log then grows until a save needs the space and reports the
-    /// error.
+    /// Whether deferred work has failed on a full disk. The log then grows until a save needs the space and reports
+    /// the error.
     is_crowded: bool,
     /// The pieces that the journal names.
     places: Vec<Place>,
@@ -318,26 +318,13 @@ impl<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>> Store<S> for 
         if self.database.is_none() {
             return Ok(false);
         }
-        let mut is_long = !self.is_crowded && self.log.as_ref().is_some_and(Log::is_long);
-        if is_long {
-            match self.try_with(Self::take_over) {
-                Ok(more) => is_long = more,
-                Err(error) => {
-                    self.is_crowded = self.may_pass(&error);
-                    return if self.is_crowded { Ok(false) } else { Err(error) };
-                }
+        match self.try_with(Self::do_deferred_work) {
+            // The work can wait, whereas an error would stop the node.
+            Err(error) if self.may_pass(&error) => {
+                self.is_crowded = true;
+                Ok(false)
             }
-        }
-        // Even while the log is long: deferred pieces must be written before a save needs them.
-        match self.do_some() {
-            Ok(true) => Ok(true),
-            Ok(false) if is_long => Ok(true),
-            Ok(false) if self.extent.has_settled() => self.try_with(|store, database| {
-                store.extent = journal::remove_settled(database, store.extent, 4 * saving::UNIT)?;
-                Ok(store.extent.has_settled())
-            }),
-            Ok(false) => Ok(false),
-            Err(fault) => self.try_with(|_, _| Err(fault)),
+            more => more,
         }
     }
 

@@ -68,8 +68,22 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         self.is_crowded = false;
     }
 
+    /// Does some of the work that saves have deferred, and returns whether more remains.
+    pub(super) fn do_deferred_work(&mut self, database: &Database) -> Result<bool, Fault> {
+        let is_long = !self.is_crowded && self.log.as_ref().is_some_and(Log::is_long) && self.take_over(database)?;
+        // Even while the log is long: deferred pieces must be written before a save needs them.
+        if self.do_some()? || is_long {
+            return Ok(true);
+        }
+        if self.is_crowded || !self.extent.has_settled() {
+            return Ok(false);
+        }
+        self.extent = journal::remove_settled(database, self.extent, 4 * UNIT)?;
+        Ok(self.extent.has_settled())
+    }
+
     /// Checkpoints some entries of the log into the database, and returns whether more remain.
-    pub(super) fn take_over(&mut self, database: &Database) -> Result<bool, Fault> {
+    fn take_over(&mut self, database: &Database) -> Result<bool, Fault> {
         let Some(log) = &mut self.log else { return Ok(false) };
         let logged = log.first();
         journal::take_over(database, logged)?;
@@ -219,7 +233,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     }
 
     /// Writes some of the announced pieces, and returns whether there were any.
-    pub(super) fn do_some(&mut self) -> Result<bool, Fault> {
+    fn do_some(&mut self) -> Result<bool, Fault> {
         if let Some(mut coming) = self.coming.take_if(|coming| !coming.is_whole()) {
             let bytes = (PACE * self.ahead).clamp(UNIT, MOST);
             self.ahead = self.ahead.saturating_sub(bytes / PACE);

@@ -114,6 +114,25 @@ fn found_book(medium: &Simulated) -> Result<Option<Book>, Fault> {
 }
 
 #[test]
+fn a_disk_that_fills_between_two_saves_only_postpones_the_deferred_work() {
+    for last in 0..12 {
+        let medium = new_medium();
+        let mut store = read_on(&medium, 0..last).2.unwrap();
+        store.save(&book(last)).unwrap();
+        medium.fail(Faults { room: Some(0), ..Faults::default() });
+        while store.catch_up().expect("an error would stop the node") {}
+        medium.fail(Faults::default());
+        for line in last + 1..=20 {
+            store.save(&book(line)).unwrap();
+            while store.catch_up().unwrap() {}
+        }
+        assert!(!store.extent.has_settled(), "replaced entries are removed again");
+        drop(store);
+        assert_eq!(found_book(&medium).unwrap(), Some(book(20)));
+    }
+}
+
+#[test]
 fn a_large_value_survives_a_reopen() {
     let medium = new_medium();
     for lines in [0..1, 1..4, 4..23, 23..41] {
