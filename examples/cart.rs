@@ -65,7 +65,7 @@ async fn visit(shop: &Shop, keys: Range<usize>, is_write: bool) -> Fallible {
 #[tokio::main(flavor = "current_thread")]
 async fn serve(id: usize, addresses: &str, directory: &Path) -> Fallible {
     let interval = Some(Duration::from_millis(200));
-    let dynamo = Dynamo::new(6, 0..5, (3, 2, 2))?.cluster("shop").gossip(interval).anti_entropy(interval);
+    let dynamo = Dynamo::new(6, 0..5, (3, 2, 2))?.cluster("shop").anti_entropy(interval);
     let shop = Shop::open(dynamo, Config::new(id, addresses.split(' ')), directory.join(id.to_string())).await?;
     println!("{}", addresses.split(' ').nth(id).ok_or("no address")?);
     while let Some(line) = next_line().await {

@@ -31,8 +31,10 @@ async fn open(directory: &Path, config: &Config) -> Result<PaxosNode, Error> {
     node.open(directory.join(config.id.to_string()), "paxos").await
 }
 
+/// A node indicates its decision once, possibly before it proposes, so a call could wait forever.
 async fn decide(node: &PaxosNode, value: &str) -> String {
-    soon(node.call(Propose(value.to_string()), |_, _| true)).await.unwrap().0
+    soon(node.request(Propose(value.to_string()))).await.unwrap();
+    soon(node.indications().next()).await.unwrap().0
 }
 
 async fn refusal(directory: &Path, config: &Config) -> Error {
@@ -51,11 +53,14 @@ async fn a_new_cluster_waits_for_all_nodes_and_refuses_one_that_is_wiped() {
     assert_eq!(first.status().done.steps, 0);
     let (decided, third) = tokio::join!(decide(&first, "tea"), open(path, &configs[2]));
     assert_eq!(decided, "tea");
+    // It can be admitted only while the second node is up.
+    let third = third.unwrap();
+    until(|| third.status().done.steps > 0).await;
 
     second.shutdown().await.unwrap();
     fs::remove_dir_all(path.join("1")).unwrap();
     assert!(matches!(refusal(path, &configs[1]).await, Error::LostState(_)));
-    assert_eq!(decide(&third.unwrap(), "coffee").await, "tea");
+    assert_eq!(decide(&third, "coffee").await, "tea");
 }
 
 #[tokio::test]

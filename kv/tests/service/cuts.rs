@@ -38,7 +38,8 @@ fn cut_off(engine: Engine) {
     let places: Places = Arc::new(Mutex::new(nodes.addresses().into_iter().map(Some).collect()));
     let load = Load::start(engine, &places, seed);
     let mut cuts = 0;
-    for _ in 0..CHANGES {
+    // A slow machine needs longer for enough operations.
+    for _ in (0..50 * CHANGES).take_while(|change| *change < CHANGES || load.completed() <= 100) {
         thread::sleep(Duration::from_millis(random.below(150) as u64));
         let way = &ways[random.below(NODES)][random.below(NODES)];
         match random.below(4) {

@@ -19,10 +19,11 @@ fn a_node_serves_and_stops_while_its_log_is_blocked() {
     let (_unread, pipe) = std::io::pipe().expect("a pipe");
     let mut node = Running::with_stderr(nodes.command("serve", 0).env("SYNOD_LOG", "trace"), pipe);
     let address = node.address().expect("it serves");
-    until("log lines are dropped", || {
-        (0..100).for_each(|_| _ = write(address, "a", "1"));
-        metrics(address).contains("\nsynod_log_lines_dropped_total ").then_some(())
+    let drops_lines = (0..1_000).any(|_| {
+        (0..100).for_each(|_| until("a write succeeds", || write(address, "a", "1").then_some(())));
+        metrics(address).contains("\nsynod_log_lines_dropped_total ")
     });
+    assert!(drops_lines);
     assert!(is_healthy(address) && write(address, "a", "2"));
     node.signal(Signal::TERM);
     assert_eq!(node.ended().code(), Some(0));

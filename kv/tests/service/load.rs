@@ -70,6 +70,10 @@ impl Load {
         Load { clients: (0..CLIENTS).map(client).collect(), stop, started: Instant::now(), recorder, completed }
     }
 
+    pub fn completed(&self) -> usize {
+        self.completed.load(Relaxed)
+    }
+
     /// Waits until the clients have completed this many more operations.
     pub fn await_operations(&self, count: usize) {
         let goal = self.completed.load(Relaxed) + count;

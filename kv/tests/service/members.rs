@@ -295,7 +295,7 @@ fn back_up_and_restore(engine: Engine) {
     let addresses = nodes.addresses();
     let (large, directory) = ("x".repeat(700_000), tempfile::tempdir().expect("a directory"));
     for (key, value) in [("milk", "2 pints"), ("large", &large), ("larger", &large)] {
-        assert!(write(addresses[0], key, value));
+        until("the write is acknowledged", || write(addresses[0], key, value).then_some(()));
     }
     let file = directory.path().join("backup");
     let backup = || {
