@@ -8,7 +8,7 @@
 
 use super::membership::{is_gone, objection_to_move, objection_to_removal};
 use super::quorum::{LOOK_AGAIN, NO_MAJORITY, Reach, unhindered};
-use super::reconciler::Reconciler;
+use super::reconciler::MembershipTask;
 use super::{
     Answer, Backend, CROWDED, Changed, DELETED, Engine, Failure, KEY_MAX, NO_MEMBER, REFUSED, REMOVED, Replicated,
     SUSPENDED, Standing, VALUE_MAX,
@@ -116,7 +116,7 @@ impl<A: Consensus> Backend for Log<A> {
         if A::CHANGES_MEMBERS {
             let (node, standing, reach) = (node.clone(), standing.clone(), reach.clone());
             let (members, requests) = (members.clone(), requests.clone());
-            tokio::spawn(Reconciler { node, standing, reach, members, requests }.work());
+            tokio::spawn(MembershipTask { node, standing, reach, members, requests }.work());
         }
         let is_initial = has_founded_at_this_level(&members);
         tokio::spawn(readers::say(node.clone(), standing.clone(), requests.clone(), is_initial));

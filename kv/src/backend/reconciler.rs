@@ -12,9 +12,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 use synod::consensus::raft::{Configuration, Indication, Request};
-use synod::quorum::ProcessSet;
 use synod::runtime::Handle;
-use synod::runtime::host::next_configuration;
+use synod::runtime::host::Reconciler;
 use synod::service::key_value::keyspace::{Action, Reply};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -26,8 +25,8 @@ const PAUSE: Duration = Duration::from_millis(50);
 /// The longest wait for a new state of the node. Gossip and connections change without one.
 const IDLE: Duration = Duration::from_millis(200);
 
-/// The reconciler of one node.
-pub struct Reconciler {
+/// The task that connects a node to its host and to the host's reconciler.
+pub struct MembershipTask {
     pub node: Handle<Request<Action>, Indication<Reply>>,
     /// Its current state.
     pub standing: watch::Receiver<Standing>,
@@ -39,19 +38,11 @@ pub struct Reconciler {
     pub requests: Arc<AtomicU64>,
 }
 
-/// A leader's work on one version of the desired membership.
-struct Goal {
-    version: u64,
-    /// The commit index when the work began. A follower that reaches it has been running since.
-    commit: u64,
-    /// The last request for a configuration.
-    request: Option<(Configuration, JoinHandle<()>)>,
-}
-
-impl Reconciler {
+impl MembershipTask {
     /// Runs until the node stops.
     pub async fn work(mut self) {
-        let (own, mut goal, mut is_removed) = (usize::from(self.reach.own()), None, false);
+        let (own, mut is_removed) = (usize::from(self.reach.own()), false);
+        let (mut reconciler, mut request) = (None::<Reconciler>, None);
         while !matches!(timeout(IDLE, self.standing.changed()).await, Ok(Err(_))) {
             let standing = self.standing.borrow_and_update().clone();
             let Some(replicated) = &standing.replicated else { continue };
@@ -67,29 +58,30 @@ impl Reconciler {
                 );
                 is_removed = true;
             }
-            match changes.filter(|_| replicated.leads) {
-                Some(changes) => self.lead(&mut goal, &changes, replicated, standing.commit.unwrap_or(0)),
-                None => goal = None,
+            let changes = changes.filter(|_| replicated.leads);
+            reconciler.take_if(|it| Some(it.version()) != changes.as_ref().map(Changes::version));
+            if let Some(changes) = changes.filter(|_| replicated.is_committed) {
+                let reconciler = reconciler.get_or_insert_with(|| self.begin(&changes, standing.commit.unwrap_or(0)));
+                self.lead(reconciler, &mut request, replicated);
             }
             // Many batches may pass meanwhile.
             sleep(PAUSE).await;
         }
     }
 
-    /// Requests the next configuration on the way to the desired membership, if a step is possible.
-    fn lead(&self, goal: &mut Option<Goal>, changes: &Changes, replicated: &Replicated, commit: u64) {
-        goal.take_if(|goal| goal.version != changes.version());
-        let goal = goal.get_or_insert(Goal { version: changes.version(), commit, request: None });
-        let current = replicated.configuration;
-        if !replicated.is_committed || current.is_joint() {
-            return;
-        }
-        let caught_up = replicated.matched.iter().filter(|(_, matched)| *matched >= goal.commit).map(|(id, _)| *id);
-        let ready = caught_up.chain([self.reach.own()]).collect::<ProcessSet>().intersection(self.reach.all());
+    fn begin(&self, changes: &Changes, commit: u64) -> Reconciler {
         let wanted = wanted(&self.members.addresses_with(changes));
-        let Some(next) = next_configuration(current, wanted, wanted, ready) else { return };
-        if !goal.request.as_ref().is_some_and(|(requested, task)| *requested == next && !task.is_finished()) {
-            goal.request = Some((next, tokio::spawn(reconfigure(self.node.clone(), self.requests.clone(), next))));
+        Reconciler::new(self.reach.own(), commit, changes.version(), wanted, wanted)
+    }
+
+    /// Requests the next configuration on the way to the desired membership, if a step is possible.
+    fn lead(&self, reconciler: &mut Reconciler, request: &mut Option<JoinHandle<()>>, replicated: &Replicated) {
+        if request.take_if(|request| request.is_finished()).is_some() {
+            reconciler.on_response();
+        }
+        let next = reconciler.next_request(replicated.configuration, &replicated.matched, || self.reach.all());
+        if let Some(next) = next {
+            *request = Some(tokio::spawn(reconfigure(self.node.clone(), self.requests.clone(), next)));
         }
     }
 }

@@ -1,8 +1,5 @@
-//! The desired membership, which is replicated data, and the steps by which a leader reaches it.
+//! The desired membership, which is replicated data.
 
-use crate::consensus::replicated_log::Configuration;
-use crate::consensus::replicated_log::configuration::has_majority;
-use crate::quorum::ProcessSet;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -61,25 +58,4 @@ impl Changes {
         }
         addresses
     }
-}
-
-/// Returns the next configuration on the way from `current` to these `voters` and `members`, or `None` if no step is
-/// possible now. `ready` holds the leader, and the followers that are running and have caught up.
-///
-/// A future voter is a learner until it is ready, so one that never starts holds up nothing. The voters change only if
-/// a majority of the new ones is ready, because a change that has begun cannot be undone without that majority.
-pub fn next_configuration(
-    current: Configuration,
-    voters: ProcessSet,
-    members: ProcessSet,
-    ready: ProcessSet,
-) -> Option<Configuration> {
-    let (before, promoted) = (current.voters(), voters.intersection(ready));
-    let staying = before.intersection(voters);
-    // Removals come first, since the leader may still wait for a promoted learner to get the latest entries.
-    [staying, staying.union(promoted), before.union(promoted), before]
-        .into_iter()
-        .filter(|after| *after == before || has_majority(*after, ready))
-        .filter_map(|after| Configuration::with_learners(after, members.difference(after)).ok())
-        .find(|next| *next != current)
 }

@@ -49,6 +49,7 @@ mod changes;
 mod fallback;
 mod identity;
 mod members;
+mod reconciler;
 mod record;
 mod replacement;
 mod site;
@@ -59,8 +60,9 @@ mod tests;
 // Public for the key-value server alone.
 #[doc(hidden)]
 pub use {
-    changes::{Changes, next_configuration},
+    changes::Changes,
     members::Members,
+    reconciler::{Reconciler, next_configuration},
     site::{FILE, knowing_peer},
     supervisor::Policy,
 };

@@ -7,6 +7,7 @@
 use super::actor::{Indication, Note, Readiness, Request};
 use super::applier::Applier;
 use super::call::{Action, Call, Committed, Input};
+use super::engine::View;
 use super::leadership::Transfers;
 use super::options::Limits;
 use super::program::{ORIGIN, PROGRAM, vouched_origin};
@@ -14,7 +15,7 @@ use super::shared::{Senders, Shared};
 use super::stand_in::{Command, Output};
 use super::{Engine, Error};
 use crate::consensus::raft::{self, Refusal};
-use crate::quorum::ProcessSet;
+use crate::runtime::host::{Reconciler, lock};
 use crate::runtime::{Handle, node};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
@@ -56,8 +57,9 @@ pub(super) struct Driver<O> {
     /// The readiness that the actor knows, if that is certain.
     reported: Option<Readiness>,
     notes: VecDeque<(Id, Note)>,
-    /// The configuration that the engine was asked for, with the number of the request.
-    reconfiguring: Option<(u64, raft::Configuration)>,
+    reconciler: Option<Reconciler>,
+    /// The number of the reconciler's last request, until its response.
+    reconfiguring: Option<u64>,
     transfers: Transfers,
     /// Until it is verified, the machine may be ahead of the cluster, and no call is submitted.
     unverified: Option<Unverified>,
@@ -99,6 +101,7 @@ impl<O: Send + 'static> Driver<O> {
             readiness,
             reported: Some(readiness),
             notes: VecDeque::new(),
+            reconciler: None,
             reconfiguring: None,
             transfers: Transfers::default(),
             unverified: (readiness.stored > 0).then_some(Unverified { applied: readiness.stored, read: None }),
@@ -265,16 +268,13 @@ impl<O: Send + 'static> Driver<O> {
     fn next_batch(&mut self) -> Vec<raft::Request<Command>> {
         let (mut requests, mut bytes) = (Vec::new(), 0);
         let view = self.shared.view.borrow().clone();
-        let Some(leader) = view.leader else { return requests };
-        let next = view.caught_up.and_then(|mut ready| {
-            ready.insert(leader);
-            let next = |ready| view.roster.next_configuration(view.configuration, ready);
-            // The first call avoids checking the connections in the common case.
-            next(ProcessSet::all(ProcessSet::LIMIT)).and_then(|_| next(ready.intersection(self.shared.reachable())))
-        });
-        if let Some(configuration) = next.filter(|next| self.reconfiguring.is_none_or(|(_, asked)| asked != *next)) {
+        self.reconciler.take_if(|reconciler| !view.may_reconfigure || reconciler.version() != view.roster.version);
+        if view.leader.is_none() {
+            return requests;
+        }
+        if let Some(configuration) = self.next_configuration(&view) {
             requests.push(raft::Request::Reconfigure { number: self.number, configuration });
-            self.reconfiguring = Some((self.number, configuration));
+            self.reconfiguring = Some(self.number);
             self.number += 1;
         }
         if let Some(Unverified { read, .. }) = &mut self.unverified {
@@ -317,10 +317,20 @@ impl<O: Send + 'static> Driver<O> {
         requests
     }
 
+    fn next_configuration(&mut self, view: &View) -> Option<raft::Configuration> {
+        if !view.may_reconfigure || view.is_changing || view.roster.version == 0 {
+            return None;
+        }
+        let (own, roster, figures) = (self.shared.id.into(), &view.roster, lock(&self.shared.figures));
+        let begin = || Reconciler::new(own, figures.commit(), roster.version, roster.voters(), roster.members());
+        let reconciler = self.reconciler.get_or_insert_with(begin);
+        reconciler.next_request(view.configuration, &figures.matched, || self.shared.reachable())
+    }
+
     /// Takes back a request that the node has refused.
     fn take_back(&mut self, first: u64, error: &node::Error) {
         self.shared.note(error.to_string());
-        (self.reported, self.reconfiguring, self.is_paused) = (None, None, true);
+        (self.reported, self.reconciler, self.is_paused) = (None, None, true);
         self.notes.clear();
         self.transfers.take_back(first);
         self.unverified.iter_mut().for_each(|unverified| _ = unverified.read.take_if(|number| *number >= first));
@@ -367,7 +377,8 @@ impl<O: Send + 'static> Driver<O> {
 
     fn on_step(&mut self, mut committed: Committed<O>, answers: Vec<raft::Indication<Output>>) {
         for answer in answers {
-            if self.reconfiguring.take_if(|(number, _)| *number == answer.number()).is_some() {
+            if self.reconfiguring.take_if(|number| *number == answer.number()).is_some() {
+                self.reconciler.iter_mut().for_each(Reconciler::on_response);
                 self.is_paused |= matches!(answer, raft::Indication::Refused { .. });
             }
             let Some((place, call)) = self.submitted.remove(&answer.number()) else {

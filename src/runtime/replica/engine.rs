@@ -34,14 +34,14 @@ pub(super) struct View {
     /// Whether a change of the configuration has begun and is not committed.
     pub is_changing: bool,
     pub roster: Arc<Roster>,
-    /// The followers that have caught up, if this replica leads and may change the configuration.
-    pub caught_up: Option<ProcessSet>,
+    /// Whether this replica leads, and has the latest roster.
+    pub may_reconfigure: bool,
 }
 
 impl View {
     pub fn new(founders: usize) -> Self {
         let roster = Arc::new(Roster::new(founders));
-        View { leader: None, configuration: founding(founders), is_changing: false, roster, caught_up: None }
+        View { leader: None, configuration: founding(founders), is_changing: false, roster, may_reconfigure: false }
     }
 }
 
@@ -121,15 +121,9 @@ impl Consensus for Raft<StandIn> {
         let (configurations, roster) = (&state.configurations, state.machine.roster.clone());
         let is_changing = configurations.index() > state.commit || configurations.current().is_joint();
         // Until an entry of its own term is committed, a leader's roster may be out of date.
-        let is_current = state.durable.log.term_at(state.commit) == Some(state.term());
-        let caught_up = match &state.role {
-            raft::Role::Leader { followers, .. } if is_current && !is_changing && roster.version > 0 => {
-                let ready = followers.iter().filter(|(_, progress)| progress.matched >= configurations.index().max(1));
-                Some(ready.map(|(id, _)| *id).collect())
-            }
-            _ => None,
-        };
-        View { leader: state.leader, configuration: configurations.at(state.commit), is_changing, roster, caught_up }
+        let may_reconfigure = state.is_leader() && state.durable.log.term_at(state.commit) == Some(state.term());
+        let configuration = configurations.at(state.commit);
+        View { leader: state.leader, configuration, is_changing, roster, may_reconfigure }
     }
 
     #[inline]
@@ -138,7 +132,7 @@ impl Consensus for Raft<StandIn> {
             raft::Role::Follower => Role::Follower,
             raft::Role::PreCandidate { .. } | raft::Role::Candidate { .. } => Role::Candidate,
             raft::Role::Leader { followers, .. } => {
-                figures.matched.extend(followers.iter().map(|(id, progress)| (usize::from(*id), progress.matched)));
+                figures.matched.extend(followers.iter().map(|(id, progress)| (*id, progress.matched)));
                 Role::Leader
             }
         };
@@ -199,7 +193,7 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
     #[inline]
     fn view(state: &Self::State) -> View {
         let roster = state.machine.roster.clone();
-        View { leader: state.leader, configuration: state.members, is_changing: false, roster, caught_up: None }
+        View { leader: state.leader, configuration: state.members, is_changing: false, roster, may_reconfigure: false }
     }
 
     #[inline]
@@ -208,7 +202,7 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
             multi_paxos::Role::Follower => Role::Follower,
             multi_paxos::Role::Candidate(_) | multi_paxos::Role::Recovering(_) => Role::Candidate,
             multi_paxos::Role::Leader(leader) => {
-                figures.matched.extend(leader.followers.iter().map(|follower| follower.voted).enumerate());
+                figures.matched.extend((0..).map(Id::from).zip(leader.followers.iter().map(|follower| follower.voted)));
                 Role::Leader
             }
         };

@@ -3,7 +3,7 @@
 
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
-use crate::runtime::host::{Changes, View, next_configuration};
+use crate::runtime::host::{Changes, View};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -106,9 +106,8 @@ impl Roster {
         matches!(self.changes.get(&id), Some((_, Role::Removed)))
     }
 
-    /// Returns the [next configuration](next_configuration) on the way to this roster.
-    pub fn next_configuration(&self, current: Configuration, ready: ProcessSet) -> Option<Configuration> {
-        next_configuration(current, self.voters(), self.those(|role| *role != Role::Removed), ready)
+    pub fn members(&self) -> ProcessSet {
+        self.those(|role| *role != Role::Removed)
     }
 
     pub fn voters(&self) -> ProcessSet {
@@ -126,36 +125,6 @@ impl Roster {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn configuration(voters: u64, learners: u64) -> Configuration {
-        Configuration::with_learners(ProcessSet::from_bits(voters), ProcessSet::from_bits(learners)).unwrap()
-    }
-
-    #[test]
-    fn a_future_voter_is_a_learner_until_it_is_ready() {
-        let mut roster = Roster::new(1);
-        roster.change(1, Role::Voter("b:1".into())).unwrap();
-        roster.change(0, Role::Removed).unwrap();
-        let (alone, learning) = (configuration(0b01, 0), configuration(0b01, 0b10));
-        assert_eq!(roster.next_configuration(alone, ProcessSet::new()), Some(learning));
-        assert_eq!(roster.next_configuration(learning, ProcessSet::new()), None);
-        assert_eq!(roster.next_configuration(learning, ProcessSet::all(2)), Some(configuration(0b10, 0)));
-    }
-
-    #[test]
-    fn a_removal_waits_for_a_majority_of_the_remaining_voters() {
-        let next = |current, wanted, ready| {
-            let [wanted, ready] = [wanted, ready].map(ProcessSet::from_bits);
-            next_configuration(current, wanted, wanted, ready)
-        };
-        // Replica 1 is to go while replica 2 is down.
-        let three = configuration(0b111, 0);
-        assert_eq!(next(three, 0b101, 0b011), None);
-        assert_eq!(next(three, 0b101, 0b111), Some(configuration(0b101, 0)));
-        assert_eq!(next(three, 0b001, 0b011), Some(configuration(0b001, 0)));
-        assert_eq!(next(three, 0b1101, 0b0011), Some(configuration(0b0111, 0b1000)));
-        assert_eq!(next(configuration(0b0111, 0b1000), 0b1101, 0b1011), Some(configuration(0b1101, 0)));
-    }
 
     #[test]
     fn an_invalid_change_has_no_effect() {

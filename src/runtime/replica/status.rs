@@ -6,6 +6,7 @@ use crate::consensus::replicated_log::DurableOf;
 use crate::runtime::host::lock;
 use metrics::{Label, gauge};
 use serde::Serialize;
+use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::watch;
@@ -60,10 +61,14 @@ pub struct Status {
 #[derive(Default)]
 pub(super) struct Figures {
     status: Status,
-    pub matched: Vec<(usize, u64)>,
+    pub matched: Vec<(Id, u64)>,
 }
 
 impl Figures {
+    pub fn commit(&self) -> u64 {
+        self.status.committed_log_index
+    }
+
     pub fn set(&mut self, role: Role, durable: &DurableOf<StandIn>, commit: u64, machine: &StandIn) {
         let status = &mut self.status;
         (status.role, status.term, status.last_log_index) = (role, durable.ballot.term, durable.log.last().index);
@@ -87,7 +92,7 @@ impl Reporter {
     pub fn report(&self, shared: &Shared) {
         let (view, figures) = (shared.view.borrow().clone(), lock(&shared.figures));
         let last = figures.status.last_log_index;
-        let others = figures.matched.iter().filter(|(id, _)| *id != shared.id);
+        let others = figures.matched.iter().filter(|(id, _)| *id != shared.id.into());
         let is_learner =
             figures.status.role == Role::Follower && !view.configuration.voters().contains(shared.id.into());
         let status = Status {
@@ -95,7 +100,7 @@ impl Reporter {
             leader: view.leader.map(usize::from),
             applied_index: shared.applied.load(Relaxed),
             version: *shared.version.borrow(),
-            follower_lag: others.map(|(id, matched)| (*id, last.saturating_sub(*matched))).collect(),
+            follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             ..figures.status.clone()
         };
         drop(figures);
