@@ -192,11 +192,12 @@ impl Cluster {
         let (owner, directory) = (self.owner(node)?, directory.join("node"));
         let others = self.chunk_servers.len() + self.clients.len();
         let layout = Layout::new().group_with_learners(self.masters.len(), self.shadows.len()).singles(others);
-        let mut config = Config::new(node, self.addresses().map(Address::control));
-        config.cluster.clone_from(&owner.cluster);
+        // Nodes of 28eb5bf0 accept only the default cluster name in a handshake, so the hosts compare the real one.
+        let config = Config::new(node, self.addresses().map(Address::control));
         let builder = Node::builder(Group::raft(role, &layout, node.into())).config(config).observe_state(observer);
+        let builder = builder.cluster_label(owner.cluster.clone());
         if may_create {
-            let found = |site: &mut Site| site.founders = self.masters.len();
+            let found = |site: &mut Site| (site.founders, site.owner.cluster) = (self.masters.len(), owner.cluster);
             return Ok(builder.open_with::<Changes>(directory, owner.algorithm, Some(control), found).await?);
         }
         let store = Store::open(Site::existing_storage_in(&directory), &owner)?;

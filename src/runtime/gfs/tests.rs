@@ -1,7 +1,9 @@
 //! Clusters on TCP and real files, in one program. No result depends on timing.
 
 use super::*;
+use crate::link::fair_loss::PlainLinks;
 use crate::replication::gfs::{Access, Error as Reason, PathError, Settings};
+use crate::runtime::Node;
 use crate::runtime::clock::ClockSource;
 use crate::runtime::fixtures::{free_address, restore};
 use std::collections::BTreeSet;
@@ -278,6 +280,24 @@ async fn the_directories_of_28eb5bf0_open() {
     for expected in ["first", "second", "third"] {
         assert_eq!(records.next().await.unwrap().unwrap().bytes, expected.as_bytes());
     }
+}
+
+#[tokio::test]
+async fn a_master_accepts_the_handshake_of_28eb5bf0_and_rejects_another_cluster() {
+    let (directory, addresses) =
+        (tempfile::tempdir().unwrap(), [(); 3].map(|()| Address::new(free_address(), free_address())));
+    let cluster = Cluster::new("files", Settings::default()).masters([addresses[0].clone()]);
+    let cluster = cluster.chunk_servers(addresses[1..].to_vec());
+    let _master = cluster.open_server(0, None, directory.path().join("0"), clock()).await.unwrap();
+    let peer = |id| Node::builder(PlainLinks::<u8>::new()).id(id).addresses(addresses.iter().map(Address::control));
+
+    // Like the nodes of that release, it has the default cluster name and no host.
+    let earlier = peer(1).start().await.unwrap();
+    until(async || earlier.status().traffic.peers.get(&0).is_some_and(|master| master.connected)).await;
+
+    let foreign = peer(2).cluster_label("other".into()).open(directory.path().join("2"), "gfs").await.unwrap();
+    until(async || foreign.host().unwrap().rejection().is_some()).await;
+    assert!(foreign.host().unwrap().rejection().unwrap().contains("it belongs to the cluster \"files"));
 }
 
 #[tokio::test]

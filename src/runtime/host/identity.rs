@@ -9,6 +9,9 @@ use serde_json::{Map, Value};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 
+/// The field of the program that has its label for the cluster.
+const LABEL: &str = "cluster_label";
+
 /// It is sent as JSON, so that later releases can add fields.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Introduction {
@@ -24,6 +27,10 @@ pub(super) struct Introduction {
 }
 
 impl Members {
+    pub(in crate::runtime) fn set_cluster_label(&self, label: String) {
+        self.set(LABEL, label);
+    }
+
     /// Returns a field of the program on each peer that has connected since this node started, if the peer has it.
     pub(in crate::runtime) fn of_peers<T: DeserializeOwned>(&self, key: &str) -> BTreeMap<usize, T> {
         let live = self.live();
@@ -66,7 +73,10 @@ impl Members {
     fn objection(&self, peer: usize, theirs: &Introduction) -> Option<String> {
         let (record, algorithm) = (self.record(), &self.owner.algorithm);
         let is_recorded = record.stores.get(&peer) == Some(&theirs.store);
-        if record.founders == 0 || theirs.founders == 0 {
+        let labels = theirs.application.get(LABEL).zip(record.application.get(LABEL));
+        if let Some((there, here)) = labels.filter(|(there, here)| there != here) {
+            Some(format!("it belongs to the cluster {there}, and this node to {here}"))
+        } else if record.founders == 0 || theirs.founders == 0 {
             // Without a founding, nodes have never had to agree on more than the cluster's name.
             None
         } else if theirs.algorithm != *algorithm {

@@ -73,6 +73,7 @@ struct Parts<A: Module> {
     request_limit: u64,
     save_timeout: Option<Duration>,
     host: Option<(Arc<Members>, Policy)>,
+    cluster_label: Option<String>,
     runs_in_virtual_time: bool,
 }
 
@@ -93,6 +94,7 @@ impl<A: Module> Builder<A> {
             request_limit: REQUEST_LIMIT,
             save_timeout: None,
             host: None,
+            cluster_label: None,
             runs_in_virtual_time: false,
         };
         Builder { parts, transport: OverTcp, store: Volatile }
@@ -313,6 +315,9 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             }
             (host, ..) => host,
         };
+        if let (Some((members, _)), Some(label)) = (&host, parts.cluster_label) {
+            members.set_cluster_label(label);
+        }
         let id = Id::from(config.id);
         let may_have_run = host.as_ref().is_none_or(|(members, _)| members.is_admitted());
         let guards_restart = store.counts_starts() && !parts.allows_restart && may_have_run;

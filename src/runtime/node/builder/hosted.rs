@@ -96,6 +96,12 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self
     }
 
+    /// Makes the host reject peers with another label. Unlike a cluster name, it admits peers that have none.
+    pub(in crate::runtime) fn cluster_label(mut self, label: String) -> Self {
+        self.parts.cluster_label = Some(label);
+        self
+    }
+
     /// Keeps tokio's paused clock from advancing while the storage thread works.
     pub(in crate::runtime) fn in_virtual_time(mut self) -> Self {
         self.parts.runs_in_virtual_time = true;
