@@ -68,9 +68,9 @@ impl Ledger {
     /// Changes the balances, unless one would become negative.
     async fn book(&self, bank: &Bank, changes: Vec<(usize, i64)>) -> Fallible {
         let start = self.epoch.elapsed();
-        let booking = bank.transact(async move |transaction| {
+        let booking = bank.run(async |transaction| {
             let (mut reads, mut writes) = (Values::new(), Values::new());
-            for (account, change) in changes.clone() {
+            for &(account, change) in &changes {
                 let balance = transaction.read_for_update(account).await?;
                 reads.insert(account, balance);
                 writes.insert(account, Some(balance.unwrap_or(0) + change));
@@ -137,7 +137,7 @@ async fn run(transactions: usize, directory: &Path) -> Fallible {
         }
         servers[leader].kill();
         // The shard must stay available without its old leader.
-        banks[0].transact(async |transaction| transaction.read(shard).await).await?;
+        banks[0].run(async |transaction| transaction.read(shard).await).await?;
         servers[leader] = start(leader)?;
         println!("killed and restarted the leader of shard {shard}");
     }

@@ -86,6 +86,30 @@ async fn a_map_accepts_edits_alone_keeps_them_and_shares_them_later() {
 }
 
 #[tokio::test]
+async fn a_map_that_has_lost_its_disk_is_refused_and_a_spare_id_takes_its_place() {
+    let (directory, addresses) = (tempfile::tempdir().unwrap(), [(); 3].map(|()| free_address()));
+    let path = |id: usize| directory.path().join(id.to_string());
+    let open = async |id| crdt::Map::<u8, u8>::open(Default::default(), Config::new(id, &addresses), path(id)).await;
+    let (first, second) = (open(0).await.unwrap(), open(1).await.unwrap());
+    second.insert(1, 7).await.unwrap();
+    soon(first.subscribe().wait_for(|version| version.get(1.into()) == 1)).await.unwrap();
+    second.shutdown().await.unwrap();
+    fs::remove_dir_all(path(1)).unwrap();
+    let refusal = match open(1).await {
+        Ok(map) => soon(map.stopped()).await,
+        Err(error) => error,
+    };
+    assert!(matches!(refusal, Error::LostState(_)), "{refusal}");
+
+    let spare = open(2).await.unwrap();
+    soon(spare.subscribe().wait_for(|version| version.get(1.into()) == 1)).await.unwrap();
+    assert_eq!(spare.get(&1).await.unwrap(), Some(7));
+    spare.insert(1, 8).await.unwrap();
+    soon(first.subscribe().wait_for(|version| version.get(2.into()) == 1)).await.unwrap();
+    assert_eq!(first.get(&1).await.unwrap(), Some(8));
+}
+
+#[tokio::test]
 async fn a_lock_can_be_acquired_after_an_attempt_has_timed_out() {
     let (hub, mut locks) = (Hub::default(), Vec::new());
     for id in 0..3 {
@@ -120,6 +144,8 @@ fn every_future_of_a_client_is_send(
         _ = (transaction.read(1).await, transaction.read_for_update(1).await, transaction.write(1, 1).await);
         _ = (transaction.delete(1).await, transaction.commit().await, server.export_replica(1, "").await);
         _ = (bank.read_only([1]).await, bank.read_at(Duration::ZERO, [1]).await);
+        let borrowed = &String::new();
+        _ = bank.run(async |transaction| transaction.read(borrowed.len() as u8).await).await;
         _ = bank.transact(async move |transaction| transaction.read(1).await).await;
         _ = (cluster.open_server(0, None, "", clock).await, cluster.open_client(0, None, "", 0).await);
         _ = (files.create("").await, files.rename("", "").await, files.list("").await, files.delete("").await);

@@ -17,9 +17,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::sync::{Semaphore, mpsc, watch};
 
-/// The number of attempts of [`Client::transact`] that may expire. A transaction that is too slow always does.
-const EXPIRIES: u32 = 3;
-
 /// The bytes of large commits that a client has in flight. More would overflow the transport's queues, and their
 /// retransmissions would keep these full.
 const COMMIT_WINDOW: usize = 2 << 20;
@@ -101,50 +98,13 @@ impl<K: Storable, V: Storable> Client<K, V> {
         self.shared.node.peers()
     }
 
-    /// Begins a read-write transaction. [`Client::transact`] also retries it.
+    /// Begins a read-write transaction. [`Client::run`] also retries it.
     ///
     /// # Errors
     ///
     /// Returns an error if the clock's error is unknown or exceeds its [limit](Config::clocks).
     pub async fn begin(&self) -> Result<Transaction<K, V>, Error> {
         Transaction::begin(self.clone(), None).await
-    }
-
-    /// Runs `body` in a read-write transaction and commits it. Returns the commit timestamp and the result of `body`.
-    ///
-    /// After a conflict it runs `body` again, with the priority of the first attempt, so it cannot starve. Keys that
-    /// an earlier attempt has written are then [read for update](Transaction::read_for_update). It gives up after three
-    /// attempts have expired. `body` should have no other effects: an attempt that does not commit, also one that
-    /// `body` ends with its own error, may have read an inconsistent state.
-    ///
-    /// In a spawned task, `body` must be an `async move` closure that owns what it captures. The compiler cannot yet
-    /// prove that the future of a borrowing async closure is `Send`.
-    ///
-    /// # Errors
-    ///
-    /// Returns the error of `body` or of the commit. Only after [`Unknown`](spanner::Error::Unknown) or a failure of
-    /// the node can the transaction have committed.
-    pub async fn transact<T, E: From<Error>>(
-        &self,
-        mut body: impl AsyncFnMut(&mut Transaction<K, V>) -> Result<T, E>,
-    ) -> Result<(Duration, T), E> {
-        let (mut first_begun, mut written, mut expiries) = (None, BTreeSet::new(), 0);
-        loop {
-            let mut transaction = Transaction::begin(self.clone(), first_begun).await?;
-            (first_begun, transaction.written) = (Some(transaction.first_begun), written);
-            let error = match body(&mut transaction).await {
-                Ok(result) => match transaction.finish().await {
-                    Ok(timestamp) => return Ok((timestamp, result)),
-                    Err(error) => error.into(),
-                },
-                Err(error) => error,
-            };
-            expiries += u32::from(transaction.failure == Some(spanner::Error::Expired));
-            if !transaction.failure.is_some_and(|failure| failure.is_retryable()) || expiries == EXPIRIES {
-                return Err(error);
-            }
-            written = std::mem::take(&mut transaction.written);
-        }
     }
 
     /// Runs a read-only transaction, which sees every transaction that completed before the call. It takes no locks.

@@ -3,12 +3,12 @@
 //! ```no_run
 //! use synod::runtime::spanner::{Client, Error};
 //!
-//! async fn transfer(bank: Client<String, i64>, from: String, to: String, amount: i64) -> Result<(), Error> {
+//! async fn transfer(bank: &Client<String, i64>, from: &str, to: &str, amount: i64) -> Result<(), Error> {
 //!     let (_timestamp, ()) = bank
-//!         .transact(async move |transaction| {
-//!             for (account, change) in [(from.clone(), -amount), (to.clone(), amount)] {
-//!                 let balance = transaction.read_for_update(account.clone()).await?.unwrap_or(0);
-//!                 transaction.write(account, balance + change).await?;
+//!         .run(async |transaction| {
+//!             for (account, change) in [(from, -amount), (to, amount)] {
+//!                 let balance = transaction.read_for_update(account.to_string()).await?.unwrap_or(0);
+//!                 transaction.write(account.to_string(), balance + change).await?;
 //!             }
 //!             Ok::<_, Error>(())
 //!         })
@@ -17,7 +17,7 @@
 //! }
 //!
 //! # fn example(bank: Client<String, i64>) {
-//! tokio::spawn(transfer(bank.clone(), "checking".into(), "savings".into(), 10));
+//! tokio::spawn(async move { transfer(&bank, "checking", "savings", 10).await });
 //! # }
 //! ```
 //!
@@ -26,6 +26,7 @@
 
 mod client;
 mod error;
+mod retry;
 mod server;
 #[cfg(test)]
 mod tests;

@@ -38,8 +38,9 @@ async fn start(directory: &Path, is_new: bool) -> (Vec<Server>, Client<u8, u32>)
 }
 
 async fn increment(client: Client<u8, u32>) -> Duration {
-    let increments = client.transact(async |transaction| {
-        for key in [0, 1] {
+    let keys = &[0, 1][..];
+    let increments = client.run(async |transaction| {
+        for &key in keys {
             let value = transaction.read(key).await?.unwrap_or(0);
             transaction.write(key, value + 1).await?;
         }
