@@ -22,6 +22,8 @@ pub enum Error {
     OutputNotEmpty(PathBuf),
     /// Another coordinator has claimed the output directory with this file. The job has not started.
     OutputInUse(PathBuf),
+    /// The program's values cannot be read back, for this reason. The job has not started.
+    ValueType(String),
     /// The heartbeat interval, which comes first, is 0 or not below the timeout.
     Heartbeat(Duration, Duration),
     /// The node with this ID has the other role.
@@ -57,6 +59,7 @@ impl fmt::Display for Error {
             Error::WrongRole(id) => {
                 write!(f, "node {id} has the other role: use a Client on node 0, and an Executor on the other nodes")
             }
+            Error::ValueType(reason) => f.write_str(reason),
             Error::Io(error) => error.fmt(f),
             Error::Node(error) => error.fmt(f),
         }

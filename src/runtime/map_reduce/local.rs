@@ -39,6 +39,7 @@ impl Job {
     ///
     /// Dropping the future stops the job. Its output directory must then be removed before it is used again.
     pub async fn run_local(self, program: impl Program) -> Result<Vec<PathBuf>, Error> {
+        program.check_values().map_err(|error| Error::ValueType(error.to_string()))?;
         let directory = std::env::temp_dir().join(format!("synod-job-{:x}", RandomState::new().hash_one(0)));
         create_private_directory(&directory).map_err(at(&directory))?;
         let (scratch, hub, mut executors) = (Scratch(directory), Hub::default(), JoinSet::new());

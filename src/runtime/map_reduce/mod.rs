@@ -28,6 +28,7 @@ mod storage;
 mod tasks;
 #[cfg(test)]
 mod tests;
+mod value;
 
 pub use buffer::Emitter;
 pub use client::{Client, Job, Progress};

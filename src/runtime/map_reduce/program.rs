@@ -11,7 +11,7 @@ use std::path::Path;
 /// record, panic: the attempt fails, and the error names the file and the offset. This needs `panic = "unwind"`.
 pub trait Program: Send + Sync + 'static {
     /// An intermediate value. One that does not survive a [round trip](crate::runtime::round_trip) is stored as JSON,
-    /// which is slower.
+    /// which is slower. A type that survives neither format is refused before any input is mapped.
     type Value: Serialize + DeserializeOwned;
 
     /// Emits any number of key-value pairs for one line of input.

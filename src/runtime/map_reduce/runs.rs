@@ -5,12 +5,11 @@
 //! file ends with an index of the buckets in reverse order, so it can be read without their number.
 
 use super::error::at;
-use crate::runtime::round_trip::compare;
+use super::value;
 use serde::{Serialize, de::DeserializeOwned};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::collections::binary_heap::PeekMut;
-use std::fmt::Display;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Take, Write};
 use std::path::{Path, PathBuf};
@@ -45,10 +44,6 @@ impl Bucket {
 fn array<const N: usize>(reader: &mut impl Read) -> io::Result<[u8; N]> {
     let mut bytes = [0; N];
     reader.read_exact(&mut bytes).map(|()| bytes)
-}
-
-fn unreadable(error: impl Display) -> io::Error {
-    io::Error::other(format!("a value cannot be serialized and read back: {error}"))
 }
 
 pub(super) struct Run {
@@ -86,26 +81,11 @@ impl Writer {
         self.buffer.extend_from_slice(&length(key.len())?.to_le_bytes());
         self.buffer.extend_from_slice(&[0; 4]);
         self.buffer.extend_from_slice(key);
-        let (first, mut flag) = (self.buffer.len(), 0);
-        if !self.push_compact(value) {
-            self.buffer.truncate(first);
-            serde_json::to_writer(&mut self.buffer, value).map_err(unreadable)?;
-            serde_json::from_slice::<V>(&self.buffer[first..]).map_err(unreadable)?;
-            flag = IS_JSON;
-        }
+        let first = self.buffer.len();
+        let flag = if value::encode(value, &mut self.buffer, &mut self.again)? { IS_JSON } else { 0 };
         let value_bytes = length(self.buffer.len() - first)? | flag;
         self.buffer[start + 4..start + 8].copy_from_slice(&value_bytes.to_le_bytes());
         if self.buffer.len() >= BUFFER_BYTES { self.flush() } else { Ok(()) }
-    }
-
-    /// Appends a value in postcard's format, and returns whether it can be read back.
-    fn push_compact<V: Serialize + DeserializeOwned>(&mut self, value: &V) -> bool {
-        let first = self.buffer.len();
-        self.again.clear();
-        postcard::to_io(value, &mut self.buffer).is_ok()
-            && matches!(postcard::take_from_bytes::<V>(&self.buffer[first..]),
-                Ok((read, [])) if postcard::to_io(&read, &mut self.again).is_ok())
-            && compare(Some(&self.again), &self.buffer[first..]).is_ok()
     }
 
     fn flush(&mut self) -> io::Result<()> {
@@ -191,10 +171,7 @@ impl Merge {
     pub fn next_value<V: DeserializeOwned>(&mut self, key: &[u8]) -> io::Result<Option<V>> {
         let Some(mut top) = self.heads.peek_mut().filter(|top| top.0.key == key) else { return Ok(None) };
         let Reverse(head) = &mut *top;
-        let value = match head.is_json {
-            true => serde_json::from_slice(&head.value).map_err(unreadable)?,
-            false => postcard::from_bytes(&head.value).map_err(unreadable)?,
-        };
+        let value = value::decode(&head.value, head.is_json)?;
         if !head.advance(&mut self.readers[head.run])? {
             PeekMut::pop(top);
         }

@@ -3,7 +3,7 @@
 use super::buffer::Emitter;
 use super::runs::{self, Merge, Run};
 use super::storage::Storage;
-use super::{Data, Program, input};
+use super::{Data, Program, input, value};
 use std::fs::File;
 use std::io::{self, BufWriter};
 use std::num::NonZeroU32;
@@ -34,6 +34,9 @@ impl Context<'_> {
 
 /// A [`Program`] without its types.
 pub(super) trait Tasks: Send + Sync {
+    /// Fails if the type of the values cannot be read back.
+    fn check_values(&self) -> io::Result<()>;
+
     fn run_map(
         &self,
         storage: &dyn Storage,
@@ -48,6 +51,10 @@ pub(super) trait Tasks: Send + Sync {
 }
 
 impl<P: Program> Tasks for P {
+    fn check_values(&self) -> io::Result<()> {
+        value::check_type::<P::Value>()
+    }
+
     fn run_map(
         &self,
         storage: &dyn Storage,

@@ -459,6 +459,31 @@ async fn a_local_job_takes_any_value_type_and_refuses_compressed_input() {
     assert_eq!(lines(&run("text", b"a\n\nb").await.unwrap().unwrap()), ["[(false, 0), (true, 2), (false, 3)]"]);
 }
 
+#[tokio::test]
+async fn a_value_type_that_cannot_be_read_back_is_refused_before_the_job_starts() {
+    #[derive(serde::Serialize, serde::Deserialize)]
+    struct Lossy {
+        #[serde(skip_serializing)]
+        _count: u64,
+    }
+
+    impl Program for Lossy {
+        type Value = Lossy;
+
+        fn map(&self, _: Record, _: &mut Emitter<Lossy>) {}
+
+        fn reduce(&self, _: &[u8], _: impl Iterator<Item = Lossy>, _: &mut impl Write) -> io::Result<()> {
+            Ok(())
+        }
+    }
+
+    let directory = tempfile::tempdir().unwrap();
+    let output = directory.path().join("output");
+    let result = Job::new("lossy", [directory.path()], &output).run_local(Lossy { _count: 0 }).await;
+    assert!(matches!(result, Err(Error::ValueType(reason)) if reason.contains("missing field `_count`")));
+    assert!(!output.exists());
+}
+
 /// Its second job, which counts the words of `/text` in GFS, was interrupted during the map.
 #[tokio::test]
 async fn the_directories_of_28eb5bf0_open_and_a_worker_may_lose_its_own() {

@@ -1,7 +1,6 @@
 //! The versions of an application's commands and snapshots, and the conversions between them.
 
 mod shape;
-mod trace;
 
 pub(super) use shape::Format;
 
@@ -84,11 +83,7 @@ impl Conversion {
         let up: Box<Convert> = Box::new(move |old| Ok(Some(encoding::encode(&up(encoding::decode(old)?))?)));
         let down: Box<Convert> =
             Box::new(move |new| Ok(down(encoding::decode(new)?).as_ref().map(encoding::encode).transpose()?));
-        Conversion {
-            old: trace::shape::<Old>,
-            new: trace::shape::<New>,
-            functions: Arc::new(AssertUnwindSafe([up, down])),
-        }
+        Conversion { old: Shape::of::<Old>, new: Shape::of::<New>, functions: Arc::new(AssertUnwindSafe([up, down])) }
     }
 
     fn up(&self, old: &[u8]) -> Result<Vec<u8>, MachineError> {

@@ -1,13 +1,10 @@
 //! Descriptions of encoded types. The encoding has neither names nor types, so bytes of one type often decode as
 //! another: an inserted enum variant turns every later one into its neighbor. Comparing descriptions detects that.
 
-use super::trace;
+use crate::runtime::type_trace::{FIELDS, VARIANTS, trace};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-
-pub(super) const FIELDS: &str = "struct";
-pub(super) const VARIANTS: &str = "enum";
 
 /// The types of an application's commands and snapshot parts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,7 +21,7 @@ pub(super) struct Shape(pub BTreeMap<String, String>);
 
 impl Format {
     pub fn of<C: DeserializeOwned, P: DeserializeOwned>() -> Self {
-        Format { command: trace::shape::<C>(), part: trace::shape::<P>() }
+        Format { command: Shape::of::<C>(), part: Shape::of::<P>() }
     }
 
     /// Returns a difference by which this program could misread data of the `written` format. With `may_append`, it
@@ -36,6 +33,10 @@ impl Format {
 }
 
 impl Shape {
+    pub fn of<T: DeserializeOwned>() -> Self {
+        Shape(trace::<T>(drop))
+    }
+
     /// Renamed fields and variants, and enum variants at the end, make no difference.
     pub fn difference(&self, old: &Shape, may_append: bool) -> Option<String> {
         compare(old.node(String::new())?, self.node(String::new())?, "the type", may_append)
@@ -125,7 +126,7 @@ mod tests {
     }
 
     fn difference<Old: DeserializeOwned, New: DeserializeOwned>(may_append: bool) -> Option<String> {
-        trace::shape::<New>().difference(&trace::shape::<Old>(), may_append)
+        Shape::of::<New>().difference(&Shape::of::<Old>(), may_append)
     }
 
     #[test]

@@ -1,34 +1,38 @@
-//! Finds the [`Shape`] of a type by deserializing sample values, one for each enum variant and each collection.
+//! Finds the shape of a type by deserializing sample values, one for each enum variant and each collection.
 //!
 //! The crate serde-reflection does the same, but must be given each nested enum, and fails altogether at a type that
 //! rejects its sample. Here only the rest of that sample stays unknown.
 
-use super::shape::{FIELDS, Shape, VARIANTS};
-use crate::runtime::replica::error::catch_panic;
 use serde::de::value::Error;
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Error as _, IntoDeserializer, Visitor};
 use std::any::type_name;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// The limits on the size and the depth of a shape. A larger type is traced breadth-first, as far as they allow.
 const NODES: usize = 2000;
 const DEPTH: usize = 32;
 
-pub(super) fn shape<T: DeserializeOwned>() -> Shape {
+/// The kinds of node whose children are fields and variants.
+pub(super) const FIELDS: &str = "struct";
+pub(super) const VARIANTS: &str = "enum";
+
+/// Passes each sample to `visit`. Returns the nodes of the type by their paths.
+pub(super) fn trace<T: DeserializeOwned>(mut visit: impl FnMut(T)) -> BTreeMap<String, String> {
     let mut tracer = Tracer { targets: VecDeque::from([String::new()]), ..Tracer::default() };
-    while tracer.shape.0.len() < NODES
+    while tracer.shape.len() < NODES
         && let Some(target) = tracer.targets.pop_front()
     {
         (tracer.target, tracer.path, tracer.ancestors) = (target, String::new(), Vec::new());
         // What was seen before a failure is recorded.
-        let _ = catch_panic(|| T::deserialize(&mut tracer).map(drop));
+        let _ = catch_unwind(AssertUnwindSafe(|| T::deserialize(&mut tracer).map(&mut visit)));
     }
     tracer.shape
 }
 
 #[derive(Default)]
 struct Tracer {
-    shape: Shape,
+    shape: BTreeMap<String, String>,
     /// The paths that later samples must reach.
     targets: VecDeque<String>,
     target: String,
@@ -40,14 +44,14 @@ struct Tracer {
 impl Tracer {
     fn record(&mut self, kind: &str, names: &[&str]) {
         let node = || names.iter().fold(kind.to_string(), |node, name| node + "," + &name.replace(',', " "));
-        if self.shape.0.len() < NODES {
-            self.shape.0.entry(self.path.clone()).or_insert_with(node);
+        if self.shape.len() < NODES {
+            self.shape.entry(self.path.clone()).or_insert_with(node);
         }
     }
 
     /// Records an enum or a collection of type `T`, and returns the child that leads to the target, if one does.
     fn choose<T>(&mut self, kind: &str, names: &[&str], choices: usize) -> Option<usize> {
-        if !self.shape.0.contains_key(&self.path) && !self.ancestors.contains(&type_name::<T>()) {
+        if !self.shape.contains_key(&self.path) && !self.ancestors.contains(&type_name::<T>()) {
             self.targets.extend((0..choices).map(|choice| format!("{}/{choice}", self.path)));
             self.record(kind, names);
         }
@@ -74,7 +78,7 @@ impl Tracer {
 
     /// serde lists aliases among the names, which then say nothing about positions.
     fn forget_names(&mut self, kind: &str, count: usize) {
-        if let Some(node) = self.shape.0.get_mut(&self.path) {
+        if let Some(node) = self.shape.get_mut(&self.path) {
             *node = kind.to_string() + &",".repeat(count);
         }
     }
