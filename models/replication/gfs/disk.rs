@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use synod::event::{Emit, Event};
 use synod::replication::gfs::chunk_server::{self, Request, Task};
-use synod::replication::gfs::{ChunkServer, Failure, Handle, Mutation, Ticket, Version};
+use synod::replication::gfs::{ChunkServer, Failure, Handle, Mutation, Ticket, Version, median_time};
 use synod::stack::inner::handle;
 use synod::stateright::actor::{Actor, Command, Id, Out};
 
@@ -49,6 +49,8 @@ pub enum ServerInput {
     Heartbeat,
     /// The clock shows that this many terms have passed.
     Clock(u32),
+    /// Its own clock and those of three masters show that these numbers of terms have passed.
+    Clocks(u32, [u32; 3]),
     /// The replica of this chunk is found to be damaged.
     Damage(Handle),
     /// The next write fails.
@@ -197,6 +199,10 @@ impl Actor for ServerHost {
         let state = state.to_mut();
         match event {
             Event::Request(ServerInput::Clock(terms)) => self.request(me, state, Request::Clock(after(terms)), out),
+            Event::Request(ServerInput::Clocks(own, masters)) => {
+                let now = median_time(Some(after(own)), &masters.map(after)).expect("there are readings");
+                self.request(me, state, Request::Clock(now), out);
+            }
             Event::Request(ServerInput::Damage(handle)) => self.request(me, state, Request::Damaged(handle), out),
             Event::Request(ServerInput::Restart) => *state = self.on_start(me, &Some(state.disk.clone()), out),
             Event::Request(ServerInput::Fail(failure)) => state.failure = Some(failure),

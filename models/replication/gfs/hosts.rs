@@ -8,7 +8,7 @@ use synod::event::{Emit, Event};
 use synod::replication::gfs::client::{self, Indication, Operation, Request};
 use synod::replication::gfs::master::{self, Timer};
 use synod::replication::gfs::{Access, Answer, Attempt, Client, Error, Handle, Location, Master, Message, Namespace};
-use synod::replication::gfs::{Query, Ticket, Version};
+use synod::replication::gfs::{Query, Ticket, Version, median_time};
 use synod::stack::inner::handle;
 use synod::stateright::actor::{Actor, Command, Id, Out};
 use synod::time::clock::Reading;
@@ -44,6 +44,8 @@ pub struct MasterHost {
     pub prologue: Vec<(Id, Message)>,
     /// Whether timeouts expire. Otherwise only the script suspects a server.
     pub timeouts: bool,
+    /// The reading of its own clock at a true time. The clocks of two other masters are exact.
+    pub clock: fn(Reading) -> Option<Reading>,
 }
 
 /// A request to a [`MasterHost`].
@@ -91,6 +93,7 @@ impl MasterHost {
 
     fn tick(&self, me: Id, state: &mut master::State, out: &mut Out<Self>) {
         let now = Reading { earliest: state.now.earliest + TERM, latest: state.now.latest + TERM };
+        let Some(now) = median_time((self.clock)(now), &[now; 2]) else { return };
         // The clock survives a crash.
         out.save((state.saved.clone(), now));
         self.run(state, out, |state, out| self.master.on_msg(me, state, me, Event::Request(now), out));
@@ -161,13 +164,15 @@ impl Actor for MasterHost {
     }
 }
 
-/// A client with one operation at a time, whose pushes succeed at once and whose reads go to the last replica.
+/// A client with one operation at a time, whose pushes succeed and whose reads go to the last replica.
 #[derive(Clone)]
 pub struct ClientHost {
     /// The client.
     pub client: Client,
     /// Selects the timers that expire.
     pub expires: fn(&client::Timer) -> bool,
+    /// The units of time that a push takes. It reports progress after each.
+    pub push_units: u32,
 }
 
 /// The end of an operation.
@@ -204,7 +209,10 @@ pub struct ClientState {
     /// The state of the client.
     pub client: client::State,
     operation: Option<Operation>,
-    transfer: Option<(Attempt, Location)>,
+    /// The last transfer of the open operation.
+    pub transfer: Option<(Attempt, Location)>,
+    /// The units of time until that transfer ends, if it is a push.
+    unpushed: u32,
 }
 
 impl ClientHost {
@@ -254,14 +262,23 @@ impl ClientHost {
                     out.indicate(me, outcome);
                 }
                 Command::Save(incarnation) => out.save(incarnation),
-                Command::SetTimer(timer, duration) if (self.expires)(&timer) => out.set_timer(timer, duration),
-                Command::CancelTimer(timer) => out.cancel_timer(timer),
+                Command::SetTimer(timer, duration) if (self.expires)(&timer) => out.set_timer(Some(timer), duration),
+                Command::CancelTimer(timer) => out.cancel_timer(Some(timer)),
                 _ => {}
             }
         }
         if let Some(attempt) = pushed {
-            self.deliver(me, state, Event::Request(Request::Transferred(attempt, true)), &[], out);
+            state.unpushed = self.push_units;
+            self.push(me, state, attempt, out);
         }
+    }
+
+    fn push(&self, me: Id, state: &mut ClientState, attempt: Attempt, out: &mut Out<Self>) {
+        if state.unpushed == 0 {
+            return self.deliver(me, state, Event::Request(Request::Transferred(attempt, true)), &[], out);
+        }
+        state.unpushed -= 1;
+        out.set_timer(None, UNIT..UNIT);
     }
 }
 
@@ -269,13 +286,14 @@ impl Actor for ClientHost {
     type Msg = Event<Operation, Outcome, Wire>;
     type State = ClientState;
     type Storage = u64;
-    type Timer = client::Timer;
+    /// A timer of the client, or else that of a push.
+    type Timer = Option<client::Timer>;
     type Random = ();
 
     fn on_start(&self, me: Id, incarnation: &Option<u64>, out: &mut Out<Self>) -> ClientState {
         let mut commands = Out::new();
         let client = self.client.on_start(me, incarnation, &mut commands);
-        let mut state = ClientState { client, operation: None, transfer: None };
+        let mut state = ClientState { client, operation: None, transfer: None, unpushed: 0 };
         self.pass_on(me, &mut state, commands, &[], out);
         state
     }
@@ -296,10 +314,15 @@ impl Actor for ClientHost {
         }
     }
 
-    fn on_timeout(&self, me: Id, state: &mut Cow<ClientState>, timer: &client::Timer, out: &mut Out<Self>) {
+    fn on_timeout(&self, me: Id, state: &mut Cow<ClientState>, timer: &Self::Timer, out: &mut Out<Self>) {
         let state = state.to_mut();
-        let commands = handle(&mut state.client, |state, out| self.client.on_timeout(me, state, timer, out));
-        self.pass_on(me, state, commands, &[], out);
+        if let Some(timer) = timer {
+            let commands = handle(&mut state.client, |state, out| self.client.on_timeout(me, state, timer, out));
+            self.pass_on(me, state, commands, &[], out);
+        } else if let Some((attempt, _)) = state.transfer {
+            self.deliver(me, state, Event::Request(Request::Progress(attempt)), &[], out);
+            self.push(me, state, attempt, out);
+        }
     }
 
     fn name(&self) -> String {

@@ -3,8 +3,9 @@
 //! The master is one process here. [`assembled`] replicates it, and is simulated.
 
 use disk::{ServerHost, ServerInput};
-use hosts::{ClientHost, MasterHost, MasterInput, TERM, UNIT};
-use properties::{DURABLE, FRESH, History, agreeing, current, ending, every_replica, restoring, safe, succeeding};
+use hosts::{ClientHost, MasterHost, MasterInput, TERM, UNIT, after};
+use properties::{DURABLE, FRESH, History, agreeing, current, ending, every_replica, restoring, safe};
+use properties::{succeeding, without_retries};
 use synod::by_hand;
 use synod::replication::gfs::chunk_server::Request;
 use synod::replication::gfs::client::{Operation, Timer};
@@ -12,6 +13,7 @@ use synod::replication::gfs::{Access, Answer, ChunkServer, Client, Error, Failur
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod::time::clock::Reading;
 use synod_testkit::Algorithm;
 
 pub mod assembled;
@@ -59,6 +61,14 @@ systems! {
     /// the disk of a replica is full, no server can take its place, and the client gets that error
     disk_full: verified(90, ending(at_server(1, &[ServerInput::Fill], Setup::patient(2).system(ONE)))
         .sometimes("an append fails").history(|history| history.errors.contains(&Error::Full)));
+    /// a push over a slow link takes longer than the client's timeout, but advances
+    slow_link: verified(26, without_retries(live(1, Setup { push_units: 3, ..Setup::patient(2) }.system(ONE))));
+    /// the clock of the primary, and then that of one master of three, is far ahead
+    fast_clock_outvoted: verified(48, without_retries(live(1, at_server(2,
+        &[ServerInput::Clocks(60, [0; 3]), ServerInput::Clocks(0, [0, 60, 0])], Setup::new(2).system(ONE)))));
+    /// the primary crashes, and its lease expires although the master's own clock has stopped
+    stopped_clock_outvoted: verified(2_718, recovering(
+        Setup { master_clock: |_| Some(after(0)), ..Setup::timed(3) }.system(ONE).crash_stop(among(2..=2))));
     /// the primary's lease ends unless its heartbeat has it extended; safety only
     lease_expires: verified(1_383, succeeding(2, expiring()));
     /// the primary is suspected falsely, and is replaced once its lease has expired; safety only
@@ -66,7 +76,10 @@ systems! {
         succeeding(2, at_server(1, &[ServerInput::Clock(1)], at_server(2, &[ServerInput::Clock(1)], suspected(TWO)))));
     /// any chunk server crashes, with synchronous timeouts
     chunk_server_crashes: verified(5_308, recovering(Setup::timed(3).system(ONE).crash_stop(among(1..=3))));
-    /// a replica is damaged, and is restored from the other
+    /// three replicas, of which two suffice for a write, as by default; any of them crashes
+    one_of_three_replicas_crashes: verified(14_303,
+        live(2, Setup { replicas: 3, ..Setup::timed(3) }.system(&[&[APPEND, READ]]).crash_stop(among(1..=3))));
+    /// a replica is damaged or unreadable, and is restored from the other
     replica_corrupted: verified(8_568, recovering(damaged(Setup::timed(2).system(ONE))));
     /// the primary restarts, and forgets its lease
     primary_restarts: verified(1_644, recovering(at_server(2, &[ServerInput::Restart], Setup::timed(2).system(ONE))));
@@ -138,6 +151,8 @@ pub struct Setup {
     is_synchronous: bool,
     client_timers: fn(&Timer) -> bool,
     slow_disks: bool,
+    push_units: u32,
+    master_clock: fn(Reading) -> Option<Reading>,
     early: bool,
 }
 
@@ -154,6 +169,8 @@ impl Setup {
             is_synchronous: false,
             client_timers: |_| false,
             slow_disks: false,
+            push_units: 0,
+            master_clock: Some,
             early: false,
         }
     }
@@ -188,10 +205,11 @@ impl Setup {
         let server = ChunkServer::new(Id::from(0), settings).expect(VALID);
         let (_, first) = by_hand::Process::new(server.clone(), 1, 2).request(Request::Found(Vec::new())).sent.remove(0);
         let prologue = (1..=self.servers).map(|id| (Id::from(id), first.clone())).collect();
-        let master = MasterHost { master: Master::new(settings).expect(VALID), prologue, timeouts: self.is_timed };
+        let master = Master::new(settings).expect(VALID);
+        let master = MasterHost { master, prologue, timeouts: self.is_timed, clock: self.master_clock };
         let server = ServerHost { server, heartbeats: self.is_timed, is_slow: self.slow_disks };
-        let client =
-            ClientHost { client: Client::new(Id::from(0), 0, settings).expect(VALID), expires: self.client_timers };
+        let client = Client::new(Id::from(0), 0, settings).expect(VALID);
+        let client = ClientHost { client, expires: self.client_timers, push_units: self.push_units };
         let mut processes = vec![Role::First(master)];
         processes.extend(vec![Role::Second(Role::First(server)); self.servers]);
         processes.extend(vec![Role::Second(Role::Second(client)); clients]);

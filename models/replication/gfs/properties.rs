@@ -203,6 +203,16 @@ pub fn succeeding(operations: u32, system: Gfs) -> Gfs {
         .history(move |history| history.ended == operations)
 }
 
+/// Requires that no client needs a second attempt.
+pub fn without_retries(system: Gfs) -> Gfs {
+    system.always("no operation is retried").processes(|all| {
+        all.iter().all(|(id, _)| match all.get(id).state() {
+            Some(Either::Second(Either::Second(host))) => host.transfer.iter().all(|(attempt, _)| attempt.number == 0),
+            _ => true,
+        })
+    })
+}
+
 /// Requires that every operation ends.
 pub fn ending(system: Gfs) -> Gfs {
     system.eventually_always("all operations complete").history(|history| history.open.is_empty())

@@ -58,6 +58,7 @@
 
 pub mod chunk_server;
 pub mod client;
+mod clock;
 pub mod master;
 mod message;
 mod namespace;
@@ -70,6 +71,7 @@ mod tests;
 
 pub use chunk_server::ChunkServer;
 pub use client::Client;
+pub use clock::median_time;
 pub use master::Master;
 pub use message::{Attempt, Failure, Heartbeat, Location, Message, Mutation, Ticket};
 pub use namespace::{Access, Answer, Chunk, Error, LIST_MAX, Metadata, Namespace, Query};

@@ -1,6 +1,7 @@
-//! The time of a server, which one wrong or unusable clock does not determine.
+//! Collects the clock readings from which a server takes its time.
 
 use super::flow::{Call, Peers, within};
+use crate::replication::gfs::median_time;
 use crate::runtime::clock::ClockSource;
 use crate::time::clock::Reading;
 use std::sync::Arc;
@@ -14,8 +15,7 @@ pub(super) struct Clocks {
 }
 
 impl Clocks {
-    /// Returns the median of the readings that arrive within `timeout`. Of two it takes the earlier, because the time
-    /// of the master never moves backward.
+    /// Returns the median of the readings that arrive within `timeout`.
     pub async fn now(&self, timeout: Duration) -> Option<Reading> {
         let mut queries = JoinSet::new();
         for master in self.masters.ids() {
@@ -24,12 +24,12 @@ impl Clocks {
                 masters.response::<Option<Reading>>(master, masters.call(master, &Call::Time).await?).await
             }));
         }
-        let mut readings = Vec::from_iter(self.own.now().ok());
+        let (own, mut readings) = (self.own.now().ok(), Vec::new());
         while let Some(response) = queries.join_next().await {
             if let Ok(Ok(Some(reading))) = response {
-                readings.insert(readings.partition_point(|other| *other < reading), reading);
+                readings.push(reading);
             }
         }
-        readings.get(readings.len().checked_sub(1)? / 2).copied()
+        median_time(own, &readings)
     }
 }
