@@ -88,6 +88,22 @@ systems! {
             .fresh()
             .with_successful_read(),
     );
+    /// sloppy quorums; one of two replicas crashes, and a fallback that lacks the key does not outrun the other
+    read_after_replica_crash: verified(
+        296,
+        timely(cluster(&[&[], &[], &[Put('a'), Get(0), Get(0)]], nodes(3, 0..3, (2, 1, 2), 3)))
+            .crash_stop(Faults::at_most(1).among([0, 1]))
+            .fresh()
+            .with_successful_read(),
+    );
+    /// sloppy quorums, N = 3, R = W = 2; any one of four nodes crashes, and a write and a read succeed
+    three_replicas_on_four_nodes: verified(
+        4_382,
+        timely(cluster(&[&[Put('a')], &[], &[], &[Get(0)]], nodes(4, 0..4, (3, 2, 2), 3)))
+            .crash_stop(1)
+            .available()
+            .with_successful_read(),
+    );
     /// sloppy quorums, N = W = 2; any one of three nodes crashes, and the write succeeds and survives
     sloppy_quorum_crash: verified(
         465,

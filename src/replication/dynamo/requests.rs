@@ -263,6 +263,11 @@ impl<K: Data, V: Data> Step<'_, K, V> {
             if matches!(operation.stage, Stage::Search(_)) && self.expects_responses(operation) {
                 return;
             }
+            // Fallbacks lack old keys, so they must not outrun a replica that is healthy.
+            // Without this: mutant fallback_outruns_replica.
+            if operation.has_fallback() && self.expects_responses(operation) {
+                return;
+            }
             if let Some(stage) = self.next_stage(operation) {
                 return self.read_again(operation, stage);
             }
@@ -296,6 +301,10 @@ impl<K, V> Operation<K, V> {
     fn new(number: u64, key: K, bytes: u64, phase: Phase<V>) -> Self {
         let (number, (replicas, asked, responded)) = (Some(number), Default::default());
         Operation { number, key, bytes, phase, stage: Stage::First, replicas, asked, responded, timeouts: 0 }
+    }
+
+    fn has_fallback(&self) -> bool {
+        self.asked.iter().any(|(node, replica)| node != replica)
     }
 
     /// Returns the nodes that were asked for a replica that has not responded.

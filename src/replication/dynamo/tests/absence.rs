@@ -57,6 +57,23 @@ fn a_fallback_reports_absence_only_for_a_replica_that_has_been_silent_for_three_
 }
 
 #[test]
+fn a_fallback_that_lacks_a_key_does_not_outrun_a_healthy_replica() {
+    let mut test = Test::new(ordered(&[1, 2, 0], 3, (2, 1, 2)).gossip(None));
+    test.put(0, 1, 7, &Context::default());
+    test.down = vec![1];
+    // After the first read, node 0 suspects node 1 and stands in for it.
+    assert_eq!([test.get(0, 1).0, test.get(0, 1).0], [[7], [7]]);
+    assert!(test.get(0, 2).0.is_empty());
+}
+
+#[test]
+fn without_a_fallback_a_quorum_reports_absence_at_once() {
+    let mut node = Process::new(ordered(&[0, 1], 2, (2, 1, 2)), 0, 2);
+    let effects = node.request(Request::Get { number: 0, key: 1 });
+    assert!(matches!(&effects.indications[..], [Indication::Values(_, values, _)] if values.is_empty()));
+}
+
+#[test]
 fn reads_of_large_values_take_turns_once_their_size_is_known() {
     let dynamo = Dynamo::<u32, String>::new(2, 1..2, (1, 1, 1)).unwrap().strict();
     let mut node = Process::new(dynamo, 0, 2);
