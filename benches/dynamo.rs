@@ -1,8 +1,9 @@
-//! Dynamo's anti-entropy traffic, its clock size, and its puts per second beside the Raft store.
+//! Dynamo's anti-entropy traffic, its clock size, its puts per second beside the Raft store, and large siblings.
 //!
 //! `cargo bench -p synod-benches --bench dynamo -- [KEYS [PUTS]]`. The defaults are 1,000,000 and 200,000; under
 //! `cargo test` they are 2,000.
 
+use std::net::TcpListener;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -10,11 +11,10 @@ use std::time::{Duration, Instant};
 use synod::by_hand::Cluster;
 use synod::bytes::Bytes;
 use synod::consensus::raft;
-use synod::patch::Patch;
 use synod::replication::dynamo::{Context, Dynamo, Indication, Message, Request, Timer};
-use synod::runtime::store::{Disk, Owner, disk::Changes};
-use synod::runtime::transport::{size_on_wire, tcp::Tcp};
-use synod::runtime::{Handle, Node, Runnable};
+use synod::runtime::store::disk::Changes;
+use synod::runtime::transport::size_on_wire;
+use synod::runtime::{Config, Node, dynamo::Client};
 use synod::service::key_value::{Condition, Key, KeyspaceServer, keyspace::Action, keyspace_server};
 use tokio::task::JoinSet;
 
@@ -88,24 +88,28 @@ fn clock_size(clients: u64) {
     }
 }
 
-/// Starts nodes on TCP and disks.
-async fn start<A: Runnable<Storage: Patch>>(
-    actors: Vec<A>,
-    directory: &Path,
-    may_precede_save: fn(Option<&A::Storage>, &A::Wire) -> bool,
-) -> Vec<Handle<A::Request, A::Indication>> {
-    let (mut ports, mut nodes) = (Vec::new(), Vec::new());
-    for _ in &actors {
-        ports.push(Tcp::bind("127.0.0.1:0").await.expect("a free port"));
+fn addresses(nodes: usize) -> Vec<String> {
+    let ports = Vec::from_iter((0..nodes).map(|_| TcpListener::bind("127.0.0.1:0").expect("a free port")));
+    ports.iter().map(|port| port.local_addr().expect("it is bound").to_string()).collect()
+}
+
+/// Starts nodes on TCP and disks, and waits until they serve requests.
+async fn start_dynamo(nodes: usize, directory: &Path) -> Vec<Client<Key, Bytes>> {
+    let (addresses, mut clients) = (addresses(nodes), Vec::new());
+    for id in 0..nodes {
+        let client = Client::open(dynamo(nodes), Config::new(id, &addresses), directory.join(id.to_string()));
+        clients.push(client.await.expect("the node starts"));
     }
-    let addresses = Vec::from_iter(ports.iter().map(|port| port.address().to_string()));
-    for (id, (actor, port)) in actors.into_iter().zip(ports).enumerate() {
-        let owner = Owner { cluster: "bench".into(), node: id.into(), algorithm: "bench".into() };
-        let store = Disk::<_, Changes>::create(directory.join(id.to_string()), &owner).expect("a new store");
-        let node = Node::builder(actor).id(id).addresses(addresses.clone()).transport(port).store(store);
-        nodes.push(node.sending_early(may_precede_save).start().await.expect("the node starts"));
+    for client in &clients {
+        client.status().await.expect("the node runs");
     }
-    nodes
+    clients
+}
+
+async fn stop_dynamo(clients: &[Client<Key, Bytes>]) {
+    for client in clients {
+        client.shutdown().await.expect("the node stops");
+    }
 }
 
 /// Makes the puts with `CLIENTS` in flight, and returns their number per second.
@@ -125,21 +129,36 @@ async fn rate<F: Future<Output = ()> + Send>(puts: u64, put: impl Fn(u64) -> F +
 
 /// Clients spread their puts over the nodes.
 async fn dynamo_rate(nodes: usize, puts: u64, directory: &Path) -> f64 {
-    let (nodes, value) = (start(vec![dynamo(nodes); nodes], directory, |_, _| false).await, Bytes::from([0; 100]));
+    let (nodes, value) = (start_dynamo(nodes, directory).await, Bytes::from([0; 100]));
     let all = nodes.clone();
-    let rate = rate(puts, move |number| {
-        let (node, request) = (all[number as usize % all.len()].clone(), put(number, Context::default(), &value));
-        async move {
-            let response = node.call_numbered(request, number, |response| Some(response.number())).await;
-            assert_eq!(response.expect("the node runs"), Indication::Done(number));
-        }
-    });
-    stop(rate.await, nodes).await
+    let put = move |number| {
+        let (node, value) = (all[number as usize % all.len()].clone(), value.clone());
+        async move { node.put(key(number), value, Context::default()).await.expect("the put succeeds") }
+    };
+    let rate = rate(puts, put).await;
+    stop_dynamo(&nodes).await;
+    rate
+}
+
+async fn large_siblings(directory: &Path) {
+    let (nodes, began) = (start_dynamo(3, directory).await, Instant::now());
+    for sibling in 0..40 {
+        nodes[0].put(key(0), vec![sibling; 1_000_000].into(), Context::default()).await.expect("the put succeeds");
+    }
+    let puts = began.elapsed();
+    assert_eq!(nodes[0].get(key(0)).await.expect("the read succeeds").0.len(), 40);
+    println!("40 siblings of 1 MB: the puts take {puts:.2?}, and a read {:.2?}", began.elapsed() - puts);
+    stop_dynamo(&nodes).await;
 }
 
 /// The actor, the storage and the early messages are those of `synod-kv`. Clients send their puts to the leader.
 async fn raft_rate(nodes: usize, puts: u64, directory: &Path) -> f64 {
-    let nodes = start(vec![keyspace_server(nodes); nodes], directory, KeyspaceServer::may_precede_save).await;
+    let (addresses, mut nodes) = (addresses(nodes), Vec::new());
+    for id in 0..addresses.len() {
+        let node = Node::builder(keyspace_server(addresses.len())).config(Config::new(id, &addresses));
+        let node = node.sending_early(KeyspaceServer::may_precede_save);
+        nodes.push(node.open_as::<Changes>(directory.join(id.to_string()), "raft").await.expect("the node starts"));
+    }
     let value = Bytes::from([0; 100]);
     let propose = move |number| {
         let command = Action::Put { key: key(number), value: value.clone(), condition: Condition::Always };
@@ -161,10 +180,7 @@ async fn raft_rate(nodes: usize, puts: u64, directory: &Path) -> f64 {
         }
     };
     put(puts).await;
-    stop(rate(puts, put).await, nodes).await
-}
-
-async fn stop<R: Send + 'static, I: Send + 'static>(rate: f64, nodes: Vec<Handle<R, I>>) -> f64 {
+    let rate = rate(puts, put).await;
     for node in nodes {
         node.shutdown().await.expect("the node stops");
     }
@@ -185,5 +201,8 @@ fn main() {
         let dynamo = runtime.block_on(dynamo_rate(nodes, puts, directory().path()));
         let raft = runtime.block_on(raft_rate(nodes, puts, directory().path()));
         println!("puts per second on {nodes} nodes: Dynamo {dynamo:.0}, Raft {raft:.0}, ratio {:.2}", dynamo / raft);
+    }
+    if is_benchmark {
+        runtime.block_on(large_siblings(directory().path()));
     }
 }

@@ -3,6 +3,8 @@
 //! `cargo bench -p synod-benches --bench gfs -- [MEBIBYTES]` moves 1,024 MiB by default, 128 MiB per call. GFS runs
 //! three masters, three chunk servers and a client in this process, on TCP and disks, with default settings. Both
 //! reads come from the page cache.
+//!
+//! With the argument `repair`, it stops one of four chunk servers that hold 10,000 small chunks, and times the repair.
 
 use std::error::Error;
 use std::fs::{self, File};
@@ -13,6 +15,7 @@ use std::time::{Duration, Instant};
 use synod::replication::gfs::Settings;
 use synod::runtime::clock::ClockSource;
 use synod::runtime::gfs::{Address, Client, Cluster, Endpoint, Server};
+use tokio::task::JoinSet;
 
 type Fallible<T = ()> = Result<T, Box<dyn Error>>;
 
@@ -34,18 +37,19 @@ fn measure(name: &str, calls: usize, run: impl FnOnce() -> Fallible) -> Fallible
     Ok(rate)
 }
 
-async fn cluster(directory: &Path) -> Fallible<(Vec<Server>, Client)> {
+async fn cluster(directory: &Path, chunk_servers: usize) -> Fallible<(Vec<Server>, Client)> {
     let (mut endpoints, mut servers) = (Vec::new(), Vec::new());
-    for _ in 0..7 {
+    let client = 3 + chunk_servers;
+    for _ in 0..=client {
         endpoints.push(Endpoint::bind(&Address::new("127.0.0.1:0", "127.0.0.1:0")).await?);
     }
     let addresses = |nodes: std::ops::Range<usize>| endpoints[nodes].iter().map(|endpoint| endpoint.address().clone());
-    let cluster = Cluster::new("bench", Settings::default()).masters(addresses(0..3)).chunk_servers(addresses(3..6));
-    let cluster = cluster.clients(addresses(6..7));
+    let cluster = Cluster::new("bench", Settings::default()).masters(addresses(0..3));
+    let cluster = cluster.chunk_servers(addresses(3..client)).clients(addresses(client..client + 1));
     for (node, endpoint) in endpoints.into_iter().enumerate() {
         let directory = directory.join(node.to_string());
         cluster.format(node, &directory)?;
-        if node == 6 {
+        if node == client {
             return Ok((servers, cluster.connect(node, endpoint, directory, 0).await?));
         }
         servers.push(cluster.serve(node, endpoint, directory, ClockSource::system(Duration::from_millis(10))).await?);
@@ -72,13 +76,44 @@ fn tcp_copy(path: &Path, buffer: &mut [u8], calls: usize) -> Fallible {
     Ok(sender.join().expect("no panic").map(drop)?)
 }
 
+async fn repair(directory: &Path) -> Fallible {
+    const CHUNKS: usize = 10_000;
+    const WRITERS: usize = 32;
+    let (mut servers, client) = cluster(directory, 4).await?;
+    let writers = (0..WRITERS).map(|first| {
+        let client = client.clone();
+        async move {
+            for number in (first..CHUNKS).step_by(WRITERS) {
+                client.create(&format!("/{number}")).await?.write_at(0, &[7; 1_000]).await?;
+            }
+            Ok::<_, synod::runtime::gfs::Error>(())
+        }
+    });
+    JoinSet::from_iter(writers).join_all().await.into_iter().collect::<Result<(), _>>()?;
+    servers.remove(6).shutdown().await?;
+    let missing = || {
+        let files = (3..6).flat_map(|node| fs::read_dir(directory.join(format!("{node}/chunks")))).flatten().flatten();
+        3 * CHUNKS - files.filter(|file| file.path().extension().is_some_and(|it| it == "chunk")).count()
+    };
+    let (began, lost) = (Instant::now(), missing());
+    while missing() > 0 {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+    println!("{lost} replicas of {CHUNKS} chunks are restored {:.0?} after their server has stopped", began.elapsed());
+    Ok(())
+}
+
 fn main() -> Fallible {
+    if std::env::args().any(|argument| argument == "repair") {
+        let directory = tempfile::tempdir()?;
+        return tokio::runtime::Runtime::new()?.block_on(repair(directory.path()));
+    }
     let mebibytes =
         std::env::args().skip(1).find(|argument| argument != "--bench").map_or(Ok(1024), |size| size.parse());
     let calls = mebibytes.ok().map(|size: usize| size / (CALL >> 20)).filter(|calls| *calls > 0);
-    let calls = calls.ok_or("usage: gfs [MEBIBYTES], with at least 128 mebibytes")?;
+    let calls = calls.ok_or("usage: gfs [MEBIBYTES | repair], with at least 128 mebibytes")?;
     let (directory, runtime) = (tempfile::tempdir()?, tokio::runtime::Runtime::new()?);
-    let (_servers, client) = runtime.block_on(cluster(directory.path()))?;
+    let (_servers, client) = runtime.block_on(cluster(directory.path(), 3))?;
     // The first write waits for the election and the heartbeats.
     runtime.block_on(async { client.create("/first").await?.write_at(0, b"x").await })?;
     let (file, data) = (runtime.block_on(client.create("/file"))?, Vec::from_iter(0..251).repeat(CALL / 251 + 1));

@@ -121,7 +121,7 @@ async fn start_spanner(directory: &Path) -> Result<(Vec<Server>, Vec<Database>),
 }
 
 async fn write(database: Database, number: u64, reads_first: bool) {
-    let commit = database.transact(async move |transaction| {
+    let commit = database.run(async |transaction| {
         if reads_first {
             transaction.read(keys(number)[0].clone()).await?;
         }
@@ -131,6 +131,19 @@ async fn write(database: Database, number: u64, reads_first: bool) {
         Ok::<_, Error>(())
     });
     commit.await.expect("the transaction commits");
+}
+
+/// Returns the time that 32 concurrent commits of 0.9 MB take.
+async fn large_commits(database: &Database) -> Result<Duration, Error> {
+    let (began, value) = (Instant::now(), Bytes::from(vec![0; 900_000]));
+    let commits = (0..32).map(|number| {
+        let (database, [key, _], value) = (database.clone(), keys(number), value.clone());
+        async move { database.run(async |transaction| transaction.write(key.clone(), value.clone()).await).await }
+    });
+    for result in JoinSet::from_iter(commits).join_all().await {
+        result?;
+    }
+    Ok(began.elapsed())
 }
 
 async fn measure(count: u64, directory: &Path) -> Result<(), Error> {
@@ -158,6 +171,7 @@ async fn measure(count: u64, directory: &Path) -> Result<(), Error> {
     println!("median read-only latency: {unlocked:.2?}, and {locked:.2?} while a writer waits for a lock on the keys");
     drop(holder);
     waiter.await.expect("the writer commits");
+    println!("32 concurrent commits of 0.9 MB: {:.2?}", large_commits(&clients[0]).await?);
     for server in servers {
         server.shutdown().await?;
     }
