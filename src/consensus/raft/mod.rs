@@ -354,7 +354,8 @@ impl<M: StateMachine> Actor for Raft<M> {
     type Random = ();
 
     fn on_start(&self, id: Id, storage: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
-        let durable = storage.clone().unwrap_or_default();
+        let mut durable = storage.clone().unwrap_or_default();
+        durable.snapshot = durable.snapshot.map(|snapshot| snapshot.recovered());
         let mut state = State {
             configurations: self.configurations(&durable),
             durable,

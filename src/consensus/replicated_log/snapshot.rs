@@ -166,6 +166,15 @@ impl<P> Snapshot<P> {
         Snapshot { parts: self.parts.clone(), next: Next(Some(next)), ..self.without_parts() }
     }
 
+    /// Returns this snapshot as a restart finds it: without the next one, even if the store does not serialize.
+    #[doc(hidden)]
+    pub fn recovered(self: Arc<Self>) -> Arc<Self> {
+        match self.next() {
+            Some(_) => Arc::new(Snapshot { parts: self.parts.clone(), ..self.without_parts() }),
+            None => self,
+        }
+    }
+
     /// Returns the next snapshot, if it is taken.
     pub(super) fn next(&self) -> Option<&Arc<Self>> {
         self.next.0.as_ref()

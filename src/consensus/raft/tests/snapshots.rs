@@ -169,6 +169,7 @@ fn a_crash_loses_a_pending_background_snapshot_but_no_entries() {
     one.restart(0);
     let state = one.state(0);
     assert_eq!((state.commit, log_of(&one, 0)), (1, vec![1, 1, 1]));
+    assert!(state.durable.coming().is_none(), "it would take effect before its entries are applied again");
     one.timeout(0, Timer::Election);
     assert_eq!(one.state(0).machine, Journal(vec![10, 20, 30]));
 }
