@@ -8,9 +8,10 @@ use super::{Body, Role, State};
 use crate::consensus::replicated_log::catch_up::CatchUp;
 use crate::consensus::replicated_log::compaction::{Applied, restore};
 use crate::consensus::replicated_log::forwarding::Trigger;
+use crate::consensus::replicated_log::operations::covered;
 use crate::consensus::replicated_log::sending::Retry;
 use crate::consensus::replicated_log::snapshot::{Arrived, Header, Part, Transfer};
-use crate::consensus::replicated_log::{Indication, PieceOf, SnapshotOf, StateMachine};
+use crate::consensus::replicated_log::{PieceOf, SnapshotOf, StateMachine};
 use crate::event::Emit;
 use crate::quorum::Quorums;
 use stateright::actor::Id;
@@ -109,8 +110,8 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.load_snapshot();
         self.save();
         let own = self.state.applied.last(self.id).filter(|turn| *turn == self.turn(turn.serial));
-        while let Some(covered) = own.and_then(|turn| self.state.proposals.take_up_to(turn.serial)) {
-            self.out.indicate(self.id, Indication::Covered { number: covered.number });
+        while let Some(waiting) = own.and_then(|turn| self.state.proposals.take_up_to(turn.serial)) {
+            self.out.indicate(self.id, covered(&self.state.clients, waiting));
         }
         self.forward(Trigger::Applied);
         self.answer_reads();

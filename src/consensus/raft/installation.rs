@@ -23,9 +23,10 @@ use super::state::State;
 use crate::consensus::replicated_log::catch_up::CatchUp;
 use crate::consensus::replicated_log::compaction::{Applied, Compaction, restore};
 use crate::consensus::replicated_log::forwarding::Trigger;
+use crate::consensus::replicated_log::operations::covered;
 use crate::consensus::replicated_log::sending::Retry;
 use crate::consensus::replicated_log::snapshot::{Arrival, Arrived, Header, Part, Transfer};
-use crate::consensus::replicated_log::{Indication, Operation, PieceOf, SnapshotOf, StateMachine};
+use crate::consensus::replicated_log::{PieceOf, SnapshotOf, StateMachine};
 use stateright::actor::Id;
 use std::sync::Arc;
 
@@ -147,23 +148,13 @@ impl<M: StateMachine> Server<'_, M> {
         self.answer_reads();
     }
 
-    /// Notifies the application of its pending proposals that the snapshot covers. They are applied, but their output
-    /// is known only if they belong to a session.
+    /// Responds to the pending proposals that the snapshot covers.
     fn tell_covered(&mut self) {
         // Without this: mutant snapshot_reply_ignores_incarnation.
         let last = self.state.applied.last(self.id).filter(|turn| turn.incarnation == self.state.durable.incarnation);
         let waited = self.state.proposals.len();
         while let Some(waiting) = last.and_then(|turn| self.state.proposals.take_up_to(turn.serial)) {
-            let number = waiting.number;
-            let outcome = match waiting.command {
-                Operation::ApplyOnce { session, serial, .. } => self.state.clients.outcome(session, serial),
-                Operation::Apply(_) | Operation::Open { .. } => None,
-            };
-            let indication = match outcome {
-                Some((index, output)) => Indication::Applied { number, index, output: output.clone() },
-                None => Indication::Covered { number },
-            };
-            self.indicate(indication);
+            self.indicate(covered(&self.state.clients, waiting));
         }
         if self.state.proposals.len() < waited {
             self.forward(Trigger::Applied);

@@ -144,6 +144,11 @@ impl<O> Clients<O> {
         Some((client.index, client.output.as_ref()?))
     }
 
+    /// Returns `true` if `session` is open, and its last command has at least the sequence number `serial`.
+    pub(super) fn has_reached(&self, session: u64, serial: u64) -> bool {
+        self.open.get(&session).is_some_and(|client| client.serial >= serial)
+    }
+
     /// Returns the open sessions, in the order in which they were opened.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (u64, &Client<O>)> {
         self.open.iter().map(|(session, client)| (*session, client))

@@ -4,7 +4,7 @@ use super::client_sessions::{Clients, Operation};
 use super::durable::{Payload, Proposal};
 use super::entry::Entry;
 use super::proposal_order::Turn;
-use super::{Indication, StateMachine};
+use super::{Indication, Refusal, StateMachine, Waiting};
 use stateright::actor::Id;
 
 /// Returns the longest prefix of `items` whose total weight is at most `limit`. The first item is always included.
@@ -71,4 +71,16 @@ pub fn entries_of<C>(
         term,
         payload: Payload::Command(Proposal { process, turn: Turn { serial, ..first }, operation }),
     })
+}
+
+/// Returns the response to a proposal whose entry the server has received only as part of a snapshot with `clients`.
+pub fn covered<C, O: Clone>(clients: &Clients<O>, proposal: Waiting<Operation<C>>) -> Indication<O> {
+    let number = proposal.number;
+    let Operation::ApplyOnce { session, serial, .. } = proposal.command else { return Indication::Covered { number } };
+    // The entry may have been refused, so only the session can show that the command was applied.
+    match clients.outcome(session, serial) {
+        Some((index, output)) => Indication::Applied { number, index, output: output.clone() },
+        None if clients.has_reached(session, serial) => Indication::Refused { number, reason: Refusal::Superseded },
+        None => Indication::Refused { number, reason: Refusal::NoSession },
+    }
 }

@@ -82,7 +82,7 @@ pub enum Indication<O> {
         output: O,
     },
     /// The command was applied or the session was opened, but the result is unknown because this server received the
-    /// entry as part of a snapshot.
+    /// entry as part of a snapshot. A command of a session gets the response that a retry would get instead.
     Covered {
         /// The request ID.
         number: u64,
@@ -111,7 +111,8 @@ pub enum Indication<O> {
         /// The output of the state machine.
         output: O,
     },
-    /// The request was refused. A refused command has not been applied by this request, and never will be.
+    /// The request was refused. A refused command has not been applied by this request, and never will be. After
+    /// [`Refusal::NoSession`] or [`Refusal::Superseded`], it is unknown whether the command has been applied.
     Refused {
         /// The request ID.
         number: u64,

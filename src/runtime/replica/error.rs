@@ -35,8 +35,8 @@ pub enum Error {
     Machine(Cause),
     /// The state machine's `read` panicked, with this message. The replica keeps running.
     QueryPanicked(String),
-    /// The cluster no longer knows the [session](super::Session), so it is unknown whether an earlier attempt was
-    /// applied. This one was not.
+    /// The cluster no longer knows the [session](super::Session), so it is unknown whether the command has been
+    /// applied. It will not be applied later.
     SessionExpired,
     /// This replica was removed from the cluster, and has stopped.
     Removed,

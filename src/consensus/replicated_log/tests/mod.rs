@@ -4,6 +4,7 @@ mod catch_up;
 mod compaction;
 mod forwarding;
 mod limits;
+mod operations;
 mod sending;
 
 use super::limits::Limits;
