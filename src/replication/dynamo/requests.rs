@@ -202,10 +202,10 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         self.update(tag, |step, operation| {
             step.state.suspected.extend(operation.silent_nodes());
             operation.timeouts += 1;
+            let (responses, quorum) = (operation.responded.len(), step.quorum(operation));
             if operation.timeouts < step.node.attempts {
                 step.retry(tag, operation);
-            } else {
-                let (responses, quorum) = (operation.responded.len(), step.quorum(operation));
+            } else if responses < quorum {
                 step.fail(operation, Error::Unavailable { responses, quorum });
             }
         });

@@ -67,6 +67,17 @@ fn a_fallback_that_lacks_a_key_does_not_outrun_a_healthy_replica() {
 }
 
 #[test]
+fn a_read_that_has_its_quorum_does_not_fail_at_its_last_timeout() {
+    let dynamo = ordered(&[1, 2, 0], 3, (2, 1, 2)).gossip(None).timeout(Duration::ZERO, count(1));
+    let mut test = Test::new(dynamo);
+    test.down = vec![1];
+    assert!(test.get(0, 1).0.is_empty());
+    // Node 0 now stands in for node 1, and waits for node 2 in vain.
+    test.down = vec![1, 2];
+    assert!(test.get(0, 1).0.is_empty());
+}
+
+#[test]
 fn without_a_fallback_a_quorum_reports_absence_at_once() {
     let mut node = Process::new(ordered(&[0, 1], 2, (2, 1, 2)), 0, 2);
     let effects = node.request(Request::Get { number: 0, key: 1 });
