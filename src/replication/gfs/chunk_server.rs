@@ -14,9 +14,6 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The largest number of replicas in one heartbeat.
-const PAGE: usize = 256;
-
 /// A chunk server. It joins with its first heartbeat, after [`Request::Found`].
 #[derive(Clone, Debug)]
 pub struct ChunkServer {
@@ -152,9 +149,10 @@ impl ChunkServer {
 
     /// Sends the page of the heartbeat that begins at `first`. Returns the start of the next one, or 0 after the last.
     fn report(&self, state: &mut State, first: Handle, out: &mut Out<Self>) -> Handle {
+        let limit = self.settings.page_chunks;
         let mut rest = state.replicas.range(first..).map(|(handle, version)| (*handle, *version));
-        let (replicas, next) = (rest.by_ref().take(PAGE).collect(), rest.next().map_or(0, |(handle, _)| handle));
-        let renew = std::iter::from_fn(|| state.used_leases.pop_first()).take(PAGE).collect();
+        let (replicas, next) = (rest.by_ref().take(limit).collect(), rest.next().map_or(0, |(handle, _)| handle));
+        let renew = std::iter::from_fn(|| state.used_leases.pop_first()).take(limit).collect();
         let (epoch, page, is_full) = (state.epoch, (first, next.wrapping_sub(1)), state.is_full);
         out.wire(self.master, Message::Heartbeat(Heartbeat { epoch, page, replicas, renew, is_full }));
         next

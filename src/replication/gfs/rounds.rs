@@ -9,9 +9,6 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::{Id, Out};
 use std::collections::BTreeSet;
 
-/// The number of chunks that the master examines after a copy. Heartbeats cover the others.
-const REPAIR_SCAN: usize = 256;
-
 /// A change of a chunk's version. Once one member has the new version, no mutation under an older lease can succeed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -102,7 +99,8 @@ impl Master {
     pub(super) fn continue_repair(&self, state: &mut State, copied: Handle, out: &mut Out<Self>) {
         self.tend(state, copied, out);
         let mut last = copied;
-        for _ in 0..REPAIR_SCAN {
+        // Heartbeats cover the other chunks.
+        for _ in 0..self.settings.page_chunks {
             let Some((&next, _)) = state.saved.chunks.range(last + 1..).next() else { return };
             if state.targets.len() >= self.settings.copies {
                 return;

@@ -20,6 +20,8 @@ pub struct Settings {
     pub min_replicas: usize,
     /// The number of replicas that are copied at a time, in the whole cluster. The default is 4.
     pub copies: usize,
+    /// The number of chunks that one heartbeat reports, and that the master examines after a copy. The default is 256.
+    pub page_chunks: usize,
     /// The term of a lease. A chunk whose primary has failed accepts no writes until it ends. The default is 60 s.
     pub lease: Duration,
     /// The interval between a chunk server's heartbeats. The default is 1 s.
@@ -46,6 +48,7 @@ impl Default for Settings {
             replicas: 3,
             min_replicas: 2,
             copies: 4,
+            page_chunks: 256,
             lease,
             heartbeat,
             timeout,
@@ -77,6 +80,8 @@ impl Settings {
             format!("min_replicas ({min_replicas}) must be between 1 and replicas ({replicas})")
         } else if self.copies == 0 {
             "copies (0) must be at least 1".to_string()
+        } else if self.page_chunks == 0 {
+            "page_chunks (0) must be at least 1".to_string()
         } else if heartbeat.is_zero() || heartbeat >= timeout.min(lease) {
             format!("heartbeat ({heartbeat:?}) must be above 0, and below timeout ({timeout:?}) and lease ({lease:?})")
         } else if deadline <= timeout {

@@ -254,6 +254,7 @@ fn invalid_paths_sizes_and_settings_are_refused() {
         ("record_bytes (3)", |all| all.record_bytes = 3),
         ("min_replicas (3)", |all| all.min_replicas = 3),
         ("copies (0)", |all| all.copies = 0),
+        ("page_chunks (0)", |all| all.page_chunks = 0),
         ("heartbeat (0ns)", |all| all.heartbeat = Duration::ZERO),
         ("heartbeat (10s)", |all| all.heartbeat = all.timeout),
         ("heartbeat (1s)", |all| all.lease = all.heartbeat),
