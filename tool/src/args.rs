@@ -130,6 +130,9 @@ pub struct Mutants {
     /// With --generated: skip the mutants that an earlier run has detected
     #[arg(long, requires = "generated")]
     pub iterate: bool,
+    /// With --generated: run unit tests after all systems, to count the mutants that no system detects
+    #[arg(long, requires = "generated")]
+    pub tests_last: bool,
     /// Simulate the safety mutants instead, for --max-time each [default: 10s]
     #[arg(long, conflicts_with_all = ["generated", "threads", "max_states", "max_memory", "max_steps", "max_depth"])]
     pub simulate: bool,

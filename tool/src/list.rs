@@ -142,6 +142,7 @@ fn describe(algorithm: &Algorithm, out: &mut Output<'_>) {
 
 fn remarks(case: &Case) -> String {
     let slow = match (case.endless, case.slow) {
+        (true, _) if case.system.is_soak() => ", for `simulate`",
         (true, _) => ", checked only when named",
         (false, true) => ", slow",
         (false, false) => "",

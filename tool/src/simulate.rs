@@ -74,7 +74,7 @@ pub fn run(
             "--svg and --itf need one system, but {count} are selected; name one, such as {first}"
         )));
     }
-    let budget = Budget::new(args.events, wanted.len());
+    let soaks = wanted.iter().filter(|chosen| chosen.case.system.is_soak()).count();
     // A system that cannot be simulated has no result.
     let last =
         wanted.iter().rposition(|chosen| args.sharding.shard.is_some() && chosen.case.system.simulation().is_ok());
@@ -82,6 +82,8 @@ pub fn run(
         if interrupt.has_come() || !out.is_read() {
             break;
         }
+        // Soak systems have a budget of their own, so that many small systems do not shorten them.
+        let budget = Budget::new(args.events, if chosen.case.system.is_soak() { soaks } else { wanted.len() - soaks });
         worst = worst.max(simulate(args, chosen, budget, take(&mut files), Some(place) < last, interrupt, out)?);
     }
     Ok(if interrupt.has_come() { Exit::Interrupted } else { worst })
@@ -152,7 +154,8 @@ fn words(simulated: &Simulated, case: &Case) -> String {
         let missed = properties.filter(|(name, kind)| *kind == Kind::Sometimes && !reached.contains(name));
         let missed: Vec<&str> = missed.map(|(name, _)| name).collect();
         let missed = if missed.is_empty() { String::new() } else { format!("; never reached: {}", missed.join(", ")) };
-        return format!("no violation in {seen}, of which {} became quiescent{missed}", grouped(*rests));
+        let ended = if case.system.is_soak() { "completed the workload" } else { "became quiescent" };
+        return format!("no violation in {seen}, of which {} {ended}{missed}", grouped(*rests));
     };
     let word = match case.expects {
         Expectation::Verified => "violated".to_string(),

@@ -12,6 +12,7 @@ mod mutant;
 mod names;
 pub mod replay;
 pub mod share;
+pub mod soak;
 mod systems;
 #[doc(hidden)]
 pub mod text;

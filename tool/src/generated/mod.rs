@@ -70,7 +70,7 @@ fn mutate(
     if program.tests.is_none() {
         out.remark(format_args!("{name}: unit tests are skipped, because their mutated copy does not compile"));
     }
-    let mut runner = Runner::new(&program, interrupt);
+    let mut runner = Runner::new(&program, interrupt, args.tests_last);
     survey(&mut runner, target, &args.effort, out)?;
 
     let mut report = Report::new(name, args.json, &program.mutants, &harmless);
@@ -108,7 +108,7 @@ fn survey(
 ) -> Result<(), Refusal> {
     let (threads, max_states) = (effort.threads, effort.max_states);
     for algorithm in &target.algorithms {
-        for case in algorithm.systems.iter().filter(|case| !case.slow) {
+        for case in algorithm.systems.iter().filter(|case| !case.slow || case.system.is_soak()) {
             if case.states().zip(max_states).is_some_and(|(states, limit)| states > limit) {
                 continue;
             }
@@ -125,7 +125,8 @@ fn survey(
                 Finding::Incomplete => "the search exceeded its limits".to_string(),
                 Finding::Counted(why) | Finding::Caught(why) => why,
             };
-            let remedy = format!("see '{} check {full_name}'", output::program());
+            let command = if case.system.is_soak() { "simulate" } else { "check" };
+            let remedy = format!("see '{} {command} {full_name}'", output::program());
             return Err(Refusal(format!("{full_name} fails without any mutation: {why}; {remedy}")));
         }
     }

@@ -66,11 +66,14 @@ pub struct Runner<'a> {
     systems: Vec<Surveyed>,
     /// From the fastest to the slowest.
     tests: Vec<Test<'a>>,
+    /// The number of states up to which a system precedes the tests.
+    small: u64,
 }
 
 impl<'a> Runner<'a> {
-    pub fn new(program: &'a Program, interrupt: &'a Interrupt) -> Self {
-        Runner { program, interrupt, systems: Vec::new(), tests: Vec::new() }
+    pub fn new(program: &'a Program, interrupt: &'a Interrupt, tests_last: bool) -> Self {
+        let small = if tests_last { u64::MAX } else { SMALL };
+        Runner { program, interrupt, systems: Vec::new(), tests: Vec::new(), small }
     }
 
     /// Searches a system without a mutant. If the result is as expected, mutants are later compared with it.
@@ -138,7 +141,7 @@ impl<'a> Runner<'a> {
     /// Tries the checks that a mutant affects until one detects it: small systems, unit tests, and large systems.
     fn run(&self, number: u32) -> Result<Outcome, String> {
         let systems = self.systems.iter().filter(|system| system.reached.contains(&number));
-        let (small, large) = systems.partition(|system| system.job.baseline.is_some_and(|it| it.states <= SMALL));
+        let (small, large) = systems.partition(|system| system.job.baseline.is_some_and(|it| it.states <= self.small));
         let outcome = self.search_all(number, small, Outcome::Unmet)?;
         if let Outcome::Caught(_) = outcome {
             return Ok(outcome);

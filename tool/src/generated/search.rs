@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use std::io::Write;
 use std::num::NonZeroUsize;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use synod::check::{Options, Report, Verdict};
 use synod::system::Kind;
 use synod_testkit::{Case, Expectation};
@@ -19,6 +19,11 @@ const EXTRA_STATES: u64 = 1_000;
 /// A run with a mutant may take this multiple of the original time, plus `GRACE`, because the machine may be busy.
 const SLOWDOWN: u32 = 20;
 pub const GRACE: Duration = Duration::from_secs(10);
+
+/// The number of states by which a soak system is ranked among the others, and its memory is limited.
+const SOAK_STATES: u64 = 50_000;
+/// The number of events for which a soak system is simulated.
+const SOAK_EVENTS: u64 = 30_000;
 
 /// A request to search one system.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
@@ -91,6 +96,7 @@ impl Job {
     /// Searches the job's system, which is one of `cases`, and prints the finding.
     pub fn run(&self, cases: &[Case]) {
         let finding = match cases.iter().find(|case| case.name == self.system) {
+            Some(case) if case.system.is_soak() => soak(case),
             Some(case) => self.search(case),
             None => Finding::Caught("the rebuilt program, with default and required features, lacks it".to_string()),
         };
@@ -144,6 +150,17 @@ impl Job {
                 Finding::Caught(format!("{} is not verified", unverified.map_or("the system", |it| it.name)))
             }
         }
+    }
+}
+
+fn soak(case: &Case) -> Finding {
+    let started = Instant::now();
+    match case.system.simulation().map(|simulation| simulation.search(1, SOAK_EVENTS)) {
+        Ok(Ok(_)) => {
+            Finding::Expected(Baseline { states: SOAK_STATES, time: started.elapsed(), ..Baseline::default() })
+        }
+        Ok(Err(failure)) => Finding::Caught(format!("{} is violated", failure.property)),
+        Err(why) => Finding::Caught(why.to_string()),
     }
 }
 

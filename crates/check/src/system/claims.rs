@@ -202,7 +202,7 @@ impl<A: Module, H: Data> System<A, H> {
         let found = super::former::find(name, self.properties.iter().map(|property| property.name));
         let name = found.unwrap_or_else(|| panic!("the system has no property named \"{name}\""));
         self.properties.retain(|property| property.name != name);
-        self.rules.live = self.properties.iter().any(|property| property.kind.is_liveness());
+        self.rules.live = self.rules.soak || self.properties.iter().any(|property| property.kind.is_liveness());
         self
     }
 

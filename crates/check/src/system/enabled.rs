@@ -24,14 +24,28 @@ struct Survey<'a, M: Cells> {
     waiting: bool,
     /// Whether a message or a timer comes before the next tick.
     pressing: bool,
+    /// Whether steps are listed without running their handlers.
+    lazy: bool,
 }
 
 impl Rules {
     /// Collects the steps that are enabled in a state.
     pub(crate) fn enabled<M: Cells>(&self, cells: &mut M, state: &StateIn<M>, steps: &mut Vec<Enabled<M>>) {
+        self.survey(cells, state, steps, false);
+    }
+
+    /// Like [`Rules::enabled`], but runs no handler. So it omits crashes during a step, and includes the duplicates and
+    /// Byzantine messages that their receivers ignore, which are not enabled. Ignored deliveries must be steps.
+    #[cfg(feature = "runtime")]
+    pub(crate) fn candidates<M: Cells>(&self, cells: &mut M, state: &StateIn<M>, steps: &mut Vec<Enabled<M>>) {
+        debug_assert!(self.live);
+        self.survey(cells, state, steps, true);
+    }
+
+    fn survey<M: Cells>(&self, cells: &mut M, state: &StateIn<M>, steps: &mut Vec<Enabled<M>>, lazy: bool) {
         let (dead, liars) = ([0, 0], 0);
         let (arriving, waiting, pressing) = (false, false, false);
-        let mut survey = Survey { rules: self, cells, state, steps, dead, liars, arriving, waiting, pressing };
+        let mut survey = Survey { rules: self, cells, state, steps, dead, liars, arriving, waiting, pressing, lazy };
         if self.anyone_may_fail() {
             survey.count_dead();
         }
@@ -142,6 +156,16 @@ impl<M: Cells> Survey<'_, M> {
         if self.severed(from, to) || self.standing(to) != Standing::Up {
             return;
         }
+        let step = |kept| move |death| Step::Deliver { envelope: envelope.clone(), kept, death };
+        if self.lazy {
+            let duty = self.duty_to_deliver(from, to);
+            self.note_arrival(from, duty, is_aged);
+            self.push(step(false)(None), duty);
+            if self.may_duplicate() {
+                self.push(step(true)(None), Duty::Free);
+            }
+            return;
+        }
         let receiver = &self.state.processes[to];
         let noticed = self.cells.notice(to, receiver, envelope);
         let ignored = noticed.is_none();
@@ -151,14 +175,21 @@ impl<M: Cells> Survey<'_, M> {
         }
         let reaction = noticed.unwrap_or_else(|| self.cells.react(to, receiver, Cause::Message(envelope)));
         let duty = if unnoticed { Duty::Free } else { self.duty_to_deliver(from, to) };
-        self.arriving |= self.standing(from) == Standing::Up;
-        self.pressing |= is_aged && duty == Duty::Due;
-        let step = |kept| move |death| Step::Deliver { envelope: envelope.clone(), kept, death };
+        self.note_arrival(from, duty, is_aged);
         self.push_outcomes(to, &reaction, duty, step(false));
-        let duplication = self.rules.network.duplication;
-        if matches!(duplication, Limit::Budget(_)) && duplication.allows(self.state.spent.duplications) && !ignored {
+        if self.may_duplicate() && !ignored {
             self.push_outcomes(to, &reaction, Duty::Free, step(true));
         }
+    }
+
+    fn note_arrival(&mut self, from: usize, duty: Duty, is_aged: bool) {
+        self.arriving |= self.standing(from) == Standing::Up;
+        self.pressing |= is_aged && duty == Duty::Due;
+    }
+
+    fn may_duplicate(&self) -> bool {
+        let duplication = self.rules.network.duplication;
+        matches!(duplication, Limit::Budget(_)) && duplication.allows(self.state.spent.duplications)
     }
 
     /// Returns whether a message has to be delivered: one from a correct process to a correct one has, unless the
@@ -197,8 +228,12 @@ impl<M: Cells> Survey<'_, M> {
                 Sort::Recover if !self.rules.fair_recovery => Duty::Free,
                 _ => Duty::Due,
             };
-            let reaction = self.cells.react(id, process, Cause::Local(&local));
             let step = |death| Step::Act { process: Id::from(id), local: local.clone(), death };
+            if self.lazy {
+                self.push(step(None), duty);
+                continue;
+            }
+            let reaction = self.cells.react(id, process, Cause::Local(&local));
             self.push_outcomes(id, &reaction, duty, step);
         }
     }
@@ -253,8 +288,10 @@ impl<M: Cells> Survey<'_, M> {
                 continue;
             }
             let process = &self.state.processes[to];
-            if let Some(reaction) = self.cells.notice(to, process, envelope) {
-                let step = |death| Step::Lie { envelope: envelope.clone(), death };
+            let step = |death| Step::Lie { envelope: envelope.clone(), death };
+            if self.lazy {
+                self.push(step(None), Duty::Free);
+            } else if let Some(reaction) = self.cells.notice(to, process, envelope) {
                 self.push_outcomes(to, &reaction, Duty::Free, step);
             }
         }

@@ -34,6 +34,7 @@
 
 mod aged;
 mod any;
+mod assertions;
 mod caught;
 mod changes;
 mod claim;
@@ -76,6 +77,7 @@ pub(crate) mod words;
 #[cfg(feature = "runtime")]
 pub use any::{AnyActor, AnyData};
 pub use any::{AnyState, AnyStep, AnySystem, Parameter, ResizeError, StaterightChecker};
+pub use assertions::LocalStep;
 pub use claim::PropertyBuilder;
 #[doc(hidden)]
 pub use claim::PropertyBuilder as Claim;
@@ -419,6 +421,16 @@ impl<A: Module, H: Data> System<A, H> {
         assert!(id < self.actors.len(), "a script is for process {id}, which does not exist");
         script.refuse_nonsense();
         self.scripts[id] = script;
+        self
+    }
+
+    /// Declares a soak system: one with long scripts and many faults, which is simulated instead of explored.
+    ///
+    /// Each run injects faults for a while, and then continues without faults until the scripts are finished. By then,
+    /// the conditions of all `finally`, `eventually` and `eventually_always` properties must hold. As in a system with
+    /// a [liveness property](System::eventually), every loss and every delivery is a step.
+    pub fn soak(mut self) -> Self {
+        (self.rules.soak, self.rules.live) = (true, true);
         self
     }
 

@@ -3,6 +3,7 @@
 //! Neither this module nor the engine contains code that is monomorphized per actor, so every system uses the same
 //! search code.
 
+use super::assertions::Assertions;
 use super::dead::DeadMessages;
 use super::fairness::{Fair, FairAction, FairStep, Fairness, Stated};
 use super::fault::{CrashKind, Faults, Spent};
@@ -38,6 +39,9 @@ pub(crate) struct Rules {
     pub letters_wait: bool,
     /// The messages that the checker may drop. The rules themselves never do.
     pub dead: Option<DeadMessages>,
+    /// Whether a simulation makes soak runs by default.
+    pub soak: bool,
+    pub assertions: Assertions,
 }
 
 impl Rules {
@@ -58,6 +62,8 @@ impl Rules {
             losses_are_steps: false,
             letters_wait: false,
             dead: None,
+            soak: false,
+            assertions: Assertions::default(),
         }
     }
 

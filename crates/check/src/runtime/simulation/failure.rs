@@ -4,13 +4,17 @@ use super::swarm::Plan;
 use super::{Run, Simulation, Summary, scripted};
 use crate::event::{Data, Module};
 use crate::system::{
-    Action, Kind, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, caught, in_scope, last_panic,
+    Action, Kind, Local, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, caught, in_scope, last_panic,
 };
 use stateright::Model;
 use std::fmt;
 
 /// The total number of steps that shrinking may try.
 const EFFORT: usize = 2_000_000;
+/// The same limit for a soak system, whose steps are slower.
+const SOAK_EFFORT: usize = 60_000;
+/// The number of steps after the last request or fault that are shown of a soak run without progress.
+const STUCK_STEPS: usize = 200;
 
 /// A simulated run that violates a property.
 pub struct Failure<A: Module, H: Data> {
@@ -73,7 +77,7 @@ impl<A: Module, H: Data> Failure<A, H> {
     }
 
     /// Shrinks the counterexample: removes steps until no single step or pair of steps can be removed, or until two
-    /// million steps have been tried.
+    /// million steps have been tried, or 60,000 in a soak system. A soak run without progress is only truncated.
     ///
     /// The result is a run of the system that violates the same property. It is not always a shortest one; the [model
     /// checker](crate::check) finds that.
@@ -82,7 +86,14 @@ impl<A: Module, H: Data> Failure<A, H> {
     }
 
     fn minimize(&self) -> Shrunk {
-        let mut effort = EFFORT;
+        let is_soak = self.system.rules.soak && self.bounded;
+        let property = self.system.properties().iter().find(|property| property.name == self.property);
+        if is_soak && property.is_some_and(|property| property.kind != Kind::Always) {
+            let end = self.steps.iter().rposition(is_input::<A>).unwrap_or(0) + STUCK_STEPS;
+            let trace = Some(self.trace(&self.steps[..end.min(self.steps.len())]));
+            return Shrunk { property: self.property, from: self.steps.len(), trace };
+        }
+        let mut effort = if is_soak { SOAK_EFFORT } else { EFFORT };
         let mut steps = self.attempt(&self.steps, &mut effort);
         let mut chunk = steps.as_ref().map_or(0, |steps| steps.len().div_ceil(2));
         while let Some(current) = &steps
@@ -166,7 +177,6 @@ impl<A: Module, H: Data> Failure<A, H> {
         let property = system.properties().iter().find(|property| property.name == self.property);
         let mut state = system.rules.initial(&mut Plain(&system));
         let mut taken = Vec::new();
-        let mut enabled = Vec::new();
         if falls(&system, property, &state) {
             return Some(taken);
         }
@@ -175,9 +185,7 @@ impl<A: Module, H: Data> Failure<A, H> {
                 continue;
             }
             *effort = effort.saturating_sub(1);
-            enabled.clear();
-            system.actions(&state, &mut enabled);
-            if !enabled.contains(step) {
+            if !is_enabled(&system, &state, step) {
                 continue;
             }
             system.rules.perform(&mut Plain(&system), &mut state, step);
@@ -191,6 +199,27 @@ impl<A: Module, H: Data> Failure<A, H> {
         }
         None
     }
+}
+
+/// Returns whether a step is a request or a fault.
+fn is_input<A: Module>(step: &Action<A>) -> bool {
+    match step {
+        Step::Act { local, death: None, .. } => matches!(**local, Local::Request(_)),
+        Step::Deliver { kept: false, death: None, .. } | Step::Tick => false,
+        _ => true,
+    }
+}
+
+fn is_enabled<A: Module, H: Data>(system: &System<A, H>, state: &State<A, H>, step: &Action<A>) -> bool {
+    let needs_handler = step.death().is_some() || matches!(step, Step::Deliver { kept: true, .. } | Step::Lie { .. });
+    if system.rules.soak && !needs_handler {
+        let mut candidates = Vec::new();
+        system.rules.candidates(&mut Plain(system), state, &mut candidates);
+        return candidates.iter().any(|candidate| candidate.step == *step);
+    }
+    let mut enabled = Vec::new();
+    system.actions(state, &mut enabled);
+    enabled.contains(step)
 }
 
 /// A cheap filter: returns `false` only if the step is certainly disabled.

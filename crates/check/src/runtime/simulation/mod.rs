@@ -48,6 +48,14 @@
 //! | [`requests`](Simulation::requests) | all are timed, under drawn conditions |
 //! | [`conditions`](Simulation::conditions) or [`schedule`](Simulation::schedule) | all are timed, under fixed ones |
 //!
+//! # Soak systems
+//!
+//! By default, a [soak system](System::soak) has only stepwise runs. For up to 3,200 steps, a run draws new fault rates
+//! and speeds every 25 to 200 steps. Then the faults end: processes recover, partitions heal, and messages are much
+//! faster than timers. The run ends when the scripts are finished and the conditions of the `finally`, `eventually` and
+//! `eventually_always` properties hold. If they do not hold 10,000 steps after the last fault or request, the first
+//! such property is violated.
+//!
 //! # Ticks in timed runs
 //!
 //! A system with [tick-based timing](Timing::Ticks) is simulated within its bounds, regardless of the conditions. A
@@ -58,8 +66,8 @@
 //!
 //! # Limits
 //!
-//! - Liveness properties are not checked, because a finite run says nothing about infinite ones. A `finally` property
-//!   is checked when a run becomes quiescent.
+//! - Except in soak systems, liveness properties are not checked, because a finite run says nothing about infinite
+//!   ones. A `finally` property is checked when a run becomes quiescent.
 //! - In a timed run, random crashes happen during a batch, so an idle process stays up unless a [`Schedule`] stops it.
 //! - [`System::explore_while`] does not bound a timed run.
 

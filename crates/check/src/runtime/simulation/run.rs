@@ -11,12 +11,12 @@ use std::time::Duration;
 pub enum End {
     /// The event limit was reached.
     Events,
-    /// The system became quiescent.
+    /// The system became quiescent, or the workload of a soak system completed.
     Rest,
     /// The run made no more progress, although the system is not quiescent: the remaining steps repeat earlier ones,
     /// or leave the bounds of [`System::explore_while`]. Runs under fixed conditions do not end this way.
     Stalled,
-    /// An `always` or `finally` property was violated, or a handler panicked.
+    /// An `always` or `finally` property was violated, a handler panicked, or a soak run made no progress.
     Violated {
         /// The name of the property.
         property: &'static str,

@@ -19,6 +19,7 @@ pub struct Summary {
 impl<A: Module, H: Data> Simulation<A, H> {
     /// Searches for a violation with consecutive seeds, starting at `seed`, until `events` events have happened in
     /// total. Each run has at most [`RUN_EVENTS`](super::RUN_EVENTS) events; by default, its seed draws a lower limit.
+    /// The run of a [soak system](crate::system::System::soak) lasts until its workload completes.
     ///
     /// # Errors
     ///

@@ -38,6 +38,9 @@ impl<A: Module, H: Data> Simulation<A, H> {
         }
         // A timed run draws its events from the seed itself, so its plan must use another sequence.
         let mut random = Random::new(Random::new(seed).next_number());
+        if self.system.rules.soak && self.requests.is_none() {
+            return (Plan::Stepwise(random), u64::MAX);
+        }
         // Only timed runs make unlimited requests, and only stepwise runs can avoid a step that leaves the bounds.
         let may_be_timed = can_be_timed && self.behaviour().cuts().is_empty();
         if self.requests.is_some() || (may_be_timed && random.below(TIMED_ONE_IN) == 0) {

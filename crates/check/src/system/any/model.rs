@@ -82,6 +82,11 @@ impl AnySystem {
         self.system.rules().processes
     }
 
+    /// Returns `true` for a [soak system](System::soak).
+    pub fn is_soak(&self) -> bool {
+        self.system.rules().soak
+    }
+
     /// Returns a word for each kind of fault that the system allows, such as "loss" or "restart".
     pub fn fault_kinds(&self) -> Vec<&'static str> {
         let rules = self.system.rules();

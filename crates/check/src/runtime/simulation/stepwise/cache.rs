@@ -17,6 +17,8 @@ use std::sync::Arc;
 /// The number of reactions, and of verdicts, above which the cache is cleared.
 const REACTIONS_MAX: usize = 1 << 18;
 const VERDICTS_MAX: usize = 1 << 20;
+/// The states of a soak system are large, and rarely repeat.
+const SOAK_REACTIONS_MAX: usize = 1 << 11;
 
 /// A process, message, local event, history or list of observations.
 #[derive(Clone)]
@@ -141,7 +143,8 @@ impl<'a> Cache<'a> {
 
     /// Clears what has outgrown its limit.
     pub fn trim(&mut self) {
-        if self.reactions.len() + self.histories.len() + self.ticks.len() > REACTIONS_MAX {
+        let limit = if self.system.rules().soak { SOAK_REACTIONS_MAX } else { REACTIONS_MAX };
+        if self.reactions.len() + self.histories.len() + self.ticks.len() > limit {
             *self = Cache { serials: self.serials, ..Cache::new(self.system) };
         }
         if self.usual.len() > VERDICTS_MAX {

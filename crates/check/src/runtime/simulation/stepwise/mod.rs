@@ -7,6 +7,7 @@ mod branches;
 mod cache;
 mod event;
 mod scheduler;
+mod soak;
 mod strategy;
 
 use super::swarm::is_branching;
@@ -68,22 +69,28 @@ impl<'a> Runner<'a> {
 
     /// Makes the run of `seed`, of at most `events` steps. The `sometimes` properties in `reached` are not checked.
     pub fn run(&mut self, seed: u64, mut random: Random, events: u64, reached: &[&str]) -> Run<AnyData> {
-        let branches = is_branching(seed).then(|| Branches::new(Random::new(random.next_number())));
+        let is_soak = self.rules.soak;
+        let branches = (is_branching(seed) && !is_soak).then(|| Branches::new(Random::new(random.next_number())));
         let is_open = |claim: &Claimed| match claim.kind {
-            Kind::Always | Kind::Finally => true,
+            Kind::Always => true,
+            Kind::Finally => !is_soak,
             Kind::Sometimes => !reached.contains(&claim.name),
             _ => false,
         };
         let mut progress = Progress {
             run: Run::new(seed, ()),
             state: self.rules.initial(&mut self.cache),
-            scheduler: self.scheduler(random, branches.is_some()),
+            scheduler: self.scheduler(random.clone(), branches.is_some()),
             open: (0..self.claims.len()).filter(|index| self.interval > 0 && is_open(&self.claims[*index])).collect(),
             seen: Set::default(),
             until_stalled: STALLED_AFTER,
             branches,
         };
-        match caught(|| self.drive_branches(&mut progress, events)).flatten() {
+        let drive = || match is_soak {
+            true => self.soak(&mut progress, random, events),
+            false => self.drive_branches(&mut progress, events),
+        };
+        match caught(drive).flatten() {
             Ok(end) => progress.run.end = end,
             Err(panic) => (progress.run.end, progress.run.panic) = (End::Violated { property: NO_PANIC }, Some(panic)),
         }
@@ -122,8 +129,7 @@ impl<'a> Runner<'a> {
         let (mut enabled, mut events, mut history) = (Vec::new(), Vec::new(), None);
         loop {
             let state = &progress.state;
-            let panicked = |process| self.cache.standing(process) == Standing::Panicked;
-            if state.spent.observer_panicked || state.processes.iter().any(panicked) {
+            if self.has_panicked(state) {
                 return Ok(End::Violated { property: NO_PANIC });
             }
             self.cache.trim();
@@ -148,6 +154,11 @@ impl<'a> Runner<'a> {
                 return Ok(if is_quiescent { End::Rest } else { End::Stalled });
             }
         }
+    }
+
+    fn has_panicked(&mut self, state: &State<'a>) -> bool {
+        let panicked = |process| self.cache.standing(process) == Standing::Panicked;
+        state.spent.observer_panicked || state.processes.iter().any(panicked)
     }
 
     /// Checks the open properties in the current state, and returns the first that is violated.
@@ -206,29 +217,42 @@ impl<'a> Runner<'a> {
         let before = progress.state.clone();
         progress.scheduler.offer(events);
         while let Some(index) = progress.scheduler.choose() {
-            let step = &enabled[index];
-            let sent = step.reaction.as_ref().map_or(&[][..], |(reaction, which)| &reaction[*which].sent);
-            if self.rules.timing.is_in_ticks() && progress.state.network.len() + sent.len() > MESSAGES_MAX {
-                continue;
+            if self.try_step(progress, &before, &enabled[index], &events[index], index)? {
+                progress.note_novelty();
+                progress.note_visit(&self.steps);
+                return Ok(true);
             }
-            self.rules.perform_enabled(&mut self.cache, &mut progress.state, step);
-            if progress.state == before {
-                continue;
-            }
-            let is_within_bounds = self.is_within_bounds(&progress.state);
-            if is_within_bounds == Ok(false) {
-                progress.state = before.clone();
-                continue;
-            }
-            let is_duplicate = progress.scheduler.take(&events[index], self.rules.network.is_set());
-            sent.iter().for_each(|message| progress.scheduler.send(message.digest()));
-            progress.run.counts.duplicated += u64::from(is_duplicate);
-            self.record(progress, step, &events[index], index);
-            progress.note_novelty();
-            progress.note_visit(&self.steps);
-            return is_within_bounds;
         }
         Ok(false)
+    }
+
+    /// Takes `step` unless it changes nothing or leaves the system's bounds. Returns whether it was taken.
+    fn try_step(
+        &mut self,
+        progress: &mut Progress<'a>,
+        before: &State<'a>,
+        step: &Candidate<'a>,
+        event: &Event,
+        index: usize,
+    ) -> Result<bool, String> {
+        let sent = step.reaction.as_ref().map_or(&[][..], |(reaction, which)| &reaction[*which].sent);
+        if self.rules.timing.is_in_ticks() && progress.state.network.len() + sent.len() > MESSAGES_MAX {
+            return Ok(false);
+        }
+        self.rules.perform_enabled(&mut self.cache, &mut progress.state, step);
+        if progress.state == *before {
+            return Ok(false);
+        }
+        let is_within_bounds = self.is_within_bounds(&progress.state);
+        if is_within_bounds == Ok(false) {
+            progress.state = before.clone();
+            return Ok(false);
+        }
+        let is_duplicate = progress.scheduler.take(event, self.rules.network.is_set());
+        sent.iter().for_each(|message| progress.scheduler.send(message.digest()));
+        progress.run.counts.duplicated += u64::from(is_duplicate);
+        self.record(progress, step, event, index);
+        is_within_bounds
     }
 
     fn record(&mut self, progress: &mut Progress<'a>, step: &Candidate<'a>, event: &Event, index: usize) {

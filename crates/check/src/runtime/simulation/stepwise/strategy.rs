@@ -103,6 +103,54 @@ impl Strategy {
         }
     }
 
+    /// Draws the strategy for one period of a soak run, which decides by itself when a fault occurs.
+    pub fn for_soak(random: &mut Random) -> Self {
+        let mut classes = [Some(0); CLASSES];
+        for (class, range) in [
+            (Class::Timeout, 2..=8),
+            (Class::Request, 1..=10),
+            (Class::Choice, 0..=6),
+            (Class::Recovery, -2..=8),
+            (Class::Heal, 2..=8),
+            (Class::Stabilization, 2..=10),
+            (Class::Tick, -2..=6),
+        ] {
+            classes[class as usize] = Some(within(random, range));
+        }
+        Strategy {
+            classes,
+            phase: among(random, &[0, 0, 8, 32]),
+            phases_follow_inputs: random.below(4) == 0,
+            phases_change_rates: false,
+            silence: 0,
+            ..Strategy::draw(random)
+        }
+    }
+
+    /// Returns a strategy that starves no step, and in which messages are much faster than timers.
+    pub fn fair() -> Self {
+        let mut classes = [Some(0); CLASSES];
+        for (class, penalty) in [(Class::Choice, 2), (Class::Request, 7), (Class::Timeout, 7), (Class::Tick, 7)] {
+            classes[class as usize] = Some(penalty);
+        }
+        Strategy {
+            classes,
+            speeds: Speeds::Equal,
+            phase: 0,
+            phases_follow_inputs: false,
+            phases_change_rates: false,
+            delays_persist: false,
+            silence: 0,
+            ignored: 0,
+            avoided: 0,
+            held: 0,
+            spread: 0,
+            redraws: false,
+            ageing: 0,
+            repetition: 0,
+        }
+    }
+
     /// Replaces the drawn rates of loss, duplication and crashes by the given ones, rounded down to powers of two.
     pub fn with_rates(mut self, conditions: &Conditions) -> Self {
         let penalty = |rate: f64| {

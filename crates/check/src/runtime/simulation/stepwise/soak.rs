@@ -1,0 +1,234 @@
+//! Soak runs: periods with random faults, and then a period without faults in which the workload must complete.
+//!
+//! Local states rarely repeat in a long run, so only the handler of the chosen step is run.
+
+use super::event::{Class, Event};
+use super::scheduler::Scheduler;
+use super::strategy::Strategy;
+use super::{Candidate, Progress, Runner};
+use crate::random::Random;
+use crate::runtime::simulation::End;
+use crate::runtime::simulation::swarm::among;
+use crate::system::{Cells, Claimed, Kind, NO_PANIC, Standing, Step};
+
+/// The number of steps without a fault or a request after which an unmet goal is a violation.
+const PROGRESS_STEPS: u64 = 10_000;
+/// The number of steps for which a run continues although its goals are met, so that late messages have their effect.
+const SETTLING_STEPS: u32 = 24;
+/// With more messages in flight, timers and requests wait.
+const CONGESTED: usize = 40;
+
+/// The mean numbers of steps between two faults, from which a period draws one. With 0, the fault does not occur.
+const INTERVALS: [(Class, &[usize]); 7] = [
+    (Class::Stop, &[16, 128, 1024]),
+    (Class::Crash, &[0, 0, 12, 48, 192]),
+    (Class::Corruption, &[4, 64]),
+    (Class::Partition, &[0, 32, 256]),
+    (Class::Loss, &[0, 0, 4, 16, 64]),
+    (Class::Duplication, &[0, 8, 32]),
+    (Class::Lie, &[2, 4, 16]),
+];
+
+fn is_fault(class: Class) -> bool {
+    INTERVALS.iter().any(|(fault, _)| *fault == class)
+}
+
+/// Decides which faults occur in a run, and when.
+struct Injector {
+    random: Random,
+    /// The step at which the faults end.
+    end: u64,
+    /// The step at which the current period ends.
+    period_end: u64,
+    intervals: Vec<(Class, usize)>,
+    has_permanent_crashes: bool,
+    /// Whether the messages of a permanently crashed process are never delivered.
+    drops_last_messages: bool,
+}
+
+impl Injector {
+    fn new(mut random: Random) -> Self {
+        let end = among(&mut random, &[100, 400, 1_600, 3_200]);
+        let (has_permanent_crashes, drops_last_messages) = (random.below(2) == 0, random.below(2) == 0);
+        Injector { random, end, period_end: 0, intervals: Vec::new(), has_permanent_crashes, drops_last_messages }
+    }
+
+    /// Begins a period at step `now`, and returns its scheduler.
+    fn next_period(&mut self, now: u64, processes: usize) -> Scheduler {
+        let random = &mut self.random;
+        self.intervals.clear();
+        let strategy = if now < self.end {
+            self.period_end = self.end.min(now + among(random, &[25, 50, 100, 200]));
+            let faults = INTERVALS.iter().filter(|(class, _)| *class != Class::Stop || self.has_permanent_crashes);
+            self.intervals.extend(faults.map(|(class, intervals)| (*class, among(random, intervals))));
+            Strategy::for_soak(random)
+        } else {
+            self.period_end = u64::MAX;
+            Strategy::fair()
+        };
+        Scheduler::new(strategy, Random::new(random.next_number()), processes)
+    }
+
+    /// Draws the fault of the next step, among those that are enabled.
+    fn fault(&mut self, events: &[Event]) -> Option<Class> {
+        let drawn = self.intervals.iter().filter(|(_, interval)| *interval > 0 && self.random.below(*interval) == 0);
+        drawn.map(|(class, _)| *class).find(|class| events.iter().any(|event| event.class == *class))
+    }
+}
+
+/// The steps among which a run chooses its next one.
+#[derive(Default)]
+struct Choices<'a> {
+    steps: Vec<Candidate<'a>>,
+    events: Vec<Event>,
+}
+
+impl<'a> Runner<'a> {
+    /// Takes steps until the goals are met after the faults. Fails with the message of a property's panic.
+    pub(super) fn soak(&mut self, progress: &mut Progress<'a>, random: Random, limit: u64) -> Result<End, String> {
+        let is_goal = |kind| matches!(kind, Kind::Finally | Kind::Eventually | Kind::EventuallyAlways);
+        let mut goals = Vec::from_iter((0..self.claims.len()).filter(|index| is_goal(self.claims[*index].kind)));
+        let (mut injector, mut choices) = (Injector::new(random), Choices::default());
+        let (mut settled, mut last_request) = (0, 0);
+        loop {
+            if self.has_panicked(&progress.state) {
+                return Ok(End::Violated { property: NO_PANIC });
+            }
+            self.cache.trim();
+            if let Some(property) = self.check(progress, &[])? {
+                return Ok(End::Violated { property });
+            }
+            let (now, requests) = (progress.run.events, progress.run.counts.requests);
+            if now >= limit {
+                return Ok(End::Events);
+            }
+            if now >= injector.period_end {
+                (progress.scheduler, settled) = (injector.next_period(now, self.rules.processes), 0);
+            }
+            self.list(progress, &injector, &mut choices);
+            let is_pending = |event: &Event| {
+                matches!(event.class, Class::Request | Class::Recovery | Class::Heal | Class::Stabilization)
+            };
+            let has_work = choices.events.iter().any(is_pending);
+            let unmet = self.unmet(progress, &mut goals, has_work)?;
+            settled += u32::from(!has_work && unmet.is_none());
+            let is_over = settled >= SETTLING_STEPS || now >= injector.end.max(last_request) + PROGRESS_STEPS;
+            if !is_over && self.step(progress, &mut injector, &choices)? {
+                last_request = if progress.run.counts.requests > requests { now } else { last_request };
+            } else if now < injector.end {
+                (injector.end, injector.period_end) = (now, now);
+            } else {
+                return Ok(match unmet {
+                    None if !has_work => End::Rest,
+                    // A bound may have prevented the steps that meet the goal.
+                    Some(property) if self.bounds.is_empty() && self.interval > 0 => End::Violated { property },
+                    _ => End::Stalled,
+                });
+            }
+        }
+    }
+
+    fn list(&mut self, progress: &Progress<'a>, injector: &Injector, choices: &mut Choices<'a>) {
+        let (state, cache) = (&progress.state, &mut self.cache);
+        choices.steps.clear();
+        self.rules.candidates(cache, state, &mut choices.steps);
+        if injector.drops_last_messages {
+            choices.steps.retain(|candidate| {
+                let Step::Deliver { envelope, .. } = &candidate.step else { return true };
+                let sender = &state.processes[cache.ends(envelope).0];
+                cache.standing(sender) != Standing::Stopped
+            });
+        }
+        choices.events.clear();
+        choices.events.extend(choices.steps.iter().map(|step| Event::of(step, state, cache)));
+    }
+
+    /// Returns the first goal that is not met, and removes each `eventually` that is. While the run has work left, it
+    /// evaluates no other goals.
+    fn unmet(
+        &mut self,
+        progress: &Progress<'a>,
+        goals: &mut Vec<usize>,
+        has_work: bool,
+    ) -> Result<Option<&'static str>, String> {
+        let mut unmet = None;
+        for index in std::mem::take(goals) {
+            let Claimed { name, kind, reads, .. } = self.claims[index];
+            let is_evaluated = kind == Kind::Eventually || (!has_work && unmet.is_none());
+            let is_met = is_evaluated && self.cache.deviates(index, reads, false, &progress.state)?;
+            unmet = unmet.or((!is_met && !has_work).then_some(name));
+            if !(is_met && kind == Kind::Eventually) {
+                goals.push(index);
+            }
+        }
+        Ok(unmet)
+    }
+
+    /// Injects a fault or takes an ordinary step. Returns whether there was one.
+    fn step(
+        &mut self,
+        progress: &mut Progress<'a>,
+        injector: &mut Injector,
+        all: &Choices<'a>,
+    ) -> Result<bool, String> {
+        let fault = injector.fault(&all.events);
+        let is_during_step = matches!(fault, Some(Class::Stop | Class::Crash)) && injector.random.below(2) == 0;
+        let crash = fault.filter(|_| is_during_step).map(|class| (class, injector.random.below(1 << 16)));
+        if fault.is_some() && !is_during_step && self.take_any(progress, all, &|class| Some(class) == fault, None)? {
+            return Ok(true);
+        }
+        let may_lose = progress.run.events < injector.end;
+        let drains = |class| class == Class::Delivery || (class == Class::Loss && may_lose);
+        let is_congested = |class| all.events.iter().filter(|event| event.class == class).count() > CONGESTED;
+        let is_congested = is_congested(Class::Delivery) || is_congested(Class::Loss);
+        Ok((is_congested && self.take_any(progress, all, &drains, crash)?)
+            || self.take_any(progress, all, &|class| !is_fault(class), crash)?)
+    }
+
+    /// Takes one of the steps of the `wanted` classes. If `crash` has a class and a random number, and the step can be
+    /// interrupted, its process crashes during it.
+    fn take_any(
+        &mut self,
+        progress: &mut Progress<'a>,
+        all: &Choices<'a>,
+        wanted: &dyn Fn(Class) -> bool,
+        crash: Option<(Class, usize)>,
+    ) -> Result<bool, String> {
+        let offered = all.events.iter().copied().enumerate().filter(|(_, event)| wanted(event.class));
+        let (indices, events): (Vec<usize>, Vec<Event>) = offered.unzip();
+        let before = progress.state.clone();
+        progress.scheduler.offer(&events);
+        while let Some(chosen) = progress.scheduler.choose() {
+            let (index, mut event) = (indices[chosen], events[chosen]);
+            let Candidate { step, duty, .. } = &all.steps[index];
+            let reaction = self.rules.reaction(&mut self.cache, &before, step);
+            let is_ignored = reaction.as_ref().is_some_and(|(outcomes, which)| outcomes[*which].ignored);
+            if is_ignored && matches!(event.class, Class::Duplication | Class::Lie) {
+                continue;
+            }
+            let mut candidate = Candidate { step: step.clone(), duty: *duty, reaction };
+            if let Some((class, number)) = crash
+                && interrupt(&mut candidate, all, &event, class, number).is_some()
+            {
+                event.crash = Some(class);
+            }
+            if self.try_step(progress, &before, &candidate, &event, index)? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+/// Makes the process of a step crash during it, if the process may crash and the step has such an outcome.
+fn interrupt(step: &mut Candidate<'_>, all: &Choices<'_>, event: &Event, class: Class, number: usize) -> Option<()> {
+    let crash = all.events.iter().position(|other| (other.class, other.process) == (class, event.process))?;
+    let Step::Crash(_, kind) = all.steps[crash].step else { return None };
+    let (Step::Deliver { death, .. } | Step::Act { death, .. }) = &mut step.step else { return None };
+    let (outcomes, which) = step.reaction.as_mut()?;
+    let is_fatal = |which: &usize| outcomes[*which].death.is_some_and(|death| death.kind() == kind);
+    let fatal = Vec::from_iter((0..outcomes.len()).filter(is_fatal));
+    *which = fatal[number.checked_rem(fatal.len())?];
+    *death = outcomes[*which].death;
+    Some(())
+}
