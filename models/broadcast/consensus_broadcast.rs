@@ -56,6 +56,10 @@ systems! {
     stalled_consensus_blocks_delivery: violated(
         42, "validity", 2, senders(guarantees(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])),
     );
+    /// over Paxos, one of three processes may crash: the others still deliver
+    crash_liveness: verified(5_609, crashing_paxos());
+    /// three processes broadcast six messages each over Paxos, in small batches, with duplication and a crash
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -188,4 +192,19 @@ fn senders<A: Broadcasting>(system: System<A, Deliveries>, [one, other]: [usize;
 
 fn three_messages<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::everything_arrives(broadcasting(system, 1, [1, 2, 3]), 3)
+}
+
+fn crashing_paxos() -> System<OnPaxos<Payload>, Deliveries> {
+    let actors = [2, 3, 4].map(|units| on_paxos(3, units * DELAY..units * DELAY));
+    let system = invariants(super::system(actors.to_vec())).crash_stop(Faults::at_most(1).among([2]));
+    let system = system.network(Network::fifo()).timing(Timing::Synchronous { unit: DELAY });
+    super::uniform_agreement_eventually(runs::live(broadcasting(system, 0, [1]), [(0, 1), (1, 0)]))
+}
+
+fn soaked() -> System<OnPaxos<Payload>, Deliveries> {
+    let consensus = Stack::new(ProposalRetry::new(DELAY..2 * DELAY), Paxos::new(Majority::new(3)));
+    let below = Both::new(Eager::new(3), Many::new(consensus).forgetting());
+    let process = Stack::new(Rounds::new(3).period(2).max_proposal_bytes(40), below);
+    collected(runs::soak_with_duplicates(guarantees(vec![process; 3]), 1), 2)
+        .without_property("exactly the reported rounds are discarded")
 }

@@ -48,6 +48,8 @@ systems! {
     best_effort_not_fifo: violated(7, "FIFO order", 3, causal::in_order(super::system(vec![BestEffort::new(2); 2])));
     /// expects that a reply overtakes the original message, which only causal order prevents
     not_causal: violated(128, "causal order", 4, three_messages(super::ordered_system(over(Eager::new(3), 3))));
+    /// four processes broadcast six messages each, with duplication and three crashes
+    soak: soak(waits(runs::soak_with_duplicates(super::agreement(guarantees(over(Eager::new(4), 4))), 3)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

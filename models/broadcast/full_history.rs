@@ -40,6 +40,8 @@ systems! {
     sender_crash_breaks_agreement: violated(
         414, "agreement", 4, three_messages(agreement(ordered_system(best_effort(3)))).crash_stop(1),
     );
+    /// four processes broadcast six messages each, with duplication and three crashes
+    soak: soak(runs::soak_with_duplicates(agreement(validity(ordered_system(eager(4)))), 3));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -56,6 +56,8 @@ systems! {
     delivery_probability_too_low: violated(
         7_769, "every correct process delivers the message", 13, everyone_delivers(one_message(group(4, 2)), (9, 10)),
     );
+    /// four processes broadcast six messages each at full fanout, with duplication and three crashes
+    soak: soak(forgets(runs::soak_with_duplicates(guarantees(group(4, 3)), 3)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

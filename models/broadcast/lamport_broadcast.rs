@@ -51,6 +51,8 @@ systems! {
     crash_blocks_delivery: violated(
         1_529, "validity", 7, two_senders(guarantees(group(3)).crash_stop(Faults::at_most(1).among([2]))),
     );
+    /// four processes broadcast six messages each; all are delivered unless a process crashes
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -122,4 +124,10 @@ fn over_lossy_links<A: Broadcasting>(system: System<A, Deliveries>) -> System<A,
     let system = system.network(Network::unordered().loss(1).duplication(1).copies(1));
     let system = broadcasting(broadcasting(system, 0, [1]), 1, [2]);
     happens::losses(happens::duplications(system, 2), 2)
+}
+
+fn soaked() -> System<Stamped<Payload>, Deliveries> {
+    clocks(runs::soak(super::fifo_order(super::totally_ordered_system(group(4))), 1))
+        .finally("validity without crashes")
+        .history(|seen| !seen.crashed.is_empty() || seen.delivered_by_the_correct(&seen.broadcast))
 }

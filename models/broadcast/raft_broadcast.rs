@@ -12,6 +12,7 @@ use synod::stateright::actor::{Actor, Id};
 use synod::system::{Faults, Limit, Network, Observation, Script, System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::soak;
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -58,6 +59,8 @@ systems! {
         739, "validity (liveness)", 4,
         two_senders(in_step(in_total_order(group(2))).crash_stop(Faults::at_most(1).among([1]))),
     );
+    /// three processes broadcast ten messages each and compact their logs, with all faults
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -283,4 +286,19 @@ fn misses<A: Agreeing>(system: System<A, Line>) -> System<A, Line> {
         .processes(|p| p.states().all(|(_, state)| state.durable.log.base().index == state.commit))
         .sometimes("a process misses a message")
         .history(|line| line.missed.contains(&Some(1)))
+}
+
+fn soaked() -> System<Agreed<Payload, Indication<Payload>>, Line> {
+    let system = soak::restarting(in_line(vec![Agreed::forgetting(3, 4, 2); 3])).crash_stop(1);
+    soak::scripted(system, |_| Script::at_any_time((1..=10).map(Broadcast)))
+        .without_property("a sender keeps its message until it is delivered")
+        .sometimes("a process misses a message")
+        .history(|line| line.missed.iter().any(Option::is_some))
+        .eventually_always("all proposals are committed, and all processes catch up")
+        .everything(|view| {
+            let last = view.history.places.iter().max();
+            view.processes
+                .states()
+                .all(|(_, state)| state.proposals.is_empty() && Some(&state.machine.committed) == last)
+        })
 }

@@ -1,7 +1,7 @@
 //! The [workloads](synod_problems::broadcast::workloads) of broadcast.
 
 use super::{Broadcasting, Deliveries, broadcasting, everything_arrives_eventually, happens, system, validity};
-use synod::system::{Kind, System};
+use synod::system::{Faults, Kind, System};
 
 pub use synod_problems::broadcast::workloads::*;
 
@@ -24,4 +24,15 @@ pub fn live<A: Broadcasting>(system: System<A, Deliveries>, senders: [(usize, u8
 /// must be delivered.
 pub fn repeated<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     happens::everything_arrives(broadcasting(broadcasting(validity(system(actors)), 0, [1]), 1, [1, 1]), 3)
+}
+
+/// Each process broadcasts six messages.
+pub fn soak<A: Broadcasting>(system: System<A, Deliveries>, crashes: impl Into<Faults>) -> System<A, Deliveries> {
+    let messages = 6 * system.process_count() as u8;
+    happens::everything_arrives(long(system, 6).crash_stop(crashes), messages)
+}
+
+/// Like [`soak`], on a network that also duplicates messages.
+pub fn soak_with_duplicates<A: Broadcasting>(system: System<A, Deliveries>, crashes: u8) -> System<A, Deliveries> {
+    soak(system.network(synod_testkit::soak::duplicating()), crashes)
 }

@@ -56,6 +56,8 @@ systems! {
     two_sequencers_break_total_order: violated(
         55, "total order", 3, three_senders(super::in_total_order(of_two_minds())),
     );
+    /// five processes broadcast six messages each, and all but the sequencer may crash
+    soak: soak(runs::soak(guarantees(group(5)), Faults::at_most(4).among(1..5)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

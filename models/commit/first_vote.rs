@@ -43,6 +43,8 @@ systems! {
     liveness: verified(3_839, crashing(eventually_terminating(voting(group(3), 1, &[1, 2], ANY)), &[1, 2]));
     /// the sequencer crashes: expects that no process decides
     sequencer_crash_blocks: violated(72, "termination", 5, stopping(voting(group(3), 1, &[1, 2], YES), &[0]));
+    /// four processes run nine overlapping transactions, and two may crash
+    soak: soak(stopping(super::runs::soak(group(4)), &[1, 2, 3]));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -8,6 +8,7 @@ use stateright::actor::Id;
 use synod::commit::{Decision, Request, Transaction, Vote};
 use synod::quorum::ProcessSet;
 use synod::system::{Script, System};
+use synod_testkit::soak;
 
 /// Returns two transactions with these coordinators. Those of different coordinators have the same number.
 pub fn two_of(coordinators: [usize; 2]) -> [Transaction; 2] {
@@ -55,4 +56,37 @@ pub fn eventually_terminating<A: Committing>(system: System<A, Outcomes>) -> Sys
         outcomes.is_decided_at(up)
             && outcomes.votes.keys().all(|voted| !up.contains(voted.1) || outcomes.decided.contains_key(voted))
     })
+}
+
+/// Nine overlapping transactions with changing coordinators and participants. Some votes may be no, and applications
+/// report earlier transactions as applied, whether or not these are decided.
+pub fn soak<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
+    let n = actors.len();
+    soak::scripted(system(actors), |id| Script::choosing(soak_requests(n, id)))
+        .sometimes("three transactions commit, and another aborts")
+        .history(|outcomes| count(outcomes, Decision::Commit) >= 3 && count(outcomes, Decision::Abort) > 0)
+}
+
+fn count(outcomes: &Outcomes, decision: Decision) -> usize {
+    outcomes.asked.keys().filter(|it| outcomes.has(it.coordinator, **it, decision)).count()
+}
+
+fn soak_requests(n: usize, id: usize) -> Vec<Vec<Request>> {
+    let nth = |index: usize| Transaction { coordinator: Id::from(index % 3), number: 1 + index as u64 / 3 };
+    let applied = |index| Request::Applied { transaction: nth(index) };
+    let mut requests = Vec::new();
+    for index in 0..9 {
+        let transaction = nth(index);
+        let participants: ProcessSet = (0..n).filter(|other| *other != index % (n + 1)).map(Id::from).collect();
+        if transaction.coordinator == id.into() {
+            requests.push(vec![Request::Commit { number: transaction.number, participants }]);
+        }
+        if participants.contains(id.into()) {
+            let votes = if (index + id).is_multiple_of(5) { ANY } else { YES };
+            requests.push(votes.iter().map(|&vote| Request::Vote { transaction, vote }).collect());
+        }
+        requests.push((index.saturating_sub(3)..=index).map(applied).collect());
+    }
+    requests.extend((0..9).map(|index| vec![applied(index)]));
+    requests
 }

@@ -3,3 +3,5 @@
 pub mod broadcast;
 pub mod detector;
 pub mod register;
+pub mod snapshot;
+pub mod true_time;

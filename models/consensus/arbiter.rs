@@ -7,6 +7,7 @@ use synod::consensus::arbiter::Arbiter;
 use synod::system::{Faults, Network, Script, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::soak;
 
 /// Returns the registry entry for centralized consensus.
 pub fn algorithm() -> Algorithm {
@@ -43,6 +44,8 @@ systems! {
         22, "a decision", 2,
         two_proposals(deciding(centralized(system(group(2)))).crash_stop(Faults::at_most(1).among([0]))),
     );
+    /// five processes propose twice each, with duplication; all but the arbiter may crash
+    soak: soak(soaked());
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -67,4 +70,10 @@ fn live() -> System<Arbiter<Value>, Decisions> {
 
 fn group(n: usize) -> Vec<Arbiter<Value>> {
     vec![Arbiter::new(n); n]
+}
+
+fn soaked() -> System<Arbiter<Value>, Decisions> {
+    terminating_fairly(centralized(super::runs::long(system(group(5)), 2)))
+        .network(soak::duplicating())
+        .crash_stop(Faults::at_most(4).among(1..5))
 }

@@ -39,6 +39,10 @@ systems! {
     sequencer_crash_blocks: violated(
         21, "a decision", 2, two_proposals(deciding(system(on_sequencer(2))).crash_stop(Faults::at_most(1).among([0]))),
     );
+    /// five processes propose twice each, and all but the sequencer may crash
+    soak: soak(
+        terminating_fairly(super::runs::long(system(on_sequencer(5)), 2)).crash_stop(Faults::at_most(4).among(1..5)),
+    );
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

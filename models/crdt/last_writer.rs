@@ -1,6 +1,7 @@
 //! The systems of [`synod::crdt::last_writer`].
 
 use super::replicas::{eventually_identical, identical, log_based, state_based};
+use super::runs;
 use super::runs::{briefly, logged, lossy, putting, restarting, unordered, whole};
 use super::spec::{LOSSY, held};
 use super::{Copies, lossless, single_valued};
@@ -48,6 +49,12 @@ systems! {
     state_based_restarts: verified(5_562, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
     /// as `state_based_restarts`, but no process crashes
     liveness: verified(853, eventually_identical(over_fair_links(merging(&["a-", "B"])), |copy| copy));
+    /// three replicas on a compacted log make random edits, with all faults
+    soak: soak(runs::soak(log_based(single_valued(runs::three_logged(empty()), runs::random_puts()), letters)));
+    /// three state-based replicas, of which two edit concurrently and one may restart
+    three_replicas_restart: verified(
+        1_941, runs::recovering(state_based(single_valued(runs::three_merging(empty()), putting(&["a", "b"])), letters)),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -1,6 +1,7 @@
 //! The systems of [`synod::crdt::multi_value`].
 
 use super::replicas::{eventually_identical, identical, log_based, state_based};
+use super::runs;
 use super::runs::{briefly, causal, logged, lossy, putting, restarting, unordered, whole};
 use super::spec::{LOSSLESS, held};
 use super::{Copies, lossless, map};
@@ -39,6 +40,12 @@ systems! {
     state_based_restarts: verified(3_498, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
     /// as `state_based_restarts`, but no process crashes
     liveness: verified(525, eventually_identical(over_fair_links(merging(&["a-", "B"])), |copy| copy));
+    /// three replicas on a compacted log make random edits, with all faults
+    soak: soak(runs::soak(log_based(lossless(map(runs::three_logged(empty()), runs::random_puts())), letters)));
+    /// three state-based replicas, of which two edit concurrently and one may restart
+    three_replicas_restart: verified(
+        1_941, runs::recovering(state_based(lossless(map(runs::three_merging(empty()), putting(&["a", "b"]))), letters)),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -12,6 +12,7 @@ use synod::event::Module;
 use synod::stack::Stack;
 use synod::system::{Limit, Network, System};
 use synod_testkit::live::over_fair_links;
+use synod_testkit::soak;
 
 /// Returns `n` replicas of `first` over unordered best-effort broadcast. No process may crash.
 pub fn unordered<T: Crdt>(n: usize, first: T) -> Vec<Stack<Replica<T, OnBroadcast>, BestEffort<T::Update>>> {
@@ -77,4 +78,42 @@ pub fn splicing() -> Edits<Splice> {
     let replacements = (0..2).map(|index| Splice { index, delete: 2, insert: "ab".to_string() });
     let insertions = (0..4).map(|index| Splice::insert(index, "xy"));
     vec![vec![replacements.collect()], vec![insertions.collect(), vec![Splice::delete(0, 2), Splice::delete(1, 2)]]]
+}
+
+/// Returns three replicas on a log that they compact every few updates.
+pub fn three_logged<T: Mergeable>(first: T) -> Vec<OnLog<T>> {
+    [2, 3, 5].map(|period| Stack::new(Replica::on_log(first.clone()), Logged::new(3).period(period))).to_vec()
+}
+
+/// Returns three state-based replicas.
+pub fn three_merging<T: Mergeable>(first: T) -> Vec<Merged<T>> {
+    vec![Merged::new(3, first, Duration::from_millis(10)); 3]
+}
+
+/// Allows all faults, for a soak system.
+pub fn soak<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
+    soak::restarting(system).crash_stop(1).without_property("every edit reaches every replica")
+}
+
+/// The letters that three editors add.
+const LETTERS: [&str; 3] = ["abcdefgh", "ijklmnop", "qrstuvwx"];
+
+/// Each of three editors writes or removes one of the two keys eight times.
+pub fn random_puts() -> Edits<Put<bool, char>> {
+    let puts = |letter: char| {
+        let values = [(false, Some(letter)), (true, Some(letter.to_ascii_uppercase())), (false, None), (true, None)];
+        values.map(|(key, value)| Put { key, value }).to_vec()
+    };
+    LETTERS.map(|word| word.chars().map(puts).collect()).to_vec()
+}
+
+/// Each of three editors inserts, deletes or replaces a range eight times. Some ranges exceed the text.
+pub fn random_splices() -> Edits<Splice> {
+    let splices = |letter: char| {
+        let pair = format!("{letter}{}", letter.to_ascii_uppercase());
+        let shapes = [(0, &pair[..1]), (0, &pair[..]), (1, &pair[..]), (1, ""), (3, "")];
+        let at = |index| shapes.map(|(delete, insert)| Splice { index, delete, insert: insert.to_string() });
+        (0..6).flat_map(at).collect()
+    };
+    LETTERS.map(|word| word.chars().map(splices).collect()).to_vec()
 }

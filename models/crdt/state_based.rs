@@ -1,9 +1,10 @@
 //! The systems of [`synod::crdt::state_based`].
 
 use super::replicas::{eventually_identical, identical, is_saved, mirrored};
+use super::runs;
 use super::runs::{lossy, putting, recovering, restarting};
 use super::spec::{LOSSLESS, LOSSY, held};
-use super::{Copies, lossless, map, single_valued};
+use super::{Copies, Edits, lossless, map, single_valued};
 use std::time::Duration;
 use synod::crdt::last_writer::{LastWriter, Write};
 use synod::crdt::multi_value::{MultiValue, Siblings};
@@ -71,6 +72,10 @@ systems! {
         25, "an edit takes effect at its author", 4,
         lossy(map(vec![Merged::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))),
     );
+    /// three replicas make random edits and compare deep Merkle trees, with all faults
+    soak: soak(converges(runs::soak(exchanging_edits(17, runs::random_puts()))));
+    /// three replicas make random edits and probe each other, with all faults
+    soak_probing: soak(runs::soak(probing_edits(runs::random_puts())));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -90,8 +95,12 @@ fn writing(words: &[&str]) -> System<Merged<Map>, Copies> {
 }
 
 fn probing(words: &[&str]) -> System<Probing<Map>, Copies> {
-    let actor = Merged::new(words.len(), Map::default(), INTERVAL).probing();
-    identical(single_valued(vec![actor; words.len()], putting(words)), |state| &state.copy, letters)
+    probing_edits(putting(words))
+}
+
+fn probing_edits(edits: Edits<Edit>) -> System<Probing<Map>, Copies> {
+    let actor = Merged::new(edits.len(), Map::default(), INTERVAL).probing();
+    identical(single_valued(vec![actor; edits.len()], edits), |state| &state.copy, letters)
         .durable(|state, saved| is_saved(&state.copy, saved))
 }
 
@@ -142,12 +151,16 @@ type Exchanging = System<MerkleExchange<Padded>, Copies>;
 
 /// Returns replicas that start with `padding` keys which no edit touches, and send one entry in a message.
 fn exchanging(padding: u8, words: &[&str]) -> Exchanging {
+    exchanging_edits(padding, putting(words))
+}
+
+fn exchanging_edits(padding: u8, edits: Edits<Edit>) -> Exchanging {
     let first =
         Padded::from_entries((2..2 + padding).map(|key| (key, Siblings::from([(Dot::default(), '.')]))).collect());
-    let actor = Merged::new(words.len(), first, INTERVAL).merkle().max_message_bytes(0);
+    let actor = Merged::new(edits.len(), first, INTERVAL).merkle().max_message_bytes(0);
     // Each interval takes a snapshot that the next reply drops, so no state is quiescent.
-    let system = lossless(map(vec![actor; words.len()], putting(words)))
-        .without_property("all live replicas have seen the same edits");
+    let system =
+        lossless(map(vec![actor; edits.len()], edits)).without_property("all live replicas have seen the same edits");
     mirrored(system, |state| state.copy(), |map| [map.0.get(&1), map.0.get(&0)].concat())
         .durable(|state, saved| is_saved(state.copy(), saved))
 }

@@ -1,6 +1,7 @@
 //! The systems of [`synod::crdt::text`].
 
 use super::replicas::{eventually_identical, identical, log_based, state_based};
+use super::runs;
 use super::runs::{briefly, causal, logged, lossy, restarting, splicing, typing, whole};
 use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
@@ -54,6 +55,14 @@ systems! {
     );
     /// as `state_based_restarts`, but no process crashes
     liveness: verified(829, eventually_identical(over_fair_links(merging(nested(34), retyping())), |copy| copy));
+    /// three replicas on a compacted log make random edits, with all faults
+    soak: soak(
+        runs::soak(log_based(list(runs::three_logged(Text::from("123")), "123", runs::random_splices()), letters)),
+    );
+    /// three state-based replicas, of which two edit concurrently and one may restart
+    three_replicas_restart: verified(
+        1_946, runs::recovering(state_based(list(runs::three_merging(Text::from("B")), "B", typing(1, &["a", "-"])), letters)),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

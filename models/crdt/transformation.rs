@@ -1,6 +1,7 @@
 //! The systems of [`synod::crdt::transformation`].
 
 use super::replicas::mirrored;
+use super::runs;
 use super::runs::{splicing, typing};
 use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
@@ -8,7 +9,7 @@ use synod::broadcast::sequencer::Sequencer;
 use synod::crdt::transformation::{Transformed, Update};
 use synod::crdt::{OnBroadcast, Replica, Splice};
 use synod::stack::Stack;
-use synod::system::{Network, System};
+use synod::system::{Faults, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 
@@ -50,6 +51,8 @@ systems! {
     );
     /// liveness of `concurrent_inserts`: the replicas eventually have the same text
     liveness: verified(1_360, eventually_equal());
+    /// three editors make random range edits, and all but the sequencer may crash
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -78,4 +81,11 @@ fn eventually_equal() -> Editors {
         .without_property("replicas agree on the order of elements")
         .eventually_always("replicas converge")
         .history(|copies| copies.texts().all(|one| copies.texts().all(|other| one == other)))
+}
+
+fn soaked() -> Editors {
+    checked("123", runs::random_splices())
+        .without_property("replicas agree on the order of elements")
+        .without_property("every edit reaches every replica")
+        .crash_stop(Faults::at_most(2).among([1, 2]))
 }

@@ -38,6 +38,8 @@ systems! {
             .sometimes("two false suspicions at once")
             .history(|it| it.stopped.is_empty() && it.suspected[0].len() == 2),
     );
+    /// five processes, each of which wrongly suspects the next; four may crash
+    soak: soak(accurate_in_the_end(told(all_erring(5)).crash_stop(4)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -53,4 +55,8 @@ fn told(actors: Vec<Oracle>) -> System<Oracle, Suspicions> {
 /// Process 0 suspects process 1 wrongly.
 fn erring() -> Vec<Oracle> {
     vec![Oracle::erring([Id::from(1)]), Oracle::new()]
+}
+
+fn all_erring(n: usize) -> Vec<Oracle> {
+    (1..=n).map(|next| Oracle::erring([Id::from(next % n)])).collect()
 }

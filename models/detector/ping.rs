@@ -27,6 +27,8 @@ systems! {
     );
     /// three processes, two of which may crash in the same round or in different ones
     two_crash: verified(10_377, accurate(checked(3).crash_stop(2)));
+    /// five processes, of which four may crash
+    soak: soak(accurate(checked(5).crash_stop(4)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

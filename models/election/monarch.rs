@@ -42,6 +42,8 @@ systems! {
         succeeded(system(vec![Stack::new(Monarch::new(4), Oracle::new()); 4])
             .crash_notifications(CrashNotification).crash_stop(3)),
     );
+    /// four processes on an eventually perfect detector, of which three may crash
+    soak: soak(succeeded(erring(4).crash_stop(3)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -32,6 +32,8 @@ systems! {
     three_generals_disagree: violated(515, "agreement", 10, betrayed(3, ROUND, 0));
     /// a round is no longer than the maximum delay: expects that a loyal general's report arrives too late
     short_rounds_break_validity: violated(24_685, "validity", 13, betrayed(4, DELAY, 3));
+    /// six generals, any one of which may be a traitor that also invents paths
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -46,5 +48,20 @@ fn betrayed(n: usize, round: Duration, traitor: usize) -> System<OralMessages<u8
     system(vec![general; n]).byzantine(Faults::at_most(1).among([traitor]), move |traitor| {
         let reports = [0, 1].map(|order| [vec![], vec![commander()]].map(|path| Report { path, order })).concat();
         others(n, traitor).flat_map(|to| reports.iter().map(move |report| (to, report.clone()))).collect()
+    })
+}
+
+/// Seven generals with two traitors would exceed the number of messages that may be in flight at a tick.
+fn soaked() -> System<OralMessages<u8>, Campaign> {
+    let general = OralMessages::new(6, 1, ROUND).expect("less than a third");
+    system(vec![general; 6]).byzantine(1, |traitor| {
+        let paths = [vec![], vec![commander()], vec![traitor], vec![commander(), 1.into()], vec![9.into()]];
+        let mut lies = Vec::new();
+        for to in others(6, traitor) {
+            for order in 0..3 {
+                lies.extend(paths.clone().map(|path| (to, Report { path, order })));
+            }
+        }
+        lies
     })
 }

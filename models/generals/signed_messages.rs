@@ -34,6 +34,8 @@ systems! {
     too_few_rounds_break_agreement: violated(
         64_806, "agreement", 15, betrayed(4, 1, Faults::at_most(2).among([0, 3]), &[1]),
     );
+    /// five generals, any three of which may be traitors
+    soak: soak(betrayed(5, 3, Faults::at_most(3), &[0, 1, 2]));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

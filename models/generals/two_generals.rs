@@ -29,6 +29,8 @@ systems! {
     liveness: verified(5, proposing(2, 3, 0).eventually("all generals attack (liveness)").history(all_attack));
     /// a message may be lost and a general may crash: no general attacks twice, or without a proposal
     loss_and_crash: verified(23, proposing(2, 3, 1).crash_stop(1));
+    /// three generals propose three plans each, with loss and a crash; without faults, all attack
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -54,6 +56,16 @@ fn all_attack(seen: &Deliveries) -> bool {
 
 fn together(system: Generals) -> Generals {
     system.finally(TOGETHER).history(|seen| seen.delivered.windows(2).all(|two| two[0] == two[1]))
+}
+
+fn soaked() -> Generals {
+    let system = system(vec![General::new(3, 5); 3]).network(Network::unordered().loss(3)).crash_stop(1);
+    (0..3)
+        .fold(system, |system, id| broadcasting(system, id, [1, 2, 3]))
+        .finally("without faults, all generals attack")
+        .everything(|view| {
+            view.spent.losses + view.spent.stops > 0 || view.history.delivered_by_the_correct(&view.history.broadcast)
+        })
 }
 
 #[cfg(test)]

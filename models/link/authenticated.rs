@@ -36,6 +36,8 @@ systems! {
     sequence_outside_mac_allows_replay: violated(186, "no duplication", 5, two_messages(system(numbered_below())));
     /// without authentication codes: expects that a message with a forged sender or receiver is accepted
     no_mac_allows_forgery: violated(51, "no creation", 4, two_messages(system(without_codes())));
+    /// three processes send six messages each, which an eavesdropper replays and alters
+    soak: soak(inserted(super::all_sending(reliable_delivery(system(sealed())), 6)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

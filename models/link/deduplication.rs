@@ -7,6 +7,7 @@ use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::soak;
 
 /// Returns the registry entry for message deduplication.
 pub fn algorithm() -> Algorithm {
@@ -44,6 +45,8 @@ systems! {
     sender_restart_loses_message: violated(
         38, "reliable delivery", 5, two_messages(guarantees(2).crash_recovery(Faults::at_most(1).among([0]))),
     );
+    /// three processes send eight messages each, with loss, duplication and two crashes
+    soak: soak(super::all_sending(guarantees(3).network(soak::lossy()).crash_stop(2), 8));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

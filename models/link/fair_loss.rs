@@ -5,6 +5,7 @@ use synod::link::fair_loss::PlainLinks;
 use synod::system::{Limit, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::soak;
 
 /// Returns the registry entry for fair-loss links.
 pub fn algorithm() -> Algorithm {
@@ -41,6 +42,8 @@ systems! {
     );
     /// expects that a message overtakes another on an unordered network
     not_fifo: violated(10, "FIFO order", 3, three_messages(super::in_order(guarantees())));
+    /// three processes send twenty messages each, with all faults
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -76,4 +79,9 @@ fn any_faults() -> System<PlainLinks<Payload>, Traffic> {
         .without_property("no duplication")
         .network(Network::unordered().loss(Limit::Unlimited).duplication(1))
         .crash_recovery(1)
+}
+
+fn soaked() -> System<PlainLinks<Payload>, Traffic> {
+    let system = super::system(vec![PlainLinks::new(); 3]).without_property("no duplication");
+    super::all_sending(soak::restarting(system).crash_stop(1), 20)
 }

@@ -7,6 +7,7 @@ use synod::system::{Faults, Network, Processes, System, processes};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::live::{any_links, over_fair_links};
+use synod_testkit::soak;
 
 /// Returns the registry entry for FIFO perfect links.
 pub fn algorithm() -> Algorithm {
@@ -41,6 +42,8 @@ systems! {
     unordered_link_not_fifo: violated(
         27, "FIFO order", 3, two_messages(super::in_order(super::system([links(), links()]))),
     );
+    /// three processes with different windows send twenty messages each, with all faults
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -145,4 +148,15 @@ fn both_send<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
 /// One process sends two messages, and these crashes happen.
 fn recovering(crashes: Faults) -> System<OrderedLinks<Payload>, Traffic> {
     two_messages(guarantees(pair()).network(any_links()).crash_recovery(crashes).fair_recovery())
+}
+
+fn soaked() -> System<OrderedLinks<Payload>, Traffic> {
+    let narrow = OrderedLinks::new(links().max_inflight_messages(4).max_inflight_bytes(70));
+    let system = guarantees([windowed(2), windowed(5), narrow]).without_property("every message is acknowledged");
+    waits(super::all_sending(soak::restarting(system).crash_stop(1), 20))
+        .finally("every message to a live process is acknowledged")
+        .processes(|p| {
+            let mut links = p.states().flat_map(|(_, state)| &state.outgoing);
+            links.all(|(to, sent)| sent.is_acknowledged() || !p.get(*to).is_up())
+        })
 }

@@ -7,6 +7,7 @@ use synod::system::{Faults, Network, Observation, ObservationOf, Processes, Scri
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::soak;
 
 /// Returns the registry entry for the three-way handshake.
 pub fn algorithm() -> Algorithm {
@@ -35,6 +36,8 @@ systems! {
     three_processes: verified(5_420, opened(three_processes(), 3));
     /// the responder crashes: expects that the initiator never finds out
     half_open: violated(54, "no half-open connection", 5, not_alone(asking(recovering(1), 0, 1)));
+    /// three processes open eight connections each, with restarts, loss and duplication
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -206,4 +209,9 @@ fn conformance(system: System<Handshake, Seen>) -> Conformance {
             ("accepted", set(accepted.iter().map(number_of))),
         ])
     })
+}
+
+fn soaked() -> System<Handshake, Seen> {
+    let opens = |id: usize| Script::choosing([[1, 2].map(|next| Open { to: Id::from((id + next) % 3) }); 8]);
+    soak::scripted(soak::restarting(properties(among(3, soak::lossy()))), opens)
 }

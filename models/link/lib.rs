@@ -9,6 +9,7 @@ use synod::event::{Data, Module};
 use synod::link::{Deliver, Send};
 use synod::quorum::ProcessSet;
 use synod::system::{Observation, ObservationOf, Script, System, history};
+use synod_testkit::soak;
 
 pub mod authenticated;
 pub mod deduplication;
@@ -200,4 +201,14 @@ pub fn sending<A: Linking>(
 ) -> System<A, Traffic> {
     let request = |(to, message)| Send { to: Id::from(to), message };
     system.script(process, Script::at_any_time(messages.into_iter().map(request)))
+}
+
+/// Makes each process send `messages` messages, each to a process of its choice.
+pub fn all_sending<A: Linking>(system: System<A, Traffic>, messages: Payload) -> System<A, Traffic> {
+    let n = system.process_count();
+    soak::scripted(system, |_| sends(n, messages))
+}
+
+fn sends(processes: usize, messages: Payload) -> Script<Send<Payload>, Deliver<Payload>> {
+    Script::choosing((1..=messages).map(|message| (0..processes).map(move |to| Send { to: Id::from(to), message })))
 }

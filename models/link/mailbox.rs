@@ -38,6 +38,8 @@ systems! {
         1_080, RELIABLE, 6,
         sending(reliable(links(3, 2)), 0, [(1, 1)]).crash_stop(Faults::at_most(1).among([2])),
     );
+    /// four processes send ten messages each, and all but the host of the memory may crash
+    soak: soak(super::all_sending(guarantees(4, 0), 10).crash_stop(Faults::at_most(3).among(1..4)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

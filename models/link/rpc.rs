@@ -7,6 +7,7 @@ use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, 
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Instance, Suite};
+use synod_testkit::soak;
 
 /// Returns the registry entry for remote procedure calls (RPC).
 pub fn algorithm() -> Algorithm {
@@ -61,6 +62,8 @@ systems! {
     at_most_once_loses_call: violated(
         6, "every call gets a response", 2, answered(calling(system(at_most_once(2)), 1, &[0])),
     );
+    /// three processes make twelve calls each, two at a time for each server, with all faults
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -170,7 +173,10 @@ fn with_window(actors: Vec<Process>, window: usize) -> System<Process, Seen> {
         .observing(Seen::default(), |all: &mut Seen, seen| all.observe(seen))
         .always("a call that returned was executed")
         .given(history(|seen: &Seen| !seen.returned.is_empty()))
-        .everything(|view| view.history.returned.iter().all(|number| applied(&view).contains_key(number)))
+        .everything(|view| {
+            let applied = applied(&view);
+            view.history.returned.iter().all(|number| applied.contains_key(number))
+        })
         .always("a call gets one response, with its own output")
         .history(|seen| !seen.is_misanswered)
         .durable(|state, saved| saved.is_some_and(|saved| is_saved(&state.saved, saved)))
@@ -277,4 +283,16 @@ fn conformance(run: &'static str, system: System<Process, Seen>) -> Conformance 
             ("over", set(returned.union(given_up).copied().map(number))),
         ])
     })
+}
+
+fn soaked() -> System<Process, Seen> {
+    let calls = |number| [0, 1, 2].map(|to| Call { to: Id::from(to), number, command: number });
+    let system = soak::restarting(windowed(exactly_once(3), 2)).crash_stop(1);
+    soak::scripted(system, |id| Script::choosing((100 * id as Number..).take(12).map(calls)))
+        .always("no call is abandoned")
+        .history(|seen| seen.given_up.is_empty())
+        .finally("every call to a live server gets a response")
+        .everything(|view| {
+            view.history.pending.iter().all(|call| !view.processes.get(view.history.made[call].1).is_up())
+        })
 }

@@ -6,6 +6,7 @@ use synod::stateright::actor::Id;
 use synod::system::{System, history};
 use synod_testkit::conformance::Suite;
 use synod_testkit::live::any_links;
+use synod_testkit::soak;
 use synod_testkit::{Algorithm, live};
 
 /// Returns the registry entry for stubborn links.
@@ -47,6 +48,8 @@ systems! {
     duplicate_delivery: violated(
         5, "no duplication", 3, sending(system([links(), links()]).network(any_links()), 0, [(1, 1)]),
     );
+    /// two processes send eight messages each, with all faults
+    soak: soak(super::reliable_delivery(super::all_sending(soak::restarting(counting(1)).crash_stop(1), 8)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification, in which a repeated delivery is a stuttering

@@ -81,7 +81,7 @@ impl<'a> Original<'a> {
             out.join("algorithm/mod.rs"),
             out.join("systems/mod.rs"),
             if is_public { "pub use {algorithm::*, systems::spec};\n" } else { "" },
-            if self.has("systems/storm.rs") { "pub use systems::storm::storm;\n" } else { "" },
+            if self.algorithm == "raft" { "pub use systems::soak;\n" } else { "" },
         ))
     }
 

@@ -44,6 +44,8 @@ systems! {
     idle_process_crashes: verified(
         142, runs::visits(entry_eventually(checked(3, 0)), [2, 2, 0]).crash_stop(Faults::at_most(1).among([2])),
     );
+    /// five processes enter ten times each, and two may crash
+    soak: soak(runs::soak(checked(5, 2)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

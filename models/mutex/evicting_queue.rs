@@ -12,6 +12,7 @@ use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, Observation, ObservationOf, Script, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::soak;
 
 /// Returns the registry entry for fault-tolerant mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -60,6 +61,8 @@ systems! {
     );
     /// a live process is suspected at any point of two visits: every request is granted or evicted
     eviction_with_repeated_requests: verified(300, evicted_again());
+    /// five processes enter ten times each; all but the sequencer may crash, and the others continue
+    soak: soak(soak::responsive(runs::all_visit(told(group(5)), 10)).crash_stop(Faults::at_most(4).among(1..5)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

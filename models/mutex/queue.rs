@@ -42,6 +42,12 @@ systems! {
         runs::visits(entry_eventually(checked(3).network(Network::fifo())), [1, 2, 0])
             .crash_stop(Faults::at_most(1).among([2])),
     );
+    /// five processes enter ten times each, and two may crash
+    soak: soak(runs::soak(checked(5)));
+    /// three processes enter once each, and one may crash: mutual exclusion still holds
+    three_processes_crash: resizable(
+        6_457, runs::sizes(3, 1), |[n, visits]| runs::all_visit(checked(n).network(Network::fifo()), visits).crash_stop(1),
+    );
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

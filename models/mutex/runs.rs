@@ -5,6 +5,7 @@
 use super::{Excluding, Visits, entry, visiting};
 use synod::mutex::{Place, Request};
 use synod::system::{Parameter, Script, System, View};
+use synod_testkit::soak;
 
 /// Each process enters the number of times given in `times`: with `[2, 1]`, the first enters twice and the second once.
 pub fn visits<A: Excluding, const N: usize>(system: System<A, Visits>, times: [usize; N]) -> System<A, Visits> {
@@ -67,4 +68,9 @@ pub fn alone<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
     visiting(entry(system), 0, 1)
         .sometimes("the process enters the critical section")
         .history(|visits| visits.places[0] == Place::Inside)
+}
+
+/// Every process enters ten times, and two may crash. Without a crash, every request must be granted.
+pub fn soak<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
+    soak::responsive_without_crashes(all_visit(system, 10).crash_stop(2))
 }

@@ -54,6 +54,8 @@ systems! {
         visiting(entry_eventually(checked(&[0])), 0, 2)
             .sometimes("the process enters the critical section twice").history(|visits| visits.number == Some(1)),
     );
+    /// five processes enter ten times each, and two may crash
+    soak: soak(runs::soak(checked(&[3, 0, 4, 1, 2])));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -7,6 +7,7 @@ use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, TWO_WRITERS, doing, hurr
 use super::runs::{restarted_reader, restarted_writer};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
+use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Majority, Quorums};
@@ -15,6 +16,7 @@ use synod::register::abd_fast_reads::{Announcing, Message};
 use synod::system::System;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::soak;
 
 /// Returns the registry entry for ABD with fast reads.
 pub fn algorithm() -> Algorithm {
@@ -50,6 +52,10 @@ systems! {
     write_by_reader: verified(11, checked(read_only(atomic(group(2)), 1)));
     /// two of three processes crash: expects that an operation never completes
     majority_crashes: violated(139, "termination", 3, checked(doing(atomic(group(3)), PAIR).crash_stop(2)));
+    /// three of five processes read and write at random, with duplication and two crashes
+    soak: soak(checked(runs::soak(atomic(shared(5)), 3)).network(soak::duplicating()).crash_stop(2));
+    /// three processes read and write at random, with restarts, loss and duplication; safety only
+    soak_restarts: soak(checked(runs::soak_restarts(atomic(shared(3)), 3)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -4,6 +4,7 @@ use super::properties::live;
 use super::runs::{Scripts, doing, hurried};
 use super::spec::{SAFE, held, recording};
 use super::{Operations, Value, operating, safe};
+use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::consistency::Safe;
@@ -44,6 +45,8 @@ systems! {
     );
     /// a read overlaps the writes of 9 and 6: expects that it returns a value that was never written
     torn_read: violated(297, "no creation", 18, doing(safe(group(0)), &[&[Write(9), Write(6)], &[Read]]));
+    /// a writer and two readers make random operations, and all but the host of the memory may crash
+    soak: soak(runs::soak(only_safe(2), 1).crash_stop(Faults::at_most(2).among([0, 1])));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

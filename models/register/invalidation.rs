@@ -4,6 +4,7 @@ use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWICE, doing};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic, impatient, termination};
+use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::register::invalidation::Invalidation;
@@ -38,6 +39,8 @@ systems! {
     );
     /// a process replaces a primary that is still up: expects that a read misses a write
     split_brain: violated(5, "atomicity", 2, caching([0, 1], PAIR));
+    /// three of four processes read and write at random, and one may crash
+    soak: soak(checked(runs::soak_blocking(atomic(group([2; 4])))).network(Network::fifo()));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

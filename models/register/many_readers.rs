@@ -4,6 +4,7 @@ use super::properties::{live, new_reads};
 use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, doing, hurried, read_only};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
+use crate::runs;
 use stateright::actor::Id;
 use synod::register::abd::Version;
 use synod::register::many_readers::ManyReaders;
@@ -38,6 +39,8 @@ systems! {
     memory_host_crashes: violated(
         49, "termination", 3, doing(checked(), PAIR).crash_stop(Faults::at_most(1).among([3])),
     );
+    /// three processes read and write at random, and two of them may crash
+    soak: soak(runs::soak(checked(), 3).crash_stop(Faults::at_most(2).among(0..3)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -5,6 +5,7 @@ use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWO_WRITERS, doing, hurried};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
+use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::register::abd::Version;
@@ -44,6 +45,8 @@ systems! {
     memory_host_crashes: violated(
         48, "termination", 3, doing(checked(2), PAIR).crash_stop(Faults::at_most(1).among([3])),
     );
+    /// three processes read and write at random, and two of them may crash
+    soak: soak(runs::soak(checked(3), 3).crash_stop(Faults::at_most(2).among(0..3)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -7,6 +7,7 @@ use super::properties::live;
 use super::runs::{DESCENDING, PAIR, Scripts, TWICE, doing, hurried, read_only, restarted_reader, restarted_writer};
 use super::spec::{SAFE, held, recording};
 use super::{Operations, Value, regular, safe};
+use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::consistency::Safe;
@@ -17,6 +18,7 @@ use synod::register::masking::Masking;
 use synod::system::{Faults, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::soak;
 
 /// Returns the registry entry for the masking quorum register.
 pub fn algorithm() -> Algorithm {
@@ -62,6 +64,10 @@ systems! {
     );
     /// one of four processes is Byzantine: expects that a read returns its forged value
     one_byzantine_of_four_forges_value: violated(849, "safeness", 5, lying(doing(safe(group(4)), PAIR)));
+    /// a writer and two readers make random operations, and one of five processes is Byzantine, with duplication
+    soak: soak(checked(lying(runs::soak(safe(group(5)), 1))).network(soak::duplicating()));
+    /// a writer and two readers make random operations, with restarts, loss and duplication; safety only
+    soak_restarts: soak(checked(runs::soak_restarts(safe(group(5)), 1)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -4,6 +4,7 @@ use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWO_READERS, TWO_WRITERS, doing, hurried};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
+use crate::runs;
 use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Quorums, ReadWrite};
@@ -43,6 +44,8 @@ systems! {
     holder_crashes: violated(
         42, "termination", 4, doing(checked(3, 2), PAIR).crash_stop(Faults::at_most(1).among([0])),
     );
+    /// three of five processes read and write at random, with read quorums of two; one may crash
+    soak: soak(runs::soak_blocking(checked(5, 2)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -4,6 +4,7 @@ use super::properties::{live, new_reads};
 use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, doing, hurried, read_only};
 use super::spec::{REGULAR, held, recording};
 use super::{AtLeastRegular, Value, atomic, regular};
+use crate::runs;
 use stateright::actor::Id;
 use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::event::Data;
@@ -48,6 +49,8 @@ systems! {
     );
     /// CAP: during a partition the writer gives up on the minority, which reads locally: expects a stale read
     cap_partition_stale_read: violated(32, super::cap::FRESH, 6, super::cap::fresh(regular(suspecting_the_minority())));
+    /// a writer and two readers make random operations, and four of five processes may crash
+    soak: soak(stopping(runs::soak(checked(5), 1), 4));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -7,16 +7,19 @@ use super::properties::live;
 use super::runs::{DESCENDING, PAIR, Scripts, TWICE, doing, hurried, read_only, restarted_reader, restarted_writer};
 use super::spec::{History, REGULAR, held, recording};
 use super::{AtLeastRegular, JudgeOfRegisters, Operations, Value, atomic, regular};
+use crate::runs;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::{Data, processes};
 use synod::quorum::Byzantine;
+use synod::register::Request;
 use synod::register::abd::{self, Message, Version};
 use synod::register::signed::Signed;
 use synod::signature::{Ideal, Signatures};
-use synod::system::{Faults, Network, System};
+use synod::system::{Faults, Network, Script, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::soak;
 
 /// Returns the registry entry for the signed register.
 pub fn algorithm() -> Algorithm {
@@ -53,6 +56,10 @@ systems! {
     new_old_inversion: violated(25_685, "atomicity", 10, with_a_liar(atomic(group(4)), &[&[Write(1)], &[Read, Read]]));
     /// one of three processes is Byzantine: expects that it acknowledges a write and hides it from the reader
     one_byzantine_of_three_hides_write: violated(347, "regularity", 5, with_a_liar(regular(group(3)), PAIR));
+    /// a writer and two readers make random operations, and a fourth process is Byzantine, with duplication
+    soak: soak(soaked());
+    /// a writer and two readers make random operations, with restarts, loss and duplication; safety only
+    soak_restarts: soak(checked(runs::soak_restarts(regular(group(4)), 1)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -135,4 +142,12 @@ impl Replicated for Process {
     fn value((value, _): &Self::Payload) -> Value {
         *value
     }
+}
+
+fn soaked() -> System<Process, AtLeastRegular> {
+    // The liar quotes the value n with the timestamp n, so the writer must write these values first.
+    let writes = [Write(1), Read, Write(2), Write(9), Read, Write(4), Write(8), Read, Write(5), Read];
+    let writer = Script::in_turn(super::numbered(&writes), Request::is_answered_by);
+    let system = runs::soak(regular(group(4)), 1).replace_script(0, writer).network(soak::duplicating());
+    checked(lying(system, |seen, value| seen.writes.contains(&value)))
 }

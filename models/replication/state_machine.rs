@@ -13,6 +13,7 @@ use synod::system::{Faults, Limit, Network, Observation, Processes, Script, Syst
 use synod_models_common::broadcast::{Broadcasting, Payload, delivery};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::soak;
 
 /// Returns the registry entry for state machine replication.
 pub fn algorithm() -> Algorithm {
@@ -53,6 +54,8 @@ systems! {
     best_effort_sums_diverge: violated(
         55, "replicas converge", 4, two_commands(copies(sum, BestEffort::new(3))),
     );
+    /// three replicas on Raft append ten commands each, with all faults
+    soak: soak(soaked());
 }
 
 /// Returns the checks of conformance to the specification of total order broadcast. The state machine is a list that
@@ -173,6 +176,18 @@ fn outputs() -> System<Replica<Sequencer<Payload>>, [Vec<Deliver<Payload>>; 3]> 
 }
 
 /// The table of [`synod::replication`], cell by cell.
+fn soaked() -> System<Replica<Agreed<Payload>>> {
+    let commands = |id| Script::at_any_time((10 * id as Payload..).take(10).map(Broadcast));
+    soak::scripted(soak::restarting(copies(append, Agreed::new(3))).crash_stop(1), commands)
+        .always("each replica is a prefix of the longest")
+        .processes(|all| {
+            let lists = || all.states().map(|(_, state)| &state.layer);
+            lists().max().is_none_or(|longest| lists().all(|list| longest.starts_with(list)))
+        })
+        .eventually_always("every command is applied")
+        .processes(|all| all.states().all(|(_, state)| state.below.proposals.is_empty()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

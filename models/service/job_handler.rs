@@ -5,6 +5,7 @@ use synod::system::{Limit, Network, Observation, Script, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::soak;
 
 /// Returns the registry entry for the job handler.
 pub fn algorithm() -> Algorithm {
@@ -27,6 +28,8 @@ systems! {
     restarts: verified(424, restarts());
     /// the asynchronous handler crashes: expects that a confirmed job is never processed
     lost_job: violated(14, PROCESSED, 2, asynchronous().crash_stop(1));
+    /// forty jobs, with any number of restarts
+    soak: soak(soaked());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -133,4 +136,11 @@ fn asynchronous() -> System<Handler, Jobs> {
         .history(Jobs::are_processed)
         .sometimes("a job is refused")
         .history(|jobs| !jobs.refused.is_empty())
+}
+
+fn soaked() -> System<Handler, Jobs> {
+    soak::restarting(system(buffering(), 40).without_property("every job is processed"))
+        .network(Network::unordered().fair_loss())
+        .eventually_always("a job is lost only in a crash")
+        .history(|jobs| jobs.waiting() == jobs.may_be_lost)
 }

@@ -7,6 +7,7 @@ use synod::shared_memory::single_copy::{Cells, Register, SingleCopy};
 use synod::stack::Keyed;
 use synod::system::{Faults, Observation, Script, System};
 use synod_models_common::register::properties::{live, new_reads};
+use synod_models_common::register::runs;
 use synod_models_common::register::runs::{PAIR, TWICE, TWO_WRITERS, doing};
 use synod_models_common::register::spec::{ATOMIC, held, recording};
 use synod_models_common::register::{Atomic, Value, atomic, impatient, numbered, termination};
@@ -42,6 +43,8 @@ systems! {
     owner_crashes: violated(
         25, "termination", 3, doing(checked(), PAIR).crash_stop(Faults::at_most(1).among([2])),
     );
+    /// three processes read and write at random, and all but the owner may crash
+    soak: soak(runs::soak(checked(), 3).crash_stop(Faults::at_most(2).among([0, 1])));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

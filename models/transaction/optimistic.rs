@@ -4,7 +4,7 @@ use super::runs::{
     disjoint, lost_update, read, recovering, remote_then_local, retrying, torn_read, two_keys, write_skew,
 };
 use super::spec::held;
-use super::two_phase_locking::properties::{WithList, checked, ending, live, with_list};
+use super::two_phase_locking::properties::{WithList, checked, ending, live, soaked, with_list};
 use super::{Outcomes, Scripts, progressing};
 use synod::system::{Network, System};
 use synod::transaction::optimistic::Optimistic;
@@ -49,6 +49,13 @@ systems! {
     abort_without_conflict: violated(
         40, "no spurious abort", 5, progressing(checked(group(Optimistic::by_stamps()), disjoint())),
     );
+    /// a coordinator without a shard writes to two shards while another reads them, and one of the three processes
+    /// restarts
+    three_processes_restart: verified(
+        23_041, recovering(checked(vec![with_list(Optimistic::new()); 3], super::runs::remote_torn_read())),
+    );
+    /// three processes submit random transactions to two shards, with restarts, loss and duplication
+    soak: soak(soaked(with_list(Optimistic::new())));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

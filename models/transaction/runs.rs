@@ -1,13 +1,14 @@
 //! Workloads shared by the systems of transactions.
 
-use super::{Outcomes, Scripts, Transaction};
+use super::{Among, Ended, Outcomes, Scripts, Submit, Transacting, Transaction};
 use std::time::Duration;
 use synod::commit::two_phase::TwoPhase;
 use synod::event::{Data, Module};
 use synod::link::fair_loss::PlainLinks;
 use synod::stack::Both;
-use synod::system::{Limit, Network, System};
+use synod::system::{Limit, Network, Script, System};
 use synod::transaction::Placement;
+use synod_testkit::soak;
 
 /// The number of keys that a workload may use.
 pub const KEYS: usize = 4;
@@ -90,4 +91,37 @@ pub fn recovering<A: Module>(system: System<A, Outcomes>) -> System<A, Outcomes>
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .crash_recovery(1)
         .firings(0)
+}
+
+/// Returns the transactions among which a client chooses: reads, writes of `value`, removals and conditions, on one
+/// shard and on both.
+pub fn alternatives(value: u8) -> Vec<Transaction> {
+    let mut all = vec![read().read(2).read(3)];
+    for key in 0..KEYS {
+        let (same_shard, other_shard) = ((key + 2) % KEYS, (key + 1) % KEYS);
+        all.extend([
+            Transaction::default().read(key),
+            write(key, value).write(other_shard, Some(value)),
+            write(key, value).read(other_shard),
+            write(key, value).expect(same_shard, None),
+            Transaction::default().read(key).write(key, None),
+        ]);
+    }
+    all
+}
+
+/// Each process submits eight random transactions, one at a time.
+pub fn random<A: Transacting>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    soak::scripted(system, |id| {
+        let submit = |number: u8| {
+            let all = alternatives(10 * id as u8 + number).into_iter();
+            all.map(move |transaction| Among::of(Submit { number: number.into(), transaction }))
+        };
+        Script::choosing((1..=8).map(submit)).waiting_for(|_, told| Among::<Ended>::get(told).is_some())
+    })
+}
+
+/// Like [`torn_read`], but the writer is a third process.
+pub fn remote_torn_read() -> Scripts {
+    vec![vec![], vec![read()], vec![write(0, 1).write(1, Some(1))]]
 }

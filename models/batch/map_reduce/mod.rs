@@ -10,6 +10,7 @@ use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
 use synod_testkit::Algorithm;
+use synod_testkit::soak;
 
 pub mod hosts;
 pub mod properties;
@@ -93,6 +94,9 @@ systems! {
     /// the coordinator crashes and stays down: expects that the job never ends
     coordinator_crash_blocks: violated(98, "every job terminates", 2,
         ending(Setup::new(1, 1).system().crash_stop(Faults::at_most(1).among([0]))));
+    /// three workers run random jobs with backup tasks, cancellations, false suspicions, failing attempts, restarts,
+    /// loss and duplication
+    soak: soak(soaked());
 }
 
 const PERIOD: Duration = Duration::from_millis(20);
@@ -240,4 +244,22 @@ fn restarting(process: usize, system: MapReduce) -> MapReduce {
 
 fn faulty(fault: Fault, system: MapReduce) -> MapReduce {
     system.script(1, Script::at_any_time([Either::Second(fault)]))
+}
+
+fn soaked() -> MapReduce {
+    let setup = Setup { workers: 3, heartbeats: true, ..Setup::new(4, 2) }.with_backups();
+    let jobs =
+        [setup, Setup::new(2, 3), Setup::new(0, 1), Setup::new(1, 0), Setup { program: Program::Panic, ..setup }];
+    let inputs = |place: u8| {
+        let mut inputs = jobs.map(|setup| Input::Submit(setup.job(0))).to_vec();
+        inputs.push(Input::Suspect(Id::from(1 + usize::from(place % 3))));
+        inputs.extend(place.is_multiple_of(8).then_some(Input::Cancel));
+        inputs.into_iter().map(Either::First)
+    };
+    let faults = [Fault::Error, Fault::Unreachable(1.into()), Fault::Unreachable(2.into())].map(Either::Second);
+    let script =
+        |id| if id == 0 { Script::choosing((0..60).map(inputs)) } else { Script::choosing(vec![faults.clone(); 20]) };
+    draining(soak::scripted(soak::restarting(setup.system()), script))
+        .sometimes("a third job succeeds")
+        .history(|history| history.number >= 3 && history.succeeded == Some(true))
 }

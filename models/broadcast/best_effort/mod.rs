@@ -10,6 +10,7 @@ use synod::event::Data;
 use synod::stack::Linked;
 use synod::system::{Limit, Network, System};
 use synod_testkit::Algorithm;
+use synod_testkit::soak;
 
 /// Returns the registry entry for best-effort broadcast.
 pub fn algorithm() -> Algorithm {
@@ -73,6 +74,8 @@ systems! {
     loss_breaks_validity: violated(9, "validity", 3, lossy(among(3)));
     /// a message arrives twice: expects that it is delivered twice, because nothing is deduplicated
     duplicate_delivery: violated(13, "no duplication", 3, duplicating(among(3)));
+    /// four processes broadcast six messages each over perfect links, with loss, duplication and three crashes
+    soak: soak(runs::soak(guarantees(runs::linked(group(4))), 3).network(soak::lossy()));
 }
 
 /// Creates one process of a group of `processes`.

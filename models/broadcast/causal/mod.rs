@@ -84,6 +84,8 @@ systems! {
     fifo_channels_not_causal: violated(34, "causal order", 4, on_fifo(without(BestEffort::new(3), 3)));
     /// the sender crashes, over best-effort broadcast: expects that a message is held back forever, violating validity
     sender_crash_blocks_delivery: violated(162, "validity", 4, abandoned(best_effort(3)));
+    /// four processes broadcast six messages each, with duplication and three crashes
+    soak: soak(happening::waits(runs::soak_with_duplicates(eager(4), 3)));
 }
 
 /// Creates one process of a group of `processes`, over eager broadcast.

@@ -12,6 +12,7 @@ use synod::broadcast::durable_causal::{Body, INTERVAL, Log, Logged};
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, Processes, System, Timing};
 use synod_testkit::Algorithm;
+use synod_testkit::soak;
 
 /// Returns the registry entry for crash-recovery causal broadcast.
 pub fn algorithm() -> Algorithm {
@@ -63,6 +64,8 @@ systems! {
         89, "uniform agreement", 3,
         uniform_agreement(sending(group(2, NEVER), &[&[1]])).network(fair_links()).crash_stop(1),
     );
+    /// four processes with different snapshot periods and message sizes broadcast six updates each, with all faults
+    soak: soak(soaked());
 }
 
 /// A period that does not end.
@@ -181,4 +184,20 @@ fn discards() -> System<Process, Incarnations> {
         })
         .eventually_always("the logs are eventually empty")
         .processes(|p| p.states().all(|(_, state)| state.below.log.updates.is_empty()))
+}
+
+fn soaked() -> System<Process, Incarnations> {
+    let actors = vec![
+        Stack::new(Collector::default(), Logged::new(4).period(2)),
+        Stack::new(Collector { delay: Some(INTERVAL), padding: 0 }, Logged::new(4).period(3).weighing(|_| 1, 2)),
+        Stack::new(Collector { delay: None, padding: 2 }, one_per_message(4, 1)),
+        Stack::new(Collector::default(), Logged::new(4).period(8).weighing(|_| 1, 3)),
+    ];
+    let updates = Vec::from_iter(1..=24);
+    soak::restarting(safety(actors, &Vec::from_iter(updates.chunks(6))))
+        .crash_stop(1)
+        .eventually_always("all live processes deliver the same updates")
+        .processes(|p| p.states().all(|(_, a)| p.states().all(|(_, b)| a.below.log.version == b.below.log.version)))
+        .eventually_always("without a permanent crash, every transfer ends")
+        .everything(|view| view.spent.stops > 0 || (view.history.is_complete() && is_idle(view.processes)))
 }

@@ -85,6 +85,8 @@ systems! {
     loss_and_crash_break_agreement: violated(56, "agreement", 3, runs::loss_and_stop(among(3)));
     /// a permanent partition: expects a violation of validity
     partition_blocks_delivery: violated(18, "validity", 3, runs::lasting_partition(among(3)));
+    /// five processes broadcast six messages each, with duplication and four crashes
+    soak: soak(runs::soak_with_duplicates(among(5), 4));
 }
 
 /// Creates one process of a group of `processes`.

@@ -96,6 +96,8 @@ systems! {
     loss_and_crash_break_agreement: violated(79, "agreement", 4, runs::loss_and_stop(among(3)));
     /// a permanent partition: expects a violation of validity
     partition_blocks_delivery: violated(39, "validity", 4, runs::lasting_partition(among(3)));
+    /// five processes broadcast six messages each, with duplication and two crashes
+    soak: soak(nothing_waits(runs::soak_with_duplicates(among(5), 2)));
 }
 
 /// Creates one process of a group of `processes`.

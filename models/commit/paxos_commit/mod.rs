@@ -22,6 +22,7 @@ use synod::stack::{Both, Forgetting, Instance, Many, Part, Stack};
 use synod::system::{Faults, Limit, Network, Processes, Script, System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::live::over_fair_links;
+use synod_testkit::soak;
 
 /// Returns the registry entry for Paxos Commit.
 pub fn algorithm() -> Algorithm {
@@ -64,11 +65,13 @@ systems! {
     blocks_without_majority: violated(
         54, "termination", 3, closed(terminating(voting(on_paxos(2), 0, &[1], YES))).firings(1).crash_stop(1),
     );
+    /// three processes run nine overlapping transactions over Paxos, with all faults
+    soak: soak(soaked());
 }
 
 type Below<C> = Both<PlainLinks<Message>, Forgetting<Seat, C>>;
 type On<C> = Stack<PaxosCommit, Below<C>>;
-type Scaled = Stack<Scalable, Below<Arbiter<Vote>>>;
+type Scaled<C = Arbiter<Vote>> = Stack<Scalable, Below<C>>;
 
 trait Consensus: Instance<Request = Propose<Vote>, Indication = Decide<Vote>> + Clone {}
 
@@ -113,8 +116,8 @@ fn closed<C: Consensus>(system: System<On<C>, Outcomes>) -> System<On<C>, Outcom
     checked(system, lens)
 }
 
-fn closed_scalable(system: System<Scaled, Outcomes>) -> System<Scaled, Outcomes> {
-    let lens = Lens::<Scaled> {
+fn closed_scalable<C: Consensus>(system: System<Scaled<C>, Outcomes>) -> System<Scaled<C>, Outcomes> {
+    let lens = Lens::<Scaled<C>> {
         state: |state| state.layer.process(),
         saved: |saved| saved.layer.as_deref().map(Log::from).unwrap_or_default(),
         has_timer: |process, transaction| process.timers.contains_key(&Part::Layer(transaction)),
@@ -224,4 +227,12 @@ fn forgetting() -> System<On<Arbiter<Vote>>, Outcomes> {
         .processes(|p| {
             p.states().all(|(_, state)| state.layer.log.records.is_empty() && !state.layer.log.over.is_empty())
         })
+}
+
+fn soaked() -> System<Scaled<Paxos<Vote, Majority>>, Outcomes> {
+    let below = Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(3))).forgetting());
+    let process = Stack::new(PaxosCommit::new(3, 5 * DELAY..5 * DELAY).scalable(), below);
+    closed_scalable(soak::restarting(super::runs::soak(vec![process; 3])).crash_stop(1))
+        .eventually_always("every known transaction is decided")
+        .processes(|p| p.states().all(|(_, state)| !state.layer.process().log.records.values().any(is_open)))
 }

@@ -57,6 +57,8 @@ systems! {
         121, "atomicity", 6,
         voting([1, 0].map(|other| process(Oracle::erring([Id::from(other)]))).to_vec(), 0, &[1], YES),
     );
+    /// four processes run nine overlapping transactions, and two may crash
+    soak: soak(stopping(super::runs::soak(group(4)), 4));
 }
 
 type Process = Stack<ThreePhase, Both<Oracle, PlainLinks<Message>>>;

@@ -2,7 +2,7 @@
 
 use super::{JudgeOfRegisters, Operations, Value};
 use stateright::actor::Id;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 use std::sync::RwLock;
 use synod::consistency::{Answer, Call, Operation};
 use synod::event::Module;
@@ -35,23 +35,36 @@ pub fn new_reads<A: Module, J: JudgeOfRegisters>(
     let cache = RwLock::new(HashMap::new());
     system.always("a new read would be consistent").everything(move |view| {
         let results = results(view.processes);
-        let are_among = |allowed: &BTreeSet<Option<Value>>| results.iter().all(|result| allowed.contains(result));
-        let cached = cache.read().expect("no thread panics with the lock").get(view.history).map(are_among);
+        let verdict = |known: &BTreeMap<Option<Value>, bool>| {
+            results.iter().try_fold(true, |all, result| Some(all && *known.get(result)?))
+        };
+        let cached = cache.read().expect("no thread panics with the lock").get(view.history).and_then(verdict);
         cached.unwrap_or_else(|| {
-            let (history, allowed) = (view.history.clone(), allowed_results(view.history));
-            are_among(cache.write().expect("no thread panics with the lock").entry(history).or_insert(allowed))
+            let verdicts = may_read(view.history, &results);
+            let mut cache = cache.write().expect("no thread panics with the lock");
+            // The histories of a soak system do not repeat.
+            if cache.len() >= HISTORIES_MAX {
+                cache.clear();
+            }
+            cache.entry(view.history.clone()).or_default().extend(&verdicts);
+            verdict(&verdicts) == Some(true)
         })
     })
 }
 
-/// Returns the values that an additional process may read after `history`.
-fn allowed_results<J: JudgeOfRegisters>(history: &Operations<J>) -> BTreeSet<Option<Value>> {
+const HISTORIES_MAX: usize = 1 << 14;
+
+/// Returns, for each result, whether a read that begins now may return it.
+fn may_read<J: JudgeOfRegisters>(history: &Operations<J>, results: &[Option<Value>]) -> BTreeMap<Option<Value>, bool> {
     let (call, mut reading) = (Call { process: Id::from(usize::from(u8::MAX)), number: 1 }, history.judge.clone());
     reading.call(call, Operation::Read);
-    let is_allowed = |result: &Option<Value>| {
-        let mut checker = reading.clone();
-        checker.answer(call, Answer::Value(*result));
-        checker.is_satisfied()
-    };
-    history.writes.iter().copied().map(Some).chain([None]).filter(is_allowed).collect()
+    let mut verdicts = BTreeMap::new();
+    for result in results {
+        verdicts.entry(*result).or_insert_with(|| {
+            let mut checker = reading.clone();
+            checker.answer(call, Answer::Value(*result));
+            checker.is_satisfied() && result.is_none_or(|value| history.writes.contains(&value))
+        });
+    }
+    verdicts
 }

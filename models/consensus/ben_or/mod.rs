@@ -10,8 +10,9 @@ use std::borrow::Cow;
 use synod::consensus::ben_or::{BenOr, Message, State};
 use synod::consensus::{Decide, Propose};
 use synod::event::{Data, Emit, Event};
-use synod::system::{Life, Network, Parts, Script, System};
+use synod::system::{Faults, Life, Network, Parameter, Parts, Script, System};
 use synod_testkit::Algorithm;
+use synod_testkit::soak;
 
 /// Returns the registry entry for Ben-Or's consensus.
 pub fn algorithm() -> Algorithm {
@@ -48,6 +49,12 @@ systems! {
     five_processes: verified(19_027, five());
     /// unbounded rounds: expects that the coins may differ forever
     coins_differ_forever: violated(83, "some process decides (liveness)", 12, unlucky());
+    /// all processes propose the same value, and a minority crashes: the others decide under fairness
+    crash_liveness: resizable(5_165, [Parameter::new("processes", 3, 3..=5)], |[n]| minority_crashes(n));
+    /// the proposals differ and the last process may crash, so that a crash meets a coin toss; two rounds
+    crash_and_coin: verified(18_069, crash_and_coin());
+    /// five processes propose either value and take any number of rounds; two may crash
+    soak: soak(soaked());
 }
 
 /// A process that decides between the values 1 and 2, and gets no votes or coin flips from some phase on. Its runs are
@@ -177,4 +184,26 @@ fn renumber(parts: &mut Parts<Until, Decisions>) {
         state.votes =
             std::mem::take(&mut state.votes).into_iter().map(|(phase, votes)| (phase - back, votes)).collect();
     }
+}
+
+fn minority_crashes(n: usize) -> System<Until, Decisions> {
+    terminating_fairly(proposing(system(group(n, 1)), &vec![1; n]).network(Network::fifo()))
+        .crash_stop((n as u8 - 1) / 2)
+}
+
+fn crash_and_coin() -> System<Until, Decisions> {
+    proposing(system(group(3, 2)), &[1, 2, 2])
+        .network(Network::fifo())
+        .crash_stop(Faults::at_most(1).among([2]))
+        .explore_while("the last process takes part only in the first round")
+        .processes(|p| p.get(2.into()).state().and_then(Option::as_ref).is_none_or(|state| state.phase < 2))
+        .sometimes("a process tosses a coin after the crash")
+        .everything(|view| view.spent.stops > 0 && view.processes.iter().any(|(_, it)| !it.choices.is_empty()))
+        .sometimes("the minority's value is decided after the crash")
+        .everything(|view| view.spent.stops > 0 && view.history.decided.contains(&1))
+}
+
+fn soaked() -> System<Until, Decisions> {
+    let system = terminating(system(group(5, u64::MAX))).crash_stop(2);
+    soak::scripted(system, |_| Script::choosing(vec![[Propose(1), Propose(2)]; 2]))
 }

@@ -4,6 +4,7 @@ mod invariants;
 mod liveness;
 mod recovery;
 mod server;
+mod soak;
 pub mod spec;
 
 use liveness::{lost_fetch, probed, timely};
@@ -118,6 +119,10 @@ systems! {
     snapshot_transfer_with_loss: verified(2_316, liveness::lossy_transfer());
     /// half of the servers crash: expects that a command gets no response
     blocks_without_quorum: violated(23, "termination", 3, no_quorum());
+    /// three servers with different limits read and write at random, with snapshots and all faults
+    soak: soak(soak::register());
+    /// five servers get every kind of request, many at a time, with snapshots and all faults
+    soak_all_requests: soak(soak::all_requests());
 }
 
 fn quorums(n: usize, read: &[u64], write: &[u64]) -> Configuration {
@@ -276,29 +281,4 @@ fn sessions() -> System<Server, Atomic> {
             let mut states = view.processes.states();
             !view.history.refused && states.all(|(_, state)| state.decided() == 3 && state.machine.0 == [1])
         })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use synod::runtime::simulation::Simulation;
-    use synod::system::Limit;
-    use synod_models_common::register::runs::long;
-
-    /// The invariants also hold with more servers, ballots and faults than a search can cover.
-    #[test]
-    fn five_servers_with_all_faults_keep_the_invariants() {
-        let servers = each(servers(majorities(5), 5), |server| Server {
-            timers: &[Timer::Election, Timer::Heartbeat],
-            ..server.one_by_one().compacting(3, 1)
-        });
-        let system = long(guarantees(servers, &[]), 3, 6)
-            .network(Network::unordered().loss(Limit::Unlimited).duplication(8))
-            .crash_recovery(3)
-            .sometimes("five commands are applied in a third ballot")
-            .processes(|p| p.states().any(|(_, state)| state.decided() >= 5 && state.acceptor.promised() >= 15));
-        let summary = Simulation::new(system).expect("the system can be simulated").search(1, 30_000);
-        let summary = summary.unwrap_or_else(|failure| panic!("{failure}"));
-        assert!(summary.reached.contains(&"five commands are applied in a third ballot"), "{summary:?}");
-    }
 }

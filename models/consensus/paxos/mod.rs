@@ -89,6 +89,8 @@ systems! {
     messages_lost_forever: violated(113_088, "some process decides (liveness)", 3, lost_for_ever());
     /// the only proposer may crash: expects that some process never decides
     proposer_crash_blocks: violated(119, "every live process learns the decision", 6, leader_stops());
+    /// five processes propose and retry, with all faults
+    soak: soak(retries::soaked());
 }
 
 fn group(n: usize) -> Vec<Paxos<Value, Majority>> {

@@ -11,6 +11,7 @@ use synod::consensus::paxos::Paxos;
 use synod::quorum::Majority;
 use synod::stack::Stack;
 use synod::system::{Limit, Network, Parts, Script, System, Timing};
+use synod_testkit::soak;
 
 const UNIT: Duration = Duration::from_millis(10);
 
@@ -51,4 +52,13 @@ fn close_gaps(parts: &mut Parts<Duellist, Decisions>) {
     let mut rounds = BTreeSet::new();
     each_ballot(parts, &mut |ballot| _ = rounds.insert(ballot.round));
     each_ballot(parts, &mut |ballot| ballot.round = rounds.range(..=ballot.round).count() as u64);
+}
+
+pub(super) fn soaked() -> System<Duellist, Decisions> {
+    let process = Stack::new(ProposalRetry::new(5 * UNIT..7 * UNIT), Paxos::new(Majority::new(5)));
+    let system = invariants::of_states(system(vec![process; 5]), Majority::new(5));
+    soak::restarting(crate::runs::long(system, 4))
+        .crash_stop(2)
+        .eventually_always("every proposer decides")
+        .processes(|p| p.states().all(|(_, state)| !matches!(state.layer, State::Proposing(_))))
 }

@@ -13,7 +13,7 @@
 //! After a while, most in-flight messages belong to earlier terms, and their receivers will always ignore them. Some
 //! systems declare these messages [dead](System::dead_messages), which gives far fewer states.
 //!
-//! [`storm`] covers runs that are too long for any search: it simulates thousands of events with all features at once.
+//! [`soak`] covers runs that are too long for any search, with all features at once.
 //!
 //! These combinations are too large and are not checked:
 //!
@@ -42,11 +42,12 @@ mod membership;
 mod outcomes;
 mod properties;
 mod reads;
+pub mod responses;
 mod sessions;
 mod snapshots;
+pub mod soak;
 pub mod spec;
 mod stable;
-pub mod storm;
 mod transfer;
 
 pub use answers::Answers;
@@ -300,6 +301,7 @@ pub fn systems() -> Vec<Case> {
         flow_control::Systems::all(),
         interrupted::Systems::all(),
         cluster::Systems::all(),
+        soak::Systems::all(),
     ];
     groups.into_iter().flatten().collect()
 }

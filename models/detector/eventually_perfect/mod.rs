@@ -5,6 +5,7 @@ use synod::detector::eventually_perfect::EventuallyPerfect;
 use synod::system::{Faults, Limit, Network, System, Timing, history};
 use synod_testkit::Algorithm;
 use synod_testkit::live::over_fair_links;
+use synod_testkit::soak;
 
 mod spec;
 
@@ -44,6 +45,8 @@ systems! {
     );
     /// messages are lost and a process restarts: a suspicion of a live process is eventually withdrawn
     recovers: verified(3_600, recovers());
+    /// four processes under partial synchrony, with crashes, restarts, loss and duplication
+    soak: soak(soaked());
 }
 
 /// Delays are unbounded until some point in time. The pings of all rounds are equal, so one copy is kept in flight.
@@ -76,4 +79,9 @@ fn checked(group: Vec<EventuallyPerfect>, longest: u32) -> System<EventuallyPerf
     tracked(system(group), |state| state.suspected)
         .always("the round length stays within its limits")
         .processes(move |all| all.states().all(|(_, state)| (DELAY..=longest * DELAY).contains(&state.round)))
+}
+
+fn soaked() -> System<EventuallyPerfect, Suspicions> {
+    let system = checked(group(4, 4), 4).timing(Timing::PartialTicks { unit: DELAY });
+    accurate_in_the_end(soak::restarting(system).crash_stop(2))
 }

@@ -31,6 +31,8 @@ systems! {
     four_processes: verified(
         40_978, succeeded(orderly(checked(4).timing(Timing::Synchronous { unit: DELAY }).crash_stop(3))),
     );
+    /// five processes, of which four may crash
+    soak: soak(succeeded(orderly(checked(5).crash_stop(4))));
 }
 
 fn checked(n: usize) -> System<Bully, Reigns> {

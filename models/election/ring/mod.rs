@@ -36,6 +36,8 @@ systems! {
     split_brain: violated(272, "at most one leader at a time", 3, one_at_a_time(erring(2).crash_stop(1)));
     /// four processes, any two of which may crash: one election overtakes another, and two processes remain on the ring
     two_crash: verified(27_629, succeeded(orderly(told(4).crash_stop(2))));
+    /// six processes, of which five may crash
+    soak: soak(succeeded(orderly(told(6).crash_stop(5))));
 }
 
 type Process<D> = Stack<Ring, Both<D, PlainLinks<Message>>>;

@@ -12,6 +12,7 @@ use synod::link::perfect::{Incoming, PerfectLinks};
 use synod::system::{Faults, Limit, Network, System, history, processes};
 use synod_testkit::Algorithm;
 use synod_testkit::live::{any_links, over_fair_links};
+use synod_testkit::soak;
 
 /// Returns the registry entry for perfect (reliable) links.
 pub fn algorithm() -> Algorithm {
@@ -113,6 +114,8 @@ systems! {
     redelivered_after_restart: violated(24, "at-most-once delivery across restarts", 5, delivered_again(pair(1)));
     /// a crash during a delivery: expects that a message may be acknowledged but never delivered
     acked_but_not_delivered: violated(23, "at-least-once delivery", 4, untold(pair(1)));
+    /// three processes with different windows send twenty messages each, with all faults
+    soak: soak(super::all_sending(soak::restarting(guarantees([links(2), links(4), narrow()], 4)).crash_stop(1), 20));
 }
 
 fn links(window: u64) -> Links {

@@ -10,6 +10,7 @@ use synod::link::handshake::Unanswered;
 use synod::link::tcp::{Message, Request, Role, Socket, State, Tcp, Timer};
 use synod::system::{Faults, Network, Script, System, Timing};
 use synod_testkit::Algorithm;
+use synod_testkit::soak;
 
 /// Returns the registry entry for TCP.
 pub fn algorithm() -> Algorithm {
@@ -44,6 +45,8 @@ systems! {
     three_processes: verified(6_699, three_processes());
     /// the server restarts while the connection is idle: expects that the client's end stays open forever
     half_open: violated(63, "no connection is half-open", 6, never_half_open(restarting(1, Network::fifo())));
+    /// two processes connect, send and close at random on several sockets, with restarts, loss and duplication
+    soak: soak(soaked());
 }
 
 type Processes = System<Tcp<u8>, Connections>;
@@ -213,4 +216,25 @@ fn never_half_open(system: Processes) -> Processes {
         .script(0, Script::at_any_time([connect()]))
         .finally("no connection is half-open")
         .history(|seen| seen.all(|end, peer, _| end.outcome.is_some() || peer.outcome != Some(Outcome::Crashed)))
+}
+
+fn soaked() -> Processes {
+    let requests = |id: usize, message: u8| {
+        let (peer, mut requests) = (Id::from(1 - id), Vec::new());
+        if message.is_multiple_of(20) {
+            return vec![Request::Connect(peer)];
+        }
+        // Each end of a connection uses up a number, so the numbers grow during the script.
+        for number in u64::from(message / 40)..=u64::from(message / 20 + 1) {
+            for socket in [Role::Client, Role::Server].map(|role| Socket::new(peer, role, number)) {
+                requests.push(Request::Send(socket, message));
+                requests.extend((message % 20 > 15).then_some(Request::Close(socket)));
+            }
+        }
+        requests
+    };
+    let system = soak::restarting(system(2, soak::lossy()));
+    quiet(resetting(settling(soak::scripted(system, |id| Script::choosing((0..60).map(|it| requests(id, it)))))))
+        .sometimes("both ends are released")
+        .history(|seen| seen.count(Outcome::Closed) >= 2)
 }

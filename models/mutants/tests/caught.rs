@@ -89,7 +89,7 @@ fn mutants_of_one_algorithm_are_searched_concurrently() {
 }
 
 #[test]
-fn the_randomized_simulation_of_raft_catches_mutants() {
+fn the_soak_system_of_raft_catches_mutants() {
     for name in [
         "responds_before_commit",
         "commits_without_quorum",
@@ -103,7 +103,8 @@ fn the_randomized_simulation_of_raft_catches_mutants() {
         "proposals_not_deduplicated",
         "votes_for_outdated_log",
     ] {
-        let is_caught = with_mutant("raft", name, || wrong::raft::switched::storm().search(1, 100_000).is_err());
+        let soak = || wrong::raft::switched::soak::Systems::soak().system.simulation().expect("it is consistent");
+        let is_caught = with_mutant("raft", name, || soak().search(1, 300_000).is_err());
         assert_eq!(is_caught, Some(true), "{name}");
     }
 }

@@ -45,6 +45,12 @@ systems! {
     );
     /// two of three processes enter, one of them twice: the third receives requests out of timestamp order
     three_processes_repeated_requests: verified(764, runs::visits(entry_eventually(checked(3)), [1, 2, 0]));
+    /// four processes enter ten times each, and two may crash
+    soak: soak(runs::soak(checked(4)));
+    /// three processes enter once each, and one may crash: mutual exclusion still holds
+    three_processes_crash: resizable(
+        19_687, runs::sizes(3, 1), |[n, visits]| runs::all_visit(checked(n), visits).crash_stop(1),
+    );
 }
 
 fn group(n: usize) -> Vec<Lamport> {

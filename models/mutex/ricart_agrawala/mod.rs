@@ -42,6 +42,12 @@ systems! {
     );
     /// three processes, one of which enters twice: requests arrive out of timestamp order
     three_processes_repeated_requests: verified(6_953, runs::visits(entry_eventually(checked(3)), [1, 2, 1]));
+    /// five processes enter ten times each, and two may crash
+    soak: soak(runs::soak(checked(5)));
+    /// three processes enter once each, and one may crash: mutual exclusion still holds
+    three_processes_crash: resizable(
+        7_480, runs::sizes(3, 1), |[n, visits]| runs::all_visit(checked(n), visits).crash_stop(1),
+    );
 }
 
 fn group(n: usize) -> Vec<RicartAgrawala> {

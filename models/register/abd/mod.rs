@@ -168,6 +168,8 @@ systems! {
     cap_minority_unavailable: violated(
         11, "termination", 5, checked(super::cap::partitioned(super::atomic(owned(three())))),
     );
+    /// a write and a read complete under fairness, although a minority crashes
+    crash_liveness: resizable(1_317, [PROCESSES], |[n]| minority_crashes(n));
 }
 
 fn three() -> Majority {
@@ -223,4 +225,9 @@ pub fn read_all_write_one() -> ReadWrite {
 fn one_of_two() -> Configuration {
     let quorum = |members: &[usize]| members.iter().copied().map(Id::from).collect::<ProcessSet>();
     Configuration::new(3, [quorum(&[2])], [quorum(&[1, 2])]).expect("both have process 2")
+}
+
+fn minority_crashes(n: usize) -> System<Abd<Value, Majority>, super::Atomic> {
+    let system = doing(super::atomic(owned(Majority::new(n))), super::runs::PAIR);
+    checked(super::properties::live(system).crash_stop((n as u8 - 1) / 2))
 }

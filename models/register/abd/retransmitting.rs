@@ -3,6 +3,7 @@
 use super::invariants::{checked, checked_with, timer_is_armed};
 use super::{keyed, properties, read_all_write_one, read_one_write_all};
 use crate::properties::ending_eventually;
+use crate::runs;
 use crate::runs::{PAIR, Scripts, doing};
 use crate::{Atomic, Value, atomic, operating, termination};
 use stateright::actor::Id;
@@ -11,6 +12,7 @@ use synod::quorum::{Majority, Quorums, ReadWrite};
 use synod::register::abd::{Abd, Stubborn};
 use synod::system::System;
 use synod_testkit::live::any_links;
+use synod_testkit::soak;
 
 systems! {
     /// a write needs two acknowledgments, which may arrive between different retransmissions: it eventually completes
@@ -25,6 +27,10 @@ systems! {
     progress_after_restart: verified(13_485, checked(resumes()));
     /// one instance per key, with retransmissions and a restart: all later operations eventually complete
     per_key_progress_after_restart: verified(15_051, checked(keyed::resumes()));
+    /// three of five retransmitting processes read and write at random, with all faults
+    soak: soak(soaked(Abd::many_writers(Majority::new(5)), 5));
+    /// one writer and two readers retransmit their random operations, with all faults
+    soak_one_writer: soak(soaked(Abd::one_writer(Majority::new(3), Id::from(0)), 3));
 }
 
 fn retransmitting(quorums: ReadWrite, scripts: Scripts) -> System<Stubborn<Value, ReadWrite>, Atomic> {
@@ -51,6 +57,11 @@ fn resumes() -> System<Stubborn<Value, Majority>, Atomic> {
 fn stubborn() -> System<Stubborn<Value, Majority>, Atomic> {
     let processes = vec![Stubborn::new(Abd::many_writers(Majority::new(2))); 2];
     timer_is_armed(operating(termination(atomic(processes).network(any_links())), 0, &[Write(1)]))
+}
+
+fn soaked(process: Abd<Value, Majority>, n: usize) -> System<Stubborn<Value, Majority>, Atomic> {
+    let system = runs::soak_restarts(atomic(vec![Stubborn::new(process); n]), 3).crash_stop(n as u8 / 2);
+    checked(timer_is_armed(soak::responsive(system)))
 }
 
 #[cfg(test)]

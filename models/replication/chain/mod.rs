@@ -3,6 +3,7 @@
 pub mod spec;
 
 use super::primary_backup::properties::{Member, in_views, members, served, settling};
+use super::random_views;
 use super::restarts::restarting;
 use super::scenarios;
 use super::views::{Host, READERS, THREE, TWO, changing, stopping};
@@ -15,6 +16,7 @@ use synod::replication::view::View;
 use synod::stack::Stack;
 use synod::system::System;
 use synod_models_common::register::journal::Journal;
+use synod_models_common::register::{Atomic, properties::live};
 use synod_testkit::Algorithm;
 
 /// Returns the registry entry for chain replication.
@@ -54,6 +56,10 @@ systems! {
     restarted_tail_removed: verified(288, settled(scenarios::removed_reader(process, &[0, 1, 2])));
     /// a live tail is removed from the view: expects that it serves a stale read
     removed_tail_stale_read: violated(423, "atomicity", 6, safe(changing(process, &[&[0]], READERS)));
+    /// either of two members may crash: under fairness, every request gets a response
+    crash_liveness: verified(5_483, safe(live(stopping(process, copy, TWO))));
+    /// up to four members in random views serve four clients, with restarts, over lossy links
+    soak: soak(settled(soaked()));
 }
 
 type Process = Stack<Chain<Journal>, PlainLinks<MessageOf<Journal>>>;
@@ -89,4 +95,10 @@ fn process(processes: usize, view: View) -> Process {
 fn over_links() -> Stack<Chain<Journal>, OrderedLinks<MessageOf<Journal>>> {
     let layer = Chain::new(2, View::new(0, [0, 1]), Journal::default()).expect("the members are processes");
     Stack::new(layer, PerfectLinks::new().max_inflight_messages(1).in_order())
+}
+
+fn soaked() -> System<random_views::Process<Stack<Chain<Journal>, OrderedLinks<MessageOf<Journal>>>>, Atomic> {
+    let layer = Chain::new(random_views::PROCESSES, random_views::first(), Journal::default());
+    let member = Stack::new(layer.expect("the members are processes"), PerfectLinks::new().in_order());
+    random_views::system(member, |view| view.members[view.members.len() - 1])
 }

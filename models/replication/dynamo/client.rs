@@ -39,6 +39,8 @@ pub enum Operation {
     Join(usize),
     /// Removes a node.
     Leave(usize),
+    /// Asks for the status of the node.
+    Status,
 }
 
 impl Operation {
@@ -48,7 +50,7 @@ impl Operation {
         match self {
             Operation::Get(key) => key,
             Operation::Put(write) | Operation::AddItem(write) | Operation::RemoveItem(write) => key_of(write),
-            Operation::Delete | Operation::Join(_) | Operation::Leave(_) => 0,
+            Operation::Delete | Operation::Join(_) | Operation::Leave(_) | Operation::Status => 0,
         }
     }
 }
@@ -129,6 +131,7 @@ fn request(operation: Operation, (context, has_item): (Context, bool)) -> Reques
         Operation::Delete => return Request::Delete { number, key, context },
         Operation::Join(node) => return Request::Join { number, node: node.into() },
         Operation::Leave(node) => return Request::Leave { number, node: node.into() },
+        Operation::Status => return Request::Status { number },
         Operation::Put(write) => Cart { write, has_item },
         Operation::AddItem(write) => Cart { write, has_item: true },
         Operation::RemoveItem(write) => Cart { write, has_item: false },

@@ -5,6 +5,7 @@
 
 pub mod client;
 pub mod properties;
+mod soak;
 pub mod spec;
 
 use client::Operation::{self, AddItem, Delete, Get, Join, Leave, Put, RemoveItem};
@@ -13,8 +14,9 @@ use properties::{Cluster, History, Properties, observe};
 use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::time::Duration;
+use synod::merkle::digest;
 use synod::replication::dynamo::Dynamo;
-use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod::system::{Faults, Limit, Network, Parameter, Script, System, Timing};
 use synod_testkit::Algorithm;
 
 /// Returns the registry entry for Dynamo.
@@ -97,13 +99,7 @@ systems! {
             .with_successful_read(),
     );
     /// sloppy quorums, N = 3, R = W = 2; any one of four nodes crashes, and a write and a read succeed
-    three_replicas_on_four_nodes: verified(
-        4_382,
-        timely(cluster(&[&[Put('a')], &[], &[], &[Get(0)]], nodes(4, 0..4, (3, 2, 2), 3)))
-            .crash_stop(1)
-            .available()
-            .with_successful_read(),
-    );
+    three_replicas_on_four_nodes: resizable(4_382, [Parameter::new("nodes", 4, 4..=6)], |[n]| three_replicas(n));
     /// sloppy quorums, N = W = 2; any one of three nodes crashes, and the write succeeds and survives
     sloppy_quorum_crash: verified(
         465,
@@ -258,6 +254,13 @@ systems! {
         3,
         cluster(&[&[Join(0), Put('a')], &[Get(0)]], nodes(2, 1..2, (1, 1, 1), 1).strict()).fresh(),
     );
+    /// two keys with different preference lists, N = 3 and R = W = 2 on four nodes; any node may crash
+    two_preference_lists: verified(1_006, two_preference_lists());
+    /// N = 3, R = W = 2 on four nodes with sloppy quorums; random requests, joins and leaves; restarts, loss and
+    /// duplication
+    soak: soak(soak::sloppy());
+    /// N = 3, R = W = 2 on four nodes with strict quorums; random requests, and all faults: reads are fresh
+    soak_strict: soak(soak::strict());
 }
 
 const UNIT: Duration = Duration::from_millis(100);
@@ -323,4 +326,19 @@ fn timely(system: Cluster) -> Cluster {
 fn changing(scripts: &[&[Operation]], founders: Range<usize>, attempts: usize) -> Cluster {
     cluster(scripts, nodes(2, founders, (1, 1, 1), attempts).gossip(PERIOD).anti_entropy(PERIOD))
         .network(Network::unordered().copies(1))
+}
+
+fn three_replicas(n: usize) -> Cluster {
+    let mut scripts: Vec<&[Operation]> = vec![&[Put('a')], &[], &[], &[Get(0)]];
+    scripts.resize(n, &[]);
+    timely(cluster(&scripts, nodes(n, 0..n, (3, 2, 2), 3))).crash_stop(1).available().with_successful_read()
+}
+
+/// Returns four nodes on which the preference list of key 0 begins at node 0, and that of key 1 at node 2.
+fn on_a_ring() -> Dynamo<u8, Cart> {
+    nodes(4, 0..4, (3, 2, 2), 3).tokens(|node| vec![digest(&(node as u8 / 2)) + node as u64 % 2])
+}
+
+fn two_preference_lists() -> Cluster {
+    timely(cluster(&[&[], &[Put('a'), Put('e')], &[], &[]], on_a_ring())).crash_stop(1).available().placed()
 }

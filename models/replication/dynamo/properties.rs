@@ -54,17 +54,16 @@ pub fn observe(history: &mut History, observation: &ObservationOf<Node>) {
             history.replaced.extend(&client.read);
         }
         Observation::Indication { process, indication } => history.on_response(usize::from(*process), indication),
-        Observation::Crash { process } => history.clients[usize::from(*process)] = Default::default(),
+        Observation::Crash { process } => {
+            history.clients.get_mut(usize::from(*process)).map(std::mem::take);
+        }
         Observation::Recovery { .. } | Observation::Corruption { .. } => {}
     }
 }
 
 impl History {
     fn on_response(&mut self, client: usize, response: &Indication<Cart>) {
-        let (Indication::Values(key, ..) | Indication::Done(key) | Indication::Failed(key, _)) = response else {
-            unreachable!("no client asks for the status")
-        };
-        let client = &mut self.clients[client][*key as usize];
+        let client = &mut self.clients[client][response.number() as usize];
         let Client { open, read, at_start: (acknowledged, obsolete, is_removed) } = std::mem::take(client);
         match (open.expect("a response has a request"), response) {
             (Operation::Get(_), Indication::Values(_, carts, _)) => {
@@ -82,6 +81,7 @@ impl History {
                 self.is_item_removed |= matches!(operation, Operation::RemoveItem(_));
                 self.obsolete.extend(read);
             }
+            (Operation::Status, Indication::Status(..)) => {}
             _ => self.has_failure = true,
         }
     }
@@ -144,6 +144,8 @@ pub trait Properties {
     fn with_successful_read(self) -> Self;
     /// Some read returns siblings.
     fn with_siblings(self) -> Self;
+    /// On four nodes, key 0 is stored only on nodes 0 to 2, and key 1 only on nodes 2, 3 and 0.
+    fn placed(self) -> Self;
     /// In the end, these nodes have the same data, the other live nodes have none, and no live node has a hint.
     fn converging_on(self, replicas: &'static [usize]) -> Self;
 }
@@ -187,6 +189,12 @@ impl Properties for Cluster {
     fn with_successful_read(self) -> Self {
         self.sometimes("a read returns a value")
             .history(|history| history.clients.iter().flatten().any(|client| !client.read.is_empty()))
+    }
+
+    fn placed(self) -> Self {
+        self.always("only the replicas of a key store it").processes(|processes| {
+            disks(processes).all(|(id, disk)| disk.data.keys().all(|key| usize::from(id) != [3, 1][usize::from(*key)]))
+        })
     }
 
     fn with_siblings(self) -> Self {

@@ -57,6 +57,8 @@ pub enum ServerInput {
     Fail(Failure),
     /// The disk is full from now on.
     Fill,
+    /// The disk has room again.
+    Free,
     /// The server restarts at once, so that no message is lost.
     Restart,
 }
@@ -206,9 +208,9 @@ impl Actor for ServerHost {
             Event::Request(ServerInput::Damage(handle)) => self.request(me, state, Request::Damaged(handle), out),
             Event::Request(ServerInput::Restart) => *state = self.on_start(me, &Some(state.disk.clone()), out),
             Event::Request(ServerInput::Fail(failure)) => state.failure = Some(failure),
-            Event::Request(ServerInput::Fill) => {
-                state.is_full = true;
-                self.request(me, state, Request::Full(true), out);
+            Event::Request(input @ (ServerInput::Fill | ServerInput::Free)) => {
+                state.is_full = input == ServerInput::Fill;
+                self.request(me, state, Request::Full(state.is_full), out);
             }
             Event::Wire(Wire::Control(message)) => self.deliver(me, state, from, Event::Wire(message), out),
             Event::Wire(Wire::Fetch(attempt, handle, version)) => {

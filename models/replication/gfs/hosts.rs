@@ -178,9 +178,9 @@ pub struct ClientHost {
 /// The end of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Outcome {
-    /// A record append is acknowledged.
+    /// A record append to the first file is acknowledged.
     Appended(Record),
-    /// A read of the chunk with this index has returned these cells.
+    /// A read of the first file's chunk with this index has returned these cells.
     Read(u32, Vec<Cell>),
     /// Any other result.
     Other(Result<Answer, Error>),
@@ -245,7 +245,7 @@ impl ClientHost {
                 Command::Send(_, Event::Indication(Indication::Ended(_, result))) => {
                     let outcome = match (state.operation.take(), state.transfer.take(), result) {
                         (
-                            Some(Operation::Append(_, bytes)),
+                            Some(Operation::Append(1, bytes)),
                             Some((data, at)),
                             Ok(Answer::Written { index, offset }),
                         ) => Outcome::Appended(Record {
@@ -256,7 +256,7 @@ impl ClientHost {
                             version: at.version,
                             data,
                         }),
-                        (Some(Operation::Read(_, index)), _, Ok(_)) => Outcome::Read(index, read.to_vec()),
+                        (Some(Operation::Read(1, index)), _, Ok(_)) => Outcome::Read(index, read.to_vec()),
                         (_, _, result) => Outcome::Other(result),
                     };
                     out.indicate(me, outcome);

@@ -17,9 +17,11 @@ use synod::time::clock::Reading;
 use synod_testkit::Algorithm;
 
 pub mod assembled;
+mod directory;
 pub mod disk;
 pub mod hosts;
 pub mod properties;
+mod soak;
 pub mod spec;
 
 /// Returns the registry entry for GFS.
@@ -129,6 +131,12 @@ systems! {
     /// the old primary's clock is outside its bound: expects two primaries
     slow_clock_two_primaries: violated(955, "a chunk has at most one primary", 16, suspected(TWO)
         .always("a chunk has at most one primary").processes(|all| properties::has_one_primary(&all, |_, _| true)));
+    /// three clients make random operations of every kind on four chunk servers, with false suspicions, slow, full and
+    /// damaged disks, restarts and unbounded delays
+    soak: soak(soak::asynchronous());
+    /// three clients make random operations of every kind on four chunk servers, with all timeouts, a permanent crash
+    /// and all other faults, under partial synchrony
+    soak_timeouts: soak(soak::with_timeouts());
 }
 
 /// A process: the master, a chunk server or a client.
@@ -145,6 +153,7 @@ pub struct Setup {
     min_replicas: usize,
     copies: usize,
     chunk_bytes: u32,
+    page_chunks: usize,
     /// Whether heartbeats and the master's timeouts expire.
     is_timed: bool,
     /// Whether a timer expires only when no message is in flight.
@@ -165,6 +174,7 @@ impl Setup {
             min_replicas: 2,
             copies: Settings::default().copies,
             chunk_bytes: 2,
+            page_chunks: Settings::default().page_chunks,
             is_timed: false,
             is_synchronous: false,
             client_timers: |_| false,
@@ -201,7 +211,7 @@ impl Setup {
         (settings.chunk_bytes, settings.record_bytes, settings.acknowledge_early) = (self.chunk_bytes, 2, self.early);
         (settings.replicas, settings.min_replicas, settings.copies) = (self.replicas, self.min_replicas, self.copies);
         (settings.lease, settings.heartbeat, settings.timeout) = (TERM, UNIT, 2 * UNIT);
-        (settings.deadline, settings.cache) = (3 * TERM, TERM);
+        (settings.deadline, settings.cache, settings.page_chunks) = (3 * TERM, TERM, self.page_chunks);
         let server = ChunkServer::new(Id::from(0), settings).expect(VALID);
         let (_, first) = by_hand::Process::new(server.clone(), 1, 2).request(Request::Found(Vec::new())).sent.remove(0);
         let prologue = (1..=self.servers).map(|id| (Id::from(id), first.clone())).collect();

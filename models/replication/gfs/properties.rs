@@ -1,5 +1,6 @@
 //! The history of a run, and the properties of GFS.
 
+use super::directory::Directory;
 use super::disk::{Cell, Disk, Replica, ServerState};
 use super::hosts::{Outcome, Record};
 use super::{Gfs, Process};
@@ -29,9 +30,17 @@ pub struct History {
     pub ended: u32,
     /// Whether a read has missed a record.
     pub has_stale_read: bool,
+    /// The bytes that a write may change, by chunk index and offset. The records that cover them are not tracked.
+    overwritten: BTreeSet<(u32, u32)>,
+    /// The clients' own directories.
+    pub(super) directories: BTreeMap<Id, Directory>,
 }
 
 impl Record {
+    fn overlaps(&self, bytes: &BTreeSet<(u32, u32)>) -> bool {
+        bytes.range((self.index, self.offset)..(self.index, self.offset + self.bytes)).next().is_some()
+    }
+
     /// Returns `true` if `cells` have the whole record at its offset.
     pub fn is_in(&self, cells: &[Cell]) -> bool {
         let expected = |byte| Some((self.data.client, self.data.ticket, byte));
@@ -42,10 +51,19 @@ impl Record {
 impl History {
     /// Records the start of an operation.
     pub fn start(&mut self, client: Id, operation: &Operation) {
-        let is_read = |record: &&Record| matches!(operation, Operation::Read(_, index) if *index == record.index);
+        let is_read = |record: &&Record| matches!(operation, Operation::Read(1, index) if *index == record.index);
         self.open.insert(client, self.records.iter().filter(is_read).copied().collect());
-        if let Operation::Query(Query::Delete(_)) = operation {
-            self.records.clear();
+        match *operation {
+            Operation::Query(ref query) if Directory::covers(query) => {
+                self.directories.entry(client).or_default().start(query)
+            }
+            Operation::Query(Query::Delete(_)) => self.records.clear(),
+            Operation::Write { file: 1, index, offset, bytes } => {
+                self.overwritten.extend((offset..offset + bytes).map(|offset| (index, offset)));
+                self.records.retain(|record| !record.overlaps(&self.overwritten));
+                self.open.values_mut().for_each(|expected| expected.retain(|record| self.records.contains(record)));
+            }
+            _ => {}
         }
     }
 
@@ -54,9 +72,13 @@ impl History {
         let expected = self.open.remove(&client).unwrap_or_default();
         self.ended += 1;
         match outcome {
+            Outcome::Appended(record) if record.overlaps(&self.overwritten) => {}
             Outcome::Appended(record) => _ = self.records.insert(*record),
             Outcome::Read(_, cells) => self.has_stale_read |= !expected.iter().all(|record| record.is_in(cells)),
-            Outcome::Other(result) => self.errors.extend(result.as_ref().err()),
+            Outcome::Other(result) => {
+                self.errors.extend(result.as_ref().err());
+                self.directories.entry(client).and_modify(|directory| directory.end(result));
+            }
         }
     }
 
@@ -77,7 +99,10 @@ impl History {
             Observation::Indication { process, indication: Either::Second(Either::Second(outcome)) } => {
                 self.end(*process, outcome);
             }
-            Observation::Crash { process } => _ = self.open.remove(process),
+            Observation::Crash { process } => {
+                self.open.remove(process);
+                self.directories.entry(*process).and_modify(|directory| directory.end(&Err(Error::TimedOut)));
+            }
             _ => {}
         }
     }

@@ -12,6 +12,7 @@ use synod::event::Data;
 use synod::quorum::Majority;
 use synod::replication::group::{Group, Layout, Log, LogState, Replicable, Storage};
 use synod::system::System;
+use synod_models_common::snapshot::assert_restores;
 
 /// An actor or a log whose storage can be compared with its state.
 pub trait Durable: Actor {
@@ -66,6 +67,13 @@ pub fn invariants<A: Replicable + Durable, L: Log<A> + Durable, H: Data>(
             (None, None) => A::is_saved(state.actor(), None),
             (None, Some(Storage::Actor(saved))) => A::is_saved(state.actor(), Some(saved)),
             _ => false,
+        })
+        .assert_steps(|step| {
+            if let (Some(before), Some(after)) = (step.before().and_then(|state| state.log()), step.after().log())
+                && before.machine().steps() != after.machine().steps()
+            {
+                assert_restores(before.machine(), after.machine());
+            }
         })
         .always("replicas at the same log position are equal")
         .processes(move |all| {

@@ -1,7 +1,7 @@
 //! The systems of [`synod::replication::group`].
 //!
 //! With unbounded delays, a group is searched on an [ideal log](ideal). On Raft and Multi-Paxos, it is searched with
-//! bounded delays. The endless systems have real logs and all faults, and are meant for the simulation.
+//! bounded delays. The soak and endless systems have real logs and all faults, and are meant for the simulation.
 
 pub mod ideal;
 pub mod invariants;
@@ -28,6 +28,7 @@ use synod::replication::group::{Group, Layout, Log, Machine, Replicable};
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::live::any_network;
+use synod_testkit::soak;
 
 /// Returns the registry entry for replicated groups.
 pub fn algorithm() -> Algorithm {
@@ -95,10 +96,10 @@ systems! {
     replicated_lock_server_release: verified(
         672_937, granting(protocols::lock(locks(1, timed), [(1, 1), (3, 2)])),
     ).slow();
-    /// three replicas on Raft with snapshots, every kind of input, and all faults
-    raft_with_all_faults: endless(skipping(hostile(on_raft(3, compacting, EVERYTHING))).handling(TIMEOUT));
-    /// as `raft_with_all_faults`, on Multi-Paxos
-    multi_paxos_with_all_faults: endless(skipping(hostile(on_multi_paxos(3, false, EVERYTHING))).handling(TIMEOUT));
+    /// three replicas on Raft with snapshots and small windows get random requests of every kind, with all faults
+    soak: soak(soaked(on_raft(3, crowded, FOUR_NODES)).sending_early(Group::<Probe>::may_precede_save));
+    /// three replicas on Multi-Paxos with snapshots get random requests of every kind, with all faults
+    soak_multi_paxos: soak(soaked(on_multi_paxos(3, false, FOUR_NODES)));
     /// two-phase commit with two participants on Raft with snapshots, and all faults
     two_phase_commit_with_all_faults: endless(
         hostile(protocols::commit(Layout::new().group(3).singles(2), compacting)),
@@ -130,8 +131,7 @@ systems! {
 const TIMEOUT: Input = Input::Timeout(Timer::Long);
 
 const RANDOM: Input = Input::Random(true);
-const EVERYTHING: &[&[Request]] =
-    &[&[Set, Toss, Cancel, SetBoth], &[Toss, Withdraw, Set, Toss], &[SetBoth, Toss, Cancel, Set], &[Ping, Ping]];
+const FOUR_NODES: &[&[Request]] = &[&[], &[], &[], &[]];
 
 /// Returns a system with a script for each node.
 fn scripted<L: Log<Probe> + Durable>(
@@ -269,4 +269,18 @@ fn answered(system: Probed<Ideal<Probe>>) -> Probed<Ideal<Probe>> {
 
 fn answered_once(system: Probed<Ideal<Probe>>) -> Probed<Ideal<Probe>> {
     system.always("the ping is answered at most once").history(|history| history.pongs <= 1)
+}
+
+/// The replicas take snapshots at different intervals.
+fn crowded(group: Group<Probe>, node: Id) -> Group<Probe> {
+    let after = 2 + 100 * usize::from(node) as u64;
+    group.backlog(3).configure(|raft| raft.max_pending_requests(2).snapshots(after, after / 4))
+}
+
+fn soaked<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
+    let script = |node| match node {
+        3 => Script::at_any_time([Ping; 4]),
+        _ => Script::choosing([[Set, SetBoth, Cancel, Toss, Withdraw]; 8]),
+    };
+    skipping(soak::scripted(soak::restarting(system).crash_stop(1), script)).live(3).handling(TIMEOUT)
 }

@@ -70,7 +70,7 @@ struct Alone {
 /// Gives `inputs` to an unreplicated actor. Returns `None` if one of them could not have occurred.
 fn alone(inputs: &[Input]) -> Option<Alone> {
     let mut alone = Alone::default();
-    for (index, input) in inputs.iter().enumerate() {
+    for input in inputs {
         let input = match *input {
             Input::Request(request) => step::Input::Request(request),
             Input::Message(from, message) => step::Input::Wire { from, message },
@@ -80,7 +80,8 @@ fn alone(inputs: &[Input]) -> Option<Alone> {
             }
             Input::Random(bit) => std::mem::take(&mut alone.is_choosing).then_some(step::Input::Random(bit))?,
         };
-        for change in step::react(&Probe, Id::from(0), 2, &inputs[..index].to_vec(), input).ok()?.1.changes {
+        // The probe's outputs do not depend on its state.
+        for change in step::react(&Probe, Id::from(0), 2, &Vec::new(), input).ok()?.1.changes {
             match change {
                 Change::SetTimer(timer, _) => _ = alone.timers.insert(timer),
                 Change::CancelTimer(timer) => _ = alone.timers.remove(&timer),
@@ -107,10 +108,15 @@ impl History {
 
     /// Returns whether `inputs` has no request more often than it was made, and no message that was never sent.
     fn explains(&self, inputs: &[Input]) -> bool {
-        let made = |request| self.requests.values().flatten().filter(|made| **made == request).count();
+        let mut made = [0; Request::Ping as usize + 1];
+        self.requests.values().flatten().for_each(|request| made[*request as usize] += 1);
+        let has_pinged = made[Request::Ping as usize] > 0;
         inputs.iter().all(|input| match *input {
-            Input::Request(request) => requests(inputs).filter(|other| *other == request).count() <= made(request),
-            Input::Message(from, message) => (from, message) == (Id::from(1), Message::Ping) && made(Request::Ping) > 0,
+            Input::Request(request) => {
+                made[request as usize] -= 1;
+                made[request as usize] >= 0
+            }
+            Input::Message(from, message) => (from, message) == (Id::from(1), Message::Ping) && has_pinged,
             Input::Timeout(_) | Input::Random(_) => true,
         })
     }

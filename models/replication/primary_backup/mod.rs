@@ -4,6 +4,7 @@ mod failover;
 pub mod properties;
 pub mod spec;
 
+use super::random_views;
 use super::restarts::restarting;
 use super::scenarios;
 use super::views::{Host, READERS, THREE, TWO, changing, stopping};
@@ -16,6 +17,7 @@ use synod::replication::view::View;
 use synod::stack::Stack;
 use synod::system::System;
 use synod_models_common::register::journal::Journal;
+use synod_models_common::register::{Atomic, properties::live};
 use synod_testkit::Algorithm;
 
 /// Returns the registry entry for primary-backup replication.
@@ -61,6 +63,10 @@ systems! {
     failover_to_readmitted_backup: verified(65_051, settled(failover::readmitted()));
     /// an arbitration server promotes a backup that falsely suspects the primary: expects a stale read (split brain)
     split_brain: violated(115, "atomicity", 5, safe(failover::split_brain()));
+    /// either of two members may crash: under fairness, every request gets a response
+    crash_liveness: verified(4_438, safe(live(stopping(process, copy, TWO))));
+    /// up to four members in random views serve four clients, with restarts, over lossy links
+    soak: soak(settled(soaked()));
 }
 
 type Process = Stack<PrimaryBackup<Journal>, PlainLinks<MessageOf<Journal>>>;
@@ -83,4 +89,10 @@ fn process(processes: usize, view: View) -> Process {
 fn over_links() -> Stack<PrimaryBackup<Journal>, OrderedLinks<MessageOf<Journal>>> {
     let layer = PrimaryBackup::new(2, View::new(0, [0, 1]), Journal::default()).expect("the members are processes");
     Stack::new(layer, PerfectLinks::new().max_inflight_messages(1).in_order())
+}
+
+fn soaked() -> System<random_views::Process<Stack<PrimaryBackup<Journal>, OrderedLinks<MessageOf<Journal>>>>, Atomic> {
+    let layer = PrimaryBackup::new(random_views::PROCESSES, random_views::first(), Journal::default());
+    let member = Stack::new(layer.expect("the members are processes"), PerfectLinks::new().in_order());
+    random_views::system(member, |view| view.members[0])
 }

@@ -14,6 +14,7 @@ use synod::shared_memory::single_copy::{Cells, Message, SingleCopy};
 use synod::stack::{Keyed, Many, Stack};
 use synod::system::{Faults, Observation, Script, System, history};
 use synod_models_common::register::properties::EVENTUALLY;
+use synod_models_common::register::runs;
 use synod_models_common::register::runs::{PAIR, Scripts};
 use synod_models_common::register::spec::{ATOMIC, History, held};
 use synod_models_common::register::{Value, numbered};
@@ -63,6 +64,8 @@ systems! {
     memory_host_crashes: violated(
         25, "termination", 3, checked(asking(group(3), PAIR)).crash_stop(Faults::at_most(1).among([3])),
     );
+    /// three processes scan and update at random, and two of them may crash
+    soak: soak(soaked());
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -203,4 +206,10 @@ fn wait_free() -> System<Process, Linearizable<Memory>> {
         .processes(move |p| p.get(Id::from(1)).state().is_some_and(|state| state.layer.accesses <= reads))
         .sometimes("a scan takes three collects")
         .processes(move |p| p.get(Id::from(1)).state().is_some_and(|state| state.layer.accesses == reads))
+}
+
+fn soaked() -> System<Process, Linearizable<Memory>> {
+    let script = |id| Script::choosing(runs::reads_or_writes(id)).waiting_for(|_, _| true);
+    let system = (0..3).fold(System::new(group(3)), |system, id| system.script(id, script(id)));
+    checked(system).crash_stop(Faults::at_most(2).among(0..3))
 }

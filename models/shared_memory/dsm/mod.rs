@@ -11,6 +11,7 @@ use synod::shared_memory::{Access, Accessed};
 use synod::stack::{Keyed, Layer, Outputs, Stack};
 use synod::system::{Faults, System};
 use synod_models_common::register::properties::{live, new_reads};
+use synod_models_common::register::runs;
 use synod_models_common::register::runs::{PAIR, Scripts, TWO_READERS, doing};
 use synod_models_common::register::{Atomic, Value, atomic, impatient, termination};
 use synod_testkit::Algorithm;
@@ -45,6 +46,8 @@ systems! {
     );
     /// a process replaces a manager that is still up: expects that a read misses a write
     split_brain: violated(11, "atomicity", 4, doing(atomic(group([0, 1])), PAIR).firings(0));
+    /// three of four processes read and write at random, and one may crash
+    soak: soak(runs::soak_blocking(checked::<4>(1)));
 }
 
 /// Uses the variable x as a register, and writes y when a timer runs out. Variables that are each atomic are so

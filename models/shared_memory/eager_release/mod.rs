@@ -61,6 +61,8 @@ systems! {
     deadlock: violated(56, "termination", 6, checked(runs::deadlock(Eager::new)));
     /// a process that uses no lock crashes: expects that a release never completes
     bystander_crashes: violated(122, "termination", 8, checked(runs::one_stops(Eager::new, 2)));
+    /// four processes run random race-free programs with nested locks, and one may crash
+    soak: soak(checked(runs::soak(Eager::new)));
 }
 
 const SAME_VALUE: Programs = &[

@@ -72,6 +72,8 @@ systems! {
     holder_crashes: violated(65, "termination", 4, checked(runs::one_stops(Lazy::new, 1)));
     /// a process that uses no lock crashes: expects that diffs are kept forever
     crash_blocks_gc: violated(431, "all diffs are discarded", 11, checked(collected(runs::one_stops(collecting, 2))));
+    /// four processes run random race-free programs with nested locks, and one may crash; they discard diffs frequently
+    soak: soak(checked(runs::soak(|config| Lazy::new(config).collect_after(200))));
 }
 
 const TWICE: Programs = &[

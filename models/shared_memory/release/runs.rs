@@ -2,10 +2,11 @@
 
 use super::{Programs, Releasing, Run, race_free, requests, sequential_without_races, system};
 use std::num::NonZeroU64;
-use synod::shared_memory::release::Config;
 use synod::shared_memory::release::Operation::{Acquire, Read, Release, Write};
+use synod::shared_memory::release::{Config, Lock, Request, Response};
 use synod::size;
 use synod::system::{Faults, Script, System, history};
+use synod_testkit::soak;
 
 /// Three processes read and write one word under one lock.
 pub const ONE_LOCK: Programs = &[
@@ -171,4 +172,29 @@ pub fn deadlock<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
     const PROGRAMS: Programs =
         &[&[Acquire(0), Acquire(1), Release(1), Release(0)], &[Acquire(1), Acquire(0), Release(0), Release(1)]];
     system(new(Config::new(2)), PROGRAMS)
+}
+
+/// Four processes take two of three locks at a time, and read and write the words that these protect at random. The
+/// words of different locks share pages, and a message has room for two words.
+pub fn soak<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
+    let config = Config::new(4).page_words(NonZeroU64::new(4).expect("4 is not 0"));
+    let system = race_free(new(config.max_message_bytes(2 * size::of(&(0_u64, 0_usize)))), &[&[], &[], &[], &[]]);
+    soak::responsive_without_crashes(
+        soak::scripted(system.without_property("termination"), random_program).crash_stop(1),
+    )
+}
+
+fn random_program(id: usize) -> Script<Request<usize>, Response<usize>> {
+    let mut value = 100 * id;
+    let mut access = |lock: Lock| {
+        value += 1;
+        [lock, lock + 3].map(|word| [Read(word), Write(word, value)]).concat()
+    };
+    let mut program = Vec::new();
+    for (outer, inner) in [(0, 1), (1, 2), (0, 2)].into_iter().cycle().skip(id).take(4) {
+        program.extend([vec![Acquire(outer)], access(outer), vec![Acquire(inner)], access(inner), access(outer)]);
+        program.extend([vec![Release(outer)], access(inner), vec![Release(inner)]]);
+    }
+    let numbered = |(number, all): (u64, Vec<_>)| all.into_iter().map(move |operation| Request { number, operation });
+    Script::choosing((1..).zip(program).map(numbered)).waiting_for(Request::is_answered_by)
 }

@@ -41,6 +41,8 @@ systems! {
     application_request: verified(2_602, paying(system(group([1, 0, 0]), 1, [1]).network(Network::fifo())));
     /// links reorder messages: expects that a coin and a marker overtake each other
     reordering_breaks_consistency: violated(82, "consistency", 4, system(group([1, 1]), 2, [0]));
+    /// five processes pass seven coins, while four of them start eight overlapping snapshots
+    soak: soak(soaked());
 }
 
 /// Process 0 is asked to pay. On its own it pays only the next process, so only this request can pay process 2.
@@ -61,4 +63,9 @@ pub type Process = Stack<ChandyLamport<Purse>, PlainLinks<Message<Coin>>>;
 pub fn group<const N: usize>(coins: [u8; N]) -> Vec<Process> {
     let process = |coins| Stack::new(ChandyLamport::new(N, Purse { processes: N, coins }), PlainLinks::new());
     coins.map(process).into()
+}
+
+fn soaked() -> System<Process, Snapshots> {
+    let system = system(group([3, 0, 1, 2, 1]), 7, [1, 1, 1, 2, 2, 3, 4, 4]).network(Network::fifo());
+    late(system.script(0, Script::at_any_time(vec![Request::Actor(()); 10])))
 }

@@ -9,7 +9,8 @@ const EVENTS: u64 = 5_000;
 fn simulation_finds_only_expected_violations() {
     let (mut simulated, mut fallen) = (0, 0);
     for algorithm in algorithms() {
-        for case in &algorithm.systems {
+        // Each family simulates its soak systems.
+        for case in algorithm.systems.iter().filter(|case| !case.system.is_soak()) {
             let name = format!("{}/{}", algorithm.name, case.name);
             let seen = case.system.simulate(1, EVENTS, &AtomicBool::new(false));
             let seen = seen.unwrap_or_else(|why| panic!("{name}: {why}"));

@@ -11,6 +11,7 @@ use synod::time::ntp::{Client, Message, Origin, STEP, Server, Time, client};
 use synod_testkit::Algorithm;
 
 pub mod clocks;
+mod soak;
 pub mod spec;
 
 /// Returns the registry entry for NTP.
@@ -58,6 +59,8 @@ systems! {
     clock_steps_backward: violated(23, "the clock never runs backward", 5, monotonic(Setup::new(&[-1_000]).bare()));
     /// one of two servers crashes: expects that the client never knows the time
     unsynchronized_without_majority: violated(1_504, SYNCHRONIZED, 15, live(crashing(2, Setup::new(&[0, 0]).system())));
+    /// two clients with changing drift poll five servers, of which two are falsetickers, with all faults
+    soak: soak(soak::system());
 }
 
 const CONTAINED: &str = "the interval contains the true time";

@@ -16,6 +16,7 @@ use synod::time::clock::{Clock, Reading};
 use synod::transaction::Abort;
 use synod::transaction::commit_wait::{CommitWait, Note, State};
 use synod_testkit::Algorithm;
+use synod_testkit::soak;
 
 /// Returns the registry entry for commit wait.
 pub fn algorithm() -> Algorithm {
@@ -55,6 +56,8 @@ systems! {
     clock_error_stale_read: violated(
         2_119, "strict serializability", 15, timed(2, vec![vec![write(0, 1)], vec![read()]]),
     );
+    /// three processes whose clocks lag differently submit random transactions, and one may crash
+    soak: soak(soaked());
 }
 
 type Request = Either<Submit, Reading>;
@@ -205,4 +208,15 @@ fn stamps() -> System<Process, [(Option<Duration>, Option<Duration>); 2]> {
         .history(|stamps| stamps.iter().all(|(before, own)| own.is_none() || before < own))
         .sometimes("one transaction commits after another")
         .history(|stamps| stamps.iter().any(|(before, own)| before.is_some() && own.is_some()))
+}
+
+fn soaked() -> System<Process, Outcomes> {
+    let process = |lag: u32| {
+        let algorithm = CommitWait::new(placement(), 4 * TICK);
+        Stack::new(Clock::new(TICK..TICK, u32::MAX).lagging(lag * TICK), Stack::new(Behind(Duration::ZERO), algorithm))
+    };
+    let system = invariants(serializable([2, 0, 1].map(process).to_vec(), Vec::new()));
+    soak::responsive_without_crashes(
+        super::runs::random(system).timing(Timing::PartialTicks { unit: TICK }).crash_stop(1),
+    )
 }

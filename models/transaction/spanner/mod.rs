@@ -7,6 +7,7 @@
 pub mod environment;
 mod invariants;
 pub mod properties;
+mod soak;
 pub mod spec;
 
 use super::Transaction;
@@ -16,7 +17,7 @@ use properties::{Database, History, Properties, observe, shards};
 use std::time::Duration;
 use synod::stack::{Either, Role, Stack};
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
-use synod::transaction::spanner::{Client, Config, Error, Server};
+use synod::transaction::spanner::{Client, Config, Error, Server, shard};
 use synod_testkit::Algorithm;
 
 /// Returns the registry entry for Spanner.
@@ -276,6 +277,15 @@ systems! {
         3,
         calm(2, &[&[update(&[], &[0, 1], &[2])]]).crash_stop(Faults::at_most(1).among([0])),
     );
+    /// the leader of the coordinating group may crash at any point of a commit on two shards, and another replica takes
+    /// over; safety only
+    leader_change_during_commit: verified(85_509, leader_change());
+    /// three clients run random transactions of every kind on two shards of three Raft replicas, with changing clock
+    /// errors and all faults
+    soak: soak(soak::system(2, 3));
+    /// three clients run random transactions of every kind on three shards of one replica, with changing clock errors
+    /// and all faults
+    soak_three_shards: soak(soak::system(3, 1));
 }
 
 const LEASE: u64 = 4 * environment::CLOCK_ERROR;
@@ -369,4 +379,20 @@ fn runs(number: u64, (kind, reads, writes, latest): Step) -> impl Iterator<Item 
     let transaction = reads.iter().fold(Transaction::default(), |transaction, key| transaction.read(*key));
     let transaction = writes.iter().fold(transaction, |it, key| it.write(*key, Some(number as u8 + 1)));
     latest.iter().map(move |&latest| Either::Second(Run { number, kind, transaction: transaction.clone(), latest }))
+}
+
+fn leader_change() -> Database {
+    let server = |replica| (ServerClock { start: (replica == 1).then_some(0), period: None }, true);
+    let is_prepared = |shard: &shard::State<usize, u8>| shard.active().any(|name| shard.prepared(name).is_some());
+    database((2, 2), &[&[update(&[], &[0, 1], &[2])]], 0, server)
+        .network(Network::fifo())
+        .firings(0)
+        .crash_stop(Faults::at_most(1).among([1]))
+        .script(0, readings(&[10]))
+        .strict()
+        .sometimes("the leader crashes with a prepared transaction, which its successor commits")
+        .everything(move |view| {
+            let has_committed = view.history.entries.values().flat_map(|it| &it.ended).any(|it| it.outcome.is_ok());
+            has_committed && view.spent.stops > 0 && shards(view.processes).nth(1).is_some_and(is_prepared)
+        })
 }

@@ -65,6 +65,15 @@ systems! {
     );
     /// all shards are locked in parallel, without timeouts: expects a deadlock
     deadlock: violated(71, "termination", 8, progressing(checked(group(AtOnce), write_skew())));
+    /// a coordinator without a shard writes to two shards while another reads them, and one of the three processes
+    /// restarts
+    three_processes_restart: verified(
+        6_447, recovering(checked(vec![with_table(InOrder); 3], super::runs::remote_torn_read())),
+    );
+    /// three processes submit random transactions to two shards, with restarts, loss and duplication
+    soak: soak(properties::soaked(with_table(InOrder)));
+    /// the reference version runs random transactions that may deadlock, with restarts, loss and duplication
+    soak_reference: soak(properties::soaked(with_list(AtOnce)));
 }
 
 fn group(control: Locking) -> Vec<WithList<Locking>> {

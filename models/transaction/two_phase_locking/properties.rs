@@ -11,6 +11,7 @@ use synod::stack::{Both, Stack};
 use synod::system::{Processes, System};
 use synod::transaction::two_phase_locking::scalable::Scalable;
 use synod::transaction::two_phase_locking::{Control, Locking, Message, Shard, Sharded, State};
+use synod_testkit::soak;
 
 /// The links of a process.
 pub type Links = PlainLinks<Message<usize, u8>>;
@@ -161,4 +162,10 @@ pub fn live<A: Sharding>(system: System<A, Outcomes>) -> System<A, Outcomes> {
         .history(|outcomes| outcomes.judge.is_idle())
         .eventually_always("every lock is released")
         .processes(are_idle)
+}
+
+/// Returns the soak system of three such processes, of which the first two have shards.
+pub fn soaked<A: Sharding + Transacting + Clone>(process: A) -> System<A, Outcomes> {
+    // Each crash may leave a transaction pending forever, which multiplies the possible serial orders.
+    ending(soak::restarting(crate::runs::random(checked(vec![process; 3], Vec::new())))).crash_recovery(3)
 }

@@ -1,0 +1,114 @@
+//! The soak systems of GFS. Only chunk server 1 loses replicas, so that every chunk keeps one.
+
+use super::disk::ServerInput::{self, Clock, Damage, Fail, Fill, Free, Heartbeat};
+use super::hosts::{MasterInput, UNIT};
+use super::properties::{self, FRESH, History, current, disks, ending, safe};
+use super::{APPEND, Gfs, LARGE, Process, Setup, among, suspect};
+use synod::replication::gfs::client::{Operation, Timer};
+use synod::replication::gfs::{Access, Error, Failure, Path, Query};
+use synod::stack::Either::{First, Second};
+use synod::stack::Role;
+use synod::system::{LocalStep, Script, Timing, View};
+use synod_testkit::soak;
+
+const SERVERS: usize = 4;
+
+fn setup() -> Setup {
+    Setup { replicas: 3, copies: 2, chunk_bytes: 5, page_chunks: 2, slow_disks: true, ..Setup::timed(SERVERS) }
+}
+
+/// Timers fire at any time here, so only the script suspects a server, and operations have no deadline.
+pub(super) fn asynchronous() -> Gfs {
+    let mut processes = Setup { client_timers: |timer| !matches!(timer, Timer::Deadline(_)), ..setup() }.processes(3);
+    if let Role::First(master) = &mut processes[0] {
+        master.timeouts = false;
+    }
+    system(processes)
+}
+
+/// A `Stat` that times out leaves the cached locations, so reads may be stale.
+pub(super) fn with_timeouts() -> Gfs {
+    system(Setup { client_timers: |_| true, push_units: 1, ..setup() }.processes(3))
+        .timing(Timing::PartiallySynchronous { unit: UNIT })
+        .crash_stop(among(1..=1))
+        .without_property(FRESH)
+}
+
+fn system(processes: Vec<Process>) -> Gfs {
+    let script = |id| match id {
+        0 => Script::choosing(vec![[MasterInput::Tick, suspect(1), suspect(2), suspect(3), suspect(4)].map(First); 10]),
+        1..=SERVERS => Script::choosing(faults(id).into_iter().map(|all| all.into_iter().map(First).map(Second))),
+        _ => Script::choosing(operations(id).into_iter().map(|all| all.into_iter().map(Second).map(Second)))
+            .waiting_for(|_, _| true),
+    };
+    ending(soak::scripted(soak::restarting(safe(processes)), script))
+        .assert_steps(check_step)
+        .always("each namespace change takes effect exactly once")
+        .history(|history| history.directories.values().all(|directory| !directory.has_wrong_response))
+        .always("operations fail only for the expected reasons")
+        .history(|history| !history.errors.contains(&Error::Unavailable) && !history.errors.contains(&Error::Denied))
+        .eventually_always("each chunk has three current replicas, and all others are deleted")
+        .everything(is_repaired)
+        .sometimes("ten records are acknowledged")
+        .history(|history| history.records.len() >= 10)
+}
+
+/// A script does not wait, so the heartbeats spread the faults over the run.
+fn faults(server: usize) -> Vec<Vec<ServerInput>> {
+    let mut faults = vec![Fail(Failure::Refused), Fill, Clock(2), Heartbeat];
+    faults.extend((1..=5).map(Damage).filter(|_| server == 1));
+    let round = [vec![Heartbeat], vec![Heartbeat], faults, vec![Heartbeat], vec![Free], vec![Clock(0)]];
+    round.into_iter().cycle().take(36).collect()
+}
+
+/// Files 2 and 3 are among those that the clients create and delete.
+fn operations(client: usize) -> Vec<Vec<Operation>> {
+    let path = |name: &str| format!("/home/{client}{name}").parse::<Path>().expect("the path is valid");
+    let list = |after| Query::List { directory: Some(path("")), after };
+    let mut queries = vec![list(None), list(Some(path("/a")))];
+    for (one, other) in [("/a", "/b"), ("/b", "/a")] {
+        let [one, other] = [one, other].map(path);
+        queries.extend([Query::Create(one.clone(), Access::Write), Query::Delete(one.clone())]);
+        queries.extend([Query::Open(one.clone()), Query::Rename(one, other)]);
+    }
+    let mut places = vec![vec![Operation::Query(Query::Create(path("/a"), Access::Write))]];
+    for index in 0..3 {
+        let write = |offset, bytes| Operation::Write { file: 1, index, offset, bytes };
+        places.extend([
+            vec![APPEND, LARGE],
+            vec![write(0, 1), write(4, 1), write(4, 2), Operation::Append(2, 2), Operation::Append(3, 1)],
+            vec![APPEND, LARGE],
+            queries.iter().cloned().map(Operation::Query).collect(),
+            // `Stat` clears the cached locations, so the read must be fresh.
+            vec![Operation::Query(Query::Stat(1))],
+            (0..=2 * index + 1).map(|index| Operation::Read(1, index)).collect(),
+        ]);
+    }
+    places
+}
+
+fn is_repaired(view: View<'_, Process, History>) -> bool {
+    let Some(master) = properties::master(&view.processes) else { return false };
+    let live = || disks(&view.processes).filter(|(id, _)| view.processes.get(*id).is_up());
+    let mut written = master.saved.chunks.iter().filter(|(_, chunk)| chunk.version > 0);
+    (master.rounds.is_empty() && master.waiting.is_empty())
+        && live().all(|(_, disk)| disk.replicas.keys().all(|handle| master.saved.chunks.contains_key(handle)))
+        && written.all(|(handle, _)| {
+            let stored = live().filter(|(_, disk)| disk.replicas.contains_key(handle)).count();
+            [current(&view.processes, *handle).len(), stored, master.holders(*handle).len()] == [3; 3]
+        })
+}
+
+fn check_step(step: &LocalStep<'_, Process>) {
+    let (Some(First(before)), First(after)) = (step.before(), step.after()) else { return };
+    assert!(after.targets.len() <= setup().copies, "concurrent copies must stay within the limit");
+    for (handle, earlier) in before.saved.chunks.iter() {
+        let Some(later) = after.saved.chunks.get(handle) else { continue };
+        assert!(earlier.version <= later.version && earlier.proposed <= later.proposed, "versions must not decrease");
+        if let (Some((old, lease)), Some((new, next))) = (earlier.primary(), later.primary()) {
+            assert!(lease <= next, "a lease must never shrink");
+            let has_resigned = before.rounds.get(handle).is_some_and(|round| round.members.contains(&old));
+            assert!(old == new || has_resigned || lease.has_expired(after.now), "a chunk must not have two primaries");
+        }
+    }
+}

@@ -1,0 +1,179 @@
+//! The applications of servers and clients: they supply clock readings, and run transactions operation by operation.
+
+use super::millis;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::Duration;
+use synod::event::Module;
+use synod::replication::group::Group;
+use synod::stack::{Either, Role};
+use synod::time::clock::Reading;
+use synod::transaction::Values;
+use synod::transaction::spanner::shard::Shard;
+use synod::transaction::spanner::{Client, Indication, Outcome, Request, Server};
+use synod_models_common::true_time::{Application, IndicationOf, RequestOf, StateOf};
+
+type Log = Group<Shard<usize, u8>>;
+
+pub struct Host(pub Role<Server<usize, u8, Log>, Client<usize, u8, <Log as Module>::Wire>>);
+
+/// All times are in milliseconds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Input {
+    /// A reading, which also ends all pauses.
+    #[default]
+    Tick,
+    /// A reading with bounds this far before and after the true time.
+    Reading(u64, u64),
+    NoTime,
+    /// A wrong reading.
+    Ahead(u64),
+    /// Starts two transactions. From now on, a reading is 100 wide, and begins this far before the true time.
+    Run(u64, [Program; 2]),
+}
+
+/// A transaction. Its number is unique among all clients, and is the value that it writes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Program {
+    pub number: u8,
+    pub operations: VecDeque<Operation>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Operation {
+    Begin,
+    Read(usize),
+    ReadForUpdate(usize),
+    Write(usize),
+    Delete(usize),
+    /// Waits for the next tick.
+    Pause,
+    /// Aborts, after which the next operation must fail.
+    Abort,
+    Commit,
+    Snapshot {
+        keys: BTreeSet<usize>,
+        age: Option<u64>,
+        replica: Option<usize>,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Report {
+    /// A client's transaction, which began at the true time `start`, has ended. `reads` omits its own writes.
+    Ended { number: u8, start: Duration, reads: Vec<(usize, Option<u8>)>, outcome: Outcome, is_last: bool },
+    /// A server has applied these outcomes.
+    Decided(Vec<(u8, Option<Duration>)>),
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Memory {
+    /// The true time at which the open transactions began.
+    start: Duration,
+    lag: u64,
+    open: BTreeMap<u8, Open>,
+    wants_reading: bool,
+    /// The transactions whose outcome a server has reported.
+    reported: BTreeSet<u8>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Open {
+    rest: VecDeque<Operation>,
+    pending: Option<Operation>,
+    reads: Vec<(usize, Option<u8>)>,
+    writes: Values<usize, u8>,
+}
+
+fn reading(now: Duration, lag: u64, lead: u64) -> Reading {
+    Reading { earliest: now - millis(lag), latest: now + millis(lead) }
+}
+
+impl Application for Host {
+    type Actor = Role<Server<usize, u8, Log>, Client<usize, u8, <Log as Module>::Wire>>;
+    type Input = Input;
+    type Report = Report;
+    type Memory = Memory;
+
+    const PERIOD: Duration = millis(25);
+
+    fn actor(&self) -> &Self::Actor {
+        &self.0
+    }
+
+    fn request(&self, memory: &mut Memory, now: Duration, input: Input) -> Option<RequestOf<Self>> {
+        Some(match input {
+            Input::Tick if matches!(self.0, Role::Second(_)) => {
+                memory.open.values_mut().for_each(|open| _ = open.pending.take_if(|it| *it == Operation::Pause));
+                let request = Request::Time(reading(now, memory.lag, 100 - memory.lag));
+                Either::Second(std::mem::take(&mut memory.wants_reading).then_some(request)?)
+            }
+            Input::Tick => Either::First(reading(now, 10, 10)),
+            Input::Reading(lag, lead) => Either::First(reading(now, lag, lead)),
+            Input::NoTime => Either::First(Reading::UNKNOWN),
+            Input::Ahead(lead) => Either::First(reading(now + millis(lead), 0, 0)),
+            Input::Run(lag, programs) => {
+                (memory.start, memory.lag) = (now, lag);
+                memory.open = programs.map(|it| (it.number, Open { rest: it.operations, ..Open::default() })).into();
+                return None;
+            }
+        })
+    }
+
+    fn next_request(&self, memory: &mut Memory) -> Option<RequestOf<Self>> {
+        let (&value, open) = memory.open.iter_mut().find(|(_, open)| open.pending.is_none())?;
+        let (number, now) = (value.into(), reading(memory.start, memory.lag, 100 - memory.lag));
+        let operation = open.rest.pop_front().expect("the last operation ends the transaction");
+        open.pending = Some(operation.clone()).filter(|operation| *operation != Operation::Abort);
+        let request = match operation {
+            Operation::Begin => Request::Begin { number, now, first_begun: None },
+            Operation::Read(key) => Request::Read(number, key),
+            Operation::ReadForUpdate(key) => Request::ReadForUpdate(number, key),
+            Operation::Write(key) => Request::Write(number, key, Some(value)),
+            Operation::Delete(key) => Request::Write(number, key, None),
+            Operation::Pause => return self.next_request(memory),
+            Operation::Abort => Request::Abort(number),
+            Operation::Commit => Request::Commit(number),
+            Operation::Snapshot { keys, age, replica } => {
+                Request::ReadOnly { number, now, keys, at: age.map(|age| memory.start - millis(age)), replica }
+            }
+        };
+        if let Request::Write(_, key, value) = request {
+            open.writes.insert(key, value);
+        }
+        Some(Either::Second(request))
+    }
+
+    fn on_indication(&self, memory: &mut Memory, indication: IndicationOf<Self>) -> Option<Report> {
+        let Either::Second(response) = indication else { return None };
+        memory.wants_reading |= matches!(response, Indication::WakeAfter(_));
+        let number = response.number()? as u8;
+        let open = memory.open.get_mut(&number).expect("a response needs a request");
+        let outcome = match (open.pending.take(), response) {
+            (Some(Operation::Begin | Operation::Write(_) | Operation::Delete(_)), Indication::Done(_)) => return None,
+            (Some(Operation::Read(key) | Operation::ReadForUpdate(key)), Indication::Value(_, value)) => {
+                match open.writes.get(&key) {
+                    Some(written) => assert_eq!(value, *written, "a transaction must read its own writes"),
+                    None => open.reads.push((key, value)),
+                }
+                return None;
+            }
+            (Some(Operation::Commit), Indication::Committed(_, timestamp)) => Ok(timestamp),
+            (Some(Operation::Snapshot { keys, .. }), Indication::Snapshot(_, timestamp, values)) => {
+                assert!(values.keys().eq(&keys), "a snapshot must have exactly the requested keys");
+                open.reads.extend(values);
+                Ok(timestamp)
+            }
+            (Some(operation), Indication::Failed(_, error)) if operation != Operation::Pause => Err(error),
+            (operation, response) => panic!("{response:?} is no response to {operation:?}"),
+        };
+        let reads = memory.open.remove(&number)?.reads;
+        Some(Report::Ended { number, start: memory.start, reads, outcome, is_last: memory.open.is_empty() })
+    }
+
+    fn inspect(&self, memory: &mut Memory, state: &StateOf<Self>) -> Option<Report> {
+        let Either::First(server) = state else { return None };
+        let outcomes = server.log().actor().outcomes().map(|(name, outcome)| (name.number as u8, outcome.ok()));
+        let new = Vec::from_iter(outcomes.filter(|(number, _)| memory.reported.insert(*number)));
+        (!new.is_empty()).then_some(Report::Decided(new))
+    }
+}
