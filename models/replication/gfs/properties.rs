@@ -152,12 +152,12 @@ pub fn has_one_primary(processes: &Processes<'_, Process>, counts: fn(&ServerSta
     master.saved.chunks.keys().all(|handle| servers().filter(|host| host.server.is_primary(*handle)).count() <= 1)
 }
 
-/// The master's beliefs about a server may be out of date only if the server is in a later epoch.
+/// The master's belief about a replica may be out of date only if it was reported in an earlier epoch.
 fn locations_are_true(processes: Processes<'_, Process>) -> bool {
     let Some(master) = master(&processes) else { return true };
     disks(&processes).all(|(id, disk)| {
-        let known = master.servers.get(&id).filter(|known| known.epoch >= disk.epoch);
-        known.into_iter().flat_map(|known| known.replicas.keys()).all(|handle| {
+        let known = master.servers.get(&id).into_iter().flat_map(|known| known.replicas.iter());
+        known.filter(|(_, epoch)| **epoch >= disk.epoch).all(|(handle, _)| {
             let versions = disk.replicas.get(handle).zip(master.saved.chunks.get(handle));
             versions.is_some_and(|(replica, chunk)| replica.version >= chunk.version)
         })
