@@ -2,14 +2,10 @@
 //! restarts, yet the total never changes.
 
 use std::error::Error;
-use std::time::Duration;
-use synod::commit::two_phase::TwoPhase;
-use synod::link::perfect::PerfectLinks;
 use synod::runtime::store::{Disk, Owner, disk::Changes};
 use synod::runtime::{Handle, Node, transport::memory::Hub};
 use synod::sharding::{Ring, hash};
-use synod::stack::{Both, Stack};
-use synod::transaction::two_phase_locking::{Locking, Sharded};
+use synod::transaction::two_phase_locking::{self, Locking};
 use synod::transaction::{Abort, Ended, Placement, Submit, Transaction, Values};
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
@@ -64,11 +60,7 @@ async fn main() -> Fallible<()> {
             Owner { cluster: "bank".into(), node: id.into(), algorithm: "accounts".into() },
         );
         let store = if is_new { Disk::<_, Changes>::create(directory, &owner) } else { Disk::open(directory, &owner) };
-        let below = Both::new(
-            PerfectLinks::new(),
-            TwoPhase::new(Duration::from_secs(5), Duration::from_millis(100)).scalable(),
-        );
-        let node = Node::builder(Stack::new(Sharded::new(placement.clone(), Locking::InOrder).scalable(), below));
+        let node = Node::builder(two_phase_locking::process(placement.clone(), Locking::InOrder));
         Ok(Teller {
             node: node.id(id).processes(3).transport(hub.transport()).store(store?).start().await?,
             requests: 0,

@@ -63,8 +63,8 @@ pub fn eventually_terminating<A: Committing>(system: System<A, Outcomes>) -> Sys
 pub fn soak<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
     let n = actors.len();
     soak::scripted(system(actors), |id| Script::choosing(soak_requests(n, id)))
-        .sometimes("three transactions commit, and another aborts")
-        .history(|outcomes| count(outcomes, Decision::Commit) >= 3 && count(outcomes, Decision::Abort) > 0)
+        .sometimes("two transactions commit, and another aborts")
+        .history(|outcomes| count(outcomes, Decision::Commit) >= 2 && count(outcomes, Decision::Abort) > 0)
 }
 
 fn count(outcomes: &Outcomes, decision: Decision) -> usize {

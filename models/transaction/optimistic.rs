@@ -1,11 +1,12 @@
 //! The systems of [`synod::transaction::optimistic`].
 
 use super::runs::{
-    disjoint, lost_update, read, recovering, remote_then_local, retrying, torn_read, two_keys, write_skew,
+    disjoint, lost_update, read, recovering, remote_then_local, retrying, torn_read, two_keys, write, write_skew,
 };
 use super::spec::held;
-use super::two_phase_locking::properties::{WithList, checked, ending, live, soaked, with_list};
-use super::{Outcomes, Scripts, progressing};
+use super::two_phase_locking::properties::{WithTable, checked, ending, live, soaked, with_table};
+use super::two_phase_locking::spec::{UNSEEN, conformance};
+use super::{Outcomes, Scripts, Transaction, progressing};
 use synod::system::{Network, System};
 use synod::transaction::optimistic::Optimistic;
 use synod_testkit::Algorithm;
@@ -17,7 +18,7 @@ pub fn algorithm() -> Algorithm {
         .family("transaction")
         .summary("sharded transactions with optimistic concurrency control (OCC): conflicts abort, never wait")
         .cases(Systems::all())
-        .conformance("Transactions.tla", suite)
+        .conformance("Locking.tla", suite)
         .known_as("optimistic concurrency control (OCC)", &["occ", "optimistic-concurrency-control"])
 }
 
@@ -52,24 +53,31 @@ systems! {
     /// a coordinator without a shard writes to two shards while another reads them, and one of the three processes
     /// restarts
     three_processes_restart: verified(
-        23_041, recovering(checked(vec![with_list(Optimistic::new()); 3], super::runs::remote_torn_read())),
+        23_041, recovering(checked(vec![with_table(Optimistic::new()); 3], super::runs::remote_torn_read())),
     );
     /// three processes submit random transactions to two shards, with restarts, loss and duplication
-    soak: soak(soaked(with_list(Optimistic::new())));
+    soak: soak(soaked(with_table(Optimistic::new())));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite::of(
-        held(group(Optimistic::new()), write_skew(), |system| system.firings(0)).taking(26),
-        held(group(Optimistic::new()), torn_read(), |system| system.firings(1)),
-    )
+    let (read, control) = (|key| Transaction::default().read(key), Optimistic::new());
+    let conflict = vec![write(0, 1).read(1), write(1, 2)];
+    let restart = vec![write(0, 1).expect(0, None), write(0, 2).expect(0, None)];
+    let readers = vec![read(0), write(0, 1), read(0).expect(0, None)];
+    let restarting = conformance("MCOptimisticRestart", control, restart, |system| system.firings(0).crash_recovery(1));
+    let faultless = |config, program| conformance(config, control, program, |system| system.firings(0));
+    Suite { walks: 30, ..Suite::new() }
+        .exhaustive(faultless("MCOptimistic", conflict).taking(808).besides(UNSEEN))
+        .exhaustive(faultless("MCOptimisticReaders", readers).taking(1_848).besides(UNSEEN))
+        .exhaustive(restarting.taking(666).besides(UNSEEN))
+        .sample(held(group(control), torn_read(), |system| system.firings(1)))
 }
 
-fn group(control: Optimistic) -> Vec<WithList<Optimistic>> {
-    vec![with_list(control); 2]
+fn group(control: Optimistic) -> Vec<WithTable<Optimistic>> {
+    vec![with_table(control); 2]
 }
 
-fn patient(control: Optimistic, scripts: Scripts) -> System<WithList<Optimistic>, Outcomes> {
+fn patient(control: Optimistic, scripts: Scripts) -> System<WithTable<Optimistic>, Outcomes> {
     ending(checked(group(control), scripts)).firings(0)
 }

@@ -1,6 +1,9 @@
 //! Optimistic concurrency control (OCC) across shards: no transaction waits. A shard votes yes if the reads return the
 //! expected values and no undecided transaction conflicts.
 //!
+//! Pass [`Optimistic::new()`] to [`process`](crate::transaction::two_phase_locking::process), or to
+//! `runtime::commit::open_shard` for a durable node.
+//!
 //! **Guarantees** strict serializability in every execution. Progress is not guaranteed: two transactions can abort one
 //! another.
 //!
@@ -11,9 +14,7 @@
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.1.
 //!
-//! **Cost** with k shards: a two-phase commit, and 3k more messages in one round trip. On nodes, use
-//! [`Sharded::scalable`](super::two_phase_locking::Sharded::scalable), which finds conflicts without visiting all
-//! undecided transactions.
+//! **Cost** with k shards: a two-phase commit, and 3k more messages in one round trip.
 //!
 //! **Deviations.** The source validates batches, and aborts a whole batch if it has no serial order, as
 //! [`validation`](super::validation) does. Here each transaction is validated on arrival. The source uses timestamps to
@@ -21,7 +22,7 @@
 //! that, so timestamps only add aborts.
 //!
 //! **Checked by** systems of two shards and up to five transactions, with crashes, recoveries and losses; conformance
-//! of the indications to `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; and mutation testing.
+//! of its steps to `tla/transaction/Locking.tla`; the harness `proofs/transaction.rs`; and mutation testing.
 //! `docs/learn/runs/optimistic.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("OCC", "optimistic concurrency control"))]

@@ -1,6 +1,7 @@
 ------------------------------ MODULE Locking ------------------------------
 (* Strict two-phase locking across shards. Each shard fetches its part of a transaction from the coordinator, queues
-   it until it conflicts with no earlier part, reads, and holds its keys until it learns the outcome.
+   it until it conflicts with no earlier part, reads, and holds its keys until it learns the outcome. With Waits and
+   InOrder both FALSE, this is optimistic concurrency control.
 
    Source: Rudder, Distributed Systems (BU CS351, 2025), definition 6.9.
 
@@ -18,6 +19,7 @@ CONSTANTS
   Keys,
   Program,    \* Program[t]: `reads` has keys; `expects` and `writes` have pairs of key and value. 0 means absent
   InOrder,    \* whether a coordinator locks its shards in the order of their IDs
+  Waits,      \* whether a conflicting part waits; under optimistic concurrency control, it is refused
   ReadLocks,  \* whether reads take locks: TRUE
   Faults      \* whether processes may time out and restart
 
@@ -132,9 +134,10 @@ Consider(parts, values, at) ==
   IF parts = <<>> THEN at
   ELSE LET part  == Head(parts)
            reply == Found(part.about, part.shard, {pair \in values : pair[1] \in part.does.reads})
-           next  == IF \E earlier \in at.held \cup Range(at.queue) : Conflict(part, earlier)
+           clash == \E earlier \in at.held \cup Range(at.queue) : Conflict(part, earlier)
+           next  == IF clash /\ Waits
                     THEN [at EXCEPT !.queue = Append(@, part)]
-                    ELSE IF part.does.expects \subseteq values
+                    ELSE IF ~clash /\ part.does.expects \subseteq values
                          THEN [at EXCEPT !.held = @ \cup {part}, !.sent = @ \cup {reply}]
                          ELSE [at EXCEPT !.sent = @ \cup {Refusal(part.about, part.shard)}]
        IN  Consider(Tail(parts), values, next)

@@ -21,7 +21,7 @@ use synod::quorum::Majority;
 use synod::stack::{Both, Forgetting, Instance, Many, Part, Stack};
 use synod::system::{Faults, Limit, Network, Processes, Script, System, Timing};
 use synod_testkit::Algorithm;
-use synod_testkit::live::over_fair_links;
+use synod_testkit::live::{any_network, over_fair_links};
 use synod_testkit::soak;
 
 /// Returns the registry entry for Paxos Commit.
@@ -49,8 +49,8 @@ systems! {
     recovers: verified(34_822, recovers());
     /// both processes apply the decision and may time out at any time; messages are duplicated
     garbage_collection: verified(189, forgetting());
-    /// as `vote_timeouts`, with the scalable state: the state count is equal
-    vote_timeouts_scalable: verified(6_031, closed_scalable(stopping(scalable(3))));
+    /// in the reference version, a participant votes freely, both processes may time out, and one restarts
+    restart_reference: verified(0, restarting_reference());
     /// two coordinators use the same number, and only one of the two transactions gets a no
     two_coordinators: verified(279, two_coordinators());
     /// two transactions of one coordinator may be applied in the opposite order, and are then discarded
@@ -70,8 +70,8 @@ systems! {
 }
 
 type Below<C> = Both<PlainLinks<Message>, Forgetting<Seat, C>>;
-type On<C> = Stack<PaxosCommit, Below<C>>;
-type Scaled<C = Arbiter<Vote>> = Stack<Scalable, Below<C>>;
+type On<C = Arbiter<Vote>> = Stack<Scalable, Below<C>>;
+type Reference = Stack<PaxosCommit, Below<Answering>>;
 
 trait Consensus: Instance<Request = Propose<Vote>, Indication = Decide<Vote>> + Clone {}
 
@@ -87,7 +87,7 @@ const DELAY: Duration = Duration::from_millis(10);
 fn group<C: Consensus>(n: usize, consensus: C) -> Vec<On<C>> {
     vec![
         Stack::new(
-            PaxosCommit::new(n, 5 * DELAY..5 * DELAY),
+            PaxosCommit::new(n, 5 * DELAY..5 * DELAY).scalable(),
             Both::new(PlainLinks::new(), Many::new(consensus).forgetting())
         );
         n
@@ -102,27 +102,27 @@ fn on_paxos(n: usize) -> Vec<On<Paxos<Vote, Majority>>> {
     group(n, Paxos::new(Majority::new(n)))
 }
 
-fn scalable(n: usize) -> Vec<Scaled> {
-    let below = Both::new(PlainLinks::new(), Many::new(Arbiter::new(n)).forgetting());
-    vec![Stack::new(PaxosCommit::new(n, 5 * DELAY..5 * DELAY).scalable(), below); n]
+fn reference(n: usize) -> Vec<Reference> {
+    let below = Both::new(PlainLinks::new(), Many::new(Answering).forgetting());
+    vec![Stack::new(PaxosCommit::new(n, 5 * DELAY..5 * DELAY), below); n]
 }
 
 fn closed<C: Consensus>(system: System<On<C>, Outcomes>) -> System<On<C>, Outcomes> {
     let lens = Lens::<On<C>> {
-        state: |state| &state.layer,
-        saved: |saved| saved.layer.as_deref().cloned().unwrap_or_default(),
-        has_timer: |process, transaction| process.timers.contains_key(&Part::Layer(transaction)),
-    };
-    checked(system, lens)
-}
-
-fn closed_scalable<C: Consensus>(system: System<Scaled<C>, Outcomes>) -> System<Scaled<C>, Outcomes> {
-    let lens = Lens::<Scaled<C>> {
         state: |state| state.layer.process(),
         saved: |saved| saved.layer.as_deref().map(Log::from).unwrap_or_default(),
         has_timer: |process, transaction| process.timers.contains_key(&Part::Layer(transaction)),
     };
     checked(system, lens)
+}
+
+fn restarting_reference() -> System<Reference, Outcomes> {
+    let lens = Lens::<Reference> {
+        state: |state| &state.layer,
+        saved: |saved| saved.layer.as_deref().cloned().unwrap_or_default(),
+        has_timer: |process, transaction| process.timers.contains_key(&Part::Layer(transaction)),
+    };
+    checked(voting(reference(2), 0, &[1], ANY), lens).network(any_network()).firings(1).crash_recovery(1)
 }
 
 fn stopping<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
@@ -133,7 +133,7 @@ fn two_coordinators() -> System<On<Arbiter<Vote>>, Outcomes> {
     closed(independent(two_transactions(on_an_arbiter(2), [0, 1], &[0, 1]), [0, 1])).firings(0)
 }
 
-fn two_applied() -> System<Scaled, Outcomes> {
+fn two_applied() -> System<On, Outcomes> {
     let ([first, second], participants) = (two_of([0, 0]), [Id::from(1)].into_iter().collect());
     let applying = |requests: [Request; 2]| {
         Script::at_any_time(
@@ -141,15 +141,14 @@ fn two_applied() -> System<Scaled, Outcomes> {
         )
     };
     let votes = [(first, Vote::Yes), (second, Vote::No)].map(|(transaction, vote)| Request::Vote { transaction, vote });
-    closed_scalable(terminating(two_transactions(scalable(2), [0, 0], &[1])))
+    closed(terminating(two_transactions(on_an_arbiter(2), [0, 0], &[1])))
         .replace_script(0, applying([1, 2].map(|number| Request::Commit { number, participants })))
         .replace_script(1, applying(votes))
         .firings(0)
         .finally("fully applied transactions are discarded")
         .processes(|p| {
-            let oldest = |(_, state): (Id, &<Scaled as Actor>::State)| {
-                state.layer.process().log.records.values().next().copied()
-            };
+            let oldest =
+                |(_, state): (Id, &<On as Actor>::State)| state.layer.process().log.records.values().next().copied();
             let records = Vec::from_iter(p.states().map(oldest));
             records.iter().all(Option::is_none) || records.iter().flatten().any(|record| !record.is_applied)
         })
@@ -159,9 +158,9 @@ fn two_applied() -> System<Scaled, Outcomes> {
 
 /// Timers fire without limit on fair-loss links, so a process that only ever retries would be a livelock.
 fn deciding(system: System<On<Answering>, Outcomes>) -> System<On<Answering>, Outcomes> {
-    over_fair_links(closed(system))
-        .eventually_always("every known transaction is decided")
-        .processes(|p| p.states().all(|(_, state)| state.layer.log.records.values().all(|record| !is_open(record))))
+    over_fair_links(closed(system)).eventually_always("every known transaction is decided").processes(|p| {
+        p.states().all(|(_, state)| state.layer.process().log.records.values().all(|record| !is_open(record)))
+    })
 }
 
 fn retrying() -> System<On<Answering>, Outcomes> {
@@ -175,7 +174,7 @@ fn restarts() -> System<On<Answering>, Outcomes> {
 fn collecting() -> System<On<Answering>, Outcomes> {
     let is_kept_though_applied = |p: Processes<'_, On<Answering>>| {
         let is_applied = |record: &Record| record.is_applied;
-        p.states().all(|(_, state)| state.layer.log.records.get(&transaction(0)).is_some_and(is_applied))
+        p.states().all(|(_, state)| state.layer.process().log.records.get(&transaction(0)).is_some_and(is_applied))
     };
     applying(deciding(voting(group(2, Answering), 0, &[1], YES)))
         .eventually_always("the coordinator discards fully applied transactions")
@@ -213,7 +212,8 @@ fn recovers() -> System<On<Paxos<Vote, Majority>>, Outcomes> {
         .always("a decision is reported again until it is applied")
         .everything(move |view| {
             view.processes.states().all(|(id, state)| {
-                let is_applied = state.layer.log.records.get(&transaction).is_some_and(|record| record.is_applied);
+                let is_applied =
+                    state.layer.process().log.records.get(&transaction).is_some_and(|record| record.is_applied);
                 let Outcomes { decided, told, .. } = view.history;
                 is_applied || told.contains(&(transaction, id)) == decided.contains_key(&(transaction, id))
             })
@@ -225,14 +225,14 @@ fn forgetting() -> System<On<Arbiter<Vote>>, Outcomes> {
         .network(Network::unordered().duplication(Limit::Unlimited))
         .sometimes("all transactions are discarded")
         .processes(|p| {
-            p.states().all(|(_, state)| state.layer.log.records.is_empty() && !state.layer.log.over.is_empty())
+            p.states().all(|(_, state)| {
+                state.layer.process().log.records.is_empty() && !state.layer.process().log.over.is_empty()
+            })
         })
 }
 
-fn soaked() -> System<Scaled<Paxos<Vote, Majority>>, Outcomes> {
-    let below = Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(3))).forgetting());
-    let process = Stack::new(PaxosCommit::new(3, 5 * DELAY..5 * DELAY).scalable(), below);
-    closed_scalable(soak::restarting(super::runs::soak(vec![process; 3])).crash_stop(1))
+fn soaked() -> System<On<Paxos<Vote, Majority>>, Outcomes> {
+    closed(soak::restarting(super::runs::soak(on_paxos(3))).crash_stop(1))
         .eventually_always("every known transaction is decided")
         .processes(|p| p.states().all(|(_, state)| !state.layer.process().log.records.values().any(is_open)))
 }

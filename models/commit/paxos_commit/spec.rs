@@ -39,9 +39,11 @@ fn instance(last: usize, participants: &[usize], restarts: Faults) -> Conformanc
     let system = system.network(any_network()).crash_recovery(restarts);
     Conformance::new("PaxosCommit", "MCPaxosCommit", system, |view| {
         let processes = || view.processes.iter().skip(1).map(|(_, process)| process);
-        let logs = processes().map(|process| log(process.storage.as_ref().and_then(|saved| saved.layer.as_deref())));
+        let logs = processes().map(|process| {
+            log(process.storage.as_ref().and_then(|saved| saved.layer.as_deref()).map(Log::from).as_ref())
+        });
         let learned = processes().map(|process| {
-            let votes = process.state().into_iter().flat_map(|state| &state.layer.votes);
+            let votes = process.state().into_iter().flat_map(|state| &state.layer.process().votes);
             set(votes.map(|((_, participant), vote)| pair(*participant, *vote)))
         });
         variables([

@@ -1,6 +1,6 @@
 //! Small systems of two-phase commit with two transactions, in which progress is required.
 
-use super::{INTERVAL, TIMEOUT, checked, checked_scalable, group, properties};
+use super::{INTERVAL, TIMEOUT, Variant, checked, group, properties, reference};
 use crate::runs::{independent, two_transactions};
 use crate::{Committing, Outcomes};
 use synod::commit::two_phase::TwoPhase;
@@ -11,32 +11,35 @@ use synod_testkit::soak;
 
 systems! {
     /// two coordinators use the same number, and only one of the two transactions gets a no
-    same_transaction_number: verified(213, checked(crossed(group(2))));
-    /// as `same_transaction_number`, with the scalable state
-    same_transaction_number_scalable: verified(213, checked_scalable(crossed(scalable())));
-    /// two transactions of one coordinator, and a restart at any time: every process eventually decides both
-    two_transactions_restart: verified(125_715, properties::everyone_acknowledges(checked(restarts(group(2)))));
-    /// as `two_transactions_restart`, with the scalable state and a retransmission window of one decision
-    two_transactions_restart_scalable: verified(122_773, checked_scalable(restarts(scalable())));
+    same_transaction_number: verified(213, timed(crossed(group(2))));
+    /// two transactions of one coordinator, a window of one decision, and a restart: every process decides both
+    two_transactions_restart: verified(122_773, checked(restarts(vec![windowed(1); 2])));
+    /// as `two_transactions_restart`, in the reference version, which has no window
+    two_transactions_reference: verified(125_715, timed(restarts(reference(2))));
     /// three processes run nine overlapping transactions, with restarts, loss and duplication
-    soak: soak(checked_scalable(soaked(TwoPhase::new(TIMEOUT, INTERVAL).scalable().max_inflight_decisions(2))));
+    soak: soak(checked(soaked(windowed(2))));
     /// the reference version runs nine overlapping transactions, with restarts, loss and duplication
-    soak_reference: soak(properties::everyone_acknowledges(checked(soaked(TwoPhase::new(TIMEOUT, INTERVAL)))));
+    soak_reference: soak(timed(soaked(TwoPhase::new(TIMEOUT, INTERVAL))));
 }
 
-fn scalable() -> Vec<Scalable> {
-    vec![TwoPhase::new(TIMEOUT, INTERVAL).scalable().max_inflight_decisions(1); 2]
+fn windowed(decisions: usize) -> Scalable {
+    TwoPhase::new(TIMEOUT, INTERVAL).scalable().max_inflight_decisions(decisions)
+}
+
+fn timed<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    properties::whoever_waits_has_a_timer(checked(system))
 }
 
 fn crossed<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
     independent(two_transactions(actors, [0, 1], &[0, 1]), [0, 1]).firings(0)
 }
 
-fn restarts<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
-    let system = two_transactions(actors, [0, 0], &[1]);
+fn restarts<A: Variant>(actors: Vec<A>) -> System<A, Outcomes> {
+    let system = properties::everyone_acknowledges(two_transactions(actors, [0, 0], &[1]));
     properties::everyone_decides_eventually(over_fair_links(system).crash_recovery(1).fair_recovery())
 }
 
-fn soaked<A: Committing + Clone>(process: A) -> System<A, Outcomes> {
-    properties::everyone_decides(soak::restarting(crate::runs::soak(vec![process; 3])))
+fn soaked<A: Variant + Clone>(process: A) -> System<A, Outcomes> {
+    let system = soak::restarting(crate::runs::soak(vec![process; 3]));
+    properties::everyone_acknowledges(properties::everyone_decides(system))
 }

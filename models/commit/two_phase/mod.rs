@@ -6,6 +6,7 @@ mod cost;
 mod interchangeable;
 pub mod properties;
 pub mod spec;
+mod variant;
 
 use super::{Committing, Outcomes};
 use stateright::actor::Id;
@@ -16,6 +17,7 @@ use synod::commit::{Decision, Indication, Request, Transaction, Vote};
 use synod::system::{Faults, Limit, Network, Observation, Parameter, Script, System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::live::any_network;
+use variant::Variant;
 
 /// Returns the registry entry for two-phase commit.
 pub fn algorithm() -> Algorithm {
@@ -53,8 +55,10 @@ systems! {
     sequential_transactions: verified(89_471, two_in_sequence(group(2)));
     /// a transaction waits for one participant's vote: another participant still garbage-collects later transactions
     garbage_collection_with_straggler: verified(20, one_waits(three()));
-    /// as `restarts_and_network_faults`, with the scalable state: the state count is equal
-    faults_with_scalable_state: verified(25_295, scalable_commit());
+    /// as `restarts_and_network_faults`, in the reference version: the state count is equal
+    faults_reference: verified(25_295, commit(reference(3)));
+    /// as `garbage_collection_with_straggler`, in the reference version
+    straggler_reference: verified(20, one_waits(reference(3)));
     /// two transactions on fair-loss links, and only the older is retransmitted: every process decides both
     retransmission_window: verified(7_881, window());
     /// the coordinator's application requests the same commit twice, and another application votes twice
@@ -121,11 +125,15 @@ const IN_ORDER: u64 = 4 + 4 + 4 + 3 + 3 + 2 + 1;
 /// is in flight: 3·3.
 const UNANIMOUS: u64 = 2 * 2 + (5 * 5 - 1) + 3 * 3;
 
-fn group(n: usize) -> Vec<TwoPhase> {
+fn group(n: usize) -> Vec<Scalable> {
+    vec![TwoPhase::new(TIMEOUT, INTERVAL).scalable(); n]
+}
+
+fn reference(n: usize) -> Vec<TwoPhase> {
     vec![TwoPhase::new(TIMEOUT, INTERVAL); n]
 }
 
-fn three() -> Vec<TwoPhase> {
+fn three() -> Vec<Scalable> {
     group(3)
 }
 
@@ -169,18 +177,14 @@ fn perfect_links() -> Network {
 }
 
 /// Builds a system with the invariants that every system has.
-fn closed(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
-    checked(super::system(actors))
+fn closed<A: Variant>(actors: Vec<A>) -> System<A, Outcomes> {
+    properties::whoever_waits_has_a_timer(checked(super::system(actors)))
 }
 
-fn checked(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    let system = properties::logs_agree(properties::whoever_waits_has_a_timer(system));
-    let system = properties::decisions_are_reported(properties::counts_are_true(system));
+/// Adds the invariants that also hold beyond the retransmission window, where a decision has no timer.
+fn checked<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    let system = properties::decisions_are_reported(properties::counts_are_true(properties::logs_agree(system)));
     properties::what_is_believed_is_saved(system)
-}
-
-fn checked_scalable(system: System<Scalable, Outcomes>) -> System<Scalable, Outcomes> {
-    system.durable(|state, saved| *state.log() == saved.cloned().unwrap_or_default())
 }
 
 /// Process 0 commits a transaction of these participants, each of which casts either vote at any time.
@@ -189,7 +193,7 @@ fn one_transaction<A: Committing>(system: System<A, Outcomes>, participants: &[u
 }
 
 /// Like [`one_transaction`], but all participants vote yes.
-fn willing(system: System<TwoPhase, Outcomes>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
+fn willing(system: System<Scalable, Outcomes>, participants: &[usize]) -> System<Scalable, Outcomes> {
     with_votes(system, participants, &[vote(first(), Vote::Yes)])
 }
 
@@ -206,50 +210,50 @@ fn with_votes<A: Committing>(
 }
 
 /// A transaction without participants.
-fn empty_transaction(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn empty_transaction(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let closed = closed(actors).without_property("atomicity").network(any_network());
     let system = one_transaction(closed.crash_recovery(1), &[]);
     properties::crashes(properties::commits(system))
 }
 
 /// Without faults or timeouts, every process decides.
-fn one_participant(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn one_participant(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     properties::both_ends(properties::everyone_decides(one_transaction(closed(actors).firings(0), &[1])))
 }
 
 /// One participant on FIFO links. A message that arrives too early is ignored, and this network does not redeliver it.
-pub fn in_order(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn in_order(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let system = one_transaction(closed(actors).network(Network::fifo()).firings(0), &[1]);
     properties::both_ends(properties::everyone_decides(system))
 }
 
 /// Allows two restarts of any processes, timeouts at any time, and every network fault.
-fn contested(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
+fn contested<A: Variant>(actors: Vec<A>, participants: &[usize]) -> System<A, Outcomes> {
     let system = closed(actors).network(any_network()).crash_recovery(2);
     let system = one_transaction(system, participants);
     properties::recoveries(properties::both_ends(system))
 }
 
 /// A coordinator, and all other processes as participants.
-pub fn commit(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn commit<A: Variant>(actors: Vec<A>) -> System<A, Outcomes> {
     let participants = others(actors.len());
     properties::time_outs(contested(actors, &participants))
 }
 
 /// A coordinator and three participants.
-fn four_processes(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn four_processes(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     contested(actors, &[1, 2, 3])
 }
 
 /// The coordinator is also a participant.
-pub fn itself(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn itself(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let participants = Vec::from_iter(0..actors.len());
     contested(actors, &participants)
 }
 
 /// Two transactions at the same time, of which each process coordinates one and takes part in the other, or takes part
 /// in both.
-fn two_coordinators(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn two_coordinators(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let (one, other) = (transaction(0, 0), transaction(1, 0));
     let system = closed(actors)
         .network(any_network())
@@ -260,7 +264,7 @@ fn two_coordinators(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 /// Two concurrent transactions of one coordinator, without faults or timeouts.
-pub fn two_at_once(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn two_at_once(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let votes = [votes_on(transaction(0, 0)), votes_on(transaction(0, 1))];
     let system = closed(actors)
         .firings(0)
@@ -270,7 +274,7 @@ pub fn two_at_once(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 /// A second transaction starts after the first is applied. Messages of the first, and a vote on it, arrive late.
-pub fn two_in_sequence(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn two_in_sequence(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let (one, other) = (transaction(0, 0), transaction(0, 1));
     let applied = vec![Request::Applied { transaction: one }];
     let late_votes = vec![vote(one, Vote::Yes), vote(other, Vote::Yes), vote(other, Vote::No)];
@@ -283,7 +287,7 @@ pub fn two_in_sequence(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 /// Process 2 never answers in the first transaction. Process 1 takes part only in a later one.
-pub fn one_waits(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn one_waits<A: Variant>(actors: Vec<A>) -> System<A, Outcomes> {
     let later = transaction(0, 2);
     closed(actors)
         .firings(0)
@@ -291,7 +295,7 @@ pub fn one_waits(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
         .script(1, Script::at_any_time([vote(later, Vote::Yes)]))
         .always("no state is kept for other participants' transactions")
         .processes(move |processes| {
-            let log = processes.get(Id::from(1)).storage.as_ref();
+            let log = processes.get(Id::from(1)).storage.as_ref().map(A::log);
             log.is_none_or(|log| {
                 let has_committed = log.joined.iter().eq([(&later, &Joined::Decided(Decision::Commit))]);
                 !has_committed || log.over.get(&later.coordinator).is_some_and(|over| over.first_gap() == 2)
@@ -301,23 +305,17 @@ pub fn one_waits(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
         .history(move |outcomes| outcomes.has(Id::from(1), later, Decision::Commit))
 }
 
-fn scalable_commit() -> System<Scalable, Outcomes> {
-    let system = checked_scalable(super::system(vec![TwoPhase::new(TIMEOUT, INTERVAL).scalable(); 3]));
-    properties::both_ends(one_transaction(system.network(any_network()).crash_recovery(2), &[1, 2]))
-}
-
 /// A decision beyond the window has no timer, so it depends on the acknowledgement of the earlier one.
 fn window() -> System<Scalable, Outcomes> {
-    let system =
-        checked_scalable(super::system(vec![TwoPhase::new(TIMEOUT, INTERVAL).scalable().max_inflight_decisions(1); 2]))
-            .network(Network::unordered().fair_loss().copies(1))
-            .script(0, Script::at_any_time([commit_of(0, [1]), commit_of(1, [1])]))
-            .script(1, Script::at_any_time([vote(first(), Vote::Yes)]));
+    let system = checked(super::system(vec![TwoPhase::new(TIMEOUT, INTERVAL).scalable().max_inflight_decisions(1); 2]))
+        .network(Network::unordered().fair_loss().copies(1))
+        .script(0, Script::at_any_time([commit_of(0, [1]), commit_of(1, [1])]))
+        .script(1, Script::at_any_time([vote(first(), Vote::Yes)]));
     properties::aborts(properties::everyone_decides(system))
 }
 
 /// The coordinator's application requests the commit twice, and a participant's application votes twice.
-pub fn asked_again(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn asked_again(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let participants = others(actors.len());
     let twice = Script::at_any_time(vec![commit_of(0, participants.clone()); 2]);
     let system = closed(actors).network(any_network()).crash_recovery(1);
@@ -327,7 +325,7 @@ pub fn asked_again(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 /// The participant's application votes only when asked, and no process times out waiting for it.
-fn asked(actors: Vec<TwoPhase>) -> System<TwoPhase, bool> {
+fn asked(actors: Vec<Scalable>) -> System<Scalable, bool> {
     System::new(actors)
         .firings(0)
         .script(0, Script::at_any_time([commit_of(0, [1])]))
@@ -336,7 +334,7 @@ fn asked(actors: Vec<TwoPhase>) -> System<TwoPhase, bool> {
                 Observation::Indication { process, indication: Indication::Prepare { transaction } }
                 if (*process, *transaction) == (Id::from(1), first()));
         })
-        .durable(|state, saved| state.log == saved.cloned().unwrap_or_default())
+        .durable(|state, saved| *state.log() == saved.cloned().unwrap_or_default())
         .finally("an application is asked for its vote")
         .history(|asked| *asked)
         .sometimes("the application is asked")
@@ -344,7 +342,7 @@ fn asked(actors: Vec<TwoPhase>) -> System<TwoPhase, bool> {
 }
 
 /// The coordinator's application votes on its own transaction, although it is not a participant.
-pub fn no_vote(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn no_vote(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let asks = vec![commit_of(0, [1])];
     let system = closed(actors).network(perfect_links());
     let script = Script::choosing([votes_on(first()).to_vec(), asks]);
@@ -353,7 +351,7 @@ pub fn no_vote(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 /// Applications report that they have applied a decision, whether or not there is one.
-pub fn applied_too_soon(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn applied_too_soon(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let applied = || vec![Request::Applied { transaction: first() }];
     let system = closed(actors)
         .network(perfect_links())
@@ -363,7 +361,7 @@ pub fn applied_too_soon(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 /// Every process eventually applies the decision and forgets the transaction.
-pub fn applied(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn applied(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let decided = |_: &Request, indication: &Indication| matches!(indication, Indication::Decided { .. });
     let applied = vec![Request::Applied { transaction: first() }];
     let system = closed(actors)
@@ -375,21 +373,21 @@ pub fn applied(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 
 /// A synchronous network that loses up to two messages. Without loss, no participant is in doubt for longer than one
 /// message delay; with loss, the protocol recovers.
-pub fn questions(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn questions(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let network = Network::unordered().loss(2);
     let system = closed(actors).network(network).timing(Timing::Synchronous { unit: DELAY }).firings(1);
     properties::losses(properties::both_ends(properties::everyone_decides(willing(system, &[1]))))
 }
 
 /// No timeouts, so only a crash of the coordinator causes an abort.
-fn coordinator_recovers(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
+fn coordinator_recovers(actors: Vec<Scalable>, participants: &[usize]) -> System<Scalable, Outcomes> {
     let network = Network::unordered().loss(Limit::Unlimited).copies(1);
     let crashes = Faults::at_most(1).among([0]);
     let system = closed(actors).network(network).crash_recovery(crashes).fair_recovery().firings(0);
     properties::crashes(properties::both_ends(willing(system, participants)))
 }
 
-fn faultless(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn faultless(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let participants = others(actors.len());
     let system = one_transaction(closed(actors).network(perfect_links()), &participants);
     let system = properties::everyone_acknowledges(properties::everyone_decides(system));
@@ -397,27 +395,27 @@ fn faultless(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 /// All participants vote yes, without faults or timeouts.
-pub fn unanimous(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
+pub fn unanimous(actors: Vec<Scalable>, participants: &[usize]) -> System<Scalable, Outcomes> {
     let system = closed(actors).firings(0);
     properties::everyone_commits(properties::commits(willing(system, participants)))
 }
 
 /// Checks termination and recovery on fair-loss links. When a timer fires, its process retransmits the messages that
 /// are no longer in flight.
-pub fn recovers(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn recovers(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let system = properties::everyone_decides(on_fair_links(actors));
     properties::recoveries(properties::everyone_acknowledges(system))
 }
 
 /// One transaction on fair-loss links, with at most one crash, from which the process eventually recovers.
-pub fn on_fair_links(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn on_fair_links(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let network = Network::unordered().fair_loss().copies(1);
     let participants = others(actors.len());
     one_transaction(closed(actors).network(network).crash_recovery(1).fair_recovery(), &participants)
 }
 
 /// Checks termination as a liveness property, under timeouts, a crash and message loss.
-fn recovers_eventually(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn recovers_eventually(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let system = recovers(actors)
         .without_property("termination")
         .without_property("no coordinator has an unfinished transaction");
@@ -425,25 +423,25 @@ fn recovers_eventually(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 /// Links are perfect, and one participant crashes.
-fn participant_stops(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn participant_stops(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let system = closed(actors).network(perfect_links()).crash_stop(Faults::at_most(1).among([1, 2]));
     properties::stops(properties::both_ends(properties::everyone_decides(one_transaction(system, &[1, 2]))))
 }
 
 /// Two-phase commit may block: links are perfect, and the coordinator crashes.
-fn blocked(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn blocked(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let system = closed(actors).network(perfect_links()).crash_stop(Faults::at_most(1).among([0]));
     properties::everyone_decides(one_transaction(system, &[1, 2]))
 }
 
 /// The in-doubt participant keeps querying the others forever, but they do not know the decision either.
-fn blocked_for_ever(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn blocked_for_ever(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let system = closed(actors).network(perfect_links()).crash_stop(Faults::at_most(1).among([0]));
     properties::everyone_decides_eventually(willing(system, &[1, 2]))
 }
 
 /// At most one loss and one duplication, each as an explicit step.
-pub fn lossy(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+pub fn lossy(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let network = Network::unordered().loss(1).duplication(1).copies(1);
     let participants = others(actors.len());
     let system = one_transaction(closed(actors).network(network), &participants);
@@ -452,7 +450,7 @@ pub fn lossy(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 /// A participant is cut off for a while.
-fn partition(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
+fn partition(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
     let network = perfect_links().partition([0, 1], [2]);
     let system = one_transaction(closed(actors).network(network), &[1, 2]);
     properties::cuts(properties::everyone_acknowledges(properties::everyone_decides(system)))

@@ -1,35 +1,35 @@
 //! Properties specific to two-phase commit: consistent stable storage, termination without crashes, and reachability.
 
+use super::variant::{Variant, saved};
 use crate::{Committing, Outcomes};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
-use synod::commit::two_phase::{Joined, Log, Message, Round, State, Timer, TwoPhase};
+use synod::commit::two_phase::{Joined, Message, Round, State, Timer};
 use synod::commit::{Decision, Transaction, Vote};
 use synod::quorum::ProcessSet;
 use synod::system::{Messages, Process, Processes, System, View};
 
 /// Returns `true` if the process has logged a yes vote and no decision.
-fn in_doubt(process: &Process<TwoPhase>) -> bool {
-    process.storage.as_ref().is_some_and(|log| log.joined.values().any(|joined| *joined == Joined::InDoubt))
+fn in_doubt<A: Variant>(process: &Process<A>) -> bool {
+    saved::<A>(process).joined.values().any(|joined| *joined == Joined::InDoubt)
 }
 
-fn some_in_doubt(processes: Processes<'_, TwoPhase>) -> bool {
-    processes.iter().any(|(_, process)| in_doubt(process))
+fn some_in_doubt<A: Variant>(processes: Processes<'_, A>) -> bool {
+    processes.iter().any(|(_, process)| in_doubt::<A>(process))
 }
 
 /// Returns `true` if a crashed coordinator has logged a transaction whose decision satisfies `is`.
-fn down_with(processes: Processes<'_, TwoPhase>, is: impl Fn(Option<Decision>) -> bool) -> bool {
-    processes.iter().any(|(_, process)| {
-        !process.is_up()
-            && process.storage.as_ref().is_some_and(|log| log.begun.values().any(|begun| is(begun.decision)))
-    })
+fn down_with<A: Variant>(processes: Processes<'_, A>, is: impl Fn(Option<Decision>) -> bool) -> bool {
+    processes
+        .iter()
+        .any(|(_, process)| !process.is_up() && saved::<A>(process).begun.values().any(|begun| is(begun.decision)))
 }
 
 /// Returns the decisions that processes have logged, as coordinators and as participants.
-fn written(processes: Processes<'_, TwoPhase>) -> Vec<(Transaction, Decision)> {
-    let begun =
-        processes.stored().flat_map(|(_, log)| &log.begun).filter_map(|(of, begun)| Some((*of, begun.decision?)));
-    let joined = processes.stored().flat_map(|(_, log)| &log.joined).filter_map(|(of, joined)| match joined {
+fn written<A: Variant>(processes: Processes<'_, A>) -> Vec<(Transaction, Decision)> {
+    let logs = Vec::from_iter(processes.stored().map(|(_, log)| A::log(log)));
+    let begun = logs.iter().flat_map(|log| &log.begun).filter_map(|(of, begun)| Some((*of, begun.decision?)));
+    let joined = logs.iter().flat_map(|log| &log.joined).filter_map(|(of, joined)| match joined {
         Joined::InDoubt => None,
         Joined::Decided(decision) => Some((*of, *decision)),
     });
@@ -48,7 +48,7 @@ fn needed_timers(state: &State) -> BTreeSet<Timer> {
 }
 
 /// Adds the invariant that all logged decisions on a transaction agree, across processes and roles.
-pub fn logs_agree(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn logs_agree<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.always("logged decisions agree").processes(|p| {
         let written = written(p);
         written.iter().all(|(one, decision)| written.iter().all(|(other, another)| one != other || decision == another))
@@ -56,20 +56,21 @@ pub fn logs_agree(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcom
 }
 
 /// Adds the invariant that each process's in-memory log equals its stable storage.
-pub fn what_is_believed_is_saved(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.durable(|state, saved| state.log == *saved.unwrap_or(&Log::default()))
+pub fn what_is_believed_is_saved<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    system.durable(|state, saved| A::state(state).log == saved.map(A::log).unwrap_or_default())
 }
 
 /// Adds the invariant that each yes and each acknowledgement that a coordinator has counted is in its sender's log.
-pub fn counts_are_true(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn counts_are_true<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.always("a coordinator counts only logged votes and acks").processes(|p| {
         let has_logged = |id: Id, transaction: &Transaction, is: fn(&Joined) -> bool| {
-            p.get(id).storage.as_ref().is_some_and(|log| {
+            p.get(id).storage.as_ref().map(A::log).is_some_and(|log| {
                 let is_over = log.over.get(&transaction.coordinator).is_some_and(|it| it.contains(transaction.number));
                 log.joined.get(transaction).map_or(is_over, is)
             })
         };
         p.states().all(|(_, state)| {
+            let state = A::state(state);
             state.rounds.iter().all(|(transaction, round)| match round {
                 Round::Voting { votes } => votes
                     .iter()
@@ -84,21 +85,23 @@ pub fn counts_are_true(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, O
 }
 
 /// Adds the invariant that a running process has reported each decision in its log since it last started.
-pub fn decisions_are_reported(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn decisions_are_reported<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.always("a logged decision is reported until it is applied").everything(|view| {
         view.processes.states().all(|(id, state)| {
-            let mut decided = state.log.joined.iter().filter(|(_, joined)| **joined != Joined::InDoubt);
-            decided.all(|(transaction, _)| view.history.told.contains(&(*transaction, id)))
+            let is_decided = |transaction| matches!(A::joined(state, transaction), Some(Joined::Decided(_)));
+            view.history.asked.keys().all(|it| view.history.told.contains(&(*it, id)) || !is_decided(*it))
         })
     })
 }
 
 /// Adds the invariant that a process has a timer for each event that it waits for, and no other timer. The timer may
 /// have used up its firings.
-pub fn whoever_waits_has_a_timer(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn whoever_waits_has_a_timer<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.always("exactly the waiting processes have timers").processes(|p| {
         p.iter().all(|(_, process)| {
-            process.state().is_none_or(|state| needed_timers(state) == process.timers.keys().copied().collect())
+            process
+                .state()
+                .is_none_or(|state| needed_timers(&A::state(state)) == process.timers.keys().copied().collect())
         })
     })
 }
@@ -128,7 +131,7 @@ fn first_to_abort(outcomes: &Outcomes) -> Option<(Transaction, Id)> {
 }
 
 /// Requires that each row of the source's table of timeouts is reachable.
-pub fn time_outs(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn time_outs<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     let vote = |o: &Outcomes, of| o.votes.get(&of).copied();
     system
         .sometimes("the coordinator aborts on missing votes")
@@ -147,31 +150,31 @@ pub fn time_outs(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcome
         .sometimes("a participant votes no, and aborts at once")
         .history(move |o: &Outcomes| first_to_abort(o).is_some_and(|first| vote(o, first) == Some(Vote::No)))
         .sometimes("a participant in doubt asks for the decision")
-        .messages(|m: Messages<'_, TwoPhase>| m.iter().any(|sent| matches!(sent.message, Message::Ask { .. })))
+        .messages(|m: Messages<'_, A>| m.iter().any(|sent| matches!(sent.message, Message::Ask { .. })))
 }
 
 /// Requires that crashes are reachable at the points that the source identifies as critical, and a commit after
 /// recovery.
-pub fn recoveries(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn recoveries<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
         .sometimes("undecided coordinator down, participant in doubt")
         .processes(|p| down_with(p, |decision| decision.is_none()) && some_in_doubt(p))
         .sometimes("the coordinator is down with an unannounced decision")
-        .everything(|view: View<'_, TwoPhase, Outcomes>| {
+        .everything(|view: View<'_, A, Outcomes>| {
             down_with(view.processes, |decision| decision.is_some()) && view.history.decided.is_empty()
         })
         .sometimes("coordinator down, one committed, another in doubt")
-        .everything(|view: View<'_, TwoPhase, Outcomes>| {
-            let commit = |p: Processes<'_, TwoPhase>| down_with(p, |decision| decision == Some(Decision::Commit));
+        .everything(|view: View<'_, A, Outcomes>| {
+            let commit = |p: Processes<'_, A>| down_with(p, |decision| decision == Some(Decision::Commit));
             let participants = view.history.asked.iter().flat_map(|(t, all)| all.iter().map(|p| (*t, p)));
             commit(view.processes)
                 && some_in_doubt(view.processes)
                 && participants.into_iter().any(|(t, p)| view.history.has(p, t, Decision::Commit))
         })
         .sometimes("a participant is down while in doubt")
-        .processes(|p| p.iter().any(|(_, process)| !process.is_up() && in_doubt(process)))
+        .processes(|p| p.iter().any(|(_, process)| !process.is_up() && in_doubt::<A>(process)))
         .sometimes("a recovery, and all participants commit")
-        .everything(|view: View<'_, TwoPhase, Outcomes>| {
+        .everything(|view: View<'_, A, Outcomes>| {
             view.spent.crashes > 0
                 && view.processes.iter().all(|(_, process)| process.is_up())
                 && view.history.is_everywhere(Decision::Commit)
@@ -179,8 +182,8 @@ pub fn recoveries(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcom
 }
 
 /// Requires a run in which all processes decide after a crash and recovery.
-pub fn crashes(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.sometimes("a recovery, and all participants decide").everything(|view: View<'_, TwoPhase, Outcomes>| {
+pub fn crashes<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    system.sometimes("a recovery, and all participants decide").everything(|view: View<'_, A, Outcomes>| {
         let processes: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
         let asked = !view.history.asked.is_empty();
         view.spent.crashes > 0
@@ -191,7 +194,7 @@ pub fn crashes(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes>
 }
 
 /// Requires a run in which one transaction commits everywhere and another aborts everywhere.
-pub fn either_end(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn either_end<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.sometimes("one transaction is committed, and another aborted").history(|o: &Outcomes| {
         let comes_to = |decision| o.asked.keys().any(|transaction| o.is_decided_everywhere(*transaction, decision));
         comes_to(Decision::Commit) && comes_to(Decision::Abort)
@@ -199,34 +202,34 @@ pub fn either_end(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcom
 }
 
 /// Requires a run that commits despite a lost message.
-pub fn losses(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.sometimes("a loss, and all participants commit").everything(|view: View<'_, TwoPhase, Outcomes>| {
-        view.spent.losses > 0 && view.history.is_everywhere(Decision::Commit)
-    })
+pub fn losses<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    system
+        .sometimes("a loss, and all participants commit")
+        .everything(|view: View<'_, A, Outcomes>| view.spent.losses > 0 && view.history.is_everywhere(Decision::Commit))
 }
 
 /// Requires a run that commits despite a duplicated message.
-pub fn duplications(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.sometimes("a duplication, and all participants commit").everything(|view: View<'_, TwoPhase, Outcomes>| {
+pub fn duplications<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    system.sometimes("a duplication, and all participants commit").everything(|view: View<'_, A, Outcomes>| {
         view.spent.duplications > 0 && view.history.is_everywhere(Decision::Commit)
     })
 }
 
 /// Requires a run with a partition while a participant is in doubt, and one with a commit and a healed partition.
-pub fn cuts(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn cuts<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
         .sometimes("a partition while a participant is in doubt")
-        .everything(|view: View<'_, TwoPhase, Outcomes>| view.spent.cut.is_some() && some_in_doubt(view.processes))
+        .everything(|view: View<'_, A, Outcomes>| view.spent.cut.is_some() && some_in_doubt(view.processes))
         .sometimes("a heal, and all participants commit")
-        .everything(|view: View<'_, TwoPhase, Outcomes>| {
+        .everything(|view: View<'_, A, Outcomes>| {
             view.spent.cuts > 0 && view.spent.cut.is_none() && view.history.is_everywhere(Decision::Commit)
         })
 }
 
 /// Requires a run in which a process crashes permanently while in doubt.
-pub fn stops(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.sometimes("a process crashes permanently while in doubt").everything(|view: View<'_, TwoPhase, Outcomes>| {
-        view.spent.stops > 0 && view.processes.iter().any(|(_, p)| !p.is_up() && in_doubt(p))
+pub fn stops<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    system.sometimes("a process crashes permanently while in doubt").everything(|view: View<'_, A, Outcomes>| {
+        view.spent.stops > 0 && view.processes.iter().any(|(_, p)| !p.is_up() && in_doubt::<A>(p))
     })
 }
 
@@ -248,20 +251,20 @@ pub fn everyone_decides_eventually<A: Committing>(system: System<A, Outcomes>) -
 }
 
 /// Adds non-triviality: in every final state, all processes have committed.
-pub fn everyone_commits(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn everyone_commits<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.finally("the transaction commits everywhere").history(|o: &Outcomes| o.is_everywhere(Decision::Commit))
 }
 
 /// Adds the property that in every final state no coordinator has a decision left to send, so its memory is freed.
-pub fn everyone_acknowledges(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn everyone_acknowledges<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
         .finally("no coordinator has an unfinished transaction")
-        .processes(|p| p.stored().all(|(_, log)| log.begun.is_empty()))
+        .processes(|p| p.stored().all(|(_, log)| A::log(log).begun.is_empty()))
 }
 
 /// Adds the property that in every final state all logs are empty.
-pub fn everything_is_forgotten(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+pub fn everything_is_forgotten<A: Variant>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
         .finally("all transactions are discarded from the logs")
-        .processes(|p| p.stored().all(|(_, log)| log.begun.is_empty() && log.joined.is_empty()))
+        .processes(|p| p.stored().map(|(_, log)| A::log(log)).all(|log| log.begun.is_empty() && log.joined.is_empty()))
 }

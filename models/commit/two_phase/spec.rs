@@ -1,10 +1,11 @@
 //! The refinement mapping to `tla/commit/TwoPhase.tla`.
 
+use super::variant::{Variant, saved};
 use super::{any_network, first, one_transaction, three};
 use crate::Outcomes;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
-use synod::commit::two_phase::{Joined, Message, Round, TwoPhase, Unvoted};
+use synod::commit::two_phase::{Joined, Message, Round, Unvoted};
 use synod::commit::{Decision, Transaction, Vote};
 use synod::quorum::ProcessSet;
 use synod::system::{Envelope, Process, System, View};
@@ -19,7 +20,7 @@ pub fn suite() -> Suite {
 }
 
 /// A coordinator and two participants, of which one may crash once.
-pub fn one_crash(actors: Vec<TwoPhase>) -> Conformance {
+pub fn one_crash<A: Variant>(actors: Vec<A>) -> Conformance {
     let system = crate::system(actors).network(any_network()).crash_recovery(1);
     in_the_words_of("MCTwoPhaseOneCrash", one_transaction(system, &[1, 2]), the_first())
 }
@@ -47,8 +48,8 @@ fn the_first() -> Instance {
 
 /// Creates a conformance check for `transactions`, each given with its participants. The system must have at most
 /// `crashes` crashes and must lose no request.
-pub fn committing(
-    system: System<TwoPhase, Outcomes>,
+pub fn committing<A: Variant>(
+    system: System<A, Outcomes>,
     crashes: usize,
     transactions: &BTreeMap<Transaction, ProcessSet>,
 ) -> Conformance {
@@ -67,22 +68,22 @@ pub fn committing(
 }
 
 /// A crash during a step, after its state is persisted, maps to the step followed by a crash.
-fn in_the_words_of(config: &'static str, system: System<TwoPhase, Outcomes>, instance: Instance) -> Conformance {
+fn in_the_words_of<A: Variant>(config: &'static str, system: System<A, Outcomes>, instance: Instance) -> Conformance {
     Conformance::new("TwoPhase", config, system, move |view| state(&instance, view))
         .between(|transition| transition.survived().into_iter().collect())
 }
 
 /// Durable variables are read from storage, so unsaved state does not count.
-fn state(instance: &Instance, view: View<'_, TwoPhase, Outcomes>) -> State {
+fn state<A: Variant>(instance: &Instance, view: View<'_, A, Outcomes>) -> State {
     let processes = || view.processes.iter();
     let of_each = |value: &dyn Fn(Transaction) -> Value| {
         Value::record(instance.transactions.iter().map(|(transaction, name)| (name.clone(), value(*transaction))))
     };
     let coordinator = |of: Transaction| view.processes.get(of.coordinator);
-    let heard = |of: Transaction| heard(of, coordinator(of));
-    let is_lost = |process: &Process<TwoPhase>| instance.has_one_request && process.asked > 0;
+    let heard = |of: Transaction| heard::<A>(of, coordinator(of));
+    let is_lost = |process: &Process<A>| instance.has_one_request && process.asked > 0;
     let asked = |of: Transaction| view.history.asked.contains_key(&of) || is_lost(coordinator(of));
-    let said = |of: Transaction, (id, process): (Id, &Process<TwoPhase>)| match view.history.votes.get(&(of, id)) {
+    let said = |of: Transaction, (id, process): (Id, &Process<A>)| match view.history.votes.get(&(of, id)) {
         // The coordinator is asked to commit, and not to vote.
         _ if id == of.coordinator => "nothing",
         Some(seen) => vote(*seen),
@@ -90,10 +91,10 @@ fn state(instance: &Instance, view: View<'_, TwoPhase, Outcomes>) -> State {
         None => "nothing",
     };
     let told = |of, id| view.history.decided.get(&(of, id)).and_then(|decisions| decisions.first().copied());
-    let part = |of, (id, process): (Id, &Process<TwoPhase>)| string(part(of, process, told(of, id)));
+    let part = |of, (id, process): (Id, &Process<A>)| string(part::<A>(of, process, told(of, id)));
     let messages = view.messages.iter().filter_map(|envelope| message(instance, envelope));
     variables([
-        ("coord", of_each(&|of| string(coordinated(of, coordinator(of))))),
+        ("coord", of_each(&|of| string(coordinated::<A>(of, coordinator(of))))),
         ("votes", of_each(&|of| set(heard(of).0.iter().map(process)))),
         ("acked", of_each(&|of| set(heard(of).1.iter().map(process)))),
         ("part", of_each(&|of| by_process(processes().map(|process| part(of, process))))),
@@ -119,10 +120,8 @@ fn vote(vote: Vote) -> &'static str {
     }
 }
 
-fn coordinated(of: Transaction, coordinator: &Process<TwoPhase>) -> &'static str {
-    let Some(log) = &coordinator.storage else {
-        return "none";
-    };
+fn coordinated<A: Variant>(of: Transaction, coordinator: &Process<A>) -> &'static str {
+    let log = saved::<A>(coordinator);
     match log.begun.get(&of) {
         Some(begun) => begun.decision.map_or("voting", decision),
         None if log.last >= Some(of) => "over",
@@ -131,9 +130,9 @@ fn coordinated(of: Transaction, coordinator: &Process<TwoPhase>) -> &'static str
 }
 
 /// Returns the participants from which the coordinator has a yes vote, and those that have acknowledged.
-fn heard(of: Transaction, coordinator: &Process<TwoPhase>) -> (ProcessSet, ProcessSet) {
+fn heard<A: Variant>(of: Transaction, coordinator: &Process<A>) -> (ProcessSet, ProcessSet) {
     let none = ProcessSet::new();
-    let Some(state) = coordinator.state() else { return (none, none) };
+    let Some(state) = coordinator.state().map(A::state) else { return (none, none) };
     match state.rounds.get(&of) {
         Some(Round::Voting { votes }) => {
             (votes.iter().filter(|(_, vote)| **vote == Some(Vote::Yes)).map(|(from, _)| *from).collect(), none)
@@ -144,14 +143,14 @@ fn heard(of: Transaction, coordinator: &Process<TwoPhase>) -> (ProcessSet, Proce
 }
 
 /// A process may forget a decision that it has applied. The decision is then the one that its application received.
-fn part(of: Transaction, process: &Process<TwoPhase>, told: Option<Decision>) -> &'static str {
-    let log = process.storage.as_ref();
-    let over = log.and_then(|log| log.over.get(&of.coordinator));
-    match log.and_then(|log| log.joined.get(&of)) {
+fn part<A: Variant>(of: Transaction, process: &Process<A>, told: Option<Decision>) -> &'static str {
+    let log = saved::<A>(process);
+    let over = log.over.get(&of.coordinator);
+    match log.joined.get(&of) {
         Some(Joined::Decided(decided)) => decision(*decided),
         Some(Joined::InDoubt) => "doubt",
         None if over.is_some_and(|numbers| numbers.contains(of.number)) => told.map_or("none", decision),
-        None => match process.state().and_then(|state| state.unvoted.get(&of)) {
+        None => match process.state().and_then(|state| A::state(state).unvoted.remove(&of)) {
             Some(Unvoted::Ready) => "ready",
             Some(Unvoted::Asked) => "asked",
             None => "none",

@@ -26,33 +26,33 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// each of two shards reads the other's key and writes its own: both commit, serially
-    no_write_skew: verified(94, progressing(checked(group(InOrder), write_skew())));
+    no_write_skew: verified(94, progressing(checked(scalable(InOrder), write_skew())));
     /// both shards write a key if it is empty, and one then reads it
-    no_lost_update: verified(108, progressing(checked(group(InOrder), lost_update())));
+    no_lost_update: verified(117, progressing(checked(scalable(InOrder), lost_update())));
     /// one shard writes both keys and the other reads them, with loss, duplication and one restart
-    recovers: verified(1_327, recovering(checked(group(InOrder), torn_read())));
+    recovers: verified(1_327, recovering(checked(reference(InOrder), torn_read())));
     /// as `no_lost_update`, with the faults of `recovers`: a shard may refuse a transaction and then forget the refusal
-    refusal_lost_in_restart: verified(1_909, recovering(checked(group(InOrder), lost_update())));
+    refusal_lost_in_restart: verified(2_005, recovering(checked(scalable(InOrder), lost_update())));
     /// as `recovers`, with a lock table and the scalable commit: the state count is equal
     lock_table_recovers: verified(1_327, recovering(checked(scalable(InOrder), torn_read())));
     /// five transactions use two keys on each shard, remove one, and fail an expectation
-    two_keys_per_shard: verified(5_120, live(progressing(checked(group(InOrder), two_keys()))));
+    two_keys_per_shard: verified(5_120, live(progressing(checked(reference(InOrder), two_keys()))));
     /// as `two_keys_per_shard`, with a lock table
     lock_table_two_keys_per_shard: verified(5_394, live(progressing(checked(scalable(InOrder), two_keys()))));
     /// a process without keys coordinates two transactions on both shards, and a shard coordinates a third
-    two_participants: verified(5_350, live(progressing(checked(vec![with_list(InOrder); 3], two_participants()))));
+    two_participants: verified(6_430, live(progressing(checked(vec![with_table(InOrder); 3], two_participants()))));
     /// one client has six open transactions: two share a read lock, and the others queue behind them
-    lock_queue: verified(623, queueing(group(InOrder)));
+    lock_queue: verified(623, queueing(reference(InOrder)));
     /// as `lock_queue`, with a lock table
     lock_table_queue: verified(695, queueing(scalable(InOrder)));
     /// with a lock table, the parts of two coordinators queue behind a reader in either order
     two_coordinators: verified(231, two_coordinators());
     /// a writer and a reader queue behind a reader, and any of them may time out
-    waiter_aborts: verified(2_848, timing_out(group(InOrder)));
+    waiter_aborts: verified(2_848, timing_out(reference(InOrder)));
     /// as `waiter_aborts`, with a lock table
     lock_table_waiter_aborts: verified(2_848, timing_out(scalable(InOrder)));
     /// three transactions on fair-loss links, with unlimited timeouts and retransmissions; a process restarts
-    fair_loss_and_restart: verified(15_488, live(retrying(checked(group(InOrder), remote_then_local()))));
+    fair_loss_and_restart: verified(15_488, live(retrying(checked(scalable(InOrder), remote_then_local()))));
     /// a client submits two transactions, queries their status and resubmits one; a process restarts
     status_query: verified(12_320, asking(InOrder, 2, None));
     /// as `status_query`, but all shards are locked in parallel, and the coordinator retains one outcome
@@ -61,10 +61,10 @@ systems! {
     status_of_aborted_transaction: verified(10_398, asking(InOrder, 2, Some(9)));
     /// all shards are locked in parallel, and any process may time out, which breaks a deadlock
     timeout_breaks_deadlock: verified(
-        122_290, ending(checked(group(AtOnce), write_skew())).network(Network::fifo()).firings(1),
+        122_290, ending(checked(scalable(AtOnce), write_skew())).network(Network::fifo()).firings(1),
     );
     /// all shards are locked in parallel, without timeouts: expects a deadlock
-    deadlock: violated(71, "termination", 8, progressing(checked(group(AtOnce), write_skew())));
+    deadlock: violated(71, "termination", 8, progressing(checked(reference(AtOnce), write_skew())));
     /// a coordinator without a shard writes to two shards while another reads them, and one of the three processes
     /// restarts
     three_processes_restart: verified(
@@ -76,7 +76,7 @@ systems! {
     soak_reference: soak(properties::soaked(with_list(AtOnce)));
 }
 
-fn group(control: Locking) -> Vec<WithList<Locking>> {
+fn reference(control: Locking) -> Vec<WithList<Locking>> {
     vec![with_list(control); 2]
 }
 
@@ -109,7 +109,7 @@ fn two_coordinators() -> System<WithTable, Outcomes> {
     live(progressing(system.script(1, Script::at_any_time(requests(vec![write(0, 2)])))))
         .sometimes("a transaction waits behind one with a larger ID")
         .processes(|processes| {
-            processes.states().any(|(_, state)| !WithTable::layer(state).waiting.is_sorted_by_key(|(name, _)| *name))
+            processes.states().any(|(_, state)| !<WithTable>::layer(state).waiting.is_sorted_by_key(|(name, _)| *name))
         })
 }
 

@@ -18,7 +18,7 @@ pub type Links = PlainLinks<Message<usize, u8>>;
 /// A process that keeps its waiting parts in a list.
 pub type WithList<C> = Stack<Sharded<usize, u8, C>, Both<Links, TwoPhase>>;
 /// A process with a lock table.
-pub type WithTable = Stack<Scalable<usize, u8, Locking>, Both<Links, two_phase::scalable::Scalable>>;
+pub type WithTable<C = Locking> = Stack<Scalable<usize, u8, C>, Both<Links, two_phase::scalable::Scalable>>;
 
 /// Returns a process that keeps its waiting parts in a list.
 pub fn with_list<C: Control>(control: C) -> WithList<C> {
@@ -26,7 +26,7 @@ pub fn with_list<C: Control>(control: C) -> WithList<C> {
 }
 
 /// Returns a process with a lock table.
-pub fn with_table(control: Locking) -> WithTable {
+pub fn with_table<C: Control>(control: C) -> WithTable<C> {
     Stack::new(Sharded::new(placement(), control).scalable(), Both::new(PlainLinks::new(), commit().scalable()))
 }
 
@@ -66,10 +66,10 @@ impl<C: Control> Sharding for WithList<C> {
     }
 }
 
-impl Sharding for WithTable {
-    type Control = Locking;
+impl<C: Control> Sharding for WithTable<C> {
+    type Control = C;
 
-    fn layer(state: &Self::State) -> State<usize, u8, Locking> {
+    fn layer(state: &Self::State) -> State<usize, u8, C> {
         state.layer.without_table()
     }
 
@@ -81,7 +81,7 @@ impl Sharding for WithTable {
     fn has_no_other_state(id: Id, state: &Self::State) -> bool {
         let restarted =
             with_table(Self::layer(state).control).on_start(id, &Some(state.saved.clone()), &mut Out::new());
-        restarted.layer == state.layer
+        restarted.layer == state.layer && two_phase::Log::from(state.below.second.log()).joined.is_empty()
     }
 }
 

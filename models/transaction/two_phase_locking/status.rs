@@ -17,21 +17,21 @@ impl Sharding for Reporting {
     type Control = Locking;
 
     fn layer(state: &Self::State) -> State<usize, u8, Locking> {
-        WithTable::layer(&state.below)
+        <WithTable>::layer(&state.below)
     }
 
     fn saved(storage: &Self::Storage) -> Option<&Shard<usize, u8>> {
-        WithTable::saved(storage.below.as_deref()?)
+        <WithTable>::saved(storage.below.as_deref()?)
     }
 
     fn has_no_other_state(id: Id, state: &Self::State) -> bool {
-        WithTable::has_no_other_state(id, &state.below)
+        <WithTable>::has_no_other_state(id, &state.below)
     }
 
     fn is_saved(state: &Self::State, storage: Option<&Self::Storage>) -> bool {
         let outcomes = storage.and_then(|saved| saved.layer.as_deref());
         *state.layer.outcomes() == outcomes.cloned().unwrap_or_default()
-            && WithTable::is_saved(&state.below, storage.and_then(|saved| saved.below.as_deref()))
+            && <WithTable>::is_saved(&state.below, storage.and_then(|saved| saved.below.as_deref()))
     }
 }
 

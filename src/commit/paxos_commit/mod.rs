@@ -2,6 +2,8 @@
 //! participant proposes its vote, and a process that times out proposes no. The transaction commits if every instance
 //! decides yes.
 //!
+//! `runtime::commit::open_paxos_commit` starts a durable node, and [`process`] creates its process.
+//!
 //! **Guarantees** atomicity, validity and stability in every execution; a timeout that is too short may abort a
 //! transaction. As long as consensus terminates, every process that knows of a transaction decides it, even without the
 //! coordinator. Paxos needs a majority to terminate.
@@ -20,8 +22,8 @@
 //! **Bounds.** A transaction is garbage-collected once its participants and coordinator have applied it and all earlier
 //! transactions of that coordinator. This takes one message from each of them, and one to every process. While one of
 //! them is down, that coordinator's later transactions are retained. A store that writes [changes](crate::patch) writes
-//! only the records that a step has changed, however many are retained. However, each save of [`PaxosCommit`] copies
-//! all records in memory. On nodes, use [`PaxosCommit::scalable`].
+//! only the records that a step has changed, however many are retained. The reference version, [`PaxosCommit`], still
+//! copies all records in memory at each save.
 //!
 //! **Checked by** systems of two and three processes on an arbiter and on Paxos, with crashes, recoveries, losses and
 //! timeouts at any moment; conformance of its steps to `tla/commit/PaxosCommit.tla`; and mutation testing.
@@ -33,19 +35,38 @@ pub mod scalable;
 
 use crate::commit::two_phase::outcome;
 use crate::commit::{Indication, Request, Transaction, Vote, Voter};
+use crate::consensus::paxos::Paxos;
 use crate::consensus::{Decide, Propose};
 use crate::event::processes;
+use crate::link::fair_loss::PlainLinks;
 use crate::link::{Deliver, Send};
 use crate::patch::{MapChange, Patch};
-use crate::quorum::ProcessSet;
-use crate::stack::{Either, Keyed, Layer, Outputs, ToInstances};
+use crate::quorum::{Majority, ProcessSet};
+use crate::stack::{Both, Either, Forgetting, Keyed, Layer, Many, Outputs, Stack, ToInstances};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 
-/// The Paxos Commit layer. It runs on `Both::new(links, Many::new(consensus).forgetting())`.
+/// Paxos Commit with the modules below it.
+pub type Process = Stack<scalable::Scalable, Both<PlainLinks<Message>, Forgetting<Seat, Paxos<Vote, Majority>>>>;
+
+/// Creates one of `processes` processes, on Paxos with majorities. It waits 5 to 10 s for the votes of a transaction.
+///
+/// Its store must write [changes](crate::patch), or else each save writes all open transactions.
+///
+/// # Panics
+///
+/// Panics if `processes` is 0.
+#[inline]
+pub fn process(processes: usize) -> Process {
+    let layer = PaxosCommit::new(processes, Duration::from_secs(5)..Duration::from_secs(10)).scalable();
+    Stack::new(layer, Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(processes))).forgetting()))
+}
+
+/// The reference version of the Paxos Commit layer, whose handlers [`process`] runs. It and its
+/// [scalable](Self::scalable) form run on `Both::new(links, Many::new(consensus).forgetting())`.
 #[derive(Clone, Debug)]
 pub struct PaxosCommit {
     processes: usize,

@@ -1,15 +1,16 @@
 //! The transactions that each process has yet to acknowledge to a coordinator.
 
 use crate::quorum::ProcessSet;
+use crate::rename::Rename;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 
 /// The unacknowledged decisions, as pairs of a process and a transaction number.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub(super) struct Backlog {
     open: BTreeSet<(Id, u64)>,
     /// The open pairs whose decision is not retransmitted until the process acknowledges something.
-    parked: BTreeSet<(Id, u64)>,
+    pub(super) parked: BTreeSet<(Id, u64)>,
 }
 
 impl Backlog {

@@ -1,6 +1,8 @@
 //! Two-phase commit (2PC): the coordinator collects votes, decides, and retransmits the decision until every
 //! participant has acknowledged it.
 //!
+//! [`process`] creates a process, and `runtime::commit::open_two_phase` starts a durable node.
+//!
 //! **Guarantees** atomicity, validity and stability in every execution; non-triviality; and that every process decides
 //! once the coordinator and all other crashed processes have been up again for long enough. The protocol blocks while
 //! the coordinator is down: a participant that has voted yes is *in doubt*. It can neither commit nor abort, so it
@@ -29,8 +31,8 @@
 //! decision, end), a participant twice (vote, decision), and each process once more when its application has applied
 //! the decision.
 //!
-//! Each save of [`TwoPhase`] copies and writes its whole [`Log`], so a step takes time linear in the open transactions,
-//! as does the recovery of each undecided transaction. On nodes, use [`TwoPhase::scalable`], which has neither cost.
+//! A step takes time logarithmic in the open transactions. In the reference version, [`TwoPhase`], it takes linear
+//! time, because each save copies and writes the whole [`Log`].
 //!
 //! **Memory**: a process keeps the transactions that are open or whose decision is not yet applied. For each
 //! coordinator, a participant also keeps the numbers of finished transactions, from the oldest one it has not
@@ -70,8 +72,15 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// A two-phase commit process. It coordinates the transactions that its application asks to commit, and participates in
-/// those of other processes.
+/// Creates a process that waits 5 s for votes, and retransmits every 100 ms. It coordinates the transactions that its
+/// application asks to commit, and participates in those of other processes.
+///
+/// For other timeouts, use `TwoPhase::new(timeout, interval).scalable()`.
+pub fn process() -> scalable::Scalable {
+    TwoPhase::new(Duration::from_secs(5), Duration::from_millis(100)).scalable()
+}
+
+/// The reference version of two-phase commit, whose handlers [`process`] runs. Use it only for a few open transactions.
 #[derive(Clone, Debug)]
 pub struct TwoPhase {
     timeout: Duration,

@@ -10,12 +10,14 @@ use crate::event::Event;
 use crate::patch::{MapChange, Patch};
 use crate::quorum::ProcessSet;
 use crate::received::Received;
+use crate::rename::Rename;
 use crate::shared_map::SharedMap;
 use crate::stack::inner;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::fmt;
 
 /// The default of [`Scalable::max_inflight_decisions`].
 pub const WINDOW: usize = 64;
@@ -54,7 +56,7 @@ impl Scalable {
 }
 
 /// The content of a [`Log`](super::Log), in a form whose clones share their transactions.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, Rename)]
 pub struct Log {
     begun: SharedMap<Transaction, Begun>,
     last: Option<Transaction>,
@@ -62,14 +64,38 @@ pub struct Log {
     over: BTreeMap<Id, Received>,
 }
 
+impl From<&Log> for super::Log {
+    fn from(log: &Log) -> Self {
+        let begun = log.begun.iter().map(|(transaction, begun)| (*transaction, begun.clone())).collect();
+        let joined = log.joined.iter().map(|(transaction, joined)| (*transaction, *joined)).collect();
+        super::Log { begun, last: log.last, joined, over: log.over.clone() }
+    }
+}
+
 /// The state of a process.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct State {
     log: Log,
     rounds: BTreeMap<Transaction, Round>,
     backlog: Backlog,
     /// What the handlers see. Between steps its `rounds`, `log.begun` and `log.joined` are empty.
     view: super::State,
+}
+
+impl From<&State> for super::State {
+    fn from(State { log, rounds, view, .. }: &State) -> Self {
+        let log = super::Log { last: view.log.last, over: view.log.over.clone(), ..log.into() };
+        super::State { log, rounds: rounds.clone(), unvoted: view.unvoted.clone() }
+    }
+}
+
+/// Leaves out what only indexes or repeats the other fields.
+impl fmt::Debug for State {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut shown = f.debug_struct("State");
+        shown.field("log", &self.log).field("rounds", &self.rounds).field("unvoted", &self.view.unvoted);
+        shown.field("parked", &self.backlog.parked).finish()
+    }
 }
 
 impl Actor for Scalable {
@@ -212,6 +238,11 @@ impl State {
 }
 
 impl Log {
+    /// Returns what the process has logged of a transaction as its participant.
+    pub fn joined(&self, transaction: Transaction) -> Option<Joined> {
+        self.joined.get(&transaction).copied()
+    }
+
     /// Merges the view that a handler has saved into the full log.
     fn take_over(&mut self, transaction: Transaction, mut view: super::Log) {
         self.begun.set(transaction, view.begun.remove(&transaction));

@@ -1,6 +1,8 @@
 //! Strict two-phase locking (2PL) across shards, as a layer on links and two-phase commit: a transaction locks its keys
 //! shard by shard, and holds the locks until it is decided. Read locks are shared.
 //!
+//! [`process`] creates a process, and `runtime::commit::open_shard` starts a durable node.
+//!
 //! **Guarantees** strict serializability in every execution; no deadlock; and that conflicting transactions get a
 //! shard's locks in the order in which they requested them. While a coordinator is down, the keys of its undecided
 //! transactions stay locked. After its restart, a client can ask for their outcome: see [`Sharded::with_status`].
@@ -14,8 +16,8 @@
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), definition 6.9.
 //!
 //! **Cost** with k shards: a two-phase commit, 3k more messages, and a round trip for each shard. The data is saved in
-//! the writes of the commit. A step of [`Sharded`] compares each waiting transaction with all undecided ones of its
-//! shard. On nodes, use [`Sharded::scalable`], which keeps a lock table.
+//! the writes of the commit. Each shard keeps a lock table. The reference version, [`Sharded`], instead compares each
+//! waiting transaction with all undecided ones.
 //!
 //! **Deviations.** The source does not address deadlock. Here a shard grants all keys of a transaction at once, and
 //! shards are visited in ID order.
@@ -39,6 +41,7 @@ mod tests;
 
 pub use coordinator::Coordinated;
 pub use layer::{Message, Sharded, State};
+pub use scalable::{Process, process};
 pub use shard::Shard;
 
 use crate::commit;

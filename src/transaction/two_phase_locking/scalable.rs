@@ -3,12 +3,26 @@
 use super::layer::{Below, Host, ToBelow};
 use super::locks::{Locks, Turn, holder};
 use super::queue::{Prepared, Queue};
-use super::{Control, Name, Shard, Sharded};
+use super::{Control, Message, Name, Shard, Sharded};
+use crate::commit::two_phase;
 use crate::event::Data;
-use crate::stack::{Layer, Outputs};
-use crate::transaction::{Ended, Submit, Transaction};
+use crate::link::perfect::PerfectLinks;
+use crate::stack::{Both, Layer, Outputs, Stack};
+use crate::transaction::{Ended, Placement, Submit, Transaction};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// A shard and coordinator, with the modules below it.
+pub type Process<K, V, C> = Stack<Scalable<K, V, C>, Both<PerfectLinks<Message<K, V>>, two_phase::scalable::Scalable>>;
+
+/// Creates a process with a lock table, on perfect links and [two-phase commit](two_phase::process). A transaction
+/// aborts if it has not got its locks after 5 s.
+///
+/// `control` is usually [`Locking::InOrder`](super::Locking::InOrder) or
+/// [`Optimistic::new()`](crate::transaction::optimistic::Optimistic::new).
+pub fn process<K: Data, V: Data, C: Control>(placement: Placement<K>, control: C) -> Process<K, V, C> {
+    Stack::new(Sharded::new(placement, control).scalable(), Both::new(PerfectLinks::new(), two_phase::process()))
+}
 
 /// A shard layer with a lock table. It runs on `Both::new(links, TwoPhase::new(timeout, interval).scalable())`.
 #[derive(Clone, Debug)]

@@ -1,6 +1,7 @@
 //! Renaming for ids, and for the types of the standard library.
 
 use super::{Rename, Renaming, part, unchanged};
+use crate::shared_map::SharedMap;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -68,6 +69,12 @@ impl<T: Rename + Ord> Rename for BTreeSet<T> {
 impl<K: Rename + Ord, V: Rename> Rename for BTreeMap<K, V> {
     fn rename(&self, to: &Renaming) -> Self {
         to.unordered(self, |(key, value)| (key.rename(to), value.rename(to))).into_iter().collect()
+    }
+}
+
+impl<K: Rename + Ord + Clone, V: Rename + Clone> Rename for SharedMap<K, V> {
+    fn rename(&self, to: &Renaming) -> Self {
+        to.unordered(self.iter(), |(key, value)| (key.rename(to), value.rename(to))).into_iter().collect()
     }
 }
 

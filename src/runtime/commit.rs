@@ -1,0 +1,59 @@
+//! Durable nodes for atomic commit and sharded transactions, whose saves write only what a step has changed.
+//!
+//! ```no_run
+//! use synod::commit::Request;
+//! use synod::quorum::ProcessSet;
+//! use synod::runtime::{Config, commit};
+//!
+//! # async fn example(config: Config) -> Result<(), Box<dyn std::error::Error>> {
+//! let node = commit::open_paxos_commit(config, "commit").await?;
+//! node.request(Request::Commit { number: 1, participants: ProcessSet::all(3) }).await?;
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! Each function creates its directory at the first start, and fails like [`open`](super::node::Builder::open). For
+//! other settings, call `Node::builder(process).config(config).open_as::<Changes>(directory, name)`.
+
+use super::node::Error;
+use super::store::disk::Changes;
+use super::{Config, Handle, Node};
+use crate::commit::{Indication, Request, paxos_commit, two_phase};
+use crate::event::Data;
+use crate::transaction::two_phase_locking::{self, Control};
+use crate::transaction::{Ended, Placement, Submit};
+use serde::{Serialize, de::DeserializeOwned};
+use std::path::PathBuf;
+
+/// Starts a node of [two-phase commit](two_phase::process), under the name `two_phase`.
+pub async fn open_two_phase(
+    config: Config,
+    directory: impl Into<PathBuf>,
+) -> Result<Handle<Request, Indication>, Error> {
+    Node::builder(two_phase::process()).config(config).open_as::<Changes>(directory, "two_phase").await
+}
+
+/// Starts a node of [Paxos Commit](paxos_commit::process), under the name `paxos_commit`.
+pub async fn open_paxos_commit(
+    config: Config,
+    directory: impl Into<PathBuf>,
+) -> Result<Handle<Request, Indication>, Error> {
+    // The builder refuses a configuration without addresses.
+    let process = paxos_commit::process(config.addresses.len().max(1));
+    Node::builder(process).config(config).open_as::<Changes>(directory, "paxos_commit").await
+}
+
+/// Starts a [shard and coordinator](two_phase_locking::process) of transactions, under the name `sharded`.
+pub async fn open_shard<K, V>(
+    config: Config,
+    directory: impl Into<PathBuf>,
+    placement: Placement<K>,
+    control: impl Control,
+) -> Result<Handle<Submit<K, V>, Ended<K, V>>, Error>
+where
+    K: Data + Serialize + DeserializeOwned,
+    V: Data + Serialize + DeserializeOwned,
+{
+    let process = two_phase_locking::process(placement, control);
+    Node::builder(process).config(config).open_as::<Changes>(directory, "sharded").await
+}
