@@ -5,20 +5,25 @@
 
    Model: the master and the chunk servers crash and recover, and a replica may be lost. Every message that was sent may
    arrive at any later time, any number of times. The master may choose any servers that have reported a current
-   replica, and a lease never expires: no property here depends on failure detection or on clocks. A record has one
-   byte, and the chunk never fills up. *)
+   replica, so no property depends on failure detection. Time counts the terms of a lease, and a server's clock may
+   show any time: only AtMostOnePrimary needs correct clocks. A record has one byte, and the chunk never fills up. *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS
   N,           \* the number of chunk servers: 1 .. N
   Records,     \* the records that clients append; 0 is a gap
-  MaxVersion, MaxWrites, MaxLosses
+  Readings,    \* the times that a server's clock may show
+  MaxVersion, MaxWrites, MaxLosses, MaxTime
 
 VARIABLES
   version,     \* saved at the master: the lowest version that is current, or 0
   proposed,    \* saved at the master: the version of the latest round
   members,     \* the servers of the running round, if there is one
+  now,         \* the master's clock
+  lease,       \* saved at the master: the version, primary and end of the latest lease
+  terms,       \* master to primary: the end of the lease on a version
+  clock,       \* clock[s]: the latest reading of s
   replica,     \* replica[s]: the version, or 0 if there is no replica, and the data
   epoch,       \* epoch[s]: grows when s restarts or loses its replica
   session,     \* session[s]: the version under which s accepts mutations, or 0, and the next serial number
@@ -31,12 +36,12 @@ VARIABLES
   applied,     \* secondary to primary
   acknowledged \* primary to client
 
-master  == <<version, proposed, members>>
+time    == <<now, lease, terms, clock>>
+master  == <<version, proposed, members, time>>
 servers == <<replica, epoch, session, deleted>>
 control == <<commands, reports, contents, grants>>
 writes  == <<orders, applied, acknowledged>>
-vars    == <<version, proposed, members, replica, epoch, session, deleted, commands, reports, contents, grants,
-             orders, applied, acknowledged>>
+vars    == <<master, servers, control, writes>>
 
 Server == 1 .. N
 Absent == [version |-> 0, data |-> <<>>]
@@ -44,6 +49,7 @@ Closed == [version |-> 0, next |-> 0]
 
 Init ==
   /\ version = 0 /\ proposed = 0 /\ members = {}
+  /\ now = 0 /\ lease = [version |-> 0, primary |-> 0, ends |-> 0] /\ terms = {} /\ clock = [s \in Server |-> 0]
   /\ replica = [s \in Server |-> Absent] /\ epoch = [s \in Server |-> 1] /\ session = [s \in Server |-> Closed]
   /\ deleted = [s \in Server |-> 0]
   /\ commands = {} /\ reports = {} /\ contents = {} /\ grants = {}
@@ -64,7 +70,7 @@ Propose ==
        /\ S # {} /\ \A s \in S : e[s] <= epoch[s]
        /\ members' = S
        /\ commands' = commands \cup {Command("advance", s, e[s], proposed + 1) : s \in S}
-  /\ UNCHANGED <<version, servers, reports, contents, grants, writes>>
+  /\ UNCHANGED <<version, time, servers, reports, contents, grants, writes>>
 
 \* Repeats a command in a server's new epoch, or orders a copy once the members have stored the version.
 Send ==
@@ -74,19 +80,31 @@ Send ==
        /\ commands' = commands \cup {Command(IF s \in members THEN "advance" ELSE "copy", s, e, proposed)}
   /\ UNCHANGED <<master, servers, reports, contents, grants, writes>>
 
-\* A version that is copied never has a lease.
+Lease(p) ==
+  /\ lease' = [version |-> proposed, primary |-> p, ends |-> now + 1]
+  /\ terms' = terms \cup {[version |-> proposed, ends |-> now + 1]}
+
+\* A version that is copied never has a lease. The last primary has given up its lease if it is a member.
 Grant ==
   /\ members # {} /\ \A s \in members : HasStored(s)
   /\ \A c \in commands : c.kind = "copy" => c.version # proposed
   /\ version' = proposed /\ members' = {}
-  /\ \/ \E p \in members : grants' = grants \cup {[version |-> proposed, primary |-> p, others |-> members \ {p}]}
-     \/ UNCHANGED grants
-  /\ UNCHANGED <<proposed, servers, commands, reports, contents, writes>>
+  /\ \/ /\ lease.primary \in members \/ lease.ends <= now
+        /\ \E p \in members :
+             Lease(p) /\ grants' = grants \cup {[version |-> proposed, primary |-> p, others |-> members \ {p}]}
+     \/ UNCHANGED <<grants, lease, terms>>
+  /\ UNCHANGED <<proposed, now, clock, servers, commands, reports, contents, writes>>
+
+Untimed == UNCHANGED <<version, proposed, members, servers, control, writes>>
+
+Renew == proposed > 0 /\ lease.version = proposed /\ Lease(lease.primary) /\ UNCHANGED <<now, clock>> /\ Untimed
+
+Tick == now < MaxTime /\ now' = now + 1 /\ UNCHANGED <<lease, terms, clock>> /\ Untimed
 
 \* The round ends without a lease: its copy is done, a member has failed, or the master has crashed.
 EndRound ==
   /\ members # {} /\ members' = {}
-  /\ UNCHANGED <<version, proposed, servers, control, writes>>
+  /\ UNCHANGED <<version, proposed, time, servers, control, writes>>
 
 -----------------------------------------------------------------------------
 (* The chunk servers *)
@@ -117,11 +135,16 @@ Put(data, offset, record) ==
 
 Result(m) == [version |-> m.version, offset |-> m.offset, record |-> m.record]
 
+ReadClock(s, t) == clock' = [clock EXCEPT ![s] = t] /\ UNCHANGED <<now, lease, terms>> /\ Untimed
+
+IsInForce(g) ==
+  session[g.primary].version = g.version /\ \E t \in terms : t.version = g.version /\ clock[g.primary] < t.ends
+
 \* The primary chooses the offset, and applies the mutation itself.
 Order(g, record) ==
   LET p == g.primary
       m == [version |-> g.version, serial |-> session[p].next, offset |-> Len(replica[p].data), record |-> record]
-  IN /\ session[p].version = g.version /\ Len(replica[p].data) < MaxWrites
+  IN /\ IsInForce(g) /\ Len(replica[p].data) < MaxWrites
      /\ replica' = [replica EXCEPT ![p].data = Append(@, record)]
      /\ session' = [session EXCEPT ![p].next = @ + 1]
      /\ orders' = IF g.others = {} THEN orders ELSE orders \cup {m}
@@ -183,6 +206,9 @@ NextApply       == \E s \in Server, last \in 0 .. MaxWrites : Apply(s, last)
 NextAcknowledge == \E g \in grants, m \in orders : Acknowledge(g, m)
 NextLose        == \E s \in Server : Lose(s)
 NextDiscard     == \E s \in Server : Discard(s)
+NextRenew       == Renew
+NextTick        == Tick
+NextReadClock   == \E s \in Server, t \in Readings : ReadClock(s, t)
 
 Next ==
   \/ NextPropose
@@ -197,6 +223,9 @@ Next ==
   \/ NextAcknowledge
   \/ NextLose
   \/ NextDiscard
+  \/ NextRenew
+  \/ NextTick
+  \/ NextReadClock
 
 Spec == Init /\ [][Next]_vars
 
@@ -208,6 +237,13 @@ Has(s, a) == a.offset < Len(replica[s].data) /\ replica[s].data[a.offset + 1] = 
 OnEveryCurrentReplica == \A a \in acknowledged, s \in Server : replica[s].version >= version => Has(s, a)
 
 OnePrimaryPerVersion == \A g, h \in grants : g.version = h.version => g = h
+
+Primaries == {g.primary : g \in {g \in grants : IsInForce(g)}}
+
+AtMostOnePrimary == Cardinality({p \in Primaries : clock[p] >= now}) <= 1
+
+\* Must be violated: a primary whose clock is behind goes on beside its successor.
+OnePrimaryWithAnyClock == Cardinality(Primaries) <= 1
 
 \* Must be violated: a record may be stored twice.
 StoredOnce ==

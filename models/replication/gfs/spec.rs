@@ -3,25 +3,27 @@
 //! The specification leaves the choice of servers to the master, so the actors take only some of its steps.
 
 use super::disk::{Cell, Replica, ServerInput};
-use super::hosts::Wire;
+use super::hosts::{MasterInput, Wire};
 use super::properties::{History, disks, master, server};
 use super::{APPEND, Gfs, Process, Setup, at_master, at_server, damaged, suspect};
 use synod::replication::gfs::{Answer, Chunk, Message, Mutation};
 use synod::stack::Either;
 use synod::stateright::actor::Id;
 use synod::system::{Limit, Network, Processes, View};
+use synod::time::lease::Lease;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
-/// Returns a suite that explores two appends and two faults, and samples combinations in a larger system.
+/// Returns a suite that explores two appends, two faults and a lease's end, and samples a larger system.
 pub fn suite() -> Suite {
     const UNSEEN: &str = "queries, refusals and repeated messages";
     let setup = |servers| Setup { chunk_bytes: 1_000, ..Setup::new(servers) };
     // Each duplicate of a client's request appends another record, so the searches need bounds.
-    let appends = setup(2).system(&[&[APPEND], &[APPEND]]).explore_while("at most two records").processes(|all| {
-        disks(&all).flat_map(|(_, disk)| disk.replicas.values()).all(|replica| replica.cells.len() <= 2)
-    });
+    let appends = setup(2).system(&[&[APPEND], &[APPEND]]);
+    let expiring = at_server(2, &[ServerInput::Heartbeat, ServerInput::Clock(1)], setup(2).system(&[&[APPEND]]));
+    let expiring = two_records(at_master(&[MasterInput::Tick], expiring));
+    let expiring = expiring.explore_while("one round").processes(|all| chunk(&all).proposed <= 1);
     let loss = before_writing(damaged(setup(2).system(&[&[APPEND]])));
     let loss = loss.explore_while("at most two rounds").processes(|all| chunk(&all).proposed <= 2);
     let stale = Setup { replicas: 1, ..setup(2).degraded() }.system(&[&[APPEND]]);
@@ -30,17 +32,24 @@ pub fn suite() -> Suite {
     let faulty = setup(3).degraded().system(&[&[APPEND, APPEND], &[APPEND, APPEND]]);
     let faulty = at_server(1, &[ServerInput::Heartbeat, ServerInput::Restart, ServerInput::Heartbeat], faulty);
     let sampled = conformance("MCGfs", at_master(&[suspect(3), suspect(1)], damaged(faulty)));
-    let constants = [("N", 3), ("MaxVersion", 40), ("MaxWrites", 40), ("MaxLosses", 2)];
+    let constants = [("N", 3), ("MaxVersion", 40), ("MaxWrites", 40), ("MaxLosses", 2), ("MaxTime", 40)];
     Suite {
         instances: vec![
-            instance("MCGfsOrder", appends, 60),
-            instance("MCGfsLoss", loss, 38),
-            instance("MCGfs", stale, 16),
+            instance("MCGfsOrder", two_records(appends), 60),
+            instance("MCGfsLoss", loss, 48),
+            instance("MCGfs", stale, 17),
+            instance("MCGfsLease", expiring, 239),
         ],
         walks: 20,
         sampled: vec![constants.into_iter().fold(sampled, |check, (name, value)| check.constant(name, number(value)))],
         mutants: Vec::new(),
     }
+}
+
+fn two_records(system: Gfs) -> Gfs {
+    system.explore_while("at most two records").processes(|all| {
+        disks(&all).flat_map(|(_, disk)| disk.replicas.values()).all(|replica| replica.cells.len() <= 2)
+    })
 }
 
 fn before_writing(system: Gfs) -> Gfs {
@@ -51,7 +60,7 @@ fn before_writing(system: Gfs) -> Gfs {
     })
 }
 
-/// The master may grant a lease and start the next round in one step.
+/// The master may read its clock, grant a lease and start the next round in one step.
 fn conformance(config: &'static str, system: Gfs) -> Conformance {
     let system = system.network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited));
     Conformance::new("Gfs", config, system, |view| state(&view)).between(|step| {
@@ -59,7 +68,10 @@ fn conformance(config: &'static str, system: Gfs) -> Conformance {
         let does_both = ["version", "proposed"].iter().all(|name| before[*name] != granted[*name]);
         granted.extend(["proposed", "commands"].map(|name| (name.to_string(), before[name].clone())));
         granted.insert("members".to_string(), set([]));
-        Vec::from_iter(does_both.then_some(granted))
+        let mut ticked = before.clone();
+        ticked.insert("now".to_string(), granted["now"].clone());
+        let ticked = Some(ticked).filter(|ticked| ticked != before && ticked != step.after());
+        Vec::from_iter(ticked.into_iter().chain(does_both.then_some(granted)))
     })
 }
 
@@ -141,7 +153,7 @@ fn state(view: &View<'_, Process, History>) -> State {
         record([("version", number(version)), ("next", number(next))])
     };
     let deleted = |id| server(&view.processes, id)?.server.deleted.get(&1).copied();
-    variables([
+    let mut state = variables([
         ("version", number(chunk.version)),
         ("proposed", number(chunk.proposed)),
         ("members", set(round.into_iter().flat_map(|round| &round.members).copied().map(process))),
@@ -156,5 +168,26 @@ fn state(view: &View<'_, Process, History>) -> State {
         ("orders", set(orders)),
         ("applied", set(applied)),
         ("acknowledged", set(acknowledged)),
+    ]);
+    state.extend(time(view, &chunk));
+    state
+}
+
+/// A lease's term is one second.
+fn time(view: &View<'_, Process, History>, chunk: &Chunk) -> State {
+    let ends = |lease: Option<Lease>| ("ends", number(lease.unwrap_or_default().expires().as_secs()));
+    let terms = view.messages.iter().filter_map(|sent| match &sent.message {
+        Wire::Control(Message::Reply(_, Ok(Answer::Chunk(grant)))) => Some((grant.version, grant.lease)),
+        Wire::Control(Message::Extend(_, version, lease)) => Some((*version, Some(*lease))),
+        _ => None,
+    });
+    let (version, primary, lease) =
+        chunk.grant.as_ref().map_or((0, 0.into(), None), |it| (it.version, it.replicas[0], it.lease));
+    let clock = |id| number(server(&view.processes, id).map_or(0, |host| host.server.now.latest.as_secs()));
+    variables([
+        ("now", number(master(&view.processes).map_or(0, |master| master.now.earliest.as_secs()))),
+        ("lease", record([("version", number(version)), ("primary", process(primary)), ends(lease)])),
+        ("terms", set(terms.map(|(version, lease)| record([("version", number(version)), ends(lease)])))),
+        ("clock", tuple(disks(&view.processes).map(|(id, _)| clock(id)))),
     ])
 }
