@@ -24,8 +24,8 @@ fn every_algorithm_is_checked_against_its_spec() {
     for Algorithm { name, spec, conformance: suite, .. } in algorithms() {
         let instances = suite().instances;
         assert!(!instances.is_empty(), "{name} is held against no specification");
+        assert_eq!(format!("{}.tla", instances[0].conformance.spec()), spec, "the specification of {name}");
         for Instance { conformance, .. } in &instances {
-            assert_eq!(format!("{}.tla", conformance.spec()), spec, "the specification of {name}");
             if !PROBLEMS.contains(&conformance.spec()) {
                 explored.insert(conformance.config());
             }

@@ -27,7 +27,8 @@
 //! call's number. Calls to other processes have no effect on this cache. Of the calls that are retransmitted, one
 //! [window](Calls::max_inflight_calls) is in flight to each process and the rest wait at the caller, so neither a step
 //! nor a save grows with the number of pending calls. [`Saved`] implements [`Patch`] if the state machine does, which
-//! lets a store write only what a call has changed.
+//! lets a store write only what a call has changed. While a callee is silent, only the oldest call to it is
+//! retransmitted; its next reply releases the others.
 //!
 //! **Deviations.** The source leaves call identifiers to the reader. Here each call carries the caller's incarnation
 //! (its number of restarts) and a sequence number, so calls from different incarnations are never confused.
@@ -35,8 +36,8 @@
 //! **Bad input**: if the application gives two pending calls the same number, both answers carry that number.
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
-//! calls, executions and answers to `tla/link/Call.tla`; and mutation testing. `docs/learn/runs/rpc.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! its steps to `tla/link/Rpc.tla`, and of calls, executions and answers to `tla/link/Call.tla`; and mutation testing.
+//! `docs/learn/runs/rpc.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("RPC", "remote procedure call"))]
 
@@ -58,6 +59,9 @@ pub const WINDOW: usize = 32;
 
 /// The low bits of a key of [`State::open`], which hold the number of the call.
 const COUNT_BITS: u32 = 44;
+
+/// The bit of a key of [`State::open`] that marks a call whose retransmission waits for a reply from its callee.
+const PARKED: u64 = 1 << 63;
 
 /// An RPC client and server. It calls other processes, and serves calls on its own state machine, which has state `S`,
 /// commands `C` and outputs `O`.
@@ -239,7 +243,7 @@ pub struct State<S, C, O> {
     /// The number of calls that this incarnation has made.
     pub calls: u64,
     /// The pending calls, by sequence number. The upper 20 bits of a key hold the callee's ID, so that the calls to one
-    /// process are adjacent.
+    /// process are adjacent. The top bit is set while the call's retransmission waits for a reply from the callee.
     pub open: BTreeMap<u64, Call<C>>,
     /// The durable state.
     pub saved: Saved<S, O>,
@@ -297,10 +301,11 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
             Event::Wire(Message::Return { incarnation, sequence, output }) => {
                 // Without this: mutant stale_incarnation_reply_accepted.
                 if incarnation == state.saved.incarnation
-                    && let Some(Call { number, .. }) = state.open.remove(&key(from, sequence))
+                    && let Some(Call { number, .. }) = state.remove(key(from, sequence))
                 {
                     out.cancel_timer(Unanswered(sequence));
                     out.indicate(id, Answer::Returned { number, output });
+                    self.unpark(state, from, out);
                     self.call_next(state, from, out);
                 }
             }
@@ -312,7 +317,7 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
         let (state, Unanswered(sequence)) = (state.to_mut(), *timer);
         let Some(key) = state.key_of(sequence) else { return };
         if self.retries {
-            self.call(state, key, out);
+            self.retransmit(state, key, out);
         } else if let Some(Call { to, number, .. }) = state.open.remove(&key) {
             out.indicate(id, Answer::Unknown { number });
             self.call_next(state, to, out);
@@ -336,6 +341,24 @@ impl<S: Data, C: Data, O: Data> Calls<S, C, O> {
         }
     }
 
+    /// Retransmits the oldest call to a process, and parks any other.
+    fn retransmit(&self, state: &mut State<S, C, O>, key: u64, out: &mut Out<Self>) {
+        if state.open.range(keys(state.open[&key].to).start..key).next().is_none() {
+            self.call(state, key, out);
+        } else if let Some(call) = state.open.remove(&key) {
+            state.open.insert(key | PARKED, call);
+        }
+    }
+
+    /// Retransmits the parked calls to a process, oldest first, so that each carries a true base.
+    fn unpark(&self, state: &mut State<S, C, O>, to: Id, out: &mut Out<Self>) {
+        for key in Vec::from_iter(state.parked(to)) {
+            let call = state.remove(key).expect("the call is parked");
+            state.open.insert(key, call);
+            self.call(state, key, out);
+        }
+    }
+
     /// Sends the call that has entered the window now that an earlier call to `to` has ended.
     fn call_next(&self, state: &State<S, C, O>, to: Id, out: &mut Out<Self>) {
         if let Some(key) = self.last_in_window(state, to) {
@@ -348,14 +371,25 @@ impl<S: Data, C: Data, O: Data> Calls<S, C, O> {
         if state.open.len() < self.window {
             return None;
         }
-        state.open.range(keys(to)).nth(self.window - 1).map(|(key, _)| *key)
+        state.open.range(keys(to)).nth(self.window - 1 - state.parked(to).count()).map(|(key, _)| *key)
     }
 }
 
 impl<S, C, O> State<S, C, O> {
+    fn remove(&mut self, key: u64) -> Option<Call<C>> {
+        self.open.remove(&key).or_else(|| self.open.remove(&(key | PARKED)))
+    }
+
+    /// Returns the keys of the parked calls to a process, without their mark.
+    fn parked(&self, to: Id) -> impl Iterator<Item = u64> {
+        let calls = self.open.range(keys(to).start | PARKED..).take_while(move |(_, call)| call.to == to);
+        calls.map(|(key, _)| key & !PARKED)
+    }
+
     /// Returns the key of an open call, with one lookup for each process that has open calls.
     fn key_of(&self, sequence: u64) -> Option<u64> {
-        let called_from = |key| self.open.range(key..).next().map(|(_, call)| call.to);
+        let called_from =
+            |key| self.open.range(key..).next().filter(|(key, _)| **key < PARKED).map(|(_, call)| call.to);
         let called = std::iter::successors(called_from(0), |to| called_from(keys(*to).end));
         called.map(|to| key(to, sequence)).find(|key| self.open.contains_key(key))
     }
@@ -465,6 +499,8 @@ mod tests {
         cluster.in_flight.clear();
         cluster.request(0, Call { to: Id::from(0), number: 0, command: 1 });
         (0..WINDOW as u64).for_each(|place| cluster.timeout(0, Unanswered(2 * place)));
+        cluster.request(0, Call { to: Id::from(1), number: 0, command: 0 });
+        assert_eq!(cluster.in_flight.len(), 1, "a silent callee gets only the oldest call");
         cluster.settle();
         assert!(cluster.processes[1].state.saved.machine == 1_000 && cluster.processes[0].state.open.is_empty());
     }

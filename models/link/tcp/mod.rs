@@ -1,6 +1,7 @@
 //! The systems of [`synod::link::tcp`].
 
 pub mod history;
+mod protocol;
 pub mod spec;
 
 use self::history::{Connections, Outcome};
@@ -18,7 +19,7 @@ pub fn algorithm() -> Algorithm {
         .family("link")
         .summary("TCP connections: a handshake, reliable ordered data in both directions, and a FIN from each end")
         .cases(Systems::all())
-        .conformance("Stream.tla", spec::suite)
+        .conformance("Tcp.tla", spec::suite)
         .known_as("TCP connections with data and FIN", &["transmission-control-protocol"])
 }
 

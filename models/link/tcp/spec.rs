@@ -1,18 +1,20 @@
 //! Conformance of one connection to `tla/link/Stream.tla`.
 
 use super::history::{Connections, End, Outcome};
+use super::protocol;
 use super::{Processes, reordering, session, socket, system};
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::State;
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Stream.tla`.
 pub fn suite() -> Suite {
     let lossy = system(2, reordering().loss(2).duplication(1));
-    Suite::of(
+    let problem = Suite::of(
         held(session(system(2, reordering()).firings(0), &[1], &[2])).taking(152),
         held(session(lossy, &[1, 2, 3], &[4, 5])).constant("Messages", number(3)),
-    )
+    );
+    protocol::suite().and(problem)
 }
 
 fn held(system: Processes) -> Conformance {

@@ -1,5 +1,6 @@
 //! The receiving end of a link.
 
+use super::window;
 use crate::received::Received;
 use serde::{Deserialize, Serialize};
 
@@ -36,7 +37,7 @@ impl Incoming {
         }
         self.received.insert_below(base);
         // Without this: mutant receiver_without_window.
-        if sequence >= self.received.first_gap().saturating_add(window) {
+        if !window::accepts(self.received.first_gap(), sequence, window) {
             return Arrival::Untimely;
         }
         if self.received.insert(sequence) { Arrival::New } else { Arrival::Again }

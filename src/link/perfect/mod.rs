@@ -40,8 +40,8 @@
 //! from a later one arrives.
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses, duplicates and partitions;
-//! conformance of its steps to `tla/link/Perfect.tla`; and mutation testing. `docs/learn/runs/perfect.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! conformance of its steps to `tla/link/Perfect.tla`; the harness `proofs/link/perfect.rs`; and mutation testing.
+//! `docs/learn/runs/perfect.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("reliable links", "reliable channels", "ARQ"))]
 
@@ -60,6 +60,9 @@ mod incoming;
 mod outgoing;
 #[cfg(test)]
 mod tests;
+// Public for the harness.
+#[doc(hidden)]
+pub mod window;
 
 pub use incoming::Incoming;
 pub use outgoing::Outgoing;

@@ -1,5 +1,6 @@
 //! The sending end of a link.
 
+use super::window;
 use crate::size;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -96,8 +97,7 @@ impl<M> Outgoing<M> {
 
     /// Returns the end of the window: messages with this number or a larger one wait.
     pub(super) fn end(&self, window: u64) -> u64 {
-        // Without this: mutant sender_without_window.
-        self.base().saturating_add(window).min(self.next)
+        window::end(self.base(), self.next, window)
     }
 
     /// Returns the numbers of the messages in flight.

@@ -1,6 +1,6 @@
 //! One end of an open connection: the sliding window of the sender, and the reorder buffer of the receiver.
 
-use super::{Indication, Message, Socket, Tcp, Timer};
+use super::{Indication, Message, Socket, Tcp, Timer, Window};
 use crate::event::{Data, Emit};
 use crate::in_order::InOrder;
 use crate::link::handshake::Connection;
@@ -11,15 +11,11 @@ use std::time::Duration;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct End<M> {
     connection: Connection,
-    /// The sequence number of the first segment in `unacknowledged`.
-    base: u64,
     /// `None` is the FIN, here and in `incoming`.
     unacknowledged: VecDeque<Option<M>>,
-    /// The number of segments at the front of `unacknowledged` that were sent since the last timeout.
-    in_flight: usize,
-    window: usize,
+    pub(super) window: Window,
     timeout: Duration,
-    incoming: InOrder<Option<M>>,
+    pub(super) incoming: InOrder<Option<M>>,
     pub(super) has_closed: bool,
     peer_has_closed: bool,
 }
@@ -28,10 +24,8 @@ impl<M: Data> End<M> {
     pub(super) fn new(connection: Connection, tcp: &Tcp<M>) -> Self {
         End {
             connection,
-            base: 0,
             unacknowledged: VecDeque::new(),
-            in_flight: 0,
-            window: tcp.window,
+            window: Window::new(tcp.window),
             timeout: tcp.timeout,
             incoming: InOrder::default(),
             has_closed: false,
@@ -67,15 +61,13 @@ impl<M: Data> End<M> {
     }
 
     pub(super) fn on_ack(&mut self, socket: Socket, next: u64, tcp: &Tcp<M>, out: &mut Out<Tcp<M>>) {
-        let count = next.saturating_sub(self.base).min(self.unacknowledged.len() as u64) as usize;
+        let count = self.window.acknowledge(next, self.unacknowledged.len(), tcp.window);
         // A duplicate must not postpone the retransmission.
         if count == 0 {
             return;
         }
         self.unacknowledged.drain(..count);
-        self.base += count as u64;
-        self.in_flight = self.in_flight.saturating_sub(count);
-        (self.window, self.timeout) = (tcp.window.min(self.window.saturating_add(count)), tcp.timeout);
+        self.timeout = tcp.timeout;
         if self.unacknowledged.is_empty() {
             out.cancel_timer(Timer::Segment(socket));
         } else {
@@ -85,17 +77,16 @@ impl<M: Data> End<M> {
     }
 
     pub(super) fn on_timeout(&mut self, socket: Socket, tcp: &Tcp<M>, out: &mut Out<Tcp<M>>) {
-        (self.in_flight, self.window) = (0, 1);
+        self.window.go_back();
         self.timeout = tcp.max_timeout.min(self.timeout.saturating_mul(2));
         self.restart_timer(socket, out);
         self.fill_window(socket, out);
     }
 
     fn fill_window(&mut self, socket: Socket, out: &mut Out<Tcp<M>>) {
-        while self.in_flight < self.window.min(self.unacknowledged.len()) {
-            let (sequence, data) = (self.base + self.in_flight as u64, self.unacknowledged[self.in_flight].clone());
+        for offset in self.window.fill(self.unacknowledged.len()) {
+            let (sequence, data) = (self.window.base + offset as u64, self.unacknowledged[offset].clone());
             out.wire(socket.peer, Message::Segment { connection: self.connection, from: socket.role, sequence, data });
-            self.in_flight += 1;
         }
     }
 

@@ -29,9 +29,9 @@
 //! reused, so a process recognizes a connection that it has closed. There are no keepalives, no receiver-advertised
 //! window and no round-trip estimate.
 //!
-//! **Checked by** systems of two and three processes, with restarts, losses and duplicates; conformance of the requests
-//! and indications to `tla/link/Stream.tla`; and mutation testing. `docs/learn/runs/tcp.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! **Checked by** systems of two and three processes, with restarts, losses and duplicates; conformance of its steps to
+//! `tla/link/Tcp.tla`, and of the requests and indications to `tla/link/Stream.tla`; the harness `proofs/link/tcp.rs`;
+//! and mutation testing. `docs/learn/runs/tcp.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("Transmission Control Protocol", "FIN", "sliding window"))]
 
@@ -40,9 +40,11 @@ mod events;
 mod process;
 #[cfg(test)]
 mod tests;
+mod window;
 
 pub use events::{Indication, Message, Request, Role, Socket, Timer};
 pub use process::State;
+pub use window::Window;
 
 use crate::link::handshake::Handshake;
 use std::marker::PhantomData;

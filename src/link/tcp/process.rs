@@ -1,7 +1,7 @@
 //! The handlers of a process: they run the handshake, and pass other events to the end of their connection.
 
 use super::end::End;
-use super::{Indication, Message, Request, Role, Socket, Tcp, Timer};
+use super::{Indication, Message, Request, Role, Socket, Tcp, Timer, Window};
 use crate::event::{Data, Emit, Event};
 use crate::link::handshake::{self, Connection, Handshake, Open, Opened};
 use stateright::actor::{Actor, Command, Id, Out};
@@ -21,6 +21,16 @@ impl<M> State<M> {
     /// Returns the sockets that are open, or not yet released.
     pub fn sockets(&self) -> impl Iterator<Item = Socket> {
         self.ends.keys().copied()
+    }
+
+    /// Returns the sending window of a socket.
+    pub fn window(&self, socket: Socket) -> Option<Window> {
+        self.ends.get(&socket).map(|end| end.window)
+    }
+
+    /// Returns the sequence numbers of the segments that have arrived at a socket after a gap.
+    pub fn buffered(&self, socket: Socket) -> impl Iterator<Item = u64> {
+        self.ends.get(&socket).into_iter().flat_map(|end| end.incoming.early().map(|(sequence, _)| sequence))
     }
 
     /// Returns the state of the handshake, which has the connections that are being opened.

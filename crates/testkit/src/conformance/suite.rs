@@ -65,6 +65,14 @@ impl Suite {
         self
     }
 
+    /// Adds the checks of `other`, which may have another specification. The smaller number of walks applies.
+    pub fn and(mut self, other: Suite) -> Self {
+        self.instances.extend(other.instances);
+        self.sampled.extend(other.sampled);
+        self.mutants.extend(other.mutants);
+        Suite { walks: self.walks.min(other.walks), ..self }
+    }
+
     /// Adds a larger system, which is checked by random walks.
     pub fn sample(mut self, conformance: Conformance) -> Self {
         self.sampled.push(conformance);

@@ -1,5 +1,7 @@
 //! The systems of [`synod::link::rpc`].
 
+mod protocol;
+
 use std::collections::{BTreeMap, BTreeSet};
 use synod::link::rpc::{Answer, Call, Calls, Saved};
 use synod::stateright::actor::Id;
@@ -15,7 +17,7 @@ pub fn algorithm() -> Algorithm {
         .family("link")
         .summary("remote procedure calls (RPC) with at-most-once, at-least-once or exactly-once semantics")
         .cases(Systems::all())
-        .conformance("Call.tla", suite)
+        .conformance("Rpc.tla", suite)
         .known_as("remote procedure call (RPC)", &["remote-procedure-call", "call"])
 }
 
@@ -32,7 +34,7 @@ systems! {
     server_recovers: verified(3 * EXACTLY_ONCE, answered(two_callers(once(system(exactly_once(3))), 1)));
     /// exactly-once: the client restarts, and its old and new calls are distinguished
     client_recovers: verified(
-        111, two_calls(once(system(exactly_once(2)))).crash_recovery(Faults::at_most(1).among([1])),
+        127, two_calls(once(system(exactly_once(2)))).crash_recovery(Faults::at_most(1).among([1])),
     );
     /// liveness of exactly-once calls: every call gets a response
     liveness: verified(121, answered_eventually(two_callers(once(system(exactly_once(3))), 0)));
@@ -42,12 +44,12 @@ systems! {
     at_least_once: verified(3 * AGAIN_OR_LATE, answered(two_callers(system(at_least_once(3)), 1)));
     /// liveness of exactly-once calls: one client has two calls pending, and either process may restart
     restarts_liveness: verified(
-        1_318, falls_silent(two_calls(once(system(exactly_once(2)))).crash_recovery(1).fair_recovery()),
+        1_066, falls_silent(two_calls(once(system(exactly_once(2)))).crash_recovery(1).fair_recovery()),
     );
     /// exactly-once: a client makes three calls with a window of two, and either process may restart
-    three_calls: verified(841, answered(three_calls(windowed(exactly_once(2), 2), [0, 0, 0])).crash_recovery(1));
+    three_calls: verified(1_024, answered(three_calls(windowed(exactly_once(2), 2), [0, 0, 0])).crash_recovery(1));
     /// exactly-once: three calls are in flight, and a late duplicate of the third carries an outdated base
-    three_calls_in_flight: verified(232, answered(three_calls(windowed(exactly_once(2), 3), [0, 0, 0])));
+    three_calls_in_flight: verified(312, answered(three_calls(windowed(exactly_once(2), 3), [0, 0, 0])));
     /// exactly-once with a window of one call: a client calls two servers, one twice, and any process may restart
     two_servers: verified(
         345, one_reply(answered(three_calls(windowed(exactly_once(3), 1), [0, 2, 0])).crash_recovery(1)),
@@ -66,14 +68,14 @@ systems! {
     soak: soak(soaked());
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Call.tla`.
 pub fn suite() -> Suite {
     let held = |run, actors, crashes| conformance(run, two_callers(system(actors), crashes));
     let besides = "answers, what is repeated, and a recovery";
     // Each of the two calls may take 3 steps in any of the 4 situations of the other; or 5 in 5, or 6 in 6.
     let instance =
         |conformance: Conformance, steps: u64| -> Instance { conformance.taking(2 * steps).besides(besides) };
-    Suite {
+    let problem = Suite {
         instances: vec![
             instance(held("MCCallExactlyOnce", exactly_once(3), 1), 3 * 4),
             instance(held("MCCallAtMostOnce", at_most_once(3), 1), 5 * 5),
@@ -82,7 +84,8 @@ pub fn suite() -> Suite {
         walks: 100,
         sampled: vec![held("MCCallExactlyOnce", exactly_once(3), 2)],
         mutants: Vec::new(),
-    }
+    };
+    protocol::suite().and(problem)
 }
 
 type Number = u64;
@@ -184,7 +187,10 @@ fn with_window(actors: Vec<Process>, window: usize) -> System<Process, Seen> {
         .processes(move |p| {
             p.states().all(|(id, state)| {
                 let calls_to = |callee| state.open.values().filter(|call| call.to == callee).count();
-                p.get(id).timers.len() == p.iter().map(|(callee, _)| calls_to(callee).min(window)).sum::<usize>()
+                // A parked call relies on the timer of the oldest one.
+                let parked = state.open.range(protocol::PARKED..).count();
+                p.get(id).timers.len() + parked
+                    == p.iter().map(|(callee, _)| calls_to(callee).min(window)).sum::<usize>()
             })
         })
 }
