@@ -1,6 +1,8 @@
 //! CRDTs and operational transformation: the laws of `merge`, density of positions, and convergence of operations
 //! applied in either order.
 
+mod last_writer;
+
 use crate::choices::any_within;
 use synod::crdt::last_writer::LastWriter;
 use synod::crdt::multi_value::MultiValue;

@@ -98,13 +98,14 @@ pub fn eventually_terminating<A: General>(system: System<A, Campaign>) -> System
 /// Returns a check that `system` conforms to the specification.
 pub fn held<A: General>(system: System<A, Campaign>) -> Conformance {
     let generals = system.process_count();
-    let conformance = Conformance::new("Generals", "MCGenerals", system, |view| {
-        let Campaign { ordered, obeyed, traitors } = view.history;
-        variables([
-            ("ordered", set(ordered.map(number))),
-            ("obeyed", by_process(obeyed.iter().map(|orders| set(orders.iter().copied().map(number))))),
-            ("traitors", set(traitors.iter().map(process))),
-        ])
-    });
-    conformance.constant("N", number(generals))
+    Conformance::new("Generals", "MCGenerals", system, |view| observed(view.history)).constant("N", number(generals))
+}
+
+/// Returns the variables of `Generals.tla`, which the specifications of both protocols include.
+pub fn observed(Campaign { ordered, obeyed, traitors }: &Campaign) -> tla_eval::State {
+    variables([
+        ("ordered", set(ordered.map(number))),
+        ("obeyed", by_process(obeyed.iter().map(|orders| set(orders.iter().copied().map(number))))),
+        ("traitors", set(traitors.iter().map(process))),
+    ])
 }

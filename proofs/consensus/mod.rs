@@ -1,5 +1,6 @@
 //! Consensus.
 
+mod ben_or;
 mod multi_paxos;
 mod paxos;
 mod raft;

@@ -25,9 +25,9 @@
 //! **Deviations.** A decision may arrive before that of an earlier round, or before the process has proposed. It is
 //! buffered until its turn.
 //!
-//! **Checked by** systems of two and three processes, on an arbiter and on Paxos, with crashes; conformance of the
-//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/consensus_broadcast.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! **Checked by** systems of two and three processes, on an arbiter and on Paxos, with crashes; conformance of its
+//! steps to `tla/broadcast/Rounds.tla`, and of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
+//! `docs/learn/runs/consensus_broadcast.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("total order broadcast", "atomic broadcast"))]
 

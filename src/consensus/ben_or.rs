@@ -22,8 +22,8 @@
 //! ignored.
 //!
 //! **Checked by** systems of one to five processes over a few rounds, with crashes, including the exact probability of
-//! a decision; conformance to `tla/consensus/BenOr.tla`; and mutation testing. `docs/learn/runs/ben_or.md` shows what
-//! it does not guarantee.
+//! a decision; conformance to `tla/consensus/BenOr.tla`; the harness `proofs/consensus/ben_or.rs`; and mutation
+//! testing. `docs/learn/runs/ben_or.md` shows what it does not guarantee.
 
 #![doc(alias("randomized consensus"))]
 
@@ -131,8 +131,7 @@ impl BenOr {
         let were_reports = state.phase.is_multiple_of(2);
         state.votes.remove(&state.phase);
         (state.phase, state.own) = (state.phase + 1, None);
-        let any = votes.iter().find_map(|vote| *vote);
-        let unanimous = any.filter(|_| votes.iter().all(|vote| *vote == any));
+        let (unanimous, any) = tally(&votes);
         match (were_reports, unanimous, any) {
             (true, ..) => self.vote(id, state, unanimous, out),
             (false, Some(value), _) => out.wire(id, Message::Decided(value)),
@@ -140,4 +139,11 @@ impl BenOr {
             (false, None, None) => out.choose_random("coin", vec![false, true]),
         }
     }
+}
+
+/// Returns the value of `votes` if all of them have it, and the first value among them. Public for the harness.
+#[doc(hidden)]
+pub fn tally(votes: &[Option<bool>]) -> (Option<bool>, Option<bool>) {
+    let any = votes.iter().find_map(|vote| *vote);
+    (any.filter(|_| votes.iter().all(|vote| *vote == any)), any)
 }

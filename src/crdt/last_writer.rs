@@ -17,8 +17,8 @@
 //! backwards.
 //!
 //! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
-//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/learn/runs/last_writer.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! `tla/crdt/Convergence.tla`; the harnesses `proofs/crdt/last_writer.rs` and `proofs/crdt.rs`; and mutation testing.
+//! `docs/learn/runs/last_writer.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("LWW", "LWW map", "LWW register", "last writer wins"))]
 
@@ -44,6 +44,14 @@ pub struct Write<V> {
     pub value: Option<V>,
 }
 
+impl<V> Write<V> {
+    /// Returns whether this write wins against `other`, a write to the same key.
+    pub fn replaces(&self, other: &Self) -> bool {
+        // Without this: mutant no_tie_break.
+        self.timestamp > other.timestamp
+    }
+}
+
 impl<K: Data, V: Data> Default for LastWriter<K, V> {
     fn default() -> Self {
         LastWriter(SharedMap::default())
@@ -62,8 +70,7 @@ impl<K: Data, V: Data> LastWriter<K, V> {
     }
 
     fn write(&mut self, key: &K, write: &Write<V>) -> Option<Put<K, V>> {
-        // Without this: mutant no_tie_break.
-        if self.0.get(key).is_some_and(|kept| kept.timestamp >= write.timestamp) {
+        if self.0.get(key).is_some_and(|kept| !write.replaces(kept)) {
             return None;
         }
         self.0.insert(key.clone(), write.clone());

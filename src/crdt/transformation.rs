@@ -20,9 +20,9 @@
 //!
 //! **Bad input**: an out-of-bounds edit is rejected, and an out-of-bounds operation from another process is skipped.
 //!
-//! **Checked by** systems of two and three processes; conformance of the indications to `tla/crdt/Convergence.tla`; the
-//! harness `proofs/crdt.rs`; random runs; and mutation testing. `docs/learn/runs/transformation.md` has counterexamples
-//! for the properties that it does not guarantee.
+//! **Checked by** systems of two and three processes; conformance of its steps to `tla/crdt/Transformation.tla`, and of
+//! the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; and mutation testing.
+//! `docs/learn/runs/transformation.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("OT", "operational transformation"))]
 
@@ -113,6 +113,16 @@ impl Transformed {
         assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         let (delivered, pending) = Default::default();
         Transformed { me, text: text.chars().collect(), delivered, pending, unseen: vec![VecDeque::new(); processes] }
+    }
+
+    /// Returns the local updates that are applied to the text, but not yet delivered.
+    pub fn pending(&self) -> impl Iterator<Item = &Update> {
+        self.pending.iter()
+    }
+
+    /// Returns the delivered updates that are retained because `process` may not have seen them.
+    pub fn unseen_by(&self, process: Id) -> impl Iterator<Item = &Update> {
+        self.unseen.get(usize::from(process)).into_iter().flatten()
     }
 
     fn perform(&mut self, operations: &[Operation]) -> Vec<Splice> {

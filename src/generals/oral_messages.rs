@@ -19,7 +19,8 @@
 //! is ignored if it is late, is a duplicate, or has an invalid path.
 //!
 //! **Checked by** systems of three and four generals with one traitor, and of seven generals with two traitors that
-//! send random orders; conformance of the indications to `tla/generals/Generals.tla`; and mutation testing.
+//! send random orders; conformance of its steps to `tla/generals/OralMessages.tla`, and of the indications to
+//! `tla/generals/Generals.tla`; the harness `proofs/generals/oral_messages.rs`; and mutation testing.
 //! `docs/learn/runs/oral_messages.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("OM", "exponential information gathering"))]
@@ -134,10 +135,14 @@ impl<V: Data + Default> OralMessages<V> {
             let others = beyond(path.iter().copied().chain([id]), self.generals).unwrap_or_default();
             orders.extend(others.iter().map(|other| self.believed(id, heard, &[path, &[other]].concat())));
         }
-        let majority =
-            orders.iter().find(|order| 2 * orders.iter().filter(|other| other == order).count() > orders.len());
-        majority.cloned().unwrap_or_default()
+        majority(&orders).cloned().unwrap_or_default()
     }
+}
+
+/// Returns the order that more than half of `orders` equal. Public for the harness.
+#[doc(hidden)]
+pub fn majority<V: PartialEq>(orders: &[V]) -> Option<&V> {
+    orders.iter().find(|order| 2 * orders.iter().filter(|other| other == order).count() > orders.len())
 }
 
 #[cfg(test)]

@@ -22,8 +22,9 @@
 //! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of every step to
-//! `tla/mutex/RicartAgrawala.tla`, which refines `tla/mutex/Mutex.tla`; and mutation testing.
-//! `docs/learn/runs/ricart_agrawala.md` has counterexamples for the properties that it does not guarantee.
+//! `tla/mutex/RicartAgrawala.tla`, which refines `tla/mutex/Mutex.tla`; the harness `proofs/mutex/ricart_agrawala.rs`;
+//! and mutation testing. `docs/learn/runs/ricart_agrawala.md` has counterexamples for the properties that it does not
+//! guarantee.
 
 #![doc(alias("Ricart-Agrawala"))]
 
@@ -112,8 +113,7 @@ impl Actor for RicartAgrawala {
             Event::Wire(Message::Ask { time }) => {
                 state.clock = state.clock.max(time);
                 let own = Timestamp { time: state.asked, process: id };
-                // Without this: mutants timestamp_ties_not_broken, holder_does_not_defer.
-                if state.visitor.place != Place::Outside && own < (Timestamp { time, process: from }) {
+                if defers(state.visitor.place, own, Timestamp { time, process: from }) {
                     state.waiting.insert(from);
                 } else {
                     out.wire(from, Message::Agree);
@@ -141,4 +141,11 @@ impl RicartAgrawala {
             out.indicate(id, Indication::Entered { number: asked.number(self.processes) });
         }
     }
+}
+
+/// Returns whether a process whose last request is `own` defers its reply to `other`. Public for the harness.
+#[doc(hidden)]
+pub fn defers(place: Place, own: Timestamp, other: Timestamp) -> bool {
+    // Without this: mutants timestamp_ties_not_broken, holder_does_not_defer.
+    place != Place::Outside && own < other
 }

@@ -16,9 +16,10 @@
 //! **Bad input**: the constructor returns an error if there are too many Byzantine processes for the group size. A
 //! store request from any process other than the writer is ignored, and so is a replica's second reply to a query.
 //!
-//! **Checked by** systems of two to five processes, with restarts or a Byzantine process; conformance of the
-//! indications to `tla/register/Histories.tla`; the harness `proofs/register/masking.rs`; and mutation testing.
-//! `docs/learn/runs/masking.md` has counterexamples for the properties that it does not guarantee.
+//! **Checked by** systems of two to five processes, with restarts or a Byzantine process; conformance of its steps to
+//! `tla/register/Masking.tla`, and of the indications to `tla/register/Histories.tla`; the harness
+//! `proofs/register/masking.rs`; and mutation testing. `docs/learn/runs/masking.md` has counterexamples for the
+//! properties that it does not guarantee.
 
 #![doc(alias("Byzantine masking quorum"))]
 

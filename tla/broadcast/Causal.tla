@@ -48,9 +48,11 @@ Init ==
 -----------------------------------------------------------------------------
 (* Clocks *)
 
+Count(names, s) == Cardinality({d \in names : d[1] = s})
+
 \* How many messages of each process p has delivered; of its own, how many it has broadcast.
 Clock(p) ==
-  [s \in Process |-> IF s = p THEN asked[p] ELSE Cardinality({d \in delivered[p] : d[1] = s})]
+  [s \in Process |-> IF s = p THEN asked[p] ELSE Count(delivered[p], s)]
 
 \* Whose messages m waits for.
 Awaited(m) == IF Order = "causal" THEN Process ELSE IF Order = "FIFO" THEN {m.sender} ELSE {}
@@ -190,7 +192,7 @@ ClocksTellAll ==
 \* What has been delivered and what waits is told apart as the source does, by comparing clocks.
 ComparedAsClocks ==
   \A p \in Correct : \A m \in received[p] :
-    (Name(m) \in delivered[p]) <=> \A s \in Process : m.deps[s] <= Cardinality({d \in delivered[p] : d[1] = s})
+    (Name(m) \in delivered[p]) <=> \A s \in Process : m.deps[s] <= Count(delivered[p], s)
 
 WasBroadcast(p, payload) == \E i \in 1 .. asked[p] : Script[p][i] = payload
 

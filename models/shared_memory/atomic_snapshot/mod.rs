@@ -1,6 +1,7 @@
 //! The systems of [`synod::shared_memory::atomic_snapshot`].
 
 mod endless;
+mod protocol;
 
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
@@ -28,7 +29,7 @@ pub fn algorithm() -> Algorithm {
         .summary("atomic snapshot over registers: a scan returns all writers' values at a single instant")
         .cases(Systems::all())
         .cases(endless::Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("AtomicSnapshot.tla", suite)
         .known_as("atomic snapshot object", &["snapshot-object"])
 }
 
@@ -68,7 +69,7 @@ systems! {
     soak: soak(soaked());
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
     let recording = |owner, scripts| {
         let system = asking(group(owner), scripts).observing(History::default(), |history, seen| match seen {
@@ -80,7 +81,8 @@ pub fn suite() -> Suite {
         });
         held(ATOMIC, system).constant("Cells", value::number(WRITERS))
     };
-    Suite::of(recording(1, ONCE).taking(140), recording(0, TWICE))
+    let problem = Suite::of(recording(1, ONCE).taking(140), recording(0, TWICE));
+    protocol::suite().and(problem)
 }
 
 trait Scanning: Module<Request = Request<Value>, Indication = Indication<View<Value>>> {}

@@ -24,9 +24,10 @@
 //!
 //! **Bad input**: an out-of-bounds edit is rejected.
 //!
-//! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
-//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; and mutation testing.
-//! `docs/learn/runs/text.md` has counterexamples for the properties that it does not guarantee.
+//! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of its steps to
+//! `tla/crdt/Text.tla`, and of the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random
+//! runs; and mutation testing. `docs/learn/runs/text.md` has counterexamples for the properties that it does not
+//! guarantee.
 
 #![doc(alias("sequence CRDT", "text CRDT"))]
 

@@ -1,5 +1,7 @@
 //! The systems of [`synod::crdt::transformation`].
 
+mod protocol;
+
 use super::replicas::mirrored;
 use super::runs;
 use super::runs::{splicing, typing};
@@ -19,7 +21,7 @@ pub fn algorithm() -> Algorithm {
         .family("crdt")
         .summary("operational transformation (OT) over total order: indices are adjusted for concurrent edits")
         .cases(Systems::all())
-        .conformance("Convergence.tla", suite)
+        .conformance("Transformation.tla", suite)
         .known_as("operational transformation (OT)", &["ot", "operational-transformation"])
 }
 
@@ -55,10 +57,11 @@ systems! {
     soak: soak(soaked());
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Convergence.tla`.
 pub fn suite() -> Suite {
     let held = |words| held(LOSSLESS, editing("", 1, words));
-    Suite::of(held(&["a-", "b"]).taking(32), held(&["a-", "b-", "c"]))
+    let problem = Suite::of(held(&["a-", "b"]).taking(32), held(&["a-", "b-", "c"]));
+    protocol::suite().and(problem)
 }
 
 type Editors = System<Stack<Replica<Transformed, OnBroadcast>, Sequencer<Update>>, Copies>;

@@ -1,5 +1,7 @@
 //! The systems of [`synod::crdt::text`].
 
+mod protocol;
+
 use super::replicas::{eventually_identical, identical, log_based, state_based};
 use super::runs;
 use super::runs::{briefly, causal, logged, lossy, restarting, splicing, typing, whole};
@@ -20,7 +22,7 @@ pub fn algorithm() -> Algorithm {
         .family("crdt")
         .summary("text CRDT: each character has an immutable position in a dense order")
         .cases(Systems::all())
-        .conformance("Convergence.tla", suite)
+        .conformance("Text.tla", suite)
         .known_as("text (sequence) CRDT", &["text-crdt", "sequence-crdt"])
 }
 
@@ -65,10 +67,11 @@ systems! {
     );
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Convergence.tla`.
 pub fn suite() -> Suite {
     let held = |words| held(LOSSLESS, editing("", typing(1, words)));
-    Suite::of(held(&["a-b", "-"]).taking(42), held(&["a-", "b-", "c"]))
+    let problem = Suite::of(held(&["a-b", "-"]).taking(42), held(&["a-", "b-", "c"]));
+    protocol::suite().and(problem)
 }
 
 fn editing(first: &str, edits: Edits<Splice>) -> System<impl Module + use<>, Copies> {

@@ -1,5 +1,7 @@
 //! The systems of [`synod::broadcast::consensus_broadcast`].
 
+mod protocol;
+
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, fifo_order, happens, in_total_order, runs};
 use std::ops::Range;
 use std::time::Duration;
@@ -25,7 +27,7 @@ pub fn algorithm() -> Algorithm {
         .family("broadcast")
         .summary("total order broadcast over any consensus: each round decides the next batch of messages")
         .cases(Systems::all())
-        .conformance("Delivery.tla", suite)
+        .conformance("Rounds.tla", suite)
         .known_as("consensus-based total order broadcast", &["rounds"])
 }
 
@@ -62,16 +64,17 @@ systems! {
     soak: soak(soaked());
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Delivery.tla`.
 pub fn suite() -> Suite {
     let asked = |processes, scripts| {
         let system = delivery::asking(group(processes), Network::unordered(), scripts);
         delivery::ordered("MCDeliveryTotal", system.crash_stop(1))
     };
-    Suite::in_full_view(
+    let problem = Suite::in_full_view(
         asked(2, &[&[1], &[2, 3]]).taking(470).besides("relays and proposals"),
         asked(3, &[&[1, 3], &[2], &[4]]),
-    )
+    );
+    protocol::suite().and(problem)
 }
 
 /// The layer, stacked on eager broadcast and the consensus algorithm `C`.

@@ -1,5 +1,7 @@
 //! The systems of [`synod::generals::oral_messages`].
 
+mod protocol;
+
 use super::{Campaign, DELAY, ROUND, eventually_terminating, held, system};
 use std::time::Duration;
 use synod::event::others;
@@ -15,7 +17,7 @@ pub fn algorithm() -> Algorithm {
         .family("generals")
         .summary("Byzantine agreement without signatures, if fewer than a third of the processes are faulty")
         .cases(Systems::all())
-        .conformance("Generals.tla", suite)
+        .conformance("OralMessages.tla", suite)
         .known_as("Byzantine generals with oral messages (OM)", &["om", "byzantine-generals"])
 }
 
@@ -36,9 +38,10 @@ systems! {
     soak: soak(soaked());
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Generals.tla`.
 pub fn suite() -> Suite {
-    Suite::of(held(betrayed(4, ROUND, 3)).taking(53), held(betrayed(4, ROUND, 0)))
+    let problem = Suite::of(held(betrayed(4, ROUND, 3)).taking(53), held(betrayed(4, ROUND, 0)));
+    protocol::suite().and(problem)
 }
 
 /// Returns `n` generals configured for the most traitors that they can tolerate. One may turn traitor, and then sends 0

@@ -1,5 +1,7 @@
 //! The systems of [`synod::generals::signed_messages`].
 
+mod protocol;
+
 use super::{Campaign, ROUND, eventually_terminating, held, system};
 use stateright::actor::Id;
 use synod::event::{others, processes};
@@ -16,7 +18,7 @@ pub fn algorithm() -> Algorithm {
         .family("generals")
         .summary("Byzantine agreement with signatures, for any number of faulty processes")
         .cases(Systems::all())
-        .conformance("Generals.tla", suite)
+        .conformance("SignedMessages.tla", suite)
         .known_as("Byzantine generals with signed messages (SM)", &["sm"])
 }
 
@@ -38,12 +40,13 @@ systems! {
     soak: soak(betrayed(5, 3, Faults::at_most(3), &[0, 1, 2]));
 }
 
-/// Returns the suite that checks conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Generals.tla`.
 pub fn suite() -> Suite {
-    Suite::of(
+    let problem = Suite::of(
         held(betrayed(3, 1, Faults::at_most(1), &[1, 2])).taking(69),
         held(betrayed(4, 2, Faults::at_most(2), &[1, 2])),
-    )
+    );
+    protocol::suite().and(problem)
 }
 
 /// Returns `n` generals configured for `ready` traitors. A traitor sends any of `orders` to any general: unsigned, or

@@ -1,5 +1,7 @@
 //! The systems of [`synod::register::masking`].
 
+mod protocol;
+
 use super::abd::invariants::{Replicated, checked_with};
 use super::abd::properties::resumes;
 use super::lies::{self, INVENTED};
@@ -26,7 +28,7 @@ pub fn algorithm() -> Algorithm {
         .family("register")
         .summary("safe register without signatures, if fewer than a quarter of the replicas are Byzantine")
         .cases(Systems::all())
-        .conformance("Histories.tla", suite)
+        .conformance("Masking.tla", suite)
         .known_as("Byzantine register with masking quorums", &["masking-quorums"])
 }
 
@@ -70,10 +72,11 @@ systems! {
     soak_restarts: soak(checked(runs::soak_restarts(safe(group(5)), 1)));
 }
 
-/// Returns the checks of conformance to the TLA+ specification.
+/// Returns the checks of conformance to the protocol, and of the indications to `Histories.tla`.
 pub fn suite() -> Suite {
     let five = |scripts| held(SAFE, lying(recording(group(5), scripts)));
-    Suite::of(five(ALONE).taking(4), five(TWICE))
+    let problem = Suite::of(five(ALONE).taking(4), five(TWICE));
+    protocol::suite().and(problem)
 }
 
 /// Returns `n` processes configured for the most Byzantine processes that they can tolerate.

@@ -1,0 +1,3 @@
+//! The Byzantine generals.
+
+mod oral_messages;

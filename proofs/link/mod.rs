@@ -1,0 +1,4 @@
+//! Links.
+
+mod perfect;
+mod tcp;

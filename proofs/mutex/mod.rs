@@ -1,0 +1,3 @@
+//! Mutual exclusion.
+
+mod ricart_agrawala;
