@@ -50,6 +50,8 @@ systems! {
     not_causal: violated(128, "causal order", 4, three_messages(super::ordered_system(over(Eager::new(3), 3))));
     /// four processes broadcast six messages each, with duplication and three crashes
     soak: soak(waits(runs::soak_with_duplicates(super::agreement(guarantees(over(Eager::new(4), 4))), 3)));
+    /// one of three processes may crash: the others eventually deliver every message
+    crash_liveness: verified(190, runs::crash_liveness(guarantees(over(BestEffort::new(3), 3))));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

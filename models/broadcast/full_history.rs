@@ -42,6 +42,8 @@ systems! {
     );
     /// four processes broadcast six messages each, with duplication and three crashes
     soak: soak(runs::soak_with_duplicates(agreement(validity(ordered_system(eager(4)))), 3));
+    /// one of three processes may crash: the others eventually deliver every message
+    crash_liveness: verified(498, runs::crash_liveness(validity(ordered_system(best_effort(3)))));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

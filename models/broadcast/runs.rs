@@ -36,3 +36,9 @@ pub fn soak<A: Broadcasting>(system: System<A, Deliveries>, crashes: impl Into<F
 pub fn soak_with_duplicates<A: Broadcasting>(system: System<A, Deliveries>, crashes: u8) -> System<A, Deliveries> {
     soak(system.network(synod_testkit::soak::duplicating()), crashes)
 }
+
+/// Processes 0 and 1 broadcast, and process 2 may crash. The correct processes eventually deliver every message.
+pub fn crash_liveness<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    let system = broadcasting(broadcasting(system, 0, [1]), 1, [2, 3]).crash_stop(Faults::at_most(1).among([2]));
+    live(happens::everything_arrives(system, 3), [(0, 1), (1, 2)])
+}

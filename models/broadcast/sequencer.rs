@@ -58,6 +58,8 @@ systems! {
     );
     /// five processes broadcast six messages each, and all but the sequencer may crash
     soak: soak(runs::soak(guarantees(group(5)), Faults::at_most(4).among(1..5)));
+    /// one of three processes may crash: the others eventually deliver every message
+    crash_liveness: verified(212, runs::crash_liveness(guarantees(group(3))));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -255,7 +255,11 @@ where
         has_one_value,
         is_garbled: false,
     };
-    let place = |(number, edits): (u64, Vec<E>)| edits.into_iter().map(move |edit| Request::Edit { number, edit });
+    let place = |(number, edits): (u64, Vec<E>)| {
+        // Only the scripts of soak systems are that long.
+        let read = (number > 5).then_some(Request::Read { number });
+        edits.into_iter().map(move |edit| Request::Edit { number, edit }).chain(read)
+    };
     (0..)
         .zip(edits)
         .fold(System::new(actors), |system, (id, script)| {

@@ -43,9 +43,9 @@ systems! {
     /// three replicas on a compacted log make random edits, with all faults
     soak: soak(runs::soak(log_based(lossless(map(runs::three_logged(empty()), runs::random_puts())), letters)));
     /// three state-based replicas, of which two edit concurrently and one may restart
-    three_replicas_restart: verified(
-        1_941, runs::recovering(state_based(lossless(map(runs::three_merging(empty()), putting(&["a", "b"]))), letters)),
-    );
+    three_replicas_restart: verified(1_941, runs::recovering(three_replicas(&["a", "b"])));
+    /// the author of an edit may crash: the other two replicas converge
+    crash_liveness: verified(139, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -70,4 +70,8 @@ fn broadcasting(words: &[&str]) -> System<impl Module + use<>, Copies> {
 
 fn merging(words: &[&str]) -> System<Merged<Map>, Copies> {
     state_based(lossless(map(whole(empty()), putting(words))), letters)
+}
+
+fn three_replicas(words: &[&str]) -> System<Merged<Map>, Copies> {
+    state_based(lossless(map(runs::three_merging(empty()), putting(words))), letters)
 }

@@ -10,7 +10,7 @@ use synod::crdt::state_based::Merged;
 use synod::crdt::{Crdt, Mergeable, OnBroadcast, Put, Replica, Splice};
 use synod::event::Module;
 use synod::stack::Stack;
-use synod::system::{Limit, Network, System};
+use synod::system::{Faults, Limit, Network, System};
 use synod_testkit::live::over_fair_links;
 use synod_testkit::soak;
 
@@ -116,4 +116,9 @@ pub fn random_splices() -> Edits<Splice> {
         (0..6).flat_map(at).collect()
     };
     LETTERS.map(|word| word.chars().map(splices).collect()).to_vec()
+}
+
+/// Lets process 0 crash permanently, on fair-loss links.
+pub fn crashing<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
+    over_fair_links(system).crash_stop(Faults::at_most(1).among([0]))
 }

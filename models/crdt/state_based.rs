@@ -76,6 +76,8 @@ systems! {
     soak: soak(converges(runs::soak(exchanging_edits(17, runs::random_puts()))));
     /// three replicas make random edits and probe each other, with all faults
     soak_probing: soak(runs::soak(probing_edits(runs::random_puts())));
+    /// the author of an edit may crash: the other two replicas converge
+    crash_liveness: verified(139, eventually_identical(runs::crashing(writing(&["a", "", ""])), |copy| copy));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

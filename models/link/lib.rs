@@ -21,6 +21,7 @@ pub mod happens;
 pub mod mailbox;
 pub mod perfect;
 pub mod rpc;
+pub mod stack;
 pub mod stubborn;
 pub mod tcp;
 

@@ -56,6 +56,8 @@ systems! {
     soak: soak(checked(runs::soak(atomic(shared(5)), 3)).network(soak::duplicating()).crash_stop(2));
     /// three processes read and write at random, with restarts, loss and duplication; safety only
     soak_restarts: soak(checked(runs::soak_restarts(atomic(shared(3)), 3)));
+    /// the writer may crash: the operations of correct processes eventually complete
+    crash_liveness: verified(6_119, checked(live(doing(atomic(group(3)), PAIR))).crash_stop(1));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

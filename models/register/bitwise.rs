@@ -47,6 +47,13 @@ systems! {
     torn_read: violated(297, "no creation", 18, doing(safe(group(0)), &[&[Write(9), Write(6)], &[Read]]));
     /// a writer and two readers make random operations, and all but the host of the memory may crash
     soak: soak(runs::soak(only_safe(2), 1).crash_stop(Faults::at_most(2).among([0, 1])));
+    /// the writer may crash: the operations of correct processes eventually complete
+    crash_liveness: verified(
+        1_832,
+        live(doing(safe(group(2)), &[&[Write(1)], &[Read]]))
+            .without_property("no creation")
+            .crash_stop(Faults::at_most(1).among([0])),
+    );
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

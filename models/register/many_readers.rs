@@ -41,6 +41,8 @@ systems! {
     );
     /// three processes read and write at random, and two of them may crash
     soak: soak(runs::soak(checked(), 3).crash_stop(Faults::at_most(2).among(0..3)));
+    /// the writer may crash: the operations of correct processes eventually complete
+    crash_liveness: verified(317, live(doing(checked(), PAIR)).crash_stop(Faults::at_most(1).among([0])));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.

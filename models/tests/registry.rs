@@ -48,3 +48,15 @@ fn the_problems_have_the_current_specifications() {
         assert!(is_current, "copy tla/{family}/{name}.tla to problems/tla");
     }
 }
+
+#[test]
+fn compositions_pass_on_every_input_and_output() {
+    let mut failures = String::new();
+    for case in synod_models::link::stack::algorithm().systems {
+        let report = case.check(&Default::default());
+        if !case.is_met_by(&report) {
+            failures += &format!("stack/{}: expected {} states, but {report}\n", case.name, case.unique);
+        }
+    }
+    assert!(failures.is_empty(), "{failures}");
+}

@@ -16,7 +16,7 @@ use synod::stack::linked;
 
 type PaxosNode = Handle<Propose<String>, Decide<String>>;
 
-fn configs(count: usize) -> Vec<Config> {
+pub fn configs(count: usize) -> Vec<Config> {
     let addresses = Vec::from_iter((0..count).map(|_| synod_tests::ports::free_address()));
     let config = |id| {
         let mut config = Config::new(id, &addresses);

@@ -6,6 +6,7 @@ mod catching_up;
 mod choices;
 mod clients;
 mod cluster;
+mod commit;
 mod config;
 mod crash_stop;
 mod crashes;

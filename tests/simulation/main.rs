@@ -8,4 +8,5 @@ mod mutant;
 mod panics;
 mod published;
 mod replay;
+mod soak;
 mod systems;

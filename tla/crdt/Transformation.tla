@@ -83,10 +83,12 @@ Deliver(p, author, update) ==
       /\ text' = [text EXCEPT ![p] = IF author = p THEN @ ELSE Perform(local.operation, @)]
       /\ UNCHANGED <<edits, up>>
 
+Receive(p) == down[p] # <<>> /\ Deliver(p, Head(down[p])[1], Head(down[p])[2])
+
 NextInsert  == \E p \in Editor : \E i \in 0 .. Len(text[p]) : Insert(p, i)
 NextDelete  == \E p \in Editor : \E i \in DOMAIN text[p] : Edit(p, [type |-> "delete", index |-> i - 1])
 NextOrder   == \E p \in Editor : Order(p)
-NextDeliver == \E p \in Editor : down[p] # <<>> /\ Deliver(p, Head(down[p])[1], Head(down[p])[2])
+NextDeliver == \E p \in Editor : Receive(p)
 
 Next ==
   \/ NextInsert

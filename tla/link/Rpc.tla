@@ -61,17 +61,17 @@ Timeout(s) ==
      ELSE Send(open, {}) /\ parked' = parked \cup {s}
   /\ UNCHANGED issued
 
+Known(m) == IF m.incarnation > cache.incarnation THEN Empty(m.incarnation) ELSE cache
+Base(m)  == IF m.base > Known(m).base THEN m.base ELSE Known(m).base
+
 Serve(m) ==
-  LET known == IF m.incarnation > cache.incarnation THEN Empty(m.incarnation) ELSE cache
-      base  == IF m.base > known.base THEN m.base ELSE known.base
-      next  == [known EXCEPT !.base = base, !.replies = {s \in @ : s >= base} \cup {m.sequence}]
-  IN  /\ m.incarnation = known.incarnation /\ m.sequence >= base
-      /\ cache' = IF Caches THEN next ELSE cache
-      /\ IF m.sequence \in known.replies THEN UNCHANGED <<saved, applied>>
-         ELSE /\ applied' = [applied EXCEPT ![m.incarnation][m.sequence] = Min({@ + 1, 2})]
-              /\ saved' = cache'
-      /\ msgs' = msgs \cup {Reply(m.incarnation, m.sequence)}
-      /\ UNCHANGED caller
+  /\ m.incarnation = Known(m).incarnation /\ m.sequence >= Base(m)
+  /\ cache' = IF Caches THEN [Known(m) EXCEPT !.base = Base(m), !.replies = {s \in @ : s >= Base(m)} \cup {m.sequence}]
+              ELSE cache
+  /\ IF m.sequence \in Known(m).replies THEN UNCHANGED <<saved, applied>>
+     ELSE applied' = [applied EXCEPT ![m.incarnation][m.sequence] = Min({@ + 1, 2})] /\ saved' = cache'
+  /\ msgs' = msgs \cup {Reply(m.incarnation, m.sequence)}
+  /\ UNCHANGED caller
 
 RestartCaller ==
   /\ incarnation < Restarts /\ incarnation' = incarnation + 1
@@ -83,7 +83,7 @@ RestartCallee == cache' = saved /\ UNCHANGED <<caller, saved, applied, msgs>>
 NextIssue         == Issue
 NextReturn        == \E s \in open : Return(s)
 NextTimeout       == \E s \in InWindow(open) : Timeout(s)
-NextServe         == \E m \in msgs : m.type = "call" /\ Serve(m)
+NextServe         == \E m \in {m \in msgs : m.type = "call"} : Serve(m)
 NextRestartCaller == RestartCaller
 NextRestartCallee == RestartCallee
 

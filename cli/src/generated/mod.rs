@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 use synod_mutator::{Host, Source, write_if_changed};
 use synod_tool::nearest::unknown;
 use synod_tool::{Algorithm, Refusal, complete, generated};
@@ -22,10 +23,12 @@ const ROOT: &str = "SYNOD_MUTATED";
 /// Shared code: its directory, its name, and the algorithm whose systems check it.
 const SHARED: [(&str, &str, &str); 4] = [
     ("crates/core/src/util", "quorum", "paxos"),
-    ("crates/core/src/actor", "stack", "fifo"),
+    ("crates/core/src/actor", "stack", "stack"),
     ("src/consensus", "replicated_log", "raft"),
     ("src/shared_memory", "multiple_writer", "lazy_release"),
 ];
+
+static STACK: LazyLock<Algorithm> = LazyLock::new(synod_models::link::stack::algorithm);
 
 /// A module's directory, its name, and the algorithm whose systems check it.
 type Module<'a> = (String, &'a str, &'a Algorithm);
@@ -51,9 +54,9 @@ pub fn targets<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<
 
 fn chosen<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Module<'a>>, Refusal> {
     let own = algorithms.iter().map(|it| (format!("src/{}", it.family), it.name, it));
-    let shared = SHARED
-        .into_iter()
-        .filter_map(|(parent, name, user)| Some((parent.into(), name, algorithms.iter().find(|it| it.name == user)?)));
+    let shared = SHARED.into_iter().filter_map(|(parent, name, user)| {
+        Some((parent.into(), name, algorithms.iter().chain([&*STACK]).find(|it| it.name == user)?))
+    });
     let mut all: Vec<_> = own.chain(shared).collect();
     let own_name = |name: &String| Algorithm::find(algorithms, name).map_or(name.clone(), |it| it.name.to_string());
     let names: Vec<String> = names.iter().map(own_name).collect();

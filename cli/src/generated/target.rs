@@ -42,7 +42,8 @@ pub struct Target {
 impl Target {
     pub fn new(family: &str, algorithm: &str, mutated: &str) -> Self {
         let mutated = Module::at(mutated);
-        let mut copied = vec![Module::at(&format!("src/{family}/{algorithm}"))];
+        let mut copied =
+            Vec::from_iter((algorithm != "stack").then(|| Module::at(&format!("src/{family}/{algorithm}"))));
         copied.extend((algorithm == "raft").then(|| Module::at(LOG)));
         if !copied.contains(&mutated) {
             copied.push(mutated.clone());

@@ -76,6 +76,8 @@ systems! {
     duplicate_delivery: violated(13, "no duplication", 3, duplicating(among(3)));
     /// four processes broadcast six messages each over perfect links, with loss, duplication and three crashes
     soak: soak(runs::soak(guarantees(runs::linked(group(4))), 3).network(soak::lossy()));
+    /// four processes broadcast six messages each and restart, with loss; safety only
+    soak_restarts: soak(restarting_soak());
 }
 
 /// Creates one process of a group of `processes`.
@@ -136,4 +138,8 @@ fn duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deli
 fn restarts<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = system.network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1);
     broadcasting(system, 0, [1, 2])
+}
+
+fn restarting_soak() -> System<impl Broadcasting, Deliveries> {
+    soak::restarting(runs::soak(super::system(group(4)), 0)).network(Network::unordered().fair_loss())
 }

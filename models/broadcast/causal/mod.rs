@@ -86,6 +86,8 @@ systems! {
     sender_crash_blocks_delivery: violated(162, "validity", 4, abandoned(best_effort(3)));
     /// four processes broadcast six messages each, with duplication and three crashes
     soak: soak(happening::waits(runs::soak_with_duplicates(eager(4), 3)));
+    /// one of three processes may crash: the others eventually deliver every message
+    crash_liveness: verified(361, runs::crash_liveness(best_effort(3)));
 }
 
 /// Creates one process of a group of `processes`, over eager broadcast.

@@ -66,6 +66,8 @@ systems! {
     );
     /// four processes with different snapshot periods and message sizes broadcast six updates each, with all faults
     soak: soak(soaked());
+    /// the sender may crash at any time: the other two processes eventually deliver the same updates
+    crash_liveness: verified(5_582, crashing_sender());
 }
 
 /// A period that does not end.
@@ -200,4 +202,13 @@ fn soaked() -> System<Process, Incarnations> {
         .processes(|p| p.states().all(|(_, a)| p.states().all(|(_, b)| a.below.log.version == b.below.log.version)))
         .eventually_always("without a permanent crash, every transfer ends")
         .everything(|view| view.spent.stops > 0 || (view.history.is_complete() && is_idle(view.processes)))
+}
+
+fn crashing_sender() -> System<Process, Incarnations> {
+    safety(vec![Stack::new(Collector::default(), Logged::new(3)); 3], &[&[1, 2]])
+        .network(Network::fifo())
+        .timing(Timing::Synchronous { unit: INTERVAL })
+        .crash_stop(Faults::at_most(1).among([0]))
+        .eventually_always("all live processes deliver the same updates")
+        .processes(|p| p.states().all(|(_, a)| p.states().all(|(_, b)| a.below.log.version == b.below.log.version)))
 }

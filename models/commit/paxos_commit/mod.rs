@@ -50,7 +50,7 @@ systems! {
     /// both processes apply the decision and may time out at any time; messages are duplicated
     garbage_collection: verified(189, forgetting());
     /// in the reference version, a participant votes freely, both processes may time out, and one restarts
-    restart_reference: verified(0, restarting_reference());
+    restart_reference: verified(528, restarting_reference());
     /// two coordinators use the same number, and only one of the two transactions gets a no
     two_coordinators: verified(279, two_coordinators());
     /// two transactions of one coordinator may be applied in the opposite order, and are then discarded

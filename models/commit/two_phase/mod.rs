@@ -57,6 +57,8 @@ systems! {
     garbage_collection_with_straggler: verified(20, one_waits(three()));
     /// as `restarts_and_network_faults`, in the reference version: the state count is equal
     faults_reference: verified(25_295, commit(reference(3)));
+    /// as `concurrent_transactions`, in the reference version
+    concurrent_reference: verified(555, two_at_once(reference(2)));
     /// as `garbage_collection_with_straggler`, in the reference version
     straggler_reference: verified(20, one_waits(reference(3)));
     /// two transactions on fair-loss links, and only the older is retransmitted: every process decides both
@@ -264,7 +266,7 @@ fn two_coordinators(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
 }
 
 /// Two concurrent transactions of one coordinator, without faults or timeouts.
-pub fn two_at_once(actors: Vec<Scalable>) -> System<Scalable, Outcomes> {
+pub fn two_at_once<A: Variant>(actors: Vec<A>) -> System<A, Outcomes> {
     let votes = [votes_on(transaction(0, 0)), votes_on(transaction(0, 1))];
     let system = closed(actors)
         .firings(0)

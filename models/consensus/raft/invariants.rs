@@ -6,7 +6,7 @@ use super::{Journal, Known, Server};
 use synod::consensus::raft::compaction::restore;
 use synod::consensus::raft::operations::{carry_out, weight_of_entry};
 use synod::consensus::raft::{
-    Ballot, Body, Configuration, DurableOf, Flow, MessageOf, Payload, Progress, Role, Sessions, Timer,
+    Ballot, Body, Configuration, DurableOf, Flow, MessageOf, Payload, Progress, Role, Sessions, StateMachine, Timer,
 };
 use synod::event::Data;
 use synod::quorum::ProcessSet;
@@ -101,7 +101,9 @@ fn last_serial(id: Id, state: &Known, sessions: &Sessions) -> u64 {
 fn fits_its_role(id: Id, state: &Known) -> bool {
     let waiting_change = state.reconfiguration.as_ref().filter(|change| change.joint.is_none());
     let does_not_lead = state.leader != Some(id) && state.transfers.is_empty() && waiting_change.is_none();
-    let campaigned = || state.durable.ballot.vote == Some(id) && state.arrival == Default::default();
+    // In `arrival`, a leader with a large state machine notes the followers that are catching up.
+    let may_postpone = state.is_leader() && StateMachine::size(&state.machine) > 0;
+    let campaigned = || state.durable.ballot.vote == Some(id) && (may_postpone || state.arrival == Default::default());
     let fits = match &state.role {
         Role::Follower => does_not_lead && (state.leader.is_none() || state.handover.is_none()),
         Role::PreCandidate { .. } => does_not_lead && state.leader.is_none(),

@@ -91,6 +91,11 @@ impl StateMachine for Journal {
         if *command == HEAVY { 3 } else { 1 }
     }
 
+    /// A leader postpones compaction by up to this weight. Only the journals of a soak system get that long.
+    fn size(&self) -> u64 {
+        if self.0.len() > 8 { 7 } else { 0 }
+    }
+
     fn snapshot(&self) -> Vec<u8> {
         self.0.clone()
     }

@@ -3,7 +3,7 @@
 use super::membership::members;
 use super::responses::{self, Responses};
 use super::{Known, Server, properties};
-use synod::consensus::raft::{Body, Configuration, Indication, Payload, Refusal, Request};
+use synod::consensus::raft::{Body, Configuration, Indication, Payload, Refusal, Request, Role};
 use synod::system::{LocalStep, Processes, System};
 
 systems! {
@@ -34,7 +34,7 @@ fn system() -> System<Server, Responses> {
         .sometimes("an initial voter is removed")
         .processes(any(|state| !state.configurations.at(state.commit).voters().contains(0.into())))
         .sometimes("a snapshot arrives in parts")
-        .processes(any(|state| state.arrival != Default::default()))
+        .processes(any(|state| state.role == Role::Follower && state.arrival != Default::default()))
         .sometimes("a deposed leader has a pending membership change")
         .processes(any(|state| !state.is_leader() && state.reconfiguration.is_some()))
         .sometimes("a leader is elected in term 10 or later")

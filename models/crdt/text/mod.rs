@@ -62,9 +62,9 @@ systems! {
         runs::soak(log_based(list(runs::three_logged(Text::from("123")), "123", runs::random_splices()), letters)),
     );
     /// three state-based replicas, of which two edit concurrently and one may restart
-    three_replicas_restart: verified(
-        1_946, runs::recovering(state_based(list(runs::three_merging(Text::from("B")), "B", typing(1, &["a", "-"])), letters)),
-    );
+    three_replicas_restart: verified(1_946, runs::recovering(three_replicas(&["a", "-"])));
+    /// the author of an edit may crash: the other two replicas converge
+    crash_liveness: verified(140, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
 }
 
 /// Returns the checks of conformance to the protocol, and of the indications to `Convergence.tla`.
@@ -115,4 +115,8 @@ fn interleaved() -> System<impl Module, Copies> {
 /// Two processes insert at the same place, and one deletes a character there.
 fn retyping() -> Edits<Splice> {
     vec![vec![vec![Splice::insert(1, 'a')], vec![Splice::delete(1, 1)]], vec![vec![Splice::insert(1, 'x')]]]
+}
+
+fn three_replicas(words: &[&str]) -> System<Merged<Text>, Copies> {
+    state_based(list(runs::three_merging(Text::from("B")), "B", typing(1, words)), letters)
 }

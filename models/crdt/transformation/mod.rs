@@ -55,6 +55,8 @@ systems! {
     liveness: verified(1_360, eventually_equal());
     /// three editors make random range edits, and all but the sequencer may crash
     soak: soak(soaked());
+    /// one of three editors may crash: the others eventually have the same text
+    crash_liveness: verified(393, crashing());
 }
 
 /// Returns the checks of conformance to the protocol, and of the indications to `Convergence.tla`.
@@ -91,4 +93,11 @@ fn soaked() -> Editors {
         .without_property("replicas agree on the order of elements")
         .without_property("every edit reaches every replica")
         .crash_stop(Faults::at_most(2).among([1, 2]))
+}
+
+fn crashing() -> Editors {
+    editing("B", 2, &["", "a", "x"])
+        .crash_stop(Faults::at_most(1).among([2]))
+        .eventually_always("replicas converge")
+        .history(|copies| copies.texts().next() == copies.texts().nth(1))
 }

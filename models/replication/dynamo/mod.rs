@@ -261,6 +261,8 @@ systems! {
     soak: soak(soak::sloppy());
     /// N = 3, R = W = 2 on four nodes with strict quorums; random requests, and all faults: reads are fresh
     soak_strict: soak(soak::strict());
+    /// strict quorums on four nodes; random requests, joins and leaves; restarts, loss and duplication
+    soak_strict_membership: soak(soak::strict_membership());
 }
 
 const UNIT: Duration = Duration::from_millis(100);

@@ -27,6 +27,12 @@ pub(super) fn strict() -> Cluster {
         .everything(|view| view.spent.stops > 0 || have_converged(view.processes))
 }
 
+pub(super) fn strict_membership() -> Cluster {
+    system(on_a_ring().strict(), &[Join(0), Leave(0), Join(3), Leave(3)])
+        .eventually_always("the replicas converge")
+        .processes(have_converged)
+}
+
 fn system(node: Dynamo<u8, Cart>, changes: &[Operation]) -> Cluster {
     let limit = |limit| NonZeroUsize::new(limit).expect("it is positive");
     let node = node.gossip(PERIOD).anti_entropy(PERIOD).max_siblings(limit(3)).max_requests(limit(3));

@@ -164,7 +164,8 @@ impl Actor for MasterHost {
     }
 }
 
-/// A client with one operation at a time, whose pushes succeed and whose reads go to the last replica.
+/// A client with one operation at a time, whose reads go to the last replica. The first push of every fifth operation
+/// fails.
 #[derive(Clone)]
 pub struct ClientHost {
     /// The client.
@@ -275,7 +276,8 @@ impl ClientHost {
 
     fn push(&self, me: Id, state: &mut ClientState, attempt: Attempt, out: &mut Out<Self>) {
         if state.unpushed == 0 {
-            return self.deliver(me, state, Event::Request(Request::Transferred(attempt, true)), &[], out);
+            let has_failed = attempt.ticket.sequence % 5 == 4 && attempt.number == 0;
+            return self.deliver(me, state, Event::Request(Request::Transferred(attempt, !has_failed)), &[], out);
         }
         state.unpushed -= 1;
         out.set_timer(None, UNIT..UNIT);

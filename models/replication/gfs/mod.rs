@@ -12,7 +12,7 @@ use synod::replication::gfs::client::{Operation, Timer};
 use synod::replication::gfs::{Access, Answer, ChunkServer, Client, Error, Failure, Master, Query, Settings};
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod::system::{Faults, Limit, Network, Parameter, Script, System, Timing};
 use synod::time::clock::Reading;
 use synod_testkit::Algorithm;
 
@@ -79,8 +79,9 @@ systems! {
     /// any chunk server crashes, with synchronous timeouts
     chunk_server_crashes: verified(5_308, recovering(Setup::timed(3).system(ONE).crash_stop(among(1..=3))));
     /// three replicas, of which two suffice for a write, as by default; any of them crashes
-    one_of_three_replicas_crashes: verified(14_303,
-        live(2, Setup { replicas: 3, ..Setup::timed(3) }.system(&[&[APPEND, READ]]).crash_stop(among(1..=3))));
+    one_of_three_replicas_crashes: resizable(14_303, [Parameter::new("servers", 3, 3..=5)], |[n]| {
+        live(2, Setup { replicas: 3, ..Setup::timed(n) }.system(&[&[APPEND, READ]]).crash_stop(among(1..=n)))
+    });
     /// a replica is damaged or unreadable, and is restored from the other
     replica_corrupted: verified(8_568, recovering(damaged(Setup::timed(2).system(ONE))));
     /// the primary restarts, and forgets its lease

@@ -44,3 +44,31 @@ fn every_system_of_an_algorithm_that_saves_checks_its_durable_state() {
     assert!(savers > 0, "no algorithm saves");
     assert!(missing.is_empty(), "these systems do not call `System::durable`: {missing:?}");
 }
+
+/// The algorithms that wait for a crashed peer, coordinator or owner by design, but make progress despite this fault.
+const OTHER_FAULTS: [(&str, &str); 2] = [
+    ("restart", "perfect rpc handshake tcp two_phase two_phase_locking optimistic"),
+    ("loss", "fifo_link deduplication"),
+];
+
+/// The algorithms that any crash or loss may block.
+const INTOLERANT: &str = "authenticated lamport_broadcast invalidation quorum_locking single_copy dsm eager_release \
+                          commit_wait token ricart_agrawala lamport chandy_lamport job_handler fair_loss two_generals";
+
+#[test]
+fn every_fault_tolerant_algorithm_has_fair_liveness_under_its_fault() {
+    let mut missing = Vec::new();
+    for algorithm in algorithms() {
+        let is_among = |names: &str| names.split(' ').any(|name| name == algorithm.name);
+        let fault = OTHER_FAULTS.iter().find(|(_, names)| is_among(names)).map_or("crash", |(fault, _)| fault);
+        // A Byzantine process may stay silent.
+        let is_checked = verified(&algorithm).filter(|case| !case.endless).any(|case| {
+            case.system.fault_kinds().iter().any(|kind| [fault, "Byzantine"].contains(kind))
+                && case.system.properties().into_iter().any(|(_, kind)| sees_livelocks(kind))
+        });
+        if !is_checked && !is_among(INTOLERANT) {
+            missing.push(format!("{}: {fault}", algorithm.name));
+        }
+    }
+    assert!(missing.is_empty(), "no verified system has liveness with these faults: {missing:#?}");
+}

@@ -58,3 +58,18 @@ fn an_algorithm_allows_restarts_or_makes_nodes_refuse_them() {
         }
     }
 }
+
+#[test]
+fn every_fault_that_a_header_allows_occurs_in_a_soak_system() {
+    let mut missing = Vec::new();
+    for algorithm in algorithms() {
+        let source = read(&first_file(&algorithm));
+        let soaks = algorithm.systems.iter().filter(|case| case.system.is_soak());
+        let assumptions = Vec::from_iter(soaks.flat_map(|case| case.system.assumptions()));
+        let (mut faults, _) = allowed(&source).expect("a header lists its faults");
+        faults.retain(|fault| !assumptions.iter().any(|assumption| has(assumption, fault)));
+        missing.extend(faults.iter().map(|fault| format!("{}: {fault}", algorithm.name)));
+    }
+    // NTP's Byzantine servers are ordinary processes with wrong clocks.
+    assert_eq!(missing, ["ntp: Byzantine"], "no soak system has these faults (left)");
+}

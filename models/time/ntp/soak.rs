@@ -168,6 +168,8 @@ fn check_step(step: &LocalStep<'_, Timed<Host>>) {
     let (First(before), First(after), Some(First(request))) = (&earlier.actor, &later.actor, &later.request) else {
         return;
     };
+    // The mutants compile this file in one crate with the enum, where no other variant can exist.
+    #[allow(irrefutable_let_patterns)]
     let (Request::Read(local) | Request::Timestamp(_, local)) = *request else { return };
     let (_, response) = step.indications().last().expect("a request must get a response");
     let (id, went_back) = (usize::from(step.process()), earlier.memory.read.is_some_and(|(_, last)| local < last));

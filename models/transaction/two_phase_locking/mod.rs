@@ -27,6 +27,8 @@ pub fn algorithm() -> Algorithm {
 systems! {
     /// each of two shards reads the other's key and writes its own: both commit, serially
     no_write_skew: verified(94, progressing(checked(scalable(InOrder), write_skew())));
+    /// as `no_write_skew`, in the reference version
+    write_skew_reference: verified(94, progressing(checked(reference(InOrder), write_skew())));
     /// both shards write a key if it is empty, and one then reads it
     no_lost_update: verified(117, progressing(checked(scalable(InOrder), lost_update())));
     /// one shard writes both keys and the other reads them, with loss, duplication and one restart

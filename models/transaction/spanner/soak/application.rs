@@ -9,7 +9,7 @@ use synod::stack::{Either, Role};
 use synod::time::clock::Reading;
 use synod::transaction::Values;
 use synod::transaction::spanner::shard::Shard;
-use synod::transaction::spanner::{Client, Indication, Outcome, Request, Server};
+use synod::transaction::spanner::{Client, Error, Indication, Outcome, Request, Server};
 use synod_models_common::true_time::{Application, IndicationOf, RequestOf, StateOf};
 
 type Log = Group<Shard<usize, u8>>;
@@ -24,9 +24,8 @@ pub enum Input {
     Tick,
     /// A reading with bounds this far before and after the true time.
     Reading(u64, u64),
-    NoTime,
-    /// A wrong reading.
-    Ahead(u64),
+    /// For this number of ticks, the clock is this far ahead, or else unusable.
+    Fault(u8, Option<u64>),
     /// Starts two transactions. From now on, a reading is 100 wide, and begins this far before the true time.
     Run(u64, [Program; 2]),
 }
@@ -49,6 +48,12 @@ pub enum Operation {
     Pause,
     /// Aborts, after which the next operation must fail.
     Abort,
+    /// From now on, aborts at each tick at which a read or the commit is pending.
+    Cancel,
+    /// Begins the transaction again, which must be refused and have no effect.
+    BeginAgain,
+    /// From now on, the client gets no reading for a second.
+    LoseClock,
     Commit,
     Snapshot {
         keys: BTreeSet<usize>,
@@ -72,6 +77,9 @@ pub struct Memory {
     lag: u64,
     open: BTreeMap<u8, Open>,
     wants_reading: bool,
+    /// The rest of an [`Input::Fault`].
+    fault: (u8, Option<u64>),
+    aborts: Vec<u8>,
     /// The transactions whose outcome a server has reported.
     reported: BTreeSet<u8>,
 }
@@ -80,6 +88,7 @@ pub struct Memory {
 struct Open {
     rest: VecDeque<Operation>,
     pending: Option<Operation>,
+    cancels: bool,
     reads: Vec<(usize, Option<u8>)>,
     writes: Values<usize, u8>,
 }
@@ -101,16 +110,25 @@ impl Application for Host {
     }
 
     fn request(&self, memory: &mut Memory, now: Duration, input: Input) -> Option<RequestOf<Self>> {
+        let is_faulty = memory.fault.0 > 0;
+        memory.fault.0 -= u8::from(is_faulty);
         Some(match input {
             Input::Tick if matches!(self.0, Role::Second(_)) => {
                 memory.open.values_mut().for_each(|open| _ = open.pending.take_if(|it| *it == Operation::Pause));
+                let canceled = memory.open.iter().filter(|(_, open)| open.cancels && open.pending.is_some());
+                memory.aborts = canceled.map(|(number, _)| *number).collect();
                 let request = Request::Time(reading(now, memory.lag, 100 - memory.lag));
-                Either::Second(std::mem::take(&mut memory.wants_reading).then_some(request)?)
+                Either::Second((!is_faulty && std::mem::take(&mut memory.wants_reading)).then_some(request)?)
+            }
+            Input::Tick if is_faulty => {
+                Either::First(memory.fault.1.map_or(Reading::UNKNOWN, |lead| reading(now + millis(lead), 0, 0)))
             }
             Input::Tick => Either::First(reading(now, 10, 10)),
             Input::Reading(lag, lead) => Either::First(reading(now, lag, lead)),
-            Input::NoTime => Either::First(Reading::UNKNOWN),
-            Input::Ahead(lead) => Either::First(reading(now + millis(lead), 0, 0)),
+            Input::Fault(ticks, lead) => {
+                memory.fault = (ticks, lead);
+                return None;
+            }
             Input::Run(lag, programs) => {
                 (memory.start, memory.lag) = (now, lag);
                 memory.open = programs.map(|it| (it.number, Open { rest: it.operations, ..Open::default() })).into();
@@ -120,17 +138,28 @@ impl Application for Host {
     }
 
     fn next_request(&self, memory: &mut Memory) -> Option<RequestOf<Self>> {
+        if let Some(number) = memory.aborts.pop() {
+            return Some(Either::Second(Request::Abort(number.into())));
+        }
         let (&value, open) = memory.open.iter_mut().find(|(_, open)| open.pending.is_none())?;
         let (number, now) = (value.into(), reading(memory.start, memory.lag, 100 - memory.lag));
         let operation = open.rest.pop_front().expect("the last operation ends the transaction");
         open.pending = Some(operation.clone()).filter(|operation| *operation != Operation::Abort);
         let request = match operation {
-            Operation::Begin => Request::Begin { number, now, first_begun: None },
+            Operation::Begin | Operation::BeginAgain => Request::Begin { number, now, first_begun: None },
             Operation::Read(key) => Request::Read(number, key),
             Operation::ReadForUpdate(key) => Request::ReadForUpdate(number, key),
             Operation::Write(key) => Request::Write(number, key, Some(value)),
             Operation::Delete(key) => Request::Write(number, key, None),
             Operation::Pause => return self.next_request(memory),
+            Operation::Cancel => {
+                (open.cancels, open.pending) = (true, None);
+                return self.next_request(memory);
+            }
+            Operation::LoseClock => {
+                (memory.fault, open.pending) = ((40, None), None);
+                return self.next_request(memory);
+            }
             Operation::Abort => Request::Abort(number),
             Operation::Commit => Request::Commit(number),
             Operation::Snapshot { keys, age, replica } => {
@@ -150,6 +179,7 @@ impl Application for Host {
         let open = memory.open.get_mut(&number).expect("a response needs a request");
         let outcome = match (open.pending.take(), response) {
             (Some(Operation::Begin | Operation::Write(_) | Operation::Delete(_)), Indication::Done(_)) => return None,
+            (Some(Operation::BeginAgain), Indication::Failed(_, Error::InUse)) => return None,
             (Some(Operation::Read(key) | Operation::ReadForUpdate(key)), Indication::Value(_, value)) => {
                 match open.writes.get(&key) {
                     Some(written) => assert_eq!(value, *written, "a transaction must read its own writes"),

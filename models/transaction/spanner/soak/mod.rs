@@ -65,8 +65,11 @@ type Workload = Script<(Duration, Input), (Duration, Report)>;
 
 /// Returns the unusual readings of a server, some of which follow a pause.
 fn readings(may_be_wrong: bool) -> Workload {
-    let mut inputs = vec![(millis(0), Input::Reading(300, 0)), (millis(0), Input::NoTime), (millis(300), Input::Tick)];
-    inputs.extend(may_be_wrong.then_some((millis(0), Input::Ahead(2_000))));
+    let mut inputs = vec![(millis(0), Input::Reading(300, 0)), (millis(300), Input::Tick)];
+    for ticks in [1, 16] {
+        inputs.push((millis(0), Input::Fault(ticks, None)));
+        inputs.extend(may_be_wrong.then_some((millis(0), Input::Fault(ticks, Some(2_000)))));
+    }
     Script::choosing(vec![inputs; 8])
 }
 
@@ -82,7 +85,7 @@ fn programs(client: usize) -> Workload {
 }
 
 fn program(number: u8, random: &mut Random) -> Program {
-    use Operation::{Abort, Begin, Commit, Delete, Pause, Read, ReadForUpdate, Snapshot, Write};
+    use Operation::*;
     if random.below(3) == 0 {
         let keys = (0..KEYS).filter(|_| random.below(4) > 0).collect();
         let age = [None, None, None, Some(100), Some(850), Some(1_500)][random.below(6)];
@@ -92,7 +95,8 @@ fn program(number: u8, random: &mut Random) -> Program {
         };
     }
     let mut operations = vec![Begin];
-    for _ in 0..1 + random.below(5) {
+    operations.extend([BeginAgain, BeginAgain, Cancel, Cancel, LoseClock].into_iter().nth(random.below(20)));
+    for _ in 0..random.below(6) {
         let key = random.below(KEYS);
         operations.push(match random.below(40) {
             0..10 => Read(key),

@@ -1,0 +1,64 @@
+//! Soak runs require progress once the faults have ended, and step assertions fail like a panic.
+
+use synod::check::check;
+use synod::event::Module;
+use synod::link::fair_loss::PlainLinks;
+use synod::link::perfect::PerfectLinks;
+use synod::link::{Deliver, Send};
+use synod::runtime::simulation::Simulation;
+use synod::system::{AnySystem, NO_PANIC, Network, Observation, Script, System};
+use synod_tests::Toy;
+
+const ARRIVAL: &str = "all messages arrive";
+
+fn sending<A: Module<Request = Send<u8>, Indication = Deliver<u8>> + Clone>(link: A) -> Simulation<A, u8> {
+    let system = System::new(vec![link; 2])
+        .network(Network::unordered().fair_loss())
+        .script(0, Script::at_any_time((0..30).map(|message| Send { to: 1.into(), message })))
+        .observing(0, |count, seen| *count += u8::from(matches!(seen, Observation::Indication { .. })))
+        .eventually_always(ARRIVAL)
+        .history(|count| *count == 30);
+    Simulation::new(system.soak()).unwrap()
+}
+
+#[test]
+fn a_workload_completes_only_with_retransmission() {
+    let summary = sending(PerfectLinks::new()).search(1, 10_000).unwrap();
+    assert!(summary.runs > 10 && summary.rests + 1 >= summary.runs, "{summary:?}");
+
+    let [first, second] = [(); 2].map(|()| sending(PlainLinks::new()).search(1, 10_000).unwrap_err());
+    assert_eq!(first.property, ARRIVAL);
+    let trace = first.shrink().trace.unwrap();
+    assert!(trace.steps.len() > 30);
+    assert_eq!(second.shrink().trace, Some(trace));
+}
+
+#[test]
+fn endless_retransmission_is_no_progress() {
+    let system = System::new(vec![PerfectLinks::new(); 2])
+        .network(Network::unordered().fair_loss().copies(1))
+        .crash_stop(1)
+        .script(0, Script::at_any_time((0..30_u8).map(|message| Send { to: 1.into(), message })))
+        .eventually_always("silence")
+        .processes(|all| all.iter().all(|(_, process)| process.timers.is_empty()));
+    let failure = Simulation::new(system.soak()).unwrap().search(1, 100_000).unwrap_err();
+    assert_eq!(failure.property, "silence");
+}
+
+#[test]
+fn a_step_assertion_has_a_counterexample_in_a_search_and_in_a_simulation() {
+    let system = System::new([Toy::new().on_request(|it, request| it.state.push(request))])
+        .script(0, Script::at_any_time([1, 3, 2, 4]))
+        .sometimes("a request")
+        .processes(|all| all.states().any(|(_, state)| !state.is_empty()))
+        .assert_steps(|step| {
+            assert_eq!(step.after().last(), step.request());
+            assert!(step.before().and_then(|state| state.last()) <= step.request(), "requests must grow");
+        });
+    assert!(check(&system).run().to_string().contains("requests must grow"));
+    let typed = Simulation::new(system.clone().soak()).unwrap().search(1, 100).unwrap_err().shrink();
+    let erased = AnySystem::new(system.soak()).simulation().unwrap().search(1, 100).unwrap_err().shrink();
+    for shrunk in [typed, erased] {
+        assert_eq!((shrunk.property, shrunk.trace.unwrap().steps.len()), (NO_PANIC, 3));
+    }
+}
