@@ -54,6 +54,9 @@ Count(names, s) == Cardinality({d \in names : d[1] = s})
 Clock(p) ==
   [s \in Process |-> IF s = p THEN asked[p] ELSE Count(delivered[p], s)]
 
+\* The sequence number of a sender's i-th message.
+Sequence(i) == i - 1
+
 \* Whose messages m waits for.
 Awaited(m) == IF Order = "causal" THEN Process ELSE IF Order = "FIFO" THEN {m.sender} ELSE {}
 
@@ -61,8 +64,8 @@ Awaited(m) == IF Order = "causal" THEN Process ELSE IF Order = "FIFO" THEN {m.se
 \* for in turn need not be asked, for m waits for it too. So the source's loop, which delivers one message after the other,
 \* ends with these.
 Ready(messages) ==
-  {m \in messages : \A s \in Awaited(m) : \A k \in 0 .. m.deps[s] - 1 :
-    \E other \in messages : other.sender = s /\ other.deps[s] = k}
+  {m \in messages : \A s \in Awaited(m) : \A i \in 1 .. Len(Script[s]) :
+    Sequence(i) < m.deps[s] => \E other \in messages : other.sender = s /\ other.deps[s] = Sequence(i)}
 
 Name(m) == <<m.sender, m.payload>>
 
@@ -78,7 +81,7 @@ SendToOthers(p, m) ==
 
 GoOn(p, m) ==
   /\ received'  = [received EXCEPT ![p] = @ \cup {m}]
-  /\ delivered' = [delivered EXCEPT ![p] = Names(Ready(received[p] \cup {m}))]
+  /\ delivered' = [delivered EXCEPT ![p] = @ \cup Names(Ready(received[p] \cup {m}))]
   /\ UNCHANGED crashed
 
 Die(p) ==
@@ -90,17 +93,17 @@ Die(p) ==
 Own(p) == [sender |-> p, deps |-> Clock(p), payload |-> Script[p][asked[p] + 1]]
 
 \* Process p takes its next request. What it has broadcast or delivered so far happened before that.
-SendNext(p) ==
-  /\ p \in Correct
-  /\ asked[p] < Len(Script[p])
+SendNext(p, m) ==
   /\ asked' = [asked EXCEPT ![p] = @ + 1]
-  /\ SendToOthers(p, Own(p))
+  /\ SendToOthers(p, m)
   /\ before' = before \cup
-       {<<earlier, Name(Own(p))>> : earlier \in delivered[p] \cup {<<p, Script[p][i]>> : i \in 1 .. asked[p]}}
+       {<<earlier, Name(m)>> : earlier \in delivered[p] \cup {<<p, Script[p][i]>> : i \in 1 .. asked[p]}}
 
-Broadcast(p) == SendNext(p) /\ GoOn(p, Own(p))
+HasRequest(p) == p \in Correct /\ asked[p] < Len(Script[p])
 
-BroadcastAndCrash(p) == SendNext(p) /\ Die(p) /\ UNCHANGED delivered
+Broadcast(p) == HasRequest(p) /\ LET m == Own(p) IN SendNext(p, m) /\ GoOn(p, m)
+
+BroadcastAndCrash(p) == HasRequest(p) /\ SendNext(p, Own(p)) /\ Die(p) /\ UNCHANGED delivered
 
 Content(m) == [sender |-> m.sender, deps |-> m.deps, payload |-> m.payload]
 
