@@ -79,6 +79,9 @@ struct Session {
     primary: Option<Id>,
     /// Whether the disk had no room for a mutation.
     is_full: bool,
+    /// Whether the replica was deleted while the task that sets the version was pending.
+    #[serde(default)]
+    is_deleted: bool,
     /// The remaining fields are used at the primary.
     lease: Lease,
     next_serial: u64,
@@ -249,11 +252,11 @@ impl ChunkServer {
         let (handle, version) = match task {
             Task::Write(mutation) => return self.on_written(state, mutation, result.map(drop), out),
             Task::Advance { handle, version, .. } => match (state.session(handle, version), result) {
-                (Some(session), Ok(length)) => {
+                (Some(session), Ok(length)) if !session.is_deleted => {
                     session.length = Some(length);
                     (handle, version)
                 }
-                (Some(_), Err(_)) => return drop(state.sessions.remove(&handle)),
+                (Some(_), _) => return drop(state.sessions.remove(&handle)),
                 (None, _) => return,
             },
             Task::Copy(handle, version, _) if state.copying.remove(&handle) && result.is_ok() => {
@@ -268,7 +271,11 @@ impl ChunkServer {
 
     fn delete(me: Id, state: &mut State, handle: Handle, out: &mut Out<Self>) {
         state.replicas.remove(&handle);
-        state.sessions.remove(&handle);
+        match state.sessions.get_mut(&handle) {
+            // A new session under the same version would take the result of the pending task for that of its own.
+            Some(session) if session.length.is_none() => session.is_deleted = true,
+            _ => _ = state.sessions.remove(&handle),
+        }
         out.indicate(me, Task::Delete(handle));
     }
 

@@ -248,7 +248,7 @@ fn invalid_paths_sizes_and_settings_are_refused() {
         Err(Error::Size { bytes: 2, limit: 1 })
     );
     assert_eq!(cell.write(u32::MAX), Err(Error::FileTooLarge));
-    let changes: [(&str, fn(&mut Settings)); 9] = [
+    let changes: [(&str, fn(&mut Settings)); 10] = [
         ("chunk_bytes (0)", |all| all.chunk_bytes = 0),
         ("chunk_bytes (67108865)", |all| all.chunk_bytes = CHUNK_BYTES_MAX + 1),
         ("record_bytes (3)", |all| all.record_bytes = 3),

@@ -165,3 +165,22 @@ fn a_restarted_server_reports_its_disk_in_adjacent_pages_under_a_new_epoch() {
     let summaries = pages.map(|heartbeat| (heartbeat.epoch, heartbeat.page, heartbeat.replicas.len()));
     assert_eq!(summaries, [(2, (0, 256), 256), (2, (257, Handle::MAX), 44)]);
 }
+
+#[test]
+fn a_task_from_before_a_deletion_does_not_confirm_the_next_replica() {
+    for is_damaged in [true, false] {
+        let mut server = holder();
+        let earlier = server.receive(0, advance(0, 2)).indications.remove(0);
+        let deletion =
+            if is_damaged { server.request(Request::Damaged(1)) } else { server.receive(0, Message::Delete(1, 3)) };
+        assert_eq!(deletion.indications, [Task::Delete(1)]);
+        let epoch = server.state.epoch;
+        let again = Message::Advance { epoch, handle: 1, base: 0, version: 2 };
+        server.receive(0, again.clone());
+        assert_eq!(server.request(Request::Done(earlier, Ok(0))).sent, []);
+
+        let later = server.receive(0, again).indications.remove(0);
+        let confirmation = Message::Stored { epoch, handle: 1, version: 2 };
+        assert_eq!(server.request(Request::Done(later, Ok(0))).sent, [(0.into(), confirmation)]);
+    }
+}
