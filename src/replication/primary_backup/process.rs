@@ -10,7 +10,7 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-/// The maximum number of pending requests per process. Further requests get [`Indication::Busy`].
+/// The default of [`InViews::max_pending_requests`].
 pub const WINDOW: usize = 1024;
 
 /// The layer that replicates the machine `M` by the scheme `S`.
@@ -19,6 +19,7 @@ pub struct InViews<M, S> {
     processes: usize,
     first: View,
     machine: M,
+    window: usize,
     scheme: PhantomData<fn() -> S>,
 }
 
@@ -31,8 +32,13 @@ impl<M, S> InViews<M, S> {
     pub fn new(processes: usize, first: View, machine: M) -> Result<Self, BadView> {
         first
             .is_among(processes)
-            .then_some(InViews { processes, first, machine, scheme: PhantomData })
+            .then_some(InViews { processes, first, machine, window: WINDOW, scheme: PhantomData })
             .ok_or(BadView::Members)
+    }
+
+    /// Sets how many requests may be pending at this process. Further requests get [`Indication::Busy`].
+    pub fn max_pending_requests(self, limit: usize) -> Self {
+        InViews { window: limit, ..self }
     }
 }
 
@@ -109,7 +115,7 @@ impl<M: StateMachine, S: Scheme<M>> Layer for InViews<M, S> {
                 processes(self.processes)
                     .for_each(|to| out.request(Send { to, message: Message(view.clone(), Body::News) }));
             }
-            Request::Apply { number, .. } | Request::Read { number, .. } if state.waiting.len() == WINDOW => {
+            Request::Apply { number, .. } | Request::Read { number, .. } if state.waiting.len() == self.window => {
                 out.indicate(Indication::Busy(number))
             }
             request => {

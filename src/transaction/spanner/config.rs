@@ -3,8 +3,11 @@
 use super::{Address, ConfigError, Error};
 use stateright::actor::Id;
 use std::fmt;
+use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::time::Duration;
+
+const DEFAULT_LIMIT: NonZeroUsize = NonZeroUsize::new(16_384).unwrap();
 
 /// The layout and settings of a database with keys `K`. All processes must use the same configuration.
 ///
@@ -19,6 +22,8 @@ pub struct Config<K> {
     pub(super) max_clock_error: Duration,
     pub(super) retransmission: Duration,
     pub(super) timeout: Option<Duration>,
+    pub(super) batch: NonZeroUsize,
+    pub(super) waiting_reads: NonZeroUsize,
 }
 
 impl<K> Config<K> {
@@ -46,6 +51,8 @@ impl<K> Config<K> {
             max_clock_error: Duration::from_millis(250),
             retransmission: Duration::from_millis(200),
             timeout: Some(Duration::from_secs(30)),
+            batch: DEFAULT_LIMIT,
+            waiting_reads: DEFAULT_LIMIT,
         })
     }
 
@@ -88,6 +95,14 @@ impl<K> Config<K> {
             return Err(ConfigError::Retransmission);
         }
         Ok(Config { retransmission, timeout, ..self })
+    }
+
+    /// Sets how many transactions, outcomes and versions a shard expires for each clock reading (`batch`), and how many
+    /// snapshot reads may wait at a server, which drops further ones. The defaults are 16,384.
+    ///
+    /// The batch size affects the replicated state, so all servers must have the same.
+    pub fn limits(self, batch: NonZeroUsize, waiting_reads: NonZeroUsize) -> Self {
+        Config { batch, waiting_reads, ..self }
     }
 
     /// Returns the number of shards.

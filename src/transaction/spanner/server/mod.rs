@@ -243,7 +243,7 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
             }
             Message::ReadAt { number, timestamp, keys } => {
                 self.state.promised = self.state.promised.max(timestamp);
-                self.state.reads.insert((timestamp, from, number), keys);
+                self.state.reads.insert((timestamp, from, number), keys, self.server.config.waiting_reads.get());
             }
             message if self.state.is_leader => {
                 self.state.leaders.learn(config, from);

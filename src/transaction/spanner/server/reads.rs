@@ -9,9 +9,6 @@ use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-/// The number of reads that may wait at a replica. It drops any more, and their clients retransmit them.
-const WAITING_LIMIT: usize = 16_384;
-
 /// The timestamp, client and number of a read.
 pub(super) type Read = (Duration, Id, u64);
 type Response<K, V> = Result<(Values<K, V>, Option<Duration>), Error>;
@@ -30,8 +27,8 @@ impl<K: Data> Reads<K> {
         Reads { keys: BTreeMap::new(), early: BTreeSet::new(), blocked: BTreeMap::new() }
     }
 
-    pub(super) fn insert(&mut self, read: Read, keys: BTreeSet<K>) {
-        if self.keys.len() < WAITING_LIMIT && self.keys.insert(read, keys).is_none() {
+    pub(super) fn insert(&mut self, read: Read, keys: BTreeSet<K>, limit: usize) {
+        if self.keys.len() < limit && self.keys.insert(read, keys).is_none() {
             self.early.insert(read);
         }
     }

@@ -192,3 +192,21 @@ fn a_queue_of_writers_drains_in_order_and_retransmissions_are_bounded() {
     assert_eq!(database.call(Request::Time(reading(400, 400))), Vec::from_iter(committed));
     assert!(database.is_idle());
 }
+
+#[test]
+fn the_configured_limits_bound_each_tick_and_the_waiting_reads() {
+    let limited = config().limits(1.try_into().unwrap(), 2.try_into().unwrap());
+    let mut database = Database::with_configs(&limited, config());
+    (1_500..1_503).for_each(|at| assert_eq!(database.read_at(at, &[X]), []));
+    assert_eq!(database.tick(900).len(), 2);
+
+    let mut database = Database::with_configs(&limited, config());
+    for number in 1..=3 {
+        database.begin(number, reading(0, 0), &[]);
+        database.call(Request::Read(number, X));
+    }
+    for (now, active, outcomes) in [(20_000, 2, 1), (20_000, 1, 2), (20_000, 0, 3), (90_000, 0, 2)] {
+        database.tick(now);
+        assert_eq!((database.shard(0).active().count(), database.shard(0).outcomes().count()), (active, outcomes));
+    }
+}

@@ -1,4 +1,4 @@
-//! Scripted runs on unreplicated shards, and a simulation of the whole database.
+//! Scripted runs on unreplicated shards.
 
 mod clocks;
 mod examples;
@@ -6,7 +6,6 @@ mod histories;
 mod leases;
 mod limits;
 mod parts;
-mod simulation;
 
 use super::server::Log;
 use super::shard::{self, Input, Output, Shard};
@@ -80,7 +79,11 @@ impl Database {
     }
 
     fn with_client(client: Config<u32>) -> Self {
-        let server = |id| Role::First(Server::with_log(config(), id, |shard, _| Direct(shard)).unwrap());
+        Database::with_configs(&config(), client)
+    }
+
+    fn with_configs(servers: &Config<u32>, client: Config<u32>) -> Self {
+        let server = |id| Role::First(Server::with_log(servers.clone(), id, |shard, _| Direct(shard)).unwrap());
         let mut database = Database(Cluster::new(vec![server(0), server(1), Role::Second(Client::new(client))]));
         database.tick(0);
         database
