@@ -46,7 +46,9 @@ systems! {
     soak: soak(runs::soak(checked(5)));
     /// three processes enter once each, and one may crash: mutual exclusion still holds
     three_processes_crash: resizable(
-        6_457, runs::sizes(3, 1), |[n, visits]| runs::all_visit(checked(n).network(Network::fifo()), visits).crash_stop(1),
+        6_457,
+        runs::sizes(3, 1),
+        |[n, visits]| runs::all_visit(checked(n).network(Network::fifo()), visits).crash_stop(1),
     );
 }
 

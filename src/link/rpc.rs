@@ -388,8 +388,7 @@ impl<S, C, O> State<S, C, O> {
 
     /// Returns the key of an open call, with one lookup for each process that has open calls.
     fn key_of(&self, sequence: u64) -> Option<u64> {
-        let called_from =
-            |key| self.open.range(key..).next().filter(|(key, _)| **key < PARKED).map(|(_, call)| call.to);
+        let called_from = |key| self.open.range(key..PARKED).next().map(|(_, call)| call.to);
         let called = std::iter::successors(called_from(0), |to| called_from(keys(*to).end));
         called.map(|to| key(to, sequence)).find(|key| self.open.contains_key(key))
     }

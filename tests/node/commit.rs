@@ -47,7 +47,10 @@ async fn a_shard_keeps_its_values_across_a_restart() {
         let node =
             commit::open_shard(config.clone(), directory.path().join("0"), placement, Locking::InOrder).await.unwrap();
         let transaction = Transaction::default().read(1).write(1, Some(7));
-        assert_eq!(soon(node.call(Submit { number: 1, transaction })).await.unwrap().outcome.unwrap()[&1], expected);
+        assert_eq!(
+            soon(node.call(Submit { number: 1, transaction }, |_, _| true)).await.unwrap().outcome.unwrap()[&1],
+            expected
+        );
         node.shutdown().await.unwrap();
     }
 }

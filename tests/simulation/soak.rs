@@ -57,7 +57,7 @@ fn a_step_assertion_has_a_counterexample_in_a_search_and_in_a_simulation() {
         });
     assert!(check(&system).run().to_string().contains("requests must grow"));
     let typed = Simulation::new(system.clone().soak()).unwrap().search(1, 100).unwrap_err().shrink();
-    let erased = AnySystem::new(system.soak()).simulation().unwrap().search(1, 100).unwrap_err().shrink();
+    let erased = AnySystem::from(system.soak()).simulation().unwrap().search(1, 100).unwrap_err().shrink();
     for shrunk in [typed, erased] {
         assert_eq!((shrunk.property, shrunk.trace.unwrap().steps.len()), (NO_PANIC, 3));
     }

@@ -73,7 +73,7 @@ impl Case {
         Case { slow: true, endless: true, ..Case::verified(name, u64::MAX, system) }
     }
 
-    /// Creates a case for a [soak system](System::soak), which is simulated. [`soak`](crate::soak) has its usual faults.
+    /// Creates a case for a [soak system](System::soak), which is simulated. [`crate::soak`] has its usual faults.
     pub fn soak<A: Module, H: Data>(name: &'static str, system: System<A, H>) -> Self {
         Case::endless(name, system.soak())
     }

@@ -11,7 +11,9 @@ use tla_eval::State;
 
 pub(super) fn suite() -> Suite {
     let with_traitor = |id| Conformance::new("OralMessages", "MCOralMessages", betrayed(4, ROUND, id), state);
-    Suite::new().exhaustive(with_traitor(3).taking(10_125).besides("ticks, and ignored messages")).sample(with_traitor(0))
+    Suite::new()
+        .exhaustive(with_traitor(3).taking(10_125).besides("ticks, and ignored messages"))
+        .sample(with_traitor(0))
 }
 
 fn state(view: View<'_, OralMessages<u8>, Campaign>) -> State {

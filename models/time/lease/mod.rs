@@ -59,7 +59,9 @@ systems! {
     /// the grantor crashes: expects that no process gets the lease
     grantor_crash_blocks: violated(582, SERVED, 11, served(1, crashing(0, system(4, 5, [IDLE, EAGER]))));
     /// two processes besides the grantor want the lease, and the first holder may crash
-    three_processes_crash: verified(25_105, served(2, alternating(crashing(1, system(4, 12, [IDLE, wants(0..3), LATE])))));
+    three_processes_crash: verified(
+        25_105, served(2, alternating(crashing(1, system(4, 12, [IDLE, wants(0..3), LATE])))),
+    );
     /// four processes acquire and release at random, while their clock errors grow and shrink, with all faults
     soak: soak(soak::system());
 }

@@ -211,3 +211,9 @@ fn a_value_and_a_change_in_the_earlier_format_are_read() {
     assert_eq!([0, 1, 2, 300].map(|number| log.is_over(of_other(number))), [true, false, true, true]);
     assert_eq!(postcard::to_stdvec(&read::<scalable::Log>()), postcard::to_stdvec(&log));
 }
+
+#[test]
+fn the_default_process_has_the_documented_timeouts() {
+    let documented = TwoPhase::new(Duration::from_secs(5), Duration::from_millis(100)).scalable();
+    assert_eq!(format!("{:?}", super::process()), format!("{documented:?}"));
+}

@@ -135,3 +135,11 @@ fn an_empty_window_is_rejected() {
 fn a_timeout_above_its_maximum_is_rejected() {
     Tcp::<u32>::new().timeout(Duration::from_secs(2), Duration::from_secs(1));
 }
+
+#[test]
+fn a_window_never_slides_past_its_queue() {
+    let mut window = Window::new(4);
+    assert_eq!(window.fill(2), 0..2);
+    assert_eq!(window.acknowledge(3, 2, 4), 2);
+    assert_eq!((window.base, window.in_flight), (2, 0));
+}

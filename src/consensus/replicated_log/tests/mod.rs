@@ -4,8 +4,8 @@ mod catch_up;
 mod compaction;
 mod forwarding;
 mod limits;
-mod operations;
 mod sending;
+mod sessions;
 
 use super::limits::Limits;
 use super::snapshot::{Header, Transfer};

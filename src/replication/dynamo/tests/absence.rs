@@ -3,6 +3,7 @@
 use super::*;
 use crate::by_hand::Process;
 use crate::step::Input;
+use std::time::Duration;
 
 fn change(test: &mut Test, contact: usize, node: usize, is_join: bool) {
     let (number, node) = (0, node.into());

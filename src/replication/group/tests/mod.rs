@@ -124,11 +124,11 @@ fn replicated(number: u64) -> Indication<Request, usize> {
 fn leadership_is_transferred_only_within_the_group() {
     let nodes = Layout::new().single().group(3).replicate(vec![Archive::default(); 2], Group::raft);
     let mut cluster = Cluster::new(nodes.clone());
-    cluster.timeout(1, Timer::Log(raft::Timer::Election));
+    cluster.timeout(2, Timer::Log(raft::Timer::Election));
     cluster.settle();
     for (to, messages) in [(0, 0), (3, 1)] {
-        let (mut state, mut out) = (Cow::Borrowed(&cluster.processes[1].state), Out::new());
-        nodes[1].transfer_leadership(&mut state, to.into(), &mut out);
+        let (mut state, mut out) = (Cow::Borrowed(&cluster.processes[2].state), Out::new());
+        nodes[2].transfer_leadership(&mut state, to.into(), &mut out);
         let sent =
             out.iter().filter(|it| matches!(it, stateright::actor::Command::Send(node, _) if *node == to.into()));
         assert_eq!(sent.count(), messages);
