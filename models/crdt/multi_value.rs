@@ -12,6 +12,7 @@ use synod::system::System;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::live::over_fair_links;
+use synod_testkit::soak;
 
 /// Returns the registry entry for the multi-value register (MVR) map.
 pub fn algorithm() -> Algorithm {
@@ -46,6 +47,8 @@ systems! {
     three_replicas_restart: verified(1_941, runs::recovering(three_replicas(&["a", "b"])));
     /// the author of an edit may crash: the other two replicas converge
     crash_liveness: verified(139, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
+    /// three replicas make random edits and exchange full states, with all faults
+    soak_state_based: soak(soaked_states());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -74,4 +77,9 @@ fn merging(words: &[&str]) -> System<Merged<Map>, Copies> {
 
 fn three_replicas(words: &[&str]) -> System<Merged<Map>, Copies> {
     state_based(lossless(map(runs::three_merging(empty()), putting(words))), letters)
+}
+
+fn soaked_states() -> System<Merged<Map>, Copies> {
+    let system = lossless(map(runs::three_merging(empty()), runs::random_puts()));
+    soak::patching(eventually_identical(runs::soak(state_based(system, letters)), |copy| copy))
 }

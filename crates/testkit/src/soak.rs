@@ -1,6 +1,7 @@
 //! Faults, workloads and properties for [soak systems](System::soak).
 
 use synod::event::{Data, Module};
+use synod::patch::Patch;
 use synod::system::{Faults, Network, Script, System};
 
 /// Returns a network that loses, duplicates and reorders messages.
@@ -41,5 +42,25 @@ pub fn responsive<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
 pub fn responsive_without_crashes<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
     system.eventually_always("every client finishes unless a process crashes").processes(|all| {
         all.iter().any(|(_, process)| !process.is_up()) || all.iter().all(|(_, process)| process.waiting.is_none())
+    })
+}
+
+/// Asserts that each save can be reproduced from its [change](Patch), as in a store that writes only changes.
+pub fn patching<A: Module<Storage: Patch>, H: Data>(system: System<A, H>) -> System<A, H> {
+    patching_part(system, |storage| Some(storage))
+}
+
+/// Like [`patching`], for a part of the storage.
+pub fn patching_part<A: Module, H: Data, S: Patch + PartialEq + 'static>(
+    system: System<A, H>,
+    part: fn(&A::Storage) -> Option<&S>,
+) -> System<A, H> {
+    system.assert_steps(move |step| {
+        let Some((before, now)) = step.stored().and_then(part).zip(step.saved().and_then(part)) else { return };
+        let [Some(change), Some(again)] = [(); 2].map(|()| now.change_since(before)) else { return };
+        let (mut applied, mut followed) = (before.clone(), before.clone());
+        applied.apply(change);
+        followed.follow(now, again);
+        assert!(applied == *now && followed == *now, "a change must reproduce the saved value");
     })
 }

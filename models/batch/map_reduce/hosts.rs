@@ -4,6 +4,7 @@
 //! A timeout that could expire at any time would let a job restart its tasks forever. Here the coordinator's timeout
 //! for a worker expires once that worker has crashed, and otherwise only when the script says so.
 
+use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use synod::batch::map_reduce::coordinator::{self, Coordinator, Timer};
 use synod::batch::map_reduce::worker::{self, Finish, Worker};
@@ -27,7 +28,7 @@ pub enum Program {
 }
 
 /// A file: a split, or the output of a task.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct File {
     /// The number of occurrences of the words 0 and 1.
     pub counts: [u8; 2],

@@ -96,7 +96,7 @@ systems! {
         ending(Setup::new(1, 1).system().crash_stop(Faults::at_most(1).among([0]))));
     /// three workers run random jobs with backup tasks, cancellations, false suspicions, failing attempts, restarts,
     /// loss and duplication
-    soak: soak(soaked());
+    soak: soak(soak::patching_part(soaked(), |saved| if let Either::First(job) = saved { Some(job) } else { None }));
 }
 
 const PERIOD: Duration = Duration::from_millis(20);

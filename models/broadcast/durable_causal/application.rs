@@ -1,6 +1,7 @@
 //! The application that the systems run on logged broadcast.
 
 use crate::Payload;
+use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::hash::{Hash, Hasher};
 use std::time::Duration;
@@ -21,7 +22,7 @@ pub struct Collector {
 }
 
 /// A part of a snapshot: one update, and padding that counts towards its size but takes no memory.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Part {
     /// The update.
     pub update: Deliver<Payload>,

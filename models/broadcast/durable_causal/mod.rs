@@ -65,7 +65,7 @@ systems! {
         uniform_agreement(sending(group(2, NEVER), &[&[1]])).network(fair_links()).crash_stop(1),
     );
     /// four processes with different snapshot periods and message sizes broadcast six updates each, with all faults
-    soak: soak(soaked());
+    soak: soak(soak::patching(soaked()));
     /// the sender may crash at any time: the other two processes eventually deliver the same updates
     crash_liveness: verified(5_582, crashing_sender());
 }

@@ -66,7 +66,7 @@ systems! {
         54, "termination", 3, closed(terminating(voting(on_paxos(2), 0, &[1], YES))).firings(1).crash_stop(1),
     );
     /// three processes run nine overlapping transactions over Paxos, with all faults
-    soak: soak(soaked());
+    soak: soak(soak::patching(soaked()));
 }
 
 type Below<C> = Both<PlainLinks<Message>, Forgetting<Seat, C>>;

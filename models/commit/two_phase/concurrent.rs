@@ -17,7 +17,7 @@ systems! {
     /// as `two_transactions_restart`, in the reference version, which has no window
     two_transactions_reference: verified(125_715, timed(restarts(reference(2))));
     /// three processes run nine overlapping transactions, with restarts, loss and duplication
-    soak: soak(checked(soaked(windowed(2))));
+    soak: soak(soak::patching(checked(soaked(windowed(2)))));
     /// the reference version runs nine overlapping transactions, with restarts, loss and duplication
     soak_reference: soak(timed(soaked(TwoPhase::new(TIMEOUT, INTERVAL))));
 }

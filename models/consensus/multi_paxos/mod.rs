@@ -96,7 +96,7 @@ systems! {
     /// a leader needs the promises of all three servers, and a command only its own vote
     read_all_write_one: verified(747, settles(safe(servers(quorums(3, &[0b111], &[0b001, 0b010, 0b100]), 1), READS)));
     /// a client retries a command of its session at the other server, with snapshots and one restart
-    client_sessions: verified(26_067, sessions());
+    client_sessions: verified(24_814, sessions());
     /// after three ballots, the highest votes for consecutive slots are at different servers; both start a ballot
     conflicting_votes: verified(1_842, recovery::conflicting_votes());
     /// a candidate fetches two chosen commands one by one, with loss and duplication
@@ -122,7 +122,7 @@ systems! {
     /// three servers with different limits read and write at random, with snapshots and all faults
     soak: soak(soak::register());
     /// five servers get every kind of request, many at a time, with snapshots and all faults
-    soak_all_requests: soak(soak::all_requests());
+    soak_all_requests: soak(synod_testkit::soak::patching(soak::all_requests()));
 }
 
 fn quorums(n: usize, read: &[u64], write: &[u64]) -> Configuration {

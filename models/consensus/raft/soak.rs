@@ -5,10 +5,11 @@ use super::responses::{self, Responses};
 use super::{Known, Server, properties};
 use synod::consensus::raft::{Body, Configuration, Indication, Payload, Refusal, Request, Role};
 use synod::system::{LocalStep, Processes, System};
+use synod_testkit::soak;
 
 systems! {
     /// five servers with different limits get every kind of request, with all features and all faults
-    soak: soak(system());
+    soak: soak(soak::patching(system()));
 }
 
 const WINDOW: usize = 4;

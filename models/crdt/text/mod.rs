@@ -15,6 +15,7 @@ use synod::system::System;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::live::over_fair_links;
+use synod_testkit::soak;
 
 /// Returns the registry entry for the text (sequence) CRDT.
 pub fn algorithm() -> Algorithm {
@@ -65,6 +66,8 @@ systems! {
     three_replicas_restart: verified(1_946, runs::recovering(three_replicas(&["a", "-"])));
     /// the author of an edit may crash: the other two replicas converge
     crash_liveness: verified(140, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
+    /// three replicas make random edits and exchange full states, with all faults
+    soak_state_based: soak(soaked_states());
 }
 
 /// Returns the checks of conformance to the protocol, and of the indications to `Convergence.tla`.
@@ -94,7 +97,11 @@ fn letters(text: &Text) -> Vec<char> {
 /// Returns the text "BC", typed into the middle of `depth` nested edits that are then deleted. From a depth of 32 on,
 /// its positions are abbreviated.
 fn nested(depth: usize) -> Text {
-    let insertions = (0..=depth).map(|index| Splice::insert(index, "BC"));
+    nested_with("BC", depth)
+}
+
+fn nested_with(pair: &str, depth: usize) -> Text {
+    let insertions = (0..=depth).map(|index| Splice::insert(index, pair));
     let deletions = [Splice::delete(depth + 2, depth), Splice::delete(0, depth)];
     let mut text = Text::default();
     for (author, splice) in insertions.chain(deletions).enumerate() {
@@ -119,4 +126,9 @@ fn retyping() -> Edits<Splice> {
 
 fn three_replicas(words: &[&str]) -> System<Merged<Text>, Copies> {
     state_based(list(runs::three_merging(Text::from("B")), "B", typing(1, words)), letters)
+}
+
+fn soaked_states() -> System<Merged<Text>, Copies> {
+    let system = list(runs::three_merging(nested_with("12", 30)), "12", runs::random_splices());
+    soak::patching(eventually_identical(runs::soak(state_based(system, letters)), |copy| copy))
 }

@@ -65,7 +65,7 @@ systems! {
         6, "every call gets a response", 2, answered(calling(system(at_most_once(2)), 1, &[0])),
     );
     /// three processes make twelve calls each, two at a time for each server, with all faults
-    soak: soak(soaked());
+    soak: soak(soak::patching(soaked()));
 }
 
 /// Returns the checks of conformance to the protocol, and of the indications to `Call.tla`.

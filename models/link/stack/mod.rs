@@ -2,16 +2,20 @@
 //!
 //! It is no algorithm, so only `cargo test` and `synod mutants --generated stack` run them.
 
+mod hosted;
 mod probe;
 
+use hosted::Hosted;
 use probe::{Counts, Probe, Relay, Request, Response};
 use stateright::actor::{Actor, Id};
 use std::collections::{BTreeMap, BTreeSet};
+use synod::link::fair_loss::PlainLinks;
 use synod::stack::Either::{First, Second};
 use synod::stack::ToInstances::{Forget, One};
 use synod::stack::{Both, Forgetting, Many, Role, Stack};
 use synod::system::{Limit, Network, Observation, Script, System};
 use synod_testkit::Algorithm;
+use synod_testkit::soak;
 
 /// Returns the systems in the form of a registry entry.
 pub fn algorithm() -> Algorithm {
@@ -24,14 +28,14 @@ systems! {
     /// the second role serves two requests, and an instance wakes twice
     repeated_requests: verified(29, completing(twice(1, Second(Second(())))));
     /// a role and an instance each serve two requests, and either process restarts
-    restarts: verified(396, restarting(twice(0, Second(First(())))));
+    restarts: verified(394, restarting(twice(0, Second(First(())))));
     /// as `restarts`, with the second role
-    second_role_restarts: verified(396, restarting(twice(1, Second(Second(())))));
+    second_role_restarts: verified(394, restarting(twice(1, Second(Second(())))));
     /// an instance is forgotten at any point of its request, a lower floor follows, and the next instance still works
     forgetting: verified(89, completing(at_once(&[One(1, ()), Forget(0, 2), Forget(0, 1), One(2, ())].map(First))));
 }
 
-type Process = Stack<Relay, Both<Forgetting<u8, Probe>, Role<Probe, Probe>>>;
+type Process = Stack<Relay, Both<Forgetting<u8, Probe>, Role<Probe, Stack<Hosted, PlainLinks<bool>>>>>;
 type Composed = System<Process, History>;
 
 /// The history of the one process that gets requests.
@@ -65,9 +69,9 @@ impl History {
 }
 
 fn system(client: usize, script: Script<Request, Response>) -> Composed {
-    let process =
-        |id: Id, role: fn(Probe) -> _| Stack::new(Relay, Both::new(Many::new(Probe(id)).forgetting(), role(Probe(id))));
-    System::new([process(0.into(), Role::First), process(1.into(), Role::Second)])
+    let process = |id: Id, role| Stack::new(Relay, Both::new(Many::new(Probe(id)).forgetting(), role));
+    let hosted = Stack::new(Hosted(Probe(1.into())), PlainLinks::new());
+    System::new([process(0.into(), Role::First(Probe(0.into()))), process(1.into(), Role::Second(hosted))])
         .script(client, script)
         .observing(History::default(), History::observe)
         .durable(is_saved)
@@ -86,9 +90,10 @@ fn system(client: usize, script: Script<Request, Response>) -> Composed {
 }
 
 fn is_saved(state: &<Process as Actor>::State, saved: Option<&<Process as Actor>::Storage>) -> bool {
-    let ((many, floors), (instances, _)) = (&state.below.first, &state.below.saved);
+    let ((many, floors), (instances, role)) = (&state.below.first, &state.below.saved);
     saved == Some(&state.saved)
-        && state.saved.layer.as_deref() == Some(&state.layer)
+        && role.is_some()
+        && state.saved.layer.as_deref().map(|counts| counts.requests) == Some(state.layer)
         && state.saved.below.as_deref() == Some(&state.below.saved)
         && instances.as_deref() == Some(&(many.stored.clone(), floors.clone()))
 }
@@ -106,5 +111,5 @@ fn completing(system: Composed) -> Composed {
 }
 
 fn restarting(system: Composed) -> Composed {
-    system.network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1)
+    soak::patching(system).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1)
 }

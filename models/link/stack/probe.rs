@@ -1,23 +1,38 @@
 //! A module and a layer that need every kind of output for one request, and assert that each input is meant for them.
 
+use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 use synod::event::{Emit, Event};
+use synod::patch::Patch;
 use synod::stack::{Either, Instance, Keyed, Layer, Outputs, ToInstances};
 
 const DELAY: Range<Duration> = Duration::ZERO..Duration::ZERO;
 
 /// What a probe saves, and reports at the end of a request.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Counts {
     pub requests: u8,
     /// The number that `Many` has given to this start of the instance.
     pub start: u64,
 }
 
-/// A module at one of two processes. A request takes a save, a round trip, a timeout and a random choice.
+impl Patch for Counts {
+    type Change = Counts;
+
+    /// Every other value is saved whole.
+    fn change_since(&self, _before: &Counts) -> Option<Counts> {
+        self.requests.is_multiple_of(2).then_some(*self)
+    }
+
+    fn apply(&mut self, change: Counts) {
+        *self = change;
+    }
+}
+
+/// A module at one of two processes. A request takes a save, a timeout, a random choice and a round trip.
 #[derive(Clone)]
 pub struct Probe(pub Id);
 
@@ -31,8 +46,9 @@ impl Actor for Probe {
     type Timer = bool;
     type Random = ();
 
-    fn on_start(&self, id: Id, saved: &Option<Counts>, _out: &mut Out<Self>) -> Self::State {
+    fn on_start(&self, id: Id, saved: &Option<Counts>, out: &mut Out<Self>) -> Self::State {
         assert_eq!(id, self.0);
+        out.save(saved.unwrap_or_default());
         (saved.unwrap_or_default(), false)
     }
 
@@ -43,12 +59,13 @@ impl Actor for Probe {
             Event::Request(()) => {
                 *state.to_mut() = (Counts { requests: state.0.requests + 1, ..state.0 }, true);
                 out.save(state.0);
-                out.wire(peer, false);
+                [false, true].into_iter().for_each(|timer| out.set_timer(timer, DELAY));
+                out.cancel_timer(false);
             }
             Event::Wire(false) => out.wire(peer, true),
             Event::Wire(true) if state.1 => {
-                [false, true].into_iter().for_each(|timer| out.set_timer(timer, DELAY));
-                out.cancel_timer(false);
+                state.to_mut().1 = false;
+                out.indicate(id, state.0);
             }
             _ => {}
         }
@@ -59,16 +76,14 @@ impl Actor for Probe {
         out.choose_random("choice", vec![()]);
     }
 
-    fn on_random(&self, id: Id, state: &mut Cow<Self::State>, (): &(), out: &mut Out<Self>) {
-        if std::mem::take(&mut state.to_mut().1) {
-            out.indicate(id, state.0);
-        }
+    fn on_random(&self, id: Id, _state: &mut Cow<Self::State>, (): &(), out: &mut Out<Self>) {
+        out.wire(Id::from(1 - usize::from(id)), false);
     }
 }
 
 impl Instance for Probe {
     fn lasting(counts: Counts) -> Option<Counts> {
-        Some(Counts { start: 0, ..counts })
+        (counts.requests > 0).then_some(Counts { start: 0, ..counts })
     }
 
     fn stored(lasting: Option<Counts>, start: u64) -> Option<Counts> {
@@ -95,13 +110,13 @@ impl Layer for Relay {
     type RequestBelow = Request;
     type IndicationBelow = Either<Keyed<u8, Counts>, Either<Counts, Counts>>;
     type State = u8;
-    type Storage = u8;
+    type Storage = Counts;
     type Timer = Option<Request>;
     type Random = Request;
 
-    fn on_start(&self, _me: Id, saved: Option<&u8>, out: &mut Outputs<Self>) -> u8 {
-        let requests = saved.copied().unwrap_or(0);
-        out.save(requests);
+    fn on_start(&self, _me: Id, saved: Option<&Counts>, out: &mut Outputs<Self>) -> u8 {
+        let requests = saved.map_or(0, |counts| counts.requests);
+        out.save(Counts { requests, ..Counts::default() });
         requests
     }
 
@@ -110,7 +125,7 @@ impl Layer for Relay {
             return out.request(request);
         }
         *requests += 1;
-        out.save(*requests);
+        out.save(Counts { requests: *requests, ..Counts::default() });
         [None, Some(request)].into_iter().for_each(|timer| out.set_timer(timer, DELAY));
         out.cancel_timer(None);
     }

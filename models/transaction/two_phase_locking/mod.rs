@@ -13,6 +13,7 @@ use synod::system::{Network, Script, System};
 use synod::transaction::Abort;
 use synod::transaction::two_phase_locking::Locking::{self, AtOnce, InOrder};
 use synod_testkit::Algorithm;
+use synod_testkit::soak;
 
 /// Returns the registry entry for two-phase locking.
 pub fn algorithm() -> Algorithm {
@@ -73,7 +74,7 @@ systems! {
         6_447, recovering(checked(vec![with_table(InOrder); 3], super::runs::remote_torn_read())),
     );
     /// three processes submit random transactions to two shards, with restarts, loss and duplication
-    soak: soak(properties::soaked(with_table(InOrder)));
+    soak: soak(soak::patching(properties::soaked(with_table(InOrder))));
     /// the reference version runs random transactions that may deadlock, with restarts, loss and duplication
     soak_reference: soak(properties::soaked(with_list(AtOnce)));
 }

@@ -23,6 +23,8 @@ struct Parts<'a> {
     process: Id,
     before: Option<&'a dyn Any>,
     after: &'a dyn Any,
+    stored: Option<&'a dyn Any>,
+    saved: Option<&'a dyn Any>,
     request: Option<&'a dyn Any>,
     message: Option<(Id, &'a dyn Any)>,
     indications: Vec<&'a dyn Any>,
@@ -53,6 +55,16 @@ impl<'a, A: Module> LocalStep<'a, A> {
     /// Returns the state after the step.
     pub fn after(&self) -> &'a A::State {
         typed(self.parts.after)
+    }
+
+    /// Returns the storage before the step.
+    pub fn stored(&self) -> Option<&'a A::Storage> {
+        self.parts.stored.map(typed)
+    }
+
+    /// Returns what the step saves, if anything.
+    pub fn saved(&self) -> Option<&'a A::Storage> {
+        self.parts.saved.map(typed)
     }
 
     /// Returns the request that the step handles, if any.
@@ -92,6 +104,7 @@ impl Assertions {
         process: Id,
         cause: Cause<&EnvelopeOf<A>, &LocalOf<A>>,
         [before, after]: [Option<&A::State>; 2],
+        stored: Option<&A::Storage>,
         effects: &Effects<A>,
     ) {
         let Some(after) = after.or(before).filter(|_| !self.0.is_empty()) else { return };
@@ -99,6 +112,8 @@ impl Assertions {
             process,
             before: before.map(|state| state as _),
             after,
+            stored: stored.map(|storage| storage as _),
+            saved: effects.saved.as_ref().map(|storage| storage as _),
             request: if let Cause::Local(Local::Request(request)) = cause { Some(request) } else { None },
             message: if let Cause::Message(sent) = cause { Some((sent.from, &sent.message)) } else { None },
             indications: effects.indications.iter().map(|indication| indication as _).collect(),

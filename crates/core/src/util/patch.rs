@@ -116,8 +116,10 @@ pub struct MapChange<K, V> {
     pub removed: Vec<K>,
 }
 
+// Public because the mutants of `stack` are compiled outside this crate.
 impl<K: Ord + Clone, V: PartialEq + Clone> MapChange<K, V> {
-    pub(crate) fn between(before: &OrdMap<K, V>, now: &OrdMap<K, V>) -> Self {
+    #[doc(hidden)]
+    pub fn between(before: &OrdMap<K, V>, now: &OrdMap<K, V>) -> Self {
         let mut change = MapChange { set: Vec::new(), removed: Vec::new() };
         for difference in before.diff(now) {
             match difference {
@@ -130,7 +132,8 @@ impl<K: Ord + Clone, V: PartialEq + Clone> MapChange<K, V> {
         change
     }
 
-    pub(crate) fn apply_to(self, map: &mut OrdMap<K, V>) {
+    #[doc(hidden)]
+    pub fn apply_to(self, map: &mut OrdMap<K, V>) {
         for key in &self.removed {
             map.remove(key);
         }
