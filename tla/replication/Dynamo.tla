@@ -6,8 +6,9 @@
 
    Source: Rudder, Distributed Systems (BU CS351, 2025), section 2.12, with dots and the release of transferred keys added.
 
-   Model: asynchronous; all variables are durable. Messages are not variables: whatever a message can carry, it may deliver at any later
-   time, repeatedly or never. Any node may be suspected at any time. *)
+   Model: asynchronous; all variables are durable. A message that was sent may be received at any later time, repeatedly or never.
+   Any node may be suspected at any time. A request is identified by its write instead of a tag, so a read may combine responses of any
+   age. Anti-entropy has only its last message, which carries the versions. *)
 
 EXTENDS Naturals, FiniteSets
 
@@ -26,14 +27,12 @@ VARIABLES
   hints,      \* hints[p][q]: the versions that p holds for replica q
   counter,    \* counter[p]: the last counter of p, where data[p] may not show it
   view,       \* view[p][q]: how often q has joined or left, as far as p knows
-  puts,       \* the puts that were coordinated: [value, versions]
+  puts,       \* the Coordinated messages: [value, versions]
   deletes,    \* the deletes that were requested, as versions
   acked,      \* the values whose put was acknowledged
-  stored,     \* stored[p]: the merge of all that data[p] has been
-  hinted,     \* hinted[p]: the merge of all that hints[p] have been
-  confirmed   \* confirmed[p]: the view and the data with which p has confirmed releases
+  msgs        \* all other messages that were sent
 
-vars == <<data, hints, counter, view, puts, deletes, acked, stored, hinted, confirmed>>
+vars == <<data, hints, counter, view, puts, deletes, acked, msgs>>
 
 Process == 0 .. Processes-1
 Max(S)  == CHOOSE x \in S : \A y \in S : y <= x
@@ -44,8 +43,11 @@ MergeAll(S)  == [clock |-> UNION {v.clock : v \in S}, live |-> (UNION {v.live : 
 Merge(v, w)  == MergeAll({v, w})
 Covers(v, w) == Merge(v, w) = v
 
-Writes   == {put.versions : put \in puts} \cup deletes
-Possible == {MergeAll(S) : S \in SUBSET Writes}   \* includes all that a node has stored or a client has read
+Held(S) == MergeAll({data[p] : p \in S} \cup {hints[p][q] : p \in S, q \in Process})
+
+Sent(type) == {m \in msgs : m.type = type}
+Writes     == {put.versions : put \in puts} \cup deletes
+Reads      == {MergeAll(S) : S \in SUBSET {m.versions : m \in Sent("Fetched")}}
 
 Joined(v)   == {p \in Process : (p \in Founders) = (v[p] % 2 = 0)}
 Departed(v) == {p \in Process \ Joined(v) : v[p] > 0}
@@ -57,156 +59,175 @@ Views       == {v \in [Process -> 0 .. Max({Latest[q] : q \in Process})] : \A q 
 Addressed   == UNION {Replicas(v) : v \in Views}  \* the nodes that a message may address as replicas
 
 Init ==
-  /\ data      = [p \in Process |-> Empty]
-  /\ hints     = [p \in Process |-> [q \in Process |-> Empty]]
-  /\ counter   = [p \in Process |-> 0]
-  /\ view      = [p \in Process |-> [q \in Process |-> 0]]
-  /\ puts      = {}
-  /\ deletes   = {}
-  /\ acked     = {}
-  /\ stored    = [p \in Process |-> Empty]
-  /\ hinted    = [p \in Process |-> Empty]
-  /\ confirmed = [p \in Process |-> {}]
+  /\ data    = [p \in Process |-> Empty]
+  /\ hints   = [p \in Process |-> [q \in Process |-> Empty]]
+  /\ counter = [p \in Process |-> 0]
+  /\ view    = [p \in Process |-> [q \in Process |-> 0]]
+  /\ puts    = {}
+  /\ deletes = {}
+  /\ acked   = {}
+  /\ msgs    = {}
+
+-----------------------------------------------------------------------------
+(* Messages. One without a field `to` may go to any node that can handle it. *)
+
+\* The pairs <<p, q>> in which p may store a write for replica q. Only under sloppy quorums does a fallback stand in.
+Targets == UNION {{t \in Process \X Replicas(v) : t[1] = t[2] \/ (Sloppy /\ t[1] \notin Replicas(v))} : v \in Views}
+
+Stores            == {[type |-> "Store", to |-> t[1], replica |-> t[2], versions |-> write] : t \in Targets, write \in Writes}
+IsStored(m)       == Covers(IF m.to = m.replica THEN data[m.to] ELSE hints[m.to][m.replica], m.versions)
+MayConfirm(p, m)  == m.view = view[p] /\ p \in Replicas(view[p]) /\ Covers(data[p], m.versions)
+FormerReplicas    == {p \in Process : data[p] # Empty /\ p \notin Replicas(view[p])}
+
+\* The messages that some node may send now. A node acknowledges only what it holds.
+Sendable == UNION {
+  {[type |-> "Coordinate", value |-> value, context |-> read.clock] : value \in Values, read \in Reads},
+  Stores,
+  {[type |-> "Stored", from |-> m.to, versions |-> m.versions] : m \in {s \in Stores : IsStored(s)}},
+  {[type |-> "Fetched", versions |-> MergeAll({data[p]} \cup {hints[p][q] : q \in Replicas(view[p])})] : p \in Process},
+  {[type |-> "Repair", versions |-> read] : read \in Reads},
+  {[type |-> "Pulled", versions |-> data[p]] : p \in Process},
+  {[type |-> "Handoff", to |-> q, versions |-> hints[p][q]] : p \in Process, q \in Process},
+  {[type |-> "HandedOff", from |-> m.to, versions |-> m.versions] : m \in {h \in Sent("Handoff") : Covers(data[h.to], h.versions)}},
+  {[type |-> "Gossip", view |-> view[p]] : p \in Process},
+  {[type |-> "Release", view |-> view[p], versions |-> data[p]] : p \in FormerReplicas},
+  UNION {{[type |-> "Released", from |-> p, view |-> m.view, versions |-> m.versions] : p \in {q \in Process : MayConfirm(q, m)}}
+           : m \in Sent("Release")}
+}
+
+NodesUnchanged == UNCHANGED <<data, hints, counter, view, puts, deletes, acked>>
 
 -----------------------------------------------------------------------------
 (* Writes *)
 
-AddData(p, v) ==
-  /\ data'   = [data EXCEPT ![p] = Merge(@, v)]
-  /\ stored' = [stored EXCEPT ![p] = Merge(@, v)]
+AddData(p, v) == data' = [data EXCEPT ![p] = Merge(@, v)]
 
-\* Node p stores versions for replica q. Only under sloppy quorums does a fallback stand in.
 StoreFor(p, q, v) ==
-  IF p = q THEN AddData(p, v) /\ UNCHANGED <<hints, hinted>>
-  ELSE /\ Sloppy
-       /\ \E w \in Views : q \in Replicas(w) /\ p \notin Replicas(w)
-       /\ hints'  = [hints EXCEPT ![p][q] = Merge(@, v)]
-       /\ hinted' = [hinted EXCEPT ![p] = Merge(@, v)]
-       /\ UNCHANGED <<data, stored>>
+  IF p = q THEN AddData(p, v) /\ UNCHANGED hints
+  ELSE hints' = [hints EXCEPT ![p][q] = Merge(@, v)] /\ UNCHANGED data
 
 LastCounter(p) == Max({counter[p]} \cup {dot[2] : dot \in {d \in data[p].clock : d[1] = p}})
+NewVersions(p, m) == LET dot == <<p, LastCounter(p) + 1>> IN [clock |-> m.context \cup {dot}, live |-> {dot}]
 
-Coordinate(p, q, value, context) ==
-  LET dot == <<p, LastCounter(p) + 1>>
-      new == [clock |-> context \cup {dot}, live |-> {dot}]
-  IN /\ Cardinality(puts) < Puts
-     /\ puts'    = puts \cup {[value |-> value, versions |-> new]}
-     /\ counter' = IF p = q THEN counter ELSE [counter EXCEPT ![p] = dot[2]]
-     /\ StoreFor(p, q, new)
-     /\ UNCHANGED <<view, deletes, acked, confirmed>>
+Coordinated(p, m) ==
+  /\ Cardinality(puts) < Puts
+  /\ puts' = puts \cup {[value |-> m.value, versions |-> NewVersions(p, m)]}
+  /\ UNCHANGED <<view, deletes, acked, msgs>>
+
+Coordinate(p, q, m) ==
+  /\ Coordinated(p, m)
+  /\ counter' = IF p = q THEN counter ELSE [counter EXCEPT ![p] = LastCounter(p) + 1]
+  /\ StoreFor(p, q, NewVersions(p, m))
 
 \* A coordinator other than the contact node stores nothing, so its dot may never be used.
-Reserve(p, value, context) ==
-  LET dot == <<p, LastCounter(p) + 1>>
-  IN /\ Cardinality(puts) < Puts
-     /\ puts'    = puts \cup {[value |-> value, versions |-> [clock |-> context \cup {dot}, live |-> {dot}]]}
-     /\ counter' = [counter EXCEPT ![p] = dot[2]]
-     /\ UNCHANGED <<data, hints, view, deletes, acked, stored, hinted, confirmed>>
+Reserve(p, m) ==
+  /\ Coordinated(p, m)
+  /\ counter' = [counter EXCEPT ![p] = LastCounter(p) + 1]
+  /\ UNCHANGED <<data, hints>>
 
 Delete(context) ==
   /\ Cardinality(deletes) < Deletes
   /\ context # {}
   /\ deletes' = deletes \cup {[clock |-> context, live |-> {}]}
-  /\ UNCHANGED <<data, hints, counter, view, puts, acked, stored, hinted, confirmed>>
+  /\ UNCHANGED <<data, hints, counter, view, puts, acked, msgs>>
 
-Store(p, q, write) == StoreFor(p, q, write) /\ UNCHANGED <<counter, view, puts, deletes, acked, confirmed>>
+Store(m) == StoreFor(m.to, m.replica, m.versions) /\ UNCHANGED <<counter, view, puts, deletes, acked, msgs>>
 
 Acknowledge(put) ==
-  /\ Cardinality({p \in Process : Covers(Merge(stored[p], hinted[p]), put.versions)}) >= W
+  /\ Cardinality({m \in Sent("Stored") : m.versions = put.versions}) >= W
   /\ acked' = acked \cup {put.value}
-  /\ UNCHANGED <<data, hints, counter, view, puts, deletes, stored, hinted, confirmed>>
+  /\ UNCHANGED <<data, hints, counter, view, puts, deletes, msgs>>
 
 -----------------------------------------------------------------------------
-(* Repair *)
+(* Read repair, anti-entropy and handoff *)
 
-\* Read repair, handoff and anti-entropy deliver versions that some node has had.
-Repair(p, v) == AddData(p, v) /\ UNCHANGED <<hints, counter, view, puts, deletes, acked, hinted, confirmed>>
+Repair(p, m) == AddData(p, m.versions) /\ UNCHANGED <<hints, counter, view, puts, deletes, acked, msgs>>
 
-DropHint(p, q) ==
-  /\ Covers(stored[q], hints[p][q])
-  /\ hints' = [hints EXCEPT ![p][q] = Empty]
-  /\ UNCHANGED <<data, counter, view, puts, deletes, acked, stored, hinted, confirmed>>
+DropHint(p, m) ==
+  /\ Covers(m.versions, hints[p][m.from])
+  /\ hints' = [hints EXCEPT ![p][m.from] = Empty]
+  /\ UNCHANGED <<data, counter, view, puts, deletes, acked, msgs>>
 
 AdoptHint(p, q) ==
   /\ q \notin Members(view[p])
   /\ AddData(p, hints[p][q])
   /\ hints' = [hints EXCEPT ![p][q] = Empty]
-  /\ UNCHANGED <<counter, view, puts, deletes, acked, hinted, confirmed>>
+  /\ UNCHANGED <<counter, view, puts, deletes, acked, msgs>>
 
 -----------------------------------------------------------------------------
 (* Membership and key transfer *)
 
 SetView(p, v) ==
   /\ view' = [view EXCEPT ![p] = v]
-  /\ UNCHANGED <<data, hints, counter, puts, deletes, acked, stored, hinted, confirmed>>
+  /\ UNCHANGED <<data, hints, counter, puts, deletes, acked, msgs>>
 
 Change(p, q) ==
   /\ view[p][q] < Changes[q + 1]
   /\ q \in Joined(view[p]) => Cardinality(Members(view[p])) > N
   /\ SetView(p, [view[p] EXCEPT ![q] = @ + 1])
 
-Learn(p, v) == (\A q \in Process : v[q] >= view[p][q]) /\ SetView(p, v)
-
-Confirm(p) ==
-  /\ p \in Replicas(view[p]) /\ data[p] # Empty
-  /\ \E q \in Process \ Replicas(view[p]) : stored[q] # Empty
-  /\ confirmed' = [confirmed EXCEPT ![p] = @ \cup {[view |-> view[p], versions |-> data[p]]}]
-  /\ UNCHANGED <<data, hints, counter, view, puts, deletes, acked, stored, hinted>>
+Learn(p, m) == SetView(p, [q \in Process |-> Max({view[p][q], m.view[q]})])
 
 Release(p) ==
-  /\ Replicas(view[p]) # {} /\ p \notin Replicas(view[p])
-  /\ \A q \in Replicas(view[p]) : \E c \in confirmed[q] : c.view = view[p] /\ Covers(c.versions, data[p])
+  /\ Replicas(view[p]) # {}
+  /\ \A q \in Replicas(view[p]) : \E m \in Sent("Released") : m.from = q /\ m.view = view[p] /\ Covers(m.versions, data[p])
   /\ data'    = [data EXCEPT ![p] = Empty]
   /\ counter' = [counter EXCEPT ![p] = LastCounter(p)]
-  /\ UNCHANGED <<hints, view, puts, deletes, acked, stored, hinted, confirmed>>
+  /\ UNCHANGED <<hints, view, puts, deletes, acked, msgs>>
 
 -----------------------------------------------------------------------------
 
-NextCoordinate  == \E p \in Process : \E q \in Addressed : \E value \in Values : \E read \in Possible : Coordinate(p, q, value, read.clock)
-NextReserve     == \E p \in IF Sloppy THEN Process ELSE Addressed : \E value \in Values : \E read \in Possible : Reserve(p, value, read.clock)
-NextDelete      == \E read \in Possible : Delete(read.clock)
-NextStore       == \E p \in Process : \E q \in Addressed : \E write \in Writes : Store(p, q, write)
+NextSend        == NodesUnchanged /\ msgs \subseteq msgs' /\ msgs' \subseteq msgs \cup Sendable
+NextCoordinate  == \E t \in Targets : \E m \in Sent("Coordinate") : Coordinate(t[1], t[2], m)
+NextReserve     == \E t \in Targets : \E m \in Sent("Coordinate") : Reserve(t[1], m)
+NextDelete      == \E read \in Reads : Delete(read.clock)
+NextStore       == \E m \in Sent("Store") : Store(m)
 NextAcknowledge == \E put \in puts : Acknowledge(put)
-NextRepair      == \E p \in Addressed : \E v \in Possible : Repair(p, v)
-NextDropHint    == \E p \in Process : \E q \in Process : DropHint(p, q)
+NextRepair      == \E p \in Addressed : \E m \in Sent("Repair") \cup Sent("Pulled") : Repair(p, m)
+NextHandOff     == \E m \in Sent("Handoff") : Repair(m.to, m)
+NextDropHint    == \E p \in Process : \E m \in Sent("HandedOff") : DropHint(p, m)
 NextAdoptHint   == \E p \in Process : \E q \in Process : AdoptHint(p, q)
 NextChange      == \E p \in Process : \E q \in Process : Change(p, q)
-NextLearn       == \E p \in Process : \E v \in Views : Learn(p, v)
-NextConfirm     == \E p \in Process : Confirm(p)
-NextRelease     == \E p \in Process : Release(p)
+NextLearn       == \E p \in Process : \E m \in Sent("Gossip") : Learn(p, m)
+NextRelease     == \E p \in FormerReplicas : Release(p)
 
 Next ==
+  \/ NextSend
   \/ NextCoordinate
   \/ NextReserve
   \/ NextDelete
   \/ NextStore
   \/ NextAcknowledge
   \/ NextRepair
+  \/ NextHandOff
   \/ NextDropHint
   \/ NextAdoptHint
   \/ NextChange
   \/ NextLearn
-  \/ NextConfirm
   \/ NextRelease
 
 Spec == Init /\ [][Next]_vars
 
-Pull    == \E p \in Process : \E q \in Process : p \in Replicas(view[p]) /\ Repair(p, data[q])
-HandOff == \E p \in Process : \E q \in Process : ~Covers(stored[q], hints[p][q]) /\ Repair(q, hints[p][q])
+\* What TLC checks: each message is sent as soon as possible. No message disables a step or helps to satisfy an invariant, so the
+\* invariants of EagerSpec are those of Spec.
+Flush     == NodesUnchanged /\ msgs' = msgs \cup Sendable
+EagerSpec == Init /\ [][IF Sendable \subseteq msgs THEN UNCHANGED msgs /\ Next ELSE Flush]_vars
 
-FairSpec == Spec /\ WF_vars(Pull) /\ WF_vars(HandOff) /\ WF_vars(NextLearn)
+Pull    == \E p \in Process : \E m \in Sent("Pulled") : p \in Replicas(view[p]) /\ Repair(p, m)
+HandOff == \E m \in Sent("Handoff") : [type |-> "HandedOff", from |-> m.to, versions |-> m.versions] \notin msgs /\ Repair(m.to, m)
+
+FairSpec == EagerSpec /\ WF_vars(Flush) /\ WF_vars(Pull) /\ WF_vars(HandOff) /\ WF_vars(NextLearn)
 
 -----------------------------------------------------------------------------
 (* Properties *)
 
-Held(S)     == MergeAll({data[p] : p \in S} \cup {hints[p][q] : p \in S, q \in Process})
 HasAcked(v) == \A value \in acked : \E put \in puts : put.value = value /\ Covers(v, put.versions)
 Has(S)      == HasAcked(Held(S))
 
 UniqueDots == \A a, b \in puts : a.versions.live = b.versions.live => a = b
 
 \* A put that was ever stored is live somewhere, unless the context of some write has it.
-NothingIsLost == UNION {stored[p].clock \cup hinted[p].clock : p \in Process} \subseteq Held(Process).live \cup UNION {Replaced(w) : w \in Writes}
+NothingIsLost == UNION {m.versions.clock : m \in Sent("Stored")} \subseteq Held(Process).live \cup UNION {Replaced(w) : w \in Writes}
 
 \* Any R nodes that may serve a read have every acknowledged write. It needs strict quorums and a fixed membership.
 FreshReads == \A S \in SUBSET (IF Sloppy THEN Members(Latest) ELSE Replicas(Latest)) : Cardinality(S) = R => Has(S)

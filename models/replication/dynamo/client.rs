@@ -1,15 +1,15 @@
 //! A node with its client, which passes the context of each read to its next write.
 
+use super::log::{Input, Log};
+use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 use synod::event::{Emit, Event};
-use synod::replication::dynamo::{self as store, Context, Dynamo, Indication, Message, Request, Timer, Versions};
-use synod::time::vector::VectorClock;
+use synod::replication::dynamo::{self as store, Context, Dynamo, Indication, Message, Request, Timer};
 
 /// A shopping cart that may have one item. It names the write that made it: `a` to `d` for the first key, and `e` to
 /// `h` for the second.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Cart {
     /// The name of the write.
     pub write: char,
@@ -53,19 +53,6 @@ impl Operation {
             Operation::Delete | Operation::Join(_) | Operation::Leave(_) | Operation::Status => 0,
         }
     }
-}
-
-/// What a node has done in the past. Only the specification reads it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Log {
-    /// The puts that the node has coordinated, and the deletes of its client.
-    pub writes: BTreeSet<Versions<Cart>>,
-    /// The merge of all its data.
-    pub stored: Versions<Cart>,
-    /// The merge of all its hints.
-    pub hinted: Versions<Cart>,
-    /// Its membership and its data whenever it has confirmed a release.
-    pub confirmed: BTreeSet<(VectorClock, Versions<Cart>)>,
 }
 
 /// The storage of a node, and its log.
@@ -139,8 +126,6 @@ fn request(operation: Operation, (context, has_item): (Context, bool)) -> Reques
     Request::Put { number, key, value, context }
 }
 
-type Input = <Dynamo<u8, Cart> as Actor>::Msg;
-
 impl Node {
     /// Runs a handler of the node, and passes on its commands.
     fn run(
@@ -161,7 +146,7 @@ impl Node {
                 Command::SetTimer(timer, duration) => out.set_timer(timer, duration),
                 Command::CancelTimer(timer) => out.cancel_timer(timer),
                 Command::Send(to, Event::Wire(message)) => {
-                    sent.push(message.clone());
+                    sent.push((to, message.clone()));
                     out.wire(to, message);
                 }
                 Command::Send(_, Event::Indication(indication)) => {
@@ -176,27 +161,10 @@ impl Node {
             }
         }
         if self.keeps_log {
-            log(&mut state.saved, input, &sent);
+            state.saved.1.record(input, sent);
         }
         if state.saved != before {
             out.save(state.saved.clone());
         }
-    }
-}
-
-fn log((storage, log): &mut Saved, input: Option<Input>, sent: &[Message<u8, Cart>]) {
-    storage.data.values().for_each(|versions| log.stored.merge(versions));
-    storage.hints.values().for_each(|versions| log.hinted.merge(versions));
-    match (input, sent) {
-        (Some(Event::Request(Request::Delete { context, .. })), _) if !context.clock().runs().is_empty() => {
-            log.writes.insert(Versions::delete(context.clock().clone()));
-        }
-        (Some(Event::Wire(Message::Coordinate(_, _, _, cart, context))), [Message::Coordinated(_, dot)]) => {
-            log.writes.insert(Versions::put(context, *dot, cart));
-        }
-        (_, [Message::Released(_)]) => {
-            log.confirmed.insert((storage.membership.clone(), Versions::clone(&storage.data[&0])));
-        }
-        _ => {}
     }
 }

@@ -4,6 +4,7 @@
 //! mechanisms that it is about, because their periodic messages multiply the states.
 
 pub mod client;
+pub mod log;
 pub mod properties;
 mod soak;
 pub mod spec;

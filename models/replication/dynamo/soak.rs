@@ -37,9 +37,8 @@ fn system(node: Dynamo<u8, Cart>, changes: &[Operation]) -> Cluster {
     let limit = |limit| NonZeroUsize::new(limit).expect("it is positive");
     let node = node.gossip(PERIOD).anti_entropy(PERIOD).max_siblings(limit(3)).max_requests(limit(3));
     let node = |id: usize| node.clone().max_inflight(limit(1 + id), 4).max_message_bytes(id as u64 % 2 * 1_000);
-    soak::scripted(soak::restarting(mixed(&[&[], &[], &[], &[]], node)), |id| script(id, changes))
-        .assert_steps(check_step)
-        .with_siblings()
+    let system = soak::patching_part(mixed(&[&[], &[], &[], &[]], node), |(storage, _)| Some(storage));
+    soak::scripted(soak::restarting(system), |id| script(id, changes)).assert_steps(check_step).with_siblings()
 }
 
 /// A client reads a key and replaces or deletes what it has read. Then it writes blindly, or makes another request.
