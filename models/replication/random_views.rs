@@ -16,6 +16,8 @@ use synod_models_common::register::{Atomic, Value, atomic, runs, termination};
 
 /// The number of processes.
 pub const PROCESSES: usize = 5;
+/// The number of calls that a process may have open.
+pub const WINDOW: usize = 2;
 const SERVICE: usize = PROCESSES - 1;
 /// The number of the last random view. Restarts cause further ones.
 const LAST_VIEW: u64 = 8;
@@ -82,9 +84,6 @@ impl Layer for Application {
     }
 
     fn on_request(&self, _me: Id, state: &mut State, request: Request<Value>, out: &mut Outputs<Self>) {
-        if state.pending.len() == 2 {
-            return out.indicate(Indication::Refused { number: request.number(), reason: Refusal::Busy });
-        }
         out.request(Either::Second(as_command(&request)));
         state.pending.insert(request.number(), request);
     }
@@ -105,6 +104,11 @@ impl Layer for Application {
             Either::Second(view::Indication::Answered(number, value)) => {
                 out.indicate(state.pending.remove(&number).expect("a response has a request").answer(value));
             }
+            Either::Second(view::Indication::Busy(number)) => {
+                state.pending.remove(&number);
+                assert_eq!(state.pending.len(), WINDOW, "a process must be busy only if its window is full");
+                out.indicate(Indication::Refused { number, reason: Refusal::Busy });
+            }
             Either::Second(_) => {}
         }
     }
@@ -122,6 +126,9 @@ impl Layer for Application {
         let view = View::new(state.views.len() as u64, MEMBERS[*members].iter().copied());
         if self.is_allowed(state, &view) {
             Self::issue(state, view, out);
+        } else {
+            // A view with an unknown member must have no effect.
+            out.request(Either::Second(view::Request::View(View::new(view.number, [PROCESSES]))));
         }
     }
 }

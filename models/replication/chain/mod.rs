@@ -99,6 +99,7 @@ fn over_links() -> Stack<Chain<Journal>, OrderedLinks<MessageOf<Journal>>> {
 
 fn soaked() -> System<random_views::Process<Stack<Chain<Journal>, OrderedLinks<MessageOf<Journal>>>>, Atomic> {
     let layer = Chain::new(random_views::PROCESSES, random_views::first(), Journal::default());
-    let member = Stack::new(layer.expect("the members are processes"), PerfectLinks::new().in_order());
+    let layer = layer.expect("the members are processes").max_pending_requests(random_views::WINDOW);
+    let member = Stack::new(layer, PerfectLinks::new().in_order());
     random_views::system(member, |view| view.members[view.members.len() - 1])
 }

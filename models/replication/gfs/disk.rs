@@ -71,7 +71,7 @@ pub struct ServerState {
     /// For each chunk, the version that this incarnation has set, and the number of writes under it.
     pub writes: BTreeMap<Handle, (Version, u64)>,
     disk: Disk,
-    tasks: VecDeque<Task>,
+    pub(super) tasks: VecDeque<Task>,
     /// Whether the first task is a copy that waits for its source.
     is_fetching: bool,
     failure: Option<Failure>,

@@ -174,6 +174,8 @@ pub struct ClientHost {
     pub expires: fn(&client::Timer) -> bool,
     /// The units of time that a push takes. It reports progress after each.
     pub push_units: u32,
+    /// Operations that run concurrently with each namespace change, and their expected results.
+    pub background: Vec<(Operation, Result<Answer, Error>)>,
 }
 
 /// The end of an operation.
@@ -216,6 +218,10 @@ pub struct ClientState {
     unpushed: u32,
 }
 
+pub(super) fn push_fails(attempt: Attempt) -> bool {
+    attempt.ticket.sequence % 5 == 4 && attempt.number == 0
+}
+
 impl ClientHost {
     fn deliver(
         &self,
@@ -242,6 +248,13 @@ impl ClientHost {
                         _ => pushed = Some(attempt),
                     }
                     state.transfer = Some((attempt, location));
+                }
+                Command::Send(_, Event::Indication(Indication::Ended(number @ 1.., result))) => {
+                    let (operation, expected) = &self.background[number as usize - 1];
+                    assert!(result == *expected || result == Err(Error::TimedOut), "{operation:?} returned {result:?}");
+                }
+                Command::Send(_, Event::Indication(Indication::Unanswered(_, _, query))) => {
+                    assert!(query.is_read_only(), "a shadow master must get only read-only queries");
                 }
                 Command::Send(_, Event::Indication(Indication::Ended(_, result))) => {
                     let outcome = match (state.operation.take(), state.transfer.take(), result) {
@@ -276,7 +289,7 @@ impl ClientHost {
 
     fn push(&self, me: Id, state: &mut ClientState, attempt: Attempt, out: &mut Out<Self>) {
         if state.unpushed == 0 {
-            let has_failed = attempt.ticket.sequence % 5 == 4 && attempt.number == 0;
+            let has_failed = push_fails(attempt);
             return self.deliver(me, state, Event::Request(Request::Transferred(attempt, !has_failed)), &[], out);
         }
         state.unpushed -= 1;
@@ -305,7 +318,11 @@ impl Actor for ClientHost {
         match event {
             Event::Request(operation) => {
                 state.operation = Some(operation.clone());
-                self.deliver(me, state, Event::Request(Request::Start(0, operation)), &[], out);
+                let is_change = matches!(&operation, Operation::Query(query) if !query.is_read_only());
+                let background = self.background.iter().filter(|_| is_change).map(|(operation, _)| operation.clone());
+                for (number, operation) in (0..).zip([operation].into_iter().chain(background)) {
+                    self.deliver(me, state, Event::Request(Request::Start(number, operation)), &[], out);
+                }
             }
             Event::Wire(Wire::Control(message)) => self.deliver(me, state, Event::Wire(message), &[], out),
             Event::Wire(Wire::Content(Some(attempt), _, _, replica)) => {

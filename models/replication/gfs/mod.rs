@@ -23,6 +23,7 @@ pub mod hosts;
 pub mod properties;
 mod soak;
 pub mod spec;
+mod steps;
 
 /// Returns the registry entry for GFS.
 pub fn algorithm() -> Algorithm {
@@ -79,8 +80,8 @@ systems! {
     /// any chunk server crashes, with synchronous timeouts
     chunk_server_crashes: verified(5_308, recovering(Setup::timed(3).system(ONE).crash_stop(among(1..=3))));
     /// three replicas, of which two suffice for a write, as by default; any of them crashes
-    one_of_three_replicas_crashes: resizable(14_303, [Parameter::new("servers", 3, 3..=5)], |[n]| {
-        live(2, Setup { replicas: 3, ..Setup::timed(n) }.system(&[&[APPEND, READ]]).crash_stop(among(1..=n)))
+    one_of_three_replicas_crashes: resizable(14_303, [Parameter::new("processes", 5, 5..=7)], |[n]| {
+        live(2, Setup { replicas: 3, ..Setup::timed(n - 2) }.system(&[&[APPEND, READ]]).crash_stop(among(1..=n - 2)))
     });
     /// a replica is damaged or unreadable, and is restored from the other
     replica_corrupted: verified(8_568, recovering(damaged(Setup::timed(2).system(ONE))));
@@ -220,7 +221,8 @@ impl Setup {
         let master = MasterHost { master, prologue, timeouts: self.is_timed, clock: self.master_clock };
         let server = ServerHost { server, heartbeats: self.is_timed, is_slow: self.slow_disks };
         let client = Client::new(Id::from(0), 0, settings).expect(VALID);
-        let client = ClientHost { client, expires: self.client_timers, push_units: self.push_units };
+        let client =
+            ClientHost { client, expires: self.client_timers, push_units: self.push_units, background: Vec::new() };
         let mut processes = vec![Role::First(master)];
         processes.extend(vec![Role::Second(Role::First(server)); self.servers]);
         processes.extend(vec![Role::Second(Role::Second(client)); clients]);

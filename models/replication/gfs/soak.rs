@@ -3,12 +3,12 @@
 use super::disk::ServerInput::{self, Clock, Damage, Fail, Fill, Free, Heartbeat};
 use super::hosts::{MasterInput, UNIT};
 use super::properties::{self, FRESH, History, current, disks, ending, safe};
-use super::{APPEND, Gfs, LARGE, Process, Setup, among, suspect};
+use super::{APPEND, Gfs, LARGE, Process, Setup, among, steps, suspect};
 use synod::replication::gfs::client::{Operation, Timer};
-use synod::replication::gfs::{Access, Error, Failure, Path, Query};
+use synod::replication::gfs::{Access, Answer, Error, Failure, Message, Path, Query, Ticket};
 use synod::stack::Either::{First, Second};
 use synod::stack::Role;
-use synod::system::{LocalStep, Script, Timing, View};
+use synod::system::{Script, Timing, View};
 use synod_testkit::soak;
 
 const SERVERS: usize = 4;
@@ -34,7 +34,29 @@ pub(super) fn with_timeouts() -> Gfs {
         .without_property(FRESH)
 }
 
-fn system(processes: Vec<Process>) -> Gfs {
+/// Adds a read-only file of another user, which each client accesses concurrently with its own operations.
+fn add_foreign_file(processes: &mut [Process]) {
+    let path = "/foreign".parse::<Path>().expect("the path is valid");
+    for process in processes {
+        match process {
+            Role::First(master) => {
+                let (ticket, query) = (Ticket::default(), Query::Create(path.clone(), Access::Read));
+                master.prologue.push((1.into(), Message::Ask { ticket, floor: ticket, user: 1, query }));
+            }
+            Role::Second(Role::Second(client)) => {
+                client.background = vec![
+                    (Operation::Query(Query::Delete(path.clone())), Err(Error::Denied)),
+                    (Operation::Append(2, 1), Err(Error::Denied)),
+                    (Operation::Read(2, 0), Ok(Answer::Hole)),
+                ];
+            }
+            Role::Second(Role::First(_)) => {}
+        }
+    }
+}
+
+fn system(mut processes: Vec<Process>) -> Gfs {
+    add_foreign_file(&mut processes);
     let script = |id| match id {
         0 => Script::choosing(vec![[MasterInput::Tick, suspect(1), suspect(2), suspect(3), suspect(4)].map(First); 10]),
         1..=SERVERS => Script::choosing(faults(id).into_iter().map(|all| all.into_iter().map(First).map(Second))),
@@ -42,7 +64,7 @@ fn system(processes: Vec<Process>) -> Gfs {
             .waiting_for(|_, _| true),
     };
     ending(soak::scripted(soak::restarting(safe(processes)), script))
-        .assert_steps(check_step)
+        .assert_steps(|step| steps::check(step, setup()))
         .always("each namespace change takes effect exactly once")
         .history(|history| history.directories.values().all(|directory| !directory.has_wrong_response))
         .always("operations fail only for the expected reasons")
@@ -61,7 +83,7 @@ fn faults(server: usize) -> Vec<Vec<ServerInput>> {
     round.into_iter().cycle().take(36).collect()
 }
 
-/// Files 2 and 3 are among those that the clients create and delete.
+/// Files 3 and 4 are among those that the clients create and delete.
 fn operations(client: usize) -> Vec<Vec<Operation>> {
     let path = |name: &str| format!("/home/{client}{name}").parse::<Path>().expect("the path is valid");
     let list = |after| Query::List { directory: Some(path("")), after };
@@ -76,7 +98,7 @@ fn operations(client: usize) -> Vec<Vec<Operation>> {
         let write = |offset, bytes| Operation::Write { file: 1, index, offset, bytes };
         places.extend([
             vec![APPEND, LARGE],
-            vec![write(0, 1), write(4, 1), write(4, 2), Operation::Append(2, 2), Operation::Append(3, 1)],
+            vec![write(0, 1), write(4, 1), write(4, 2), Operation::Append(3, 2), Operation::Append(4, 1)],
             vec![APPEND, LARGE],
             queries.iter().cloned().map(Operation::Query).collect(),
             // `Stat` clears the cached locations, so the read must be fresh.
@@ -97,18 +119,4 @@ fn is_repaired(view: View<'_, Process, History>) -> bool {
             let stored = live().filter(|(_, disk)| disk.replicas.contains_key(handle)).count();
             [current(&view.processes, *handle).len(), stored, master.holders(*handle).len()] == [3; 3]
         })
-}
-
-fn check_step(step: &LocalStep<'_, Process>) {
-    let (Some(First(before)), First(after)) = (step.before(), step.after()) else { return };
-    assert!(after.targets.len() <= setup().copies, "concurrent copies must stay within the limit");
-    for (handle, earlier) in before.saved.chunks.iter() {
-        let Some(later) = after.saved.chunks.get(handle) else { continue };
-        assert!(earlier.version <= later.version && earlier.proposed <= later.proposed, "versions must not decrease");
-        if let (Some((old, lease)), Some((new, next))) = (earlier.primary(), later.primary()) {
-            assert!(lease <= next, "a lease must never shrink");
-            let has_resigned = before.rounds.get(handle).is_some_and(|round| round.members.contains(&old));
-            assert!(old == new || has_resigned || lease.has_expired(after.now), "a chunk must not have two primaries");
-        }
-    }
 }

@@ -12,7 +12,7 @@ pub mod spec;
 
 use ideal::{Ideal, crashing};
 use invariants::Durable;
-use probe::Request::{self, Cancel, Ping, Set, SetBoth, Toss, Withdraw};
+use probe::Request::{self, Cancel, Ping, Roll, Set, SetBoth, Toss, Withdraw};
 use probe::{Input, Probe, Timer, UNIT};
 use properties::{Probed, Properties, safe};
 use protocols::Lock;
@@ -51,6 +51,8 @@ systems! {
     );
     /// ideal log; a live leader is replaced while a choice is requested twice
     leader_change_during_choice: verified(6_060, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(RANDOM));
+    /// ideal log; a pending choice is replaced by two others, and one of these is withdrawn
+    choice_replaced: verified(5_484, ideal(2, false, &[&[Toss, Roll], &[Withdraw]]).live(2).handling(RANDOM));
     /// ideal log, bounded delays; a timer is reset while it fires, and a live leader is replaced
     timer_reset_while_firing: verified(
         160, timely(ideal(2, true, &[&[Set, SetBoth]])).live(2).punctual(2).handling(TIMEOUT),
@@ -130,7 +132,7 @@ systems! {
 
 const TIMEOUT: Input = Input::Timeout(Timer::Long);
 
-const RANDOM: Input = Input::Random(true);
+const RANDOM: Input = Input::Random(1);
 const FOUR_NODES: &[&[Request]] = &[&[], &[], &[], &[]];
 
 /// Returns a system with a script for each node.
@@ -280,7 +282,7 @@ fn crowded(group: Group<Probe>, node: Id) -> Group<Probe> {
 fn soaked<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
     let script = |node| match node {
         3 => Script::at_any_time([Ping; 4]),
-        _ => Script::choosing([[Set, SetBoth, Cancel, Toss, Withdraw]; 8]),
+        _ => Script::choosing([[Set, SetBoth, Cancel, Toss, Roll, Withdraw]; 8]),
     };
     skipping(soak::scripted(soak::restarting(system).crash_stop(1), script)).live(3).handling(TIMEOUT)
 }

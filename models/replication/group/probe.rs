@@ -20,7 +20,9 @@ pub enum Request {
     Cancel,
     /// Asks for a random bit.
     Toss,
-    /// Withdraws the choice.
+    /// Replaces that choice, and asks for a second one. Each has a value of its own.
+    Roll,
+    /// Withdraws the first choice.
     Withdraw,
     /// Sends a ping to process 0.
     Ping,
@@ -53,8 +55,8 @@ pub enum Input {
     Message(Id, Message),
     /// A timeout.
     Timeout(Timer),
-    /// A random bit.
-    Random(bool),
+    /// A random value.
+    Random(u8),
 }
 
 /// The actor. Its state is the sequence of its inputs.
@@ -66,7 +68,7 @@ impl Actor for Probe {
     type State = Vec<Input>;
     type Storage = ();
     type Timer = Timer;
-    type Random = bool;
+    type Random = u8;
 
     fn on_start(&self, _: Id, _: &Option<()>, _: &mut Out<Self>) -> Vec<Input> {
         Vec::new()
@@ -85,8 +87,8 @@ impl Actor for Probe {
         handle(id, inputs.to_mut(), Input::Timeout(*timer), out);
     }
 
-    fn on_random(&self, id: Id, inputs: &mut Cow<Vec<Input>>, bit: &bool, out: &mut Out<Self>) {
-        handle(id, inputs.to_mut(), Input::Random(*bit), out);
+    fn on_random(&self, id: Id, inputs: &mut Cow<Vec<Input>>, value: &u8, out: &mut Out<Self>) {
+        handle(id, inputs.to_mut(), Input::Random(*value), out);
     }
 
     fn name(&self) -> String {
@@ -104,7 +106,11 @@ fn handle(id: Id, inputs: &mut Vec<Input>, input: Input, out: &mut Out<Probe>) {
             out.set_timer(Timer::Long, 4 * UNIT..4 * UNIT);
         }
         Input::Request(Request::Cancel) => out.cancel_timer(Timer::Long),
-        Input::Request(Request::Toss) => out.choose_random("coin", vec![false, true]),
+        Input::Request(Request::Toss) => out.choose_random("coin", vec![0, 1]),
+        Input::Request(Request::Roll) => {
+            out.choose_random("coin", vec![2]);
+            out.choose_random("die", vec![3]);
+        }
         Input::Request(Request::Withdraw) => out.choose_random("coin", Vec::new()),
         Input::Request(Request::Ping) => out.wire(Id::from(0), Message::Ping),
         Input::Message(from, Message::Ping) => out.wire(from, Message::Pong),

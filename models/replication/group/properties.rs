@@ -62,7 +62,7 @@ fn observe(history: &mut History, seen: &Observation<Request, Indication<Request
 #[derive(Default)]
 struct Alone {
     timers: BTreeSet<Timer>,
-    is_choosing: bool,
+    choices: BTreeMap<String, Vec<u8>>,
     /// Whether the long timer has fired while the short one was running.
     was_early: bool,
 }
@@ -78,14 +78,17 @@ fn alone(inputs: &[Input]) -> Option<Alone> {
                 alone.was_early |= timer == Timer::Long && alone.timers.contains(&Timer::Short);
                 alone.timers.take(&timer).map(step::Input::Timeout)?
             }
-            Input::Random(bit) => std::mem::take(&mut alone.is_choosing).then_some(step::Input::Random(bit))?,
+            Input::Random(value) => {
+                alone.choices.values_mut().find(|values| values.contains(&value))?.clear();
+                step::Input::Random(value)
+            }
         };
         // The probe's outputs do not depend on its state.
         for change in step::react(&Probe, Id::from(0), 2, &Vec::new(), input).ok()?.1.changes {
             match change {
                 Change::SetTimer(timer, _) => _ = alone.timers.insert(timer),
                 Change::CancelTimer(timer) => _ = alone.timers.remove(&timer),
-                Change::Choose(_, values) => alone.is_choosing = !values.is_empty(),
+                Change::Choose(key, values) => _ = alone.choices.insert(key, values),
             }
         }
     }
@@ -163,7 +166,7 @@ pub trait Properties {
 impl<L: Log<Probe>> Properties for Probed<L> {
     fn live(self, replicas: usize) -> Self {
         self.eventually_always("every request, timer and choice is handled").everything(move |seen| {
-            let is_idle = |alone: Alone| alone.timers.is_empty() && !alone.is_choosing;
+            let is_idle = |alone: Alone| alone.timers.is_empty() && alone.choices.values().all(Vec::is_empty);
             applied(seen.processes, replicas).all(|inputs| {
                 inputs.len() >= seen.history.indicated.len()
                     && seen.history.is_served_by(inputs, replicas)

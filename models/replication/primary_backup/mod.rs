@@ -1,5 +1,6 @@
 //! The systems of [`synod::replication::primary_backup`].
 
+mod arbitration;
 mod failover;
 pub mod properties;
 pub mod spec;
@@ -67,6 +68,8 @@ systems! {
     crash_liveness: verified(4_438, safe(live(stopping(process, copy, TWO))));
     /// up to four members in random views serve four clients, with restarts, over lossy links
     soak: soak(settled(soaked()));
+    /// an arbitration server gets any five commands, including late reports and repeated requests
+    arbitration_commands: verified(631, arbitration::system());
 }
 
 type Process = Stack<PrimaryBackup<Journal>, PlainLinks<MessageOf<Journal>>>;
@@ -93,6 +96,7 @@ fn over_links() -> Stack<PrimaryBackup<Journal>, OrderedLinks<MessageOf<Journal>
 
 fn soaked() -> System<random_views::Process<Stack<PrimaryBackup<Journal>, OrderedLinks<MessageOf<Journal>>>>, Atomic> {
     let layer = PrimaryBackup::new(random_views::PROCESSES, random_views::first(), Journal::default());
-    let member = Stack::new(layer.expect("the members are processes"), PerfectLinks::new().in_order());
+    let layer = layer.expect("the members are processes").max_pending_requests(random_views::WINDOW);
+    let member = Stack::new(layer, PerfectLinks::new().in_order());
     random_views::system(member, |view| view.members[0])
 }

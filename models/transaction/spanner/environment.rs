@@ -25,54 +25,110 @@ pub struct IdealLog {
     pub replicas: usize,
     /// Whether this replica believes that it leads.
     pub is_leader: bool,
+    /// What else it does that the contract of a log allows.
+    pub behavior: Behavior,
+}
+
+/// The behavior of a replica of the [`IdealLog`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Behavior {
+    /// It applies each input at once, and reports each output.
+    Prompt,
+    /// It may miss one output, as it would by installing a snapshot.
+    MissesOutput,
+    /// It saves each input and applies it later, possibly after a restart.
+    DelaysInputs,
+}
+
+/// The state of the [`IdealLog`].
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Replica {
+    /// This replica's copy of the shard.
+    pub shard: shard::State<usize, u8>,
+    is_leader: bool,
+    misses_next_output: bool,
+    delayed: Vec<Input<usize, u8>>,
 }
 
 impl IdealLog {
-    fn handle(&self, id: Id, state: &mut shard::State<usize, u8>, input: Input<usize, u8>, out: &mut Out<Self>) {
+    fn handle(&self, id: Id, state: &mut Replica, input: Input<usize, u8>, out: &mut Out<Self>) {
         if id == Id::from(0) {
             out.wire_all(others(self.replicas, id), &Some(input.clone()));
         }
-        out.indicate(id, self.shard.apply(state, input));
-        out.save(state.clone());
+        let output = self.shard.apply(&mut state.shard, input);
+        out.indicate(id, (!std::mem::take(&mut state.misses_next_output)).then_some(output));
+        state.save(out);
+    }
+}
+
+impl Replica {
+    fn save(&self, out: &mut Out<IdealLog>) {
+        out.save((self.shard.clone(), self.delayed.clone()));
+        self.schedule(out);
+    }
+
+    fn schedule(&self, out: &mut Out<IdealLog>) {
+        if !self.delayed.is_empty() {
+            out.choose_random("apply an input", vec![()]);
+        }
     }
 }
 
 impl Actor for IdealLog {
-    type Msg = Event<Input<usize, u8>, Output<usize, u8>, Wire>;
-    type State = (shard::State<usize, u8>, bool);
-    type Storage = shard::State<usize, u8>;
+    type Msg = Event<Input<usize, u8>, Option<Output<usize, u8>>, Wire>;
+    type State = Replica;
+    type Storage = (shard::State<usize, u8>, Vec<Input<usize, u8>>);
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, saved: &Option<Self::Storage>, _out: &mut Out<Self>) -> Self::State {
-        (saved.clone().unwrap_or_default(), self.is_leader)
+    fn on_start(&self, _id: Id, saved: &Option<Self::Storage>, out: &mut Out<Self>) -> Replica {
+        if self.behavior == Behavior::MissesOutput {
+            out.choose_random("miss an output", vec![()]);
+        }
+        let (shard, delayed) = saved.clone().unwrap_or_default();
+        let replica = Replica { shard, is_leader: self.is_leader, misses_next_output: false, delayed };
+        replica.schedule(out);
+        replica
     }
 
-    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
+    fn on_msg(&self, id: Id, state: &mut Cow<Replica>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
         match event {
             Event::Request(input) if id != Id::from(0) => out.wire(Id::from(0), Some(input)),
-            Event::Request(input) | Event::Wire(Some(input)) => self.handle(id, &mut state.to_mut().0, input, out),
-            Event::Wire(None) => state.to_mut().1 = true,
+            Event::Request(input) if self.behavior == Behavior::DelaysInputs => {
+                state.to_mut().delayed.push(input);
+                state.save(out);
+            }
+            Event::Request(input) | Event::Wire(Some(input)) => self.handle(id, state.to_mut(), input, out),
+            Event::Wire(None) => state.to_mut().is_leader = true,
             Event::Indication(_) => {}
+        }
+    }
+
+    fn on_random(&self, id: Id, state: &mut Cow<Replica>, (): &(), out: &mut Out<Self>) {
+        if self.behavior == Behavior::MissesOutput {
+            state.to_mut().misses_next_output = true;
+        } else {
+            let input = state.to_mut().delayed.remove(0);
+            self.handle(id, state.to_mut(), input, out);
         }
     }
 }
 
 impl Log<usize, u8> for IdealLog {
-    fn shard(state: &Self::State) -> &shard::State<usize, u8> {
-        &state.0
+    fn shard(state: &Replica) -> &shard::State<usize, u8> {
+        &state.shard
     }
 
-    fn is_leader(state: &Self::State) -> bool {
-        state.1
+    fn is_leader(state: &Replica) -> bool {
+        state.is_leader
     }
 
-    fn output(output: Output<usize, u8>) -> Option<Output<usize, u8>> {
-        Some(output)
+    fn output(output: Option<Output<usize, u8>>) -> Option<Output<usize, u8>> {
+        output
     }
 
-    fn step_down(&self, state: &mut Cow<Self::State>, to: Id, out: &mut Out<Self>) {
-        state.to_mut().1 = false;
+    fn step_down(&self, state: &mut Cow<Replica>, to: Id, out: &mut Out<Self>) {
+        state.to_mut().is_leader = false;
         out.wire(to, None);
     }
 }

@@ -13,7 +13,7 @@ pub fn invariants(system: Database, groups: usize, replicas: usize) -> Database 
         .durable(|state, saved| match (state, saved) {
             (Either::First(state), Some(Either::First(saved))) => saved.below.as_ref().is_some_and(|saved| {
                 saved.incarnation() == state.below.incarnation()
-                    && saved.log().cloned().unwrap_or_default() == state.below.log().0
+                    && saved.log().cloned().unwrap_or_default().0 == state.below.log().shard
             }),
             (state, _) => matches!(state, Either::Second(_)),
         })
@@ -26,7 +26,7 @@ pub fn invariants(system: Database, groups: usize, replicas: usize) -> Database 
             view.processes.states().all(|(id, state)| match state {
                 Either::First(state) => {
                     let is_local = |key: &usize| key % groups == usize::from(id) / replicas;
-                    are_writers_exclusive(view.history, &state.below.log().0, is_local)
+                    are_writers_exclusive(view.history, &state.below.log().shard, is_local)
                 }
                 Either::Second(_) => true,
             })

@@ -11,7 +11,7 @@ mod soak;
 pub mod spec;
 
 use super::Transaction;
-use environment::{Application, IdealLog, Kind, NO_TIME, Run, ServerClock, time};
+use environment::{Application, Behavior, IdealLog, Kind, NO_TIME, Run, ServerClock, time};
 use invariants::invariants;
 use properties::{Database, History, Properties, observe, shards};
 use std::time::Duration;
@@ -280,6 +280,28 @@ systems! {
     /// the leader of the coordinating group may crash at any point of a commit on two shards, and another replica takes
     /// over; safety only
     leader_change_during_commit: verified(85_509, leader_change());
+    /// the leader misses an output of its log, with synchronous timeouts: a write and a read still complete
+    leader_misses_output: verified(2_329, missing_output());
+    /// a read waits for a prepared transaction, and the server misses the output that ends it
+    blocked_read_misses_output: verified(
+        13_160,
+        with_log(Behavior::MissesOutput, (2, 1), &[&[update(&[], &[0, 1], &[2])], &[snapshot(&[1], &[6])]], 0, |_| {
+            leader(PERIOD)
+        })
+            .network(Network::fifo())
+            .timing(Timing::Synchronous { unit: Duration::from_millis(100) })
+            .strict_with_right_clocks()
+            .terminating(),
+    );
+    /// the leader restarts, and its log then applies the inputs of its earlier incarnation
+    input_applied_after_restart: verified(
+        10_982,
+        write_and_read(Behavior::DelaysInputs, 1, |_| leader(None))
+            .network(Network::unordered().loss(Limit::Unlimited))
+            .script(0, readings(&[1]))
+            .firings(1)
+            .crash_recovery(Faults::at_most(1).among([0])),
+    );
     /// three clients run random transactions of every kind on two shards of three Raft replicas, with changing clock
     /// errors and all faults
     soak: soak(soak::system(2, 3));
@@ -349,6 +371,17 @@ fn with_sick_leader(shown: u64) -> Database {
 /// Returns the servers, and a client for each script. Each transaction writes its number plus one, which is unique. The
 /// first `updaters` clients read for update.
 fn database(
+    layout: (usize, usize),
+    scripts: &[&[Step]],
+    updaters: usize,
+    server: impl Fn(usize) -> (ServerClock, bool),
+) -> Database {
+    with_log(Behavior::Prompt, layout, scripts, updaters, server)
+}
+
+/// Like [`database`], with this `behavior` of each leader's log.
+fn with_log(
+    behavior: Behavior,
     (shards, replicas): (usize, usize),
     scripts: &[&[Step]],
     updaters: usize,
@@ -361,7 +394,9 @@ fn database(
         .expect("the settings are valid");
     let servers = (0..config.servers()).map(|id| {
         let (clock, is_leader) = server(id % replicas);
-        let server = Server::with_log(config.clone(), id, |shard, _| IdealLog { shard, replicas, is_leader });
+        let behavior = if is_leader { behavior } else { Behavior::Prompt };
+        let log = |shard, _| IdealLog { shard, replicas, is_leader, behavior };
+        let server = Server::with_log(config.clone(), id, log);
         Role::First(Stack::new(clock, server.expect("the ID is that of a server")))
     });
     let client = |index| Stack::new(Application { updates: index < updaters }, Client::new(config.clone()));
@@ -395,4 +430,17 @@ fn leader_change() -> Database {
             let has_committed = view.history.entries.values().flat_map(|it| &it.ended).any(|it| it.outcome.is_ok());
             has_committed && view.spent.stops > 0 && shards(view.processes).nth(1).is_some_and(is_prepared)
         })
+}
+
+fn missing_output() -> Database {
+    let server = |replica| (ServerClock { start: (replica == 1).then_some(0), period: PERIOD }, replica == 1);
+    write_and_read(Behavior::MissesOutput, 2, server)
+        .network(Network::fifo())
+        .timing(Timing::Synchronous { unit: Duration::from_millis(100) })
+        .terminating()
+}
+
+fn write_and_read(behavior: Behavior, replicas: usize, server: fn(usize) -> (ServerClock, bool)) -> Database {
+    let scripts: [&[_]; 2] = [&[update(&[], &[0], &[2])], &[snapshot(&[0], &[6])]];
+    with_log(behavior, (1, replicas), &scripts, 0, server).strict_with_right_clocks()
 }

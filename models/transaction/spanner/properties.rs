@@ -120,7 +120,7 @@ impl History {
 /// Returns each server's saved copy of its shard.
 pub fn shards<'a>(processes: Processes<'a, Node>) -> impl Iterator<Item = &'a shard::State<usize, u8>> {
     processes.stored().filter_map(|(_, saved)| match saved {
-        Either::First(saved) => saved.below.as_ref()?.log(),
+        Either::First(saved) => saved.below.as_ref()?.log().map(|(shard, _)| shard),
         Either::Second(_) => None,
     })
 }

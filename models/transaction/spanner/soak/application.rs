@@ -52,6 +52,10 @@ pub enum Operation {
     Cancel,
     /// Begins the transaction again, which must be refused and have no effect.
     BeginAgain,
+    /// Begins with a reading that is too wide, which must be refused.
+    BeginWithoutTime,
+    /// Reads a snapshot after the end of its reading, which must be refused.
+    ReadFuture,
     /// From now on, the client gets no reading for a second.
     LoseClock,
     Commit,
@@ -147,6 +151,12 @@ impl Application for Host {
         open.pending = Some(operation.clone()).filter(|operation| *operation != Operation::Abort);
         let request = match operation {
             Operation::Begin | Operation::BeginAgain => Request::Begin { number, now, first_begun: None },
+            Operation::BeginWithoutTime => {
+                Request::Begin { number, now: reading(memory.start, 51, 51), first_begun: None }
+            }
+            Operation::ReadFuture => {
+                Request::ReadOnly { number, now, keys: [0].into(), at: Some(now.latest + millis(1)), replica: None }
+            }
             Operation::Read(key) => Request::Read(number, key),
             Operation::ReadForUpdate(key) => Request::ReadForUpdate(number, key),
             Operation::Write(key) => Request::Write(number, key, Some(value)),
@@ -179,7 +189,9 @@ impl Application for Host {
         let open = memory.open.get_mut(&number).expect("a response needs a request");
         let outcome = match (open.pending.take(), response) {
             (Some(Operation::Begin | Operation::Write(_) | Operation::Delete(_)), Indication::Done(_)) => return None,
-            (Some(Operation::BeginAgain), Indication::Failed(_, Error::InUse)) => return None,
+            (Some(Operation::BeginAgain), Indication::Failed(_, Error::InUse))
+            | (Some(Operation::BeginWithoutTime), Indication::Failed(_, Error::NoTime))
+            | (Some(Operation::ReadFuture), Indication::Failed(_, Error::Future)) => return None,
             (Some(Operation::Read(key) | Operation::ReadForUpdate(key)), Indication::Value(_, value)) => {
                 match open.writes.get(&key) {
                     Some(written) => assert_eq!(value, *written, "a transaction must read its own writes"),
@@ -201,6 +213,12 @@ impl Application for Host {
     }
 
     fn inspect(&self, memory: &mut Memory, state: &StateOf<Self>) -> Option<Report> {
+        if let Either::Second(client) = state {
+            assert!(
+                !memory.open.is_empty() || client.is_idle(),
+                "a client must forget the transactions that have ended"
+            );
+        }
         let Either::First(server) = state else { return None };
         let outcomes = server.log().actor().outcomes().map(|(name, outcome)| (name.number as u8, outcome.ok()));
         let new = Vec::from_iter(outcomes.filter(|(number, _)| memory.reported.insert(*number)));

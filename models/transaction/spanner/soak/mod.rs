@@ -5,6 +5,7 @@ mod history;
 
 use application::{Host, Input, Operation, Program, Report};
 use history::History;
+use std::num::NonZeroUsize;
 use std::time::Duration;
 use synod::random::Random;
 use synod::replication::group::{Group, Layout, LogState};
@@ -18,6 +19,7 @@ use synod_testkit::soak;
 /// The number of keys. Larger keys have no shard.
 const KEYS: usize = 4;
 const CLIENTS: usize = 3;
+const LIMIT: NonZeroUsize = NonZeroUsize::new(2).unwrap();
 
 const fn millis(count: u64) -> Duration {
     Duration::from_millis(count)
@@ -30,6 +32,7 @@ pub(super) fn system(shards: usize, replicas: usize) -> System<Timed<Host>, Hist
             .and_then(|config| config.expiry(millis(600), millis(900)))
             .and_then(|config| config.timeouts(millis(100), timeout))
             .expect("the settings are valid")
+            .limits(LIMIT, LIMIT)
     };
     let log = |shard, replica: usize| {
         let raft = Group::raft(shard, &Layout::new().group(replicas), replica.into()).backlog(4);
@@ -37,9 +40,11 @@ pub(super) fn system(shards: usize, replicas: usize) -> System<Timed<Host>, Hist
     };
     let servers = shards * replicas;
     // A timeout would hide a transaction that blocks, so only one client has one.
-    let client = |id| Role::Second(Client::new(config((id == servers).then_some(millis(800)))));
+    let client = |id| Role::Second(Client::new(config((id == servers).then_some(millis(300)))));
     let host = |id| Timed(Host(Server::with_log(config(None), id, log).map_or_else(|_| client(id), Role::First)));
     let system = System::new((0..servers + CLIENTS).map(host)).observing(History::default(), History::observe);
+    let system =
+        soak::patching_part(system, |(_, saved)| if let Some(Either::First(it)) = saved { Some(it) } else { None });
     let mortal = if replicas > 1 { 0 } else { servers }..servers + CLIENTS;
     let script = |id: usize| id.checked_sub(servers).map_or_else(|| readings(replicas > 1 && id == 0), programs);
     soak::responsive(soak::scripted(soak::restarting(system), script))
@@ -96,6 +101,7 @@ fn program(number: u8, random: &mut Random) -> Program {
     }
     let mut operations = vec![Begin];
     operations.extend([BeginAgain, BeginAgain, Cancel, Cancel, LoseClock].into_iter().nth(random.below(20)));
+    operations.splice(..0, [BeginWithoutTime, ReadFuture].into_iter().nth(random.below(10)));
     for _ in 0..random.below(6) {
         let key = random.below(KEYS);
         operations.push(match random.below(40) {
