@@ -1,7 +1,7 @@
 //! The algorithms as applications compose them, each with its workload.
 
 use crate::workloads::{
-    Broadcasts, Bytes, Commits, CriticalSections, InTurn, Keys, Requests, Stream, TimedWrites, Transfers,
+    Broadcasts, Bytes, Commits, CriticalSections, InTurn, Keys, Requests, Rpcs, Stream, TimedWrites, Transfers,
 };
 use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, gfs, run, time, whole};
 use serde::{Deserialize, Serialize};
@@ -19,7 +19,7 @@ use synod::crdt::{self, Put, Replica, Splice, last_writer::LastWriter, multi_val
 use synod::detector::ping::Ping;
 use synod::event::{Data, Emit, Event, Module};
 use synod::generals::two_generals::General;
-use synod::link::rpc::{Call, Calls};
+use synod::link::rpc::Calls;
 use synod::link::{self, fifo_link::OrderedLinks, mailbox::Mailboxes, perfect::PerfectLinks, tcp::Tcp};
 use synod::mutex::{central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue};
 use synod::mutex::{ricart_agrawala::RicartAgrawala, token::Token};
@@ -236,13 +236,7 @@ fn links() -> Vec<Algorithm> {
         })
         .short_lived(),
         Algorithm::new("rpc", |load| {
-            let request = |number| Call { to: 1.into(), number, command: Value(number) };
-            run(
-                |_| Calls::exactly_once(0, |sum: &mut u64, more: &Value| *sum += more.0),
-                Requests { request, finishes: |_, _| 1 },
-                changes,
-                load,
-            )
+            run(|_| Calls::exactly_once(0, |sum: &mut u64, more: &Value| *sum += more.0), Rpcs, changes, load)
         }),
     ]
 }

@@ -4,6 +4,7 @@ use crate::{PROCESSES, Value};
 use std::collections::VecDeque;
 use synod::broadcast::{Broadcast, Deliver};
 use synod::commit::{self, Vote};
+use synod::link::rpc::Call;
 use synod::link::tcp::{self, Socket};
 use synod::quorum::ProcessSet;
 use synod::shared_memory::release::{self, Operation};
@@ -74,6 +75,22 @@ impl<R, I> Workload<R, I> for Requests<R, I> {
 
     fn indicated(&mut self, id: usize, indication: I, clients: &mut Clients<R>) {
         clients.finished += (self.finishes)(id, indication);
+    }
+}
+
+/// Process 0 calls process 1, and sometimes the process that is down.
+pub struct Rpcs;
+
+impl<I> Workload<Call<Value>, I> for Rpcs {
+    fn start(&mut self, number: u64, clients: &mut Clients<Call<Value>>) {
+        let is_stuck = clients.involves_the_absent(number);
+        let to = if is_stuck { PROCESSES - 1 } else { 1 };
+        clients.request(0, Call { to: to.into(), number, command: Value(number) });
+        clients.finish_if(is_stuck);
+    }
+
+    fn indicated(&mut self, _id: usize, _response: I, clients: &mut Clients<Call<Value>>) {
+        clients.finish_if(true);
     }
 }
 
