@@ -29,7 +29,7 @@ pub fn first() -> View {
     View::new(0, [0, 1, 2])
 }
 
-/// The application of a process. It periodically sends a [`Report`] to the service.
+/// The application of a process. It periodically sends a report to the service.
 #[derive(Clone)]
 pub struct Application {
     /// Returns the member of a view that serves reads.

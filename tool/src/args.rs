@@ -130,7 +130,7 @@ pub struct Mutants {
     /// With --generated: skip the mutants that an earlier run has detected
     #[arg(long, requires = "generated")]
     pub iterate: bool,
-    /// With --generated: run unit tests after all systems, to count the mutants that no system detects
+    /// With --generated: run unit tests last, to count the mutants that no system detects
     #[arg(long, requires = "generated")]
     pub tests_last: bool,
     /// Simulate the safety mutants instead, for --max-time each [default: 10s]

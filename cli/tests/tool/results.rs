@@ -174,7 +174,8 @@ fn former_names_select_and_are_listed() {
 
 #[test]
 fn slow_systems_are_counted_where_they_are_skipped() {
-    let slow = run("list --json").json().into_iter().find(|row| row["slow"] == true).expect("some system is slow");
+    let mut rows = run("list --json").json().into_iter();
+    let slow = rows.find(|row| row["slow"] == true && !row["unique"].is_null()).expect("some finite system is slow");
     let (name, system) = (slow["name"].as_str().expect("a name"), slow["system"].as_str().expect("a system"));
     // Only the heading and the remarks matter here, so the systems that are not slow may be cut short.
     for json in ["", "--json"] {
