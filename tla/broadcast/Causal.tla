@@ -111,8 +111,8 @@ Content(m) == [sender |-> m.sender, deps |-> m.deps, payload |-> m.payload]
 Relay(q, m) ==
   /\ q \in Correct
   /\ Content(m) \notin received[q]
-  /\ SendToOthers(q, Content(m))
   /\ UNCHANGED <<asked, before>>
+  /\ SendToOthers(q, Content(m))
 
 Receive(q, m) == Relay(q, m) /\ GoOn(q, Content(m))
 
@@ -121,11 +121,12 @@ ReceiveAndCrash(q, m) ==
   /\ Relay(q, m)
   /\ Die(q)
   /\ LET ready == Ready(received[q] \cup {Content(m)})
-     IN \E seen \in SUBSET ready :
-          /\ Ready(seen) = seen
-          /\ delivered[q] \subseteq Names(seen)
-          /\ seen # ready
-          /\ delivered' = [delivered EXCEPT ![q] = Names(seen)]
+     IN \E names \in SUBSET Names(ready) :
+          LET seen == {r \in ready : Name(r) \in names}
+          IN /\ Ready(seen) = seen
+             /\ delivered[q] \subseteq names
+             /\ seen # ready
+             /\ delivered' = [delivered EXCEPT ![q] = names]
 
 \* This is also how p dies in a broadcast before anything is sent: then the request counts as never made.
 Crash(p) == Die(p) /\ UNCHANGED <<msgs, delivered, asked, before>>
