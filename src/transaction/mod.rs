@@ -112,7 +112,12 @@ impl<K: Ord + Clone, V: PartialEq> Transaction<K, V> {
             (found, Expectation::Is(expected)) if found != *expected => Err(Abort::Unexpected),
             (found, _) => Ok((key.clone(), found)),
         };
-        self.reads.iter().map(read).collect()
+        let mut values = Values::new();
+        for entry in &self.reads {
+            let (key, value) = read(entry)?;
+            values.insert(key, value);
+        }
+        Ok(values)
     }
 
     fn write_to(&self, data: &mut BTreeMap<K, V>)

@@ -119,9 +119,11 @@ pub fn one_value_for_each_timestamp<A: Replicated, H: Data>(system: System<A, H>
                 Message::Store { version } => Some(version),
                 Message::Ask { .. } | Message::Stored { .. } => None,
             });
-            let mut all = Vec::from_iter(versions(view.processes).chain(sent));
-            all.sort_unstable_by_key(|version| version.timestamp);
-            all.windows(2).all(|two| two[0].timestamp != two[1].timestamp || two[0].value == two[1].value)
+            let mut earlier = Vec::new();
+            versions(view.processes).chain(sent).all(|version| {
+                earlier.push(version);
+                earlier.iter().all(|other| other.timestamp != version.timestamp || other.value == version.value)
+            })
         })
     })
 }

@@ -55,16 +55,19 @@ impl Followers {
     /// `next`.
     pub fn become_these(&mut self, others: impl Iterator<Item = Id>, next: u64) {
         let known = |id| self.all.iter().find(|(other, ..)| *other == id).cloned();
-        self.all = others.map(|id| known(id).unwrap_or_else(|| (id, Progress::new(next), Load::default()))).collect();
-        self.all.sort_unstable_by_key(|(id, ..)| *id);
+        let all = others.map(|id| known(id).unwrap_or_else(|| (id, Progress::new(next), Load::default())));
+        *self = Self::sorted(all.collect());
+    }
+
+    fn sorted(mut all: Vec<(Id, Progress, Load)>) -> Self {
+        all.sort_unstable_by_key(|(id, ..)| *id);
+        Followers { all }
     }
 }
 
 impl FromIterator<(Id, Progress)> for Followers {
     fn from_iter<I: IntoIterator<Item = (Id, Progress)>>(followers: I) -> Self {
-        let mut all: Vec<_> = followers.into_iter().map(|(id, progress)| (id, progress, Load::default())).collect();
-        all.sort_unstable_by_key(|(id, ..)| *id);
-        Followers { all }
+        Self::sorted(followers.into_iter().map(|(id, progress)| (id, progress, Load::default())).collect())
     }
 }
 

@@ -157,7 +157,9 @@ impl<O> Clients<O> {
 
 impl<O> FromIterator<(u64, Client<O>)> for Clients<O> {
     fn from_iter<I: IntoIterator<Item = (u64, Client<O>)>>(clients: I) -> Self {
-        Stored { open: clients.into_iter().collect() }.into()
+        let mut stored = Stored { open: Default::default() };
+        stored.open.extend(clients);
+        stored.into()
     }
 }
 

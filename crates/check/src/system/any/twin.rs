@@ -136,7 +136,11 @@ pub(super) fn erased_process<A: Module>(process: Process<A>) -> Value {
         map.iter().map(|(key, value)| (any(key.clone()), *value)).collect()
     }
     fn choices<T: Data>(choices: BTreeMap<String, Vec<T>>) -> BTreeMap<String, Vec<Value>> {
-        choices.into_iter().map(|(key, values)| (key, all(&values))).collect()
+        let mut erased = BTreeMap::new();
+        for (key, values) in &choices {
+            erased.insert(key.clone(), all(values));
+        }
+        erased
     }
     Twins::of::<A>().process(Cell {
         life: match process.life {

@@ -62,13 +62,18 @@ impl<T: Rename, E: Rename> Rename for Result<T, E> {
 
 impl<T: Rename + Ord> Rename for BTreeSet<T> {
     fn rename(&self, to: &Renaming) -> Self {
-        to.unordered(self, |member| member.rename(to)).into_iter().collect()
+        // `collect` would compile a sort for each type of member.
+        let mut renamed = Self::new();
+        renamed.extend(to.unordered(self, |member| member.rename(to)));
+        renamed
     }
 }
 
 impl<K: Rename + Ord, V: Rename> Rename for BTreeMap<K, V> {
     fn rename(&self, to: &Renaming) -> Self {
-        to.unordered(self, |(key, value)| (key.rename(to), value.rename(to))).into_iter().collect()
+        let mut renamed = Self::new();
+        renamed.extend(to.unordered(self, |(key, value)| (key.rename(to), value.rename(to))));
+        renamed
     }
 }
 
