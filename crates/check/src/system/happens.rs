@@ -1,12 +1,19 @@
 //! Properties that check that each allowed fault occurs, so that other properties are not vacuous.
 
 use super::process::Life;
-use super::property::View;
-use super::{Limit, System};
+use super::{Limit, Rules, Spent, System};
 use crate::event::{Data, Module};
 
-/// Returns whether a fault has occurred, given a state.
-type Struck<A, H> = fn(View<'_, A, H>) -> bool;
+/// Whether some process has each of the faulty statuses.
+#[derive(Default)]
+struct Statuses {
+    stopped: bool,
+    down: bool,
+    byzantine: bool,
+}
+
+/// Returns whether a fault has occurred.
+type HasOccurred = fn(&Statuses, &Spent) -> bool;
 
 impl<A: Module, H: Data> System<A, H> {
     /// Adds a `sometimes` property for each allowed fault, to show that it occurs: "a permanent crash", "a crash", "a
@@ -18,32 +25,41 @@ impl<A: Module, H: Data> System<A, H> {
     /// # Panics
     ///
     /// Panics if the system already has a property with one of these names.
-    pub fn sometimes_each_fault(self) -> Self {
-        let rules = &self.rules;
-        let may = |limit| limit != Limit::None;
-        let is_counted = |limit| matches!(limit, Limit::Budget(_));
-        let cuts = rules.network.cuts > 0;
-        let claims: [(bool, &'static str, Struck<A, H>); 9] = [
-            (may(rules.stops.total), "a permanent crash", |view| some(view, |life| matches!(life, Life::Stopped))),
-            (may(rules.recoveries.total), "a crash", |view| some(view, |life| matches!(life, Life::Down))),
-            (is_counted(rules.recoveries.total), "a recovery", |view| {
-                view.spent.crashes > 0 && !some(view, |life| matches!(life, Life::Down))
-            }),
-            (is_counted(rules.omissions.total), "an omission", |view| view.spent.omissions > 0),
-            (may(rules.byzantine.total), "a process turns Byzantine", |view| {
-                some(view, |life| matches!(life, Life::Byzantine))
-            }),
-            (is_counted(rules.network.loss), "a loss", |view| view.spent.losses > 0),
-            (is_counted(rules.network.duplication), "a duplication", |view| view.spent.duplications > 0),
-            (cuts, "a partition", |view| view.spent.cut.is_some()),
-            (cuts, "a heal", |view| view.spent.cuts > 0 && view.spent.cut.is_none()),
-        ];
-        let allowed = claims.into_iter().filter(|(allowed, _, _)| *allowed);
-        allowed.fold(self, |system, (_, name, struck)| system.sometimes(name).everything(struck))
+    pub fn sometimes_each_fault(mut self) -> Self {
+        for &(name, has_occurred) in &allowed_faults(&self.rules) {
+            self = self.sometimes(name).everything(move |view| {
+                let (mut some, mut processes) = (Statuses::default(), view.processes.0);
+                while let [process, rest @ ..] = processes {
+                    some.stopped |= matches!(process.life, Life::Stopped);
+                    some.down |= matches!(process.life, Life::Down);
+                    some.byzantine |= matches!(process.life, Life::Byzantine);
+                    processes = rest;
+                }
+                has_occurred(&some, view.spent)
+            });
+        }
+        self
     }
 }
 
-/// Returns whether some process has a matching lifecycle state.
-fn some<A: Module, H>(view: View<'_, A, H>, such: fn(&Life<A::State>) -> bool) -> bool {
-    view.processes.iter().any(|(_, process)| such(&process.life))
+#[inline(never)]
+fn allowed_faults(rules: &Rules) -> Vec<(&'static str, HasOccurred)> {
+    let may = |limit| limit != Limit::None;
+    let is_counted = |limit| matches!(limit, Limit::Budget(_));
+    let cuts = rules.network.cuts > 0;
+    let faults: [(bool, &'static str, HasOccurred); 9] = [
+        (may(rules.stops.total), "a permanent crash", |some, _| some.stopped),
+        (may(rules.recoveries.total), "a crash", |some, _| some.down),
+        (is_counted(rules.recoveries.total), "a recovery", |some, spent| spent.crashes > 0 && !some.down),
+        (is_counted(rules.omissions.total), "an omission", |_, spent| spent.omissions > 0),
+        (may(rules.byzantine.total), "a process turns Byzantine", |some, _| some.byzantine),
+        (is_counted(rules.network.loss), "a loss", |_, spent| spent.losses > 0),
+        (is_counted(rules.network.duplication), "a duplication", |_, spent| spent.duplications > 0),
+        (cuts, "a partition", |_, spent| spent.cut.is_some()),
+        (cuts, "a heal", |_, spent| spent.cuts > 0 && spent.cut.is_none()),
+    ];
+    faults
+        .into_iter()
+        .filter_map(|(is_allowed, name, has_occurred)| is_allowed.then_some((name, has_occurred)))
+        .collect()
 }

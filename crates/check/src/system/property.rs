@@ -83,19 +83,13 @@ pub enum Reads {
 
 /// A condition on states, together with what it reads; see [`history`], [`processes`], [`messages`], [`everything`].
 pub struct Predicate<A: Module, H> {
-    pub(crate) test: Test<A, H>,
-}
-
-pub(crate) enum Test<A: Module, H> {
-    History(Arc<dyn Fn(&H) -> bool + Send + Sync>),
-    Processes(Arc<dyn Fn(Processes<'_, A>) -> bool + Send + Sync>),
-    Messages(Arc<dyn Fn(Messages<'_, A>) -> bool + Send + Sync>),
-    Everything(Arc<dyn Fn(View<'_, A, H>) -> bool + Send + Sync>),
+    reads: Reads,
+    pub(crate) test: Arc<dyn Fn(View<'_, A, H>) -> bool + Send + Sync>,
 }
 
 /// Returns a predicate that reads only the history. This is the cheapest kind.
 pub fn history<A: Module, H>(test: impl Fn(&H) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { test: Test::History(Arc::new(test)) }
+    Predicate { reads: Reads::History, test: Arc::new(move |view| test(view.history)) }
 }
 
 /// Returns a predicate that reads only the processes.
@@ -103,70 +97,43 @@ pub fn history<A: Module, H>(test: impl Fn(&H) -> bool + Send + Sync + 'static) 
 /// If the closure calls methods of the actor's state, annotate its argument, as in `|p: Processes<'_, Office>|`: the
 /// compiler cannot infer the actor yet. The methods of [`PropertyBuilder`](super::PropertyBuilder) need no annotation.
 pub fn processes<A: Module, H>(test: impl Fn(Processes<'_, A>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { test: Test::Processes(Arc::new(test)) }
+    Predicate { reads: Reads::Processes, test: Arc::new(move |view| test(view.processes)) }
 }
 
 /// Returns a predicate that reads only the messages in flight. See [`processes`] on type annotations.
 pub fn messages<A: Module, H>(test: impl Fn(Messages<'_, A>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { test: Test::Messages(Arc::new(test)) }
+    Predicate { reads: Reads::Messages, test: Arc::new(move |view| test(view.messages)) }
 }
 
 /// Returns a predicate that reads the whole state, and is evaluated in every state. See [`processes`] on type
 /// annotations.
 pub fn everything<A: Module, H>(test: impl Fn(View<'_, A, H>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { test: Test::Everything(Arc::new(test)) }
+    Predicate { reads: Reads::Everything, test: Arc::new(test) }
 }
 
 impl<A: Module, H> Predicate<A, H> {
     /// Returns the part of a state that the predicate reads.
     pub fn reads(&self) -> Reads {
-        match self.test {
-            Test::History(_) => Reads::History,
-            Test::Processes(_) => Reads::Processes,
-            Test::Messages(_) => Reads::Messages,
-            Test::Everything(_) => Reads::Everything,
-        }
+        self.reads
     }
 
     pub(crate) fn holds(&self, view: View<'_, A, H>) -> bool {
-        match &self.test {
-            Test::History(test) => test(view.history),
-            Test::Processes(test) => test(view.processes),
-            Test::Messages(test) => test(view.messages),
-            Test::Everything(test) => test(view),
-        }
+        (self.test)(view)
     }
 }
 
 impl<A: Module, H: Data> Predicate<A, H> {
     /// Returns the implication from this predicate to `conclusion`. If both read the same part, it reads only that.
     fn implies(&self, conclusion: &Self) -> Self {
-        match (self.test.clone(), conclusion.test.clone()) {
-            (Test::History(premise), Test::History(conclusion)) => history(move |h| !premise(h) || conclusion(h)),
-            (Test::Processes(premise), Test::Processes(conclusion)) => processes(move |p| !premise(p) || conclusion(p)),
-            (Test::Messages(premise), Test::Messages(conclusion)) => messages(move |m| !premise(m) || conclusion(m)),
-            _ => {
-                let (premise, conclusion) = (self.clone(), conclusion.clone());
-                everything(move |view| !premise.holds(view) || conclusion.holds(view))
-            }
-        }
+        let reads = if self.reads == conclusion.reads { self.reads } else { Reads::Everything };
+        let (premise, conclusion) = (self.test.clone(), conclusion.test.clone());
+        Predicate { reads, test: Arc::new(move |view| !premise(view) || conclusion(view)) }
     }
 }
 
 impl<A: Module, H> Clone for Predicate<A, H> {
     fn clone(&self) -> Self {
-        Predicate { test: self.test.clone() }
-    }
-}
-
-impl<A: Module, H> Clone for Test<A, H> {
-    fn clone(&self) -> Self {
-        match self {
-            Test::History(test) => Test::History(test.clone()),
-            Test::Processes(test) => Test::Processes(test.clone()),
-            Test::Messages(test) => Test::Messages(test.clone()),
-            Test::Everything(test) => Test::Everything(test.clone()),
-        }
+        Predicate { reads: self.reads, test: self.test.clone() }
     }
 }
 

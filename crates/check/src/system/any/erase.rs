@@ -4,7 +4,7 @@
 //! and leaves everything else to code that is not generic.
 
 use super::actor::{AnyActor, Handlers};
-use super::behaviour::{Behaviour, Item, Seen, Untyped};
+use super::behaviour::{Behaviour, Item, Untyped};
 use super::erased::{Condition, Erased};
 use super::twin::{AnyEnvelope, Twins, erased_envelope, erased_process, typed_envelope};
 use super::value::{Value, all, any, collect, copy, known, unshared};
@@ -13,7 +13,7 @@ use crate::rename::{Rename, Renaming};
 use crate::step::MayPrecedeSave;
 use crate::system::observe::Observation;
 use crate::system::process::{Envelope, EnvelopeOf, Process};
-use crate::system::property::{Messages, Predicate, Processes, Test};
+use crate::system::property::Predicate;
 use crate::system::{Lies, Obituaries, Parts, Script, System};
 use stateright::actor::Id;
 use std::sync::Arc;
@@ -74,13 +74,7 @@ impl<A: Module, H: Data> System<A, H> {
 
 fn condition<A: Module, H: Data>(predicate: &Predicate<A, H>) -> Condition {
     let test = predicate.test.clone();
-    let holds = move |state: Seen<'_>| match &test {
-        Test::History(test) => test(known(state.history)),
-        Test::Processes(test) => test(Processes(&state.processes.known())),
-        Test::Messages(test) => test(Messages(&state.messages.known())),
-        Test::Everything(test) => state.view(&**test),
-    };
-    Condition::new(predicate.reads(), Box::new(holds))
+    Condition::new(predicate.reads(), Box::new(move |state| state.view(&*test)))
 }
 
 fn script<R: Data, I: Data>(script: &Script<R, I>) -> Script<Value, Value> {

@@ -31,6 +31,22 @@ impl Condition {
         Condition { reads, holds: holds.into() }
     }
 
+    /// Skips the conversion of the parts that the condition does not read. `placeholder` is any history of the system.
+    fn narrowed(self, placeholder: Value) -> Self {
+        let Condition { reads, holds } = self;
+        let narrowed = move |state: Seen<'_>| {
+            let none = Chosen::Erased(&[], &[]);
+            let empty = Seen { processes: none, messages: none, history: &*placeholder, ..state };
+            holds(match reads {
+                Reads::History => Seen { history: state.history, ..empty },
+                Reads::Processes => Seen { processes: state.processes, ..empty },
+                Reads::Messages => Seen { messages: state.messages, ..empty },
+                Reads::Everything => state,
+            })
+        };
+        Condition { reads, holds: Arc::new(narrowed) }
+    }
+
     /// Returns it as a predicate of the erased system, for timed simulation. That copies what it reads each time.
     fn predicate(&self, twins: Twins) -> Predicate<AnyActor, Value> {
         let test = self.holds.clone();
@@ -87,6 +103,8 @@ impl Erased {
     /// Adds a property. All properties must be added before the first state constraint.
     #[inline(never)]
     pub fn add_property(&mut self, name: &'static str, kind: Kind, condition: Condition, premise: Option<Condition>) {
+        let narrowed = |condition: Condition| condition.narrowed(self.first_history());
+        let (condition, premise) = (narrowed(condition), premise.map(narrowed));
         let predicate = |condition: &Condition| condition.predicate(self.twins);
         let property =
             Property { name, kind, predicate: predicate(&condition), premise: premise.as_ref().map(predicate) };
@@ -97,6 +115,7 @@ impl Erased {
 
     #[inline(never)]
     pub fn add_cut(&mut self, name: &'static str, condition: Condition) {
+        let condition = condition.narrowed(self.first_history());
         self.system.cuts.push((name, condition.predicate(self.twins)));
         self.conditions.push(condition);
     }

@@ -10,8 +10,16 @@ use crate::step::{Misuse, in_place};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 
+/// A handler that is called once. Erasing its type compiles the functions below once per actor, not once per handler.
+type Handler<'a, A> = &'a mut dyn FnMut(&mut Cow<<A as Actor>::State>, &mut Out<A>);
+
 /// Calls a handler of an actor, and returns its commands. The state changes in place and is not cloned.
 pub fn handle<A: Module>(state: &mut A::State, handler: impl FnOnce(&mut Cow<A::State>, &mut Out<A>)) -> Out<A> {
+    let mut handler = Some(handler);
+    handle_erased(state, &mut |state, out| handler.take().unwrap()(state, out))
+}
+
+fn handle_erased<A: Module>(state: &mut A::State, handler: Handler<'_, A>) -> Out<A> {
     let mut commands = Out::new();
     in_place(state, |state| handler(state, &mut commands));
     commands
@@ -20,11 +28,20 @@ pub fn handle<A: Module>(state: &mut A::State, handler: impl FnOnce(&mut Cow<A::
 /// Calls a handler of an actor whose state is a part of `whole`. A borrowed whole is cloned only if the part changes.
 pub(super) fn handle_part<W: Clone, A: Module>(
     whole: &mut Cow<W>,
-    (part, part_mut): (fn(&W) -> &A::State, fn(&mut W) -> &mut A::State),
+    part: (fn(&W) -> &A::State, fn(&mut W) -> &mut A::State),
     handler: impl FnOnce(&mut Cow<A::State>, &mut Out<A>),
 ) -> Out<A> {
+    let mut handler = Some(handler);
+    handle_part_erased(whole, part, &mut |state, out| handler.take().unwrap()(state, out))
+}
+
+fn handle_part_erased<W: Clone, A: Module>(
+    whole: &mut Cow<W>,
+    (part, part_mut): (fn(&W) -> &A::State, fn(&mut W) -> &mut A::State),
+    handler: Handler<'_, A>,
+) -> Out<A> {
     let mut state = match whole {
-        Cow::Owned(whole) => return handle(part_mut(whole), handler),
+        Cow::Owned(whole) => return handle_erased(part_mut(whole), handler),
         Cow::Borrowed(whole) => Cow::Borrowed(part(whole)),
     };
     let mut commands = Out::new();
