@@ -1,6 +1,7 @@
 //! Membership changes by joint consensus.
 
 use super::asked::answered_eventually;
+use super::catching_up::beside_a_learner;
 use super::check_quorum::careful;
 use super::live::{DELAY, first_leads, in_step, in_turn};
 use super::outcomes::{Outcomes, keeping};
@@ -52,6 +53,10 @@ systems! {
     removed_leader_must_campaign: verified(10_011, a_removed_leader_is_needed(two_of_which_one_is_removed()));
     /// synchronous; a joining voter may crash; expected violation: the change may never complete (candidates: any)
     new_voter_crash_blocks_change: violated(230, "a requested membership change terminates", 4, a_newcomer_stops());
+    /// a follower restarts with a configuration in its log, and gets a delayed snapshot from before it (candidates: 0)
+    late_snapshot_during_change: verified(1, late_snapshot());
+    /// a deposed leader learns at once that its change and its successor's are committed (candidates: 0, 1)
+    two_changes_in_one_batch: verified(1, two_changes_in_one_batch());
 }
 
 pub(super) fn voters(voters: &[usize]) -> Configuration {
@@ -326,4 +331,24 @@ fn ending(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
         processes(move |p| p.states().any(|(_, state)| is_changing(state))),
         processes(move |p| !p.states().any(|(_, state)| is_changing(state))),
     )
+}
+
+fn late_snapshot() -> System<Server, Outcomes> {
+    let mut servers = beside_a_learner();
+    servers[0] = servers[0].clone().snapshots(1, 0);
+    changing(servers, &[0, 1], FIRST).firings(2).crash_recovery(Faults::at_most(1).among([1]))
+}
+
+fn two_changes_in_one_batch() -> System<Server, Outcomes> {
+    let servers = members(3, &[0, 1, 2]).into_iter().map(|server| server.max_message_entries(8)).collect();
+    let demoted = Configuration::with_learners(voters(&[1, 2]).voters(), ProcessSet::all(1)).expect("0 does not vote");
+    let first = Script::at_any_time([Request::Reconfigure { number: 0, configuration: demoted }]);
+    let system = asking(keeping(servers, is_read).script(0, first), 1, &[0, 1, 2]).firings(1);
+    without_earlier_terms(without_retransmission(following(contested(system, IN_TURN), &[&[1], &[0], &[1]])))
+        .always("a change that commits is not withdrawn")
+        .history(|outcomes| !outcomes.any(|outcome| matches!(outcome, Indication::Refused { .. })))
+        .sometimes("both changes complete")
+        .history(|outcomes| outcomes.told.len() == 2)
+        .explore_while("the successor inherits the joint configuration")
+        .processes(|p| p.get(1.into()).state().is_some_and(|it| it.term() < 2 || it.durable.log.term_at(2) == Some(1)))
 }

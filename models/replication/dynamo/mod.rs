@@ -275,6 +275,8 @@ systems! {
     soak_fast_transfers: soak(soak::fast_transfers());
     /// strict reads of a key that stays on a former member for many rounds of gossip, with bounded delays
     soak_slow_transfers: soak(soak::slow_transfers());
+    /// strict reads search for an absent key while the membership keeps changing
+    soak_absent_key: soak(soak::absent_key());
 }
 
 const UNIT: Duration = Duration::from_millis(100);

@@ -37,6 +37,16 @@ pub(super) fn strict_membership() -> Cluster {
         .processes(have_converged)
 }
 
+pub(super) fn absent_key() -> Cluster {
+    let round = [vec![Leave(0), Leave(3), Join(0), Join(3)], vec![Get(0)], vec![Get(0)]];
+    let script = |_| Script::choosing(round.iter().cycle().take(24).cloned()).waiting_for(|_, _| true);
+    soak::responsive(soak::scripted(mixed(&[&[][..]; 4], |_| on_a_ring().strict().gossip(PERIOD)), script))
+        .without_property("a write is acknowledged")
+        .assert_steps(steps::check_absence)
+        .sometimes("the membership changes repeatedly")
+        .processes(|all| all.states().any(|(_, state)| state.node.storage().membership.events() > 2))
+}
+
 pub(super) fn removal() -> Cluster {
     let has_left =
         |all: Processes<'_, Node>| all.states().all(|(_, it)| it.node.storage().membership.get(4.into()) > 0);

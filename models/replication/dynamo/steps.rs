@@ -44,6 +44,16 @@ pub(super) fn check(step: &Step<'_>) {
     }
 }
 
+/// For strict quorums of several nodes. The stage of a read is private.
+pub(super) fn check_absence(step: &Step<'_>) {
+    let membership = &step.after().node.storage().membership;
+    let is_absent = step.indications().any(|it| matches!(it, Indication::Values(_, values, _) if values.is_empty()));
+    if is_absent && membership.events() > 0 {
+        let is_confirmed = format!("{:?}", step.before()).contains(&format!("Confirm({membership:?})"));
+        assert!(is_confirmed, "the absence of a key must be confirmed under the current membership");
+    }
+}
+
 fn is_too_large(step: &Step<'_>) -> bool {
     step.process() == SMALL_NODE.into() && matches!(step.request(), Some(Put(write)) if LARGE.contains(write))
 }

@@ -61,6 +61,8 @@ systems! {
     unsynchronized_without_majority: violated(1_504, SYNCHRONIZED, 15, live(crashing(2, Setup::new(&[0, 0]).system())));
     /// two clients with changing drift poll five servers, of which two are falsetickers, with all faults
     soak: soak(soak::system());
+    /// a falseticker's sample ages until it overlaps a correct one, which steps the clock without a response
+    aging_falseticker: verified(21_320, aging_falseticker());
 }
 
 const CONTAINED: &str = "the interval contains the true time";
@@ -178,6 +180,16 @@ fn outvoting(system: Ntp) -> Ntp {
         .everything(|view| time(&view).is_none_or(|time| time.falsetickers.iter().all(|id| *id == Id::from(3))))
         .eventually_always("the falseticker is outvoted")
         .everything(|view| time(&view).is_some_and(|time| !time.falsetickers.is_empty()))
+}
+
+fn aging_falseticker() -> Ntp {
+    Setup { horizon: 7, ..Setup::new(&[40, -40, 600]) }.system().assert_steps(|step| {
+        let (Some(before), after) = (step.before(), step.after()) else { return };
+        let (Either::First(earlier), Either::First(now)) = (&before.below, &after.below) else { return };
+        let (Some(last), Some(time)) = (&before.layer.time, &after.layer.time) else { return };
+        let has_jumped = time.clock.abs_diff(last.clock + (now.local - earlier.local)) > STEP / 2;
+        assert!(!has_jumped || time.stepped || earlier.samples != now.samples, "a jump must be reported as a step");
+    })
 }
 
 fn lying(system: Ntp) -> Ntp {
