@@ -4,8 +4,10 @@
 mod last_writer;
 
 use crate::choices::any_within;
+use synod::crdt::counter::{GCounter, PnCounter};
 use synod::crdt::last_writer::LastWriter;
 use synod::crdt::multi_value::MultiValue;
+use synod::crdt::or_set::{Edit, OrSet};
 use synod::crdt::text::{Position, Step, Text, between};
 use synod::crdt::transformation::{Operation, transform};
 use synod::crdt::{Dot, Mergeable, Put, Splice, Versioned};
@@ -62,6 +64,28 @@ fn maps_of_several_values_merge() {
 #[kani::enumerate]
 fn texts_merge() {
     merge_is_a_join(Text::from("BC"), any_splice, merged);
+}
+
+#[cfg(not(kani))]
+#[kani::enumerate]
+fn grow_only_counters_merge() {
+    merge_is_a_join(GCounter::default(), |_| [0, 1, u64::MAX][any_within("amount", 0..=2)], merged);
+}
+
+#[cfg(not(kani))]
+#[kani::enumerate]
+fn positive_negative_counters_merge() {
+    merge_is_a_join(PnCounter::default(), |_| [-1, 2, i64::MIN][any_within("amount", 0..=2)], merged);
+}
+
+#[cfg(not(kani))]
+#[kani::enumerate]
+fn observed_remove_sets_merge() {
+    merge_is_a_join(
+        OrSet::<bool>::default(),
+        |_| [Edit::Add, Edit::Remove][any_within("kind", 0..=1)](kani::any()),
+        merged,
+    );
 }
 
 const BASE: u64 = 4;

@@ -11,21 +11,25 @@
 //!
 //! | type | data | requires | nothing is lost | one order |
 //! | --- | --- | --- | --- | --- |
+//! | [`counter`] | a number | reliable broadcast | yes | |
+//! | [`or_set`] | a set in which additions win | causal order | yes | |
 //! | [`last_writer`] | a map | reliable broadcast | no | |
 //! | [`multi_value`] | a map that keeps concurrent values | causal order | yes | |
 //! | [`text`] | a text | causal order | yes | yes |
 //! | [`transformation`] | a text | total order | yes | no |
 //!
 //! Each type is a plain value that implements [`Crdt`]. [`Replica`] broadcasts its updates (operation-based), and
-//! [`state_based`] sends whole states (state-based). `examples/likes.rs` defines a custom type.
+//! [`state_based`] sends whole states (state-based). [`counter`] is a short model for your own.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 5.1 and 8.1.
 
 #![doc(alias("strong eventual consistency"))]
 
+pub mod counter;
 pub mod last_writer;
 mod map;
 pub mod multi_value;
+pub mod or_set;
 mod replica;
 mod sequence;
 pub mod state_based;
