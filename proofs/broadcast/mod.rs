@@ -1,4 +1,6 @@
 //! Broadcast.
 
+mod bracha;
 mod causal;
 mod durable_causal;
+mod primary_log;

@@ -11,7 +11,7 @@
 //! | causal order | a message is delivered only after all messages that happened before it |
 //! | total order | of the sequences that any two processes deliver, one is a prefix of the other |
 //!
-//! Every algorithm guarantees no creation and no duplication; [`raft_broadcast`] and [`durable_causal`] redeliver
+//! Every algorithm guarantees no creation and no duplication; those that recover from crashes redeliver
 //! messages after a restart. In the tables, B is the broadcast below a layer.
 //!
 //! | algorithm | validity | agreement | crashes tolerated |
@@ -20,23 +20,26 @@
 //! | [`eager`] | yes | yes, not uniform | any number |
 //! | [`gossip`] | probabilistic | probabilistic, not uniform | any number |
 //! | [`uniform`] | yes | uniform | a minority |
+//! | [`bracha`] | yes | yes | fewer than a third, which may be Byzantine |
 //! | [`fifo`] | yes | as B | as B |
 //! | [`causal`] | on `eager` or `uniform` | as B | as B |
 //! | [`full_history`] | yes | as B | as B |
 //! | [`sequencer`] | if the sequencer is correct | uniform, if the sequencer is correct | all but the sequencer |
 //! | [`lamport_broadcast`] | if all are up | uniform, if all are up | none |
 //! | [`raft_broadcast`] | while a majority is up | uniform, while a majority is up | a minority, with recovery |
+//! | [`zab`] | while a majority is up | uniform, while a majority is up | a minority, with recovery |
+//! | [`viewstamped`] | while a majority is up | uniform, while a majority is up | a minority, even for restarts |
 //! | [`consensus_broadcast`] | while consensus terminates | uniform, while consensus terminates | as the consensus |
 //!
 //! | algorithm | FIFO order | causal order | total order |
 //! | --- | --- | --- | --- |
 //! | [`best_effort`], [`eager`], [`uniform`] | on FIFO links | no | no |
-//! | [`gossip`] | no | no | no |
+//! | [`gossip`], [`bracha`] | no | no | no |
 //! | [`fifo`] | yes | no | no |
 //! | [`causal`], [`full_history`] | yes | yes | no |
 //! | [`sequencer`] | on FIFO links | on FIFO links | yes |
 //! | [`lamport_broadcast`] | on FIFO links | on FIFO links | on FIFO links |
-//! | [`raft_broadcast`] | yes | yes | yes |
+//! | [`raft_broadcast`], [`zab`], [`viewstamped`] | yes | yes | yes |
 //! | [`consensus_broadcast`] | as B | no | yes |
 //!
 //! [`durable_causal`] guarantees causal order and agreement on lossy links, while any number of processes crash and
@@ -52,6 +55,7 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
 pub mod best_effort;
+pub mod bracha;
 pub mod causal;
 pub mod consensus_broadcast;
 pub mod durable_causal;
@@ -61,9 +65,13 @@ pub mod full_history;
 pub mod gossip;
 pub mod lamport_broadcast;
 mod message;
+#[doc(hidden)]
+pub mod primary_log;
 pub mod raft_broadcast;
 pub mod sequencer;
 pub mod uniform;
+pub mod viewstamped;
+pub mod zab;
 
 /// The former name of [`lamport_broadcast`].
 #[deprecated(note = "renamed to `lamport_broadcast`")]

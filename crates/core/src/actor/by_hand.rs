@@ -15,6 +15,9 @@
 
 #![doc(alias("test cluster"))]
 
+#[doc(hidden)]
+pub mod transcript;
+
 use crate::event::Module;
 use crate::step::{self, Effects, Input, InputOf};
 use stateright::actor::Id;

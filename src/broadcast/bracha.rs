@@ -1,0 +1,224 @@
+//! Bracha's reliable broadcast (double echo): correct processes deliver the same messages, even if the sender is
+//! Byzantine.
+//!
+//! A process echoes the first payload that the sender gives it. It announces that it is *ready* for a payload once more
+//! than (n+f)/2 processes have echoed it, or f+1 are ready. It delivers once 2f+1 are ready.
+//!
+//! **Guarantees** validity, no duplication and no creation for correct senders. For any sender it guarantees
+//! consistency (correct processes deliver at most one payload per sequence number) and totality (if a correct process
+//! delivers it, all do). Messages are delivered in any order.
+//!
+//! **Model**: n > 3f asynchronous processes, of which f may be Byzantine, on perfect links that authenticate the
+//! sender, such as [these](crate::link::authenticated). No signatures are needed.
+//!
+//! **Faults**: Byzantine, crash, duplication, reordering.
+//!
+//! **Source**: Bracha's protocol of 1987, as summarized in *Living with Asynchrony: Bracha's Reliable Broadcast*
+//! (Decentralized Thoughts, 2020).
+//!
+//! **Cost** of a broadcast: (n-1)(2n+1) messages, each with the payload, and three message delays. Nothing is saved. A
+//! process keeps a broadcast until it delivers it, so a Byzantine process can exhaust its memory with broadcasts that
+//! never complete.
+//!
+//! **Deviations.** The source has one broadcast; here each sender numbers its own. It waits for n-f echoes, which is
+//! the same number if n = 3f+1, and otherwise at least as many.
+//!
+//! **Checked by** systems of four processes, with a Byzantine sender or receiver; conformance of its steps to
+//! `tla/broadcast/Bracha.tla`; the harness `proofs/broadcast/bracha.rs`; and mutation testing.
+//! `docs/learn/runs/bracha.md` has the counterexamples for n = 3f.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, Deliver, bracha::Bracha};
+//! use synod::{by_hand::Cluster, quorum::Byzantine};
+//!
+//! let mut cluster = Cluster::new(vec![Bracha::new(Byzantine::new(4, 1)?); 4]);
+//! cluster.request(0, Broadcast("attack"));
+//! cluster.settle_but(|from, _| from == 3);
+//! assert_eq!(cluster.told[1], [Deliver { sender: 0.into(), payload: "attack" }]);
+//! # Ok::<(), synod::quorum::QuorumError>(())
+//! ```
+
+#![doc(alias("Byzantine reliable broadcast", "BRB", "double echo"))]
+
+use crate::broadcast::{self, Broadcast, Deliver};
+use crate::crash_stop;
+use crate::event::{Data, Emit, Event, processes};
+use crate::quorum::{Byzantine, ProcessSet, Quorums};
+use crate::received::Received;
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::marker::PhantomData;
+
+/// A process that runs Bracha's broadcast for payloads `P`.
+#[derive(Clone, Debug)]
+pub struct Bracha<P> {
+    quorums: Byzantine,
+    payloads: PhantomData<fn() -> P>,
+}
+
+/// A message between processes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Message<P> {
+    /// Starts a broadcast. It is valid only from the broadcast's sender.
+    Initial(broadcast::Message<P>),
+    /// The process has received this payload from the broadcast's sender.
+    Echo(broadcast::Message<P>),
+    /// The process knows that no other payload can be delivered.
+    Ready(broadcast::Message<P>),
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<P> {
+    broadcasts: u64,
+    /// The undelivered broadcasts, by sender and sequence number.
+    pending: BTreeMap<(Id, u64), Instance<P>>,
+    /// The delivered sequence numbers of each sender.
+    delivered: Vec<Received>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Instance<P> {
+    echoes: Votes<P>,
+    readies: Votes<P>,
+}
+
+/// The voters for each payload, sorted by payload. Only the first vote of a process counts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Votes<P>(Vec<(P, ProcessSet)>);
+
+impl<P: Data> Votes<P> {
+    fn contains(&self, voter: Id) -> bool {
+        self.0.iter().any(|(_, voters)| voters.contains(voter))
+    }
+
+    /// Returns the voters for `payload`, or none if the vote does not count.
+    fn add(&mut self, voter: Id, payload: &P) -> ProcessSet {
+        if self.contains(voter) {
+            return ProcessSet::new();
+        }
+        let index = self.0.binary_search_by(|(other, _)| other.cmp(payload)).unwrap_or_else(|index| {
+            self.0.insert(index, (payload.clone(), ProcessSet::new()));
+            index
+        });
+        self.0[index].1.insert(voter);
+        self.0[index].1
+    }
+}
+
+impl<P> Bracha<P> {
+    /// Creates one of the processes of `quorums`.
+    pub fn new(quorums: Byzantine) -> Self {
+        Bracha { quorums, payloads: PhantomData }
+    }
+
+    /// Returns `true` if a process becomes ready after these echoes or announcements for one payload.
+    #[doc(hidden)]
+    pub fn is_ready(&self, echoes: ProcessSet, readies: ProcessSet) -> bool {
+        self.quorums.is_write_quorum(echoes) || readies.len() > self.quorums.faulty()
+    }
+
+    /// Returns `true` if the correct processes among `readies` suffice to make all others ready.
+    #[doc(hidden)]
+    pub fn may_deliver(&self, readies: ProcessSet) -> bool {
+        readies.len() > 2 * self.quorums.faulty()
+    }
+}
+
+impl<P: Data> Actor for Bracha<P> {
+    type Msg = Event<Broadcast<P>, Deliver<P>, Message<P>>;
+    type State = State<P>;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
+        crash_stop::assume("bracha", out);
+        State {
+            broadcasts: 0,
+            pending: BTreeMap::new(),
+            delivered: vec![Received::default(); self.quorums.processes()],
+        }
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<State<P>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        match event {
+            Event::Request(Broadcast(payload)) => {
+                let message = broadcast::Message { sender: id, sequence: state.broadcasts, payload };
+                state.broadcasts += 1;
+                out.wire_all(processes(self.quorums.processes()), &Message::Initial(message));
+            }
+            Event::Wire(message) => self.receive(id, state, from, &message, out),
+            Event::Indication(_) => {}
+        }
+    }
+
+    fn name(&self) -> String {
+        "Bracha's reliable broadcast".to_string()
+    }
+}
+
+impl<P: Data> Bracha<P> {
+    fn receive(&self, id: Id, state: &mut State<P>, from: Id, message: &Message<P>, out: &mut Out<Self>) {
+        let (Message::Initial(content) | Message::Echo(content) | Message::Ready(content)) = message;
+        let broadcast::Message { sender, sequence, ref payload } = *content;
+        let Some(delivered) = state.delivered.get_mut(usize::from(sender)) else { return };
+        let is_forged = matches!(message, Message::Initial(_)) && from != sender;
+        if is_forged || delivered.contains(sequence) {
+            return;
+        }
+        let empty = Instance { echoes: Votes(Vec::new()), readies: Votes(Vec::new()) };
+        let instance = state.pending.entry((sender, sequence)).or_insert(empty);
+        let (all, none) = (processes(self.quorums.processes()), ProcessSet::new());
+        let (echoes, readies) = match message {
+            Message::Initial(_) if instance.echoes.contains(id) => return,
+            Message::Initial(_) => return out.wire_all(all, &Message::Echo(content.clone())),
+            Message::Echo(_) => (instance.echoes.add(from, payload), none),
+            Message::Ready(_) => (none, instance.readies.add(from, payload)),
+        };
+        if self.is_ready(echoes, readies) && !instance.readies.contains(id) {
+            out.wire_all(all, &Message::Ready(content.clone()));
+        }
+        if self.may_deliver(readies) {
+            state.pending.remove(&(sender, sequence));
+            delivered.insert(sequence);
+            out.indicate(id, Deliver { sender, payload: payload.clone() });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::transcript::Transcript;
+
+    #[test]
+    fn each_vote_is_sent_once_and_a_delivered_payload_is_released() {
+        let actors = vec![Bracha::new(Byzantine::new(4, 1).unwrap()); 4];
+        let mut cluster = Transcript::new(actors, Broadcast, |message| format!("{message:?}"));
+        cluster.run(&[
+            "0 request 1 => Initial>123 Echo>123",
+            "0>1 Initial => Echo>023",
+            "0>1 Initial =>",
+            "0>2 Initial",
+            "0>1 Echo =>",
+            "2>1 Echo => Ready>023",
+            "0>3 Initial",
+            "3>1 Echo =>",
+            "settle 0123",
+        ]);
+        assert!(cluster.processes.iter().all(|process| process.state.pending.is_empty()));
+
+        let echo =
+            |sender: usize, payload| Message::Echo(broadcast::Message { sender: sender.into(), sequence: 1, payload });
+        cluster.receive(3, 1, echo(0, 7));
+        let before = cluster.processes[1].state.clone();
+        cluster.receive(3, 1, echo(0, 8));
+        cluster.receive(3, 1, echo(99, 8));
+        assert_eq!(cluster.processes[1].state, before);
+    }
+}
