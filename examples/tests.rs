@@ -247,7 +247,7 @@ fn the_topic_index_names_go_programs_that_exist() {
 #[test]
 fn replicated_data_survives_server_restarts() {
     assert_eq!(run(env!("CARGO_BIN_EXE_document")), "after six kills, all three have the same 480 characters\n");
-    assert_eq!(run(env!("CARGO_BIN_EXE_likes")), "165 likes\n".repeat(3));
+    assert_eq!(run(env!("CARGO_BIN_EXE_likes")), "165 likes, tags [\"cats\", \"tea\"]\n".repeat(3));
     assert_eq!(run(env!("CARGO_BIN_EXE_bank")), "[-30, -30, -30, 30, 30, 30]\n");
     assert_eq!(run(env!("CARGO_BIN_EXE_failover")), "node 1 alone has \"tea\"\nnode 0 alone has \"tea\"\n");
 }
@@ -256,6 +256,13 @@ fn replicated_data_survives_server_restarts() {
 fn a_users_lesson_is_narrated_with_the_roles_of_its_view() {
     let output = run_with(env!("CARGO_BIN_EXE_views"), &["trace", "lessons/relay"]);
     assert!(output.contains("(receiver)") && output.contains("p2 still delivers the message."), "{output}");
+}
+
+#[test]
+fn pbft_replaces_a_primary_that_equivocates() {
+    let output = run(env!("CARGO_BIN_EXE_pbft"));
+    assert_eq!(output.matches(r#"has ["tea", "milk", "sugar"] in view "#).count(), 3, "{output}");
+    assert!(!output.contains("view 0"), "{output}");
 }
 
 /// Every Rust block in the docs must be a complete program from this directory.

@@ -11,7 +11,8 @@
 //! Lynch and Paterson, 1985). The algorithms here always satisfy the first three. They terminate once the system is
 //! stable, or as long as the underlying broadcast delivers. [`ben_or`] is randomized, and terminates probabilistically.
 //!
-//! [`raft`] and [`multi_paxos`] agree on a sequence of commands, and share the types in [`replicated_log`].
+//! [`raft`] and [`multi_paxos`] agree on a sequence of commands, and share the types in [`replicated_log`]. So does
+//! [`pbft`], which tolerates Byzantine replicas.
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
@@ -22,6 +23,7 @@ pub mod first_delivered;
 pub mod impatient;
 pub mod multi_paxos;
 pub mod paxos;
+pub mod pbft;
 pub mod raft;
 pub mod replicated_log;
 

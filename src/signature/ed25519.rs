@@ -1,6 +1,7 @@
 //! Ed25519 signatures for nodes. Signing is deterministic, so handlers stay pure and recordings can be replayed.
 
-use super::{Signatures, canonical};
+use super::{Digest, Digests, Signatures, canonical};
+use ring::digest::{SHA256, digest};
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 use serde::Serialize;
 use stateright::actor::Id;
@@ -68,5 +69,12 @@ impl<M: Serialize> Signatures<M> for Ed25519 {
         let Some(key) = self.public.get(usize::from(signer)) else { return false };
         let key = UnparsedPublicKey::new(&ED25519, key);
         canonical::verify(&(&self.context, message), |bytes| key.verify(bytes, signature).is_ok())
+    }
+}
+
+/// SHA-256 of the encoding that is signed.
+impl Digests for Ed25519 {
+    fn digest<T: Serialize>(&self, value: &T) -> Digest {
+        <[u8; 32]>::try_from(digest(&SHA256, &canonical::encode(value)).as_ref()).expect("SHA-256 has 32 bytes").into()
     }
 }

@@ -7,9 +7,11 @@
 
 #[cfg(feature = "nodes-tls")]
 pub(crate) mod canonical;
+mod digest;
 #[cfg(feature = "nodes-tls")]
 mod ed25519;
 
+pub use digest::{Digest, Digests};
 #[cfg(feature = "nodes-tls")]
 pub use ed25519::Ed25519;
 #[doc(inline)]

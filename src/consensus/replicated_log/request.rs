@@ -188,6 +188,7 @@ pub enum Refusal {
     NoVoter,
     /// The leadership transfer timed out, or a different server became leader.
     InVain,
-    /// The algorithm does not support the request: Multi-Paxos has no membership changes or leadership transfer.
+    /// The algorithm does not support the request: Multi-Paxos has no membership changes or leadership transfer, and
+    /// PBFT has no sessions either.
     Unsupported,
 }

@@ -1,0 +1,108 @@
+//! A request at a replica, from its arrival to its reply.
+
+use super::message::{Content, Message, Operation, Reply, Request, Signed};
+use super::{Keys, Machine, Process, Timer};
+use crate::event::Emit;
+use stateright::actor::Id;
+
+impl<M: Machine, K: Keys> Process<'_, M, K> {
+    pub fn on_request(&mut self, from: Id, request: Signed<Request<M::Command>, K::Signature>) {
+        if !request.is_valid(&self.config.keys) {
+            return;
+        }
+        if is_executed(&self.state.replies, &request) {
+            return self.reply(request.signer);
+        }
+        // A backup must not suspect a primary that lacks the request. Repeated relays could cycle between views.
+        let is_new = self.wait_for(request.clone());
+        if (is_new || from == request.signer) && self.id != self.primary() {
+            self.out.wire(self.primary(), Message::Request(request));
+        }
+    }
+
+    /// Adds a pending request. Returns `true` if it is new.
+    pub fn wait_for(&mut self, request: Signed<Request<M::Command>, K::Signature>) -> bool {
+        let (oldest, pending) = (self.oldest(), &mut self.state.pending);
+        let is_known = pending
+            .iter()
+            .any(|(other, _)| other.signer == request.signer && other.value.timestamp >= request.value.timestamp);
+        if is_known || is_executed(&self.state.replies, &request) {
+            return false;
+        }
+        pending.retain(|(other, _)| other.signer != request.signer);
+        pending.push((request, false));
+        if self.oldest() != oldest {
+            self.restart_view_timer();
+        }
+        true
+    }
+
+    /// Only progress of the oldest request restarts the timer, so that a primary cannot ignore one client.
+    fn oldest(&self) -> Option<(Id, u64)> {
+        self.state.pending.first().map(|(request, _)| (request.signer, request.value.timestamp))
+    }
+
+    pub fn restart_view_timer(&mut self) {
+        if !self.state.is_active() {
+            return;
+        }
+        if self.state.pending.is_empty() || self.id == self.primary() {
+            self.out.cancel_timer(Timer::View);
+        } else {
+            self.set_timer(Timer::View);
+        }
+    }
+
+    /// Executes the next batch if it is committed and here. Returns `true` if it did.
+    pub fn execute_next(&mut self) -> bool {
+        let sequence = self.state.executed + 1;
+        let content = self.state.committed(sequence).and_then(|digest| self.state.contents.get(&(sequence, digest)));
+        let Some(Content::Batch(batch)) = content.cloned() else { return false };
+        for request in &batch {
+            if !is_executed(&self.state.replies, request) {
+                self.execute(request.signer, &request.value);
+            }
+        }
+        self.note_executed(sequence);
+        if sequence.is_multiple_of(self.config.checkpoint_interval) {
+            self.take_checkpoint();
+        }
+        true
+    }
+
+    fn execute(&mut self, client: Id, request: &Request<M::Command>) {
+        let (machine, replies) = (&mut self.state.machine, &mut self.state.replies);
+        let index = replies.iter().fold(1, |next, reply| (reply.index + reply.outputs.len() as u64).max(next));
+        let outputs = request.operations.iter().map(|operation| match operation {
+            Operation::Apply(command) => machine.apply(command),
+            Operation::Read(query) => machine.read(query),
+        });
+        let reply = Reply { client, timestamp: request.timestamp, index, outputs: outputs.collect() };
+        match replies.binary_search_by_key(&client, |reply| reply.client) {
+            Ok(place) => replies[place] = reply,
+            Err(place) => replies.insert(place, reply),
+        }
+        self.reply(client);
+    }
+
+    pub fn note_executed(&mut self, sequence: u64) {
+        self.state.executed = sequence;
+        self.set_timer(Timer::Status);
+        let oldest = self.oldest();
+        self.state.pending.retain(|(request, _)| !is_executed(&self.state.replies, request));
+        if self.oldest() != oldest {
+            self.state.failed_views = 0;
+            self.restart_view_timer();
+        }
+    }
+
+    fn reply(&mut self, client: Id) {
+        let Some(reply) = self.state.replies.iter().find(|reply| reply.client == client) else { return };
+        self.out
+            .wire(client, Message::Reply(Signed::new(&self.config.keys, self.id, (self.state.view, reply.clone()))));
+    }
+}
+
+fn is_executed<C, O, S>(replies: &[Reply<O>], request: &Signed<Request<C>, S>) -> bool {
+    replies.iter().any(|reply| reply.client == request.signer && reply.timestamp >= request.value.timestamp)
+}

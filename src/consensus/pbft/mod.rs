@@ -1,0 +1,201 @@
+//! Practical Byzantine Fault Tolerance (PBFT): a replicated [`StateMachine`] that stays correct while fewer than a
+//! third of its replicas behave arbitrarily.
+//!
+//! Every process is a client, and the first n are also replicas. The primary of view v is replica v mod n. It assigns a
+//! sequence number to a batch of requests (pre-prepare). A quorum then confirms that it has seen the same assignment
+//! (prepare), and that it will carry it into later views (commit). A client accepts a result from f+1 replicas.
+//!
+//! **Guarantees** linearizability to correct clients: each command is applied once, in its client's order. Every
+//! request gets a response once message delays are bounded. [`Request::Propose`], [`Request::ProposeAll`] and
+//! [`Request::Read`] are supported.
+//!
+//! **Model**: n > 3f replicas, of which f may be Byzantine or crashed, and any number of Byzantine clients. The network
+//! loses, duplicates and reorders messages. Signatures cannot be forged, and digests do not collide. Nothing is saved,
+//! so a process must not restart. The state machine's snapshots must be deterministic too: a replica panics if more
+//! than f others sign a different checkpoint.
+//!
+//! **Faults**: Byzantine, crash, loss, duplication, reordering.
+//!
+//! **Source**: Castro and Liskov, *Practical Byzantine Fault Tolerance* (1999), §4.1 to §4.5.
+//!
+//! **Cost** of a batch: 2n(n-1) messages and three message delays, plus a request and n replies per client. A
+//! checkpoint copies and hashes the whole state. State transfer fetches one part per round trip, and finishes only if
+//! it outpaces the changes to the state. A Byzantine process can consume bandwidth and CPU time, and only the transport
+//! limits the size of its messages.
+//!
+//! **Deviations.**
+//!
+//! - A pre-prepare counts as the primary's prepare. Backups derive a new view's pre-prepares from its view changes.
+//! - A quorum of signed commits proves a batch to any replica, even one in another view.
+//! - The paper leaves retransmission open. Here a replica that makes no progress reports its status, and the others
+//!   send what it lacks. It fetches batches and state by digest. Status and fetch messages are not signed.
+//! - A client's request carries up to 256 commands. Reads are ordered like commands.
+//!
+//! **Checked by** systems of four replicas with one Byzantine process, through a view change, under the restrictions
+//! that `docs/use/pbft.md` states; conformance of its steps to `tla/consensus/Pbft.tla`; the harness
+//! `proofs/consensus/pbft.rs`; and mutation testing. `docs/learn/runs/pbft.md` has counterexamples for the properties
+//! that it does not guarantee.
+
+#![doc(alias("BFT", "Byzantine consensus"))]
+
+mod agreement;
+mod checkpoint;
+mod client;
+mod execution;
+mod fetch;
+pub mod message;
+mod process;
+mod state;
+mod status;
+#[cfg(test)]
+mod tests;
+mod view_change;
+
+pub use state::{State, Timer};
+
+use crate::consensus::replicated_log::{Indication, Request, StateMachine, WINDOW};
+use crate::crash_stop;
+use crate::event::Event;
+use crate::quorum::{Byzantine, Quorums};
+use crate::signature::{Digest, Digests, Signatures};
+use message::MessageOf;
+use process::Process;
+use serde::Serialize;
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::time::Duration;
+
+/// A [`StateMachine`] whose commands, outputs and snapshots can be serialized, and so be signed.
+pub trait Machine: StateMachine<Command: Serialize, Output: Serialize, Part: Serialize> {}
+impl<M: StateMachine<Command: Serialize, Output: Serialize, Part: Serialize>> Machine for M {}
+
+/// The keys of a process: `Ed25519` on nodes, and [`Ideal`](crate::signature::Ideal) in models.
+pub trait Keys: Signatures<Digest, Signature: Serialize> + Digests {}
+impl<K: Signatures<Digest, Signature: Serialize> + Digests> Keys for K {}
+
+/// A client of the state machine `M`, and one of its replicas if its ID is below their number.
+#[derive(Clone, Debug)]
+pub struct Pbft<M, K> {
+    quorums: Byzantine,
+    initial: M,
+    keys: K,
+    timeout: Duration,
+    checkpoint_interval: u64,
+    max_inflight_batches: u64,
+    max_message_bytes: u64,
+    max_pending_requests: usize,
+}
+
+impl<M, K> Pbft<M, K> {
+    /// Creates a process. `keys` must have the public keys of exactly the cluster's processes, and a context that no
+    /// other or earlier cluster has. All replicas must start from the same `initial` state.
+    pub fn new(quorums: Byzantine, initial: M, keys: K) -> Self {
+        Pbft {
+            quorums,
+            initial,
+            keys,
+            timeout: Duration::from_secs(1),
+            checkpoint_interval: 128,
+            max_inflight_batches: 4,
+            max_message_bytes: 256 << 10,
+            max_pending_requests: WINDOW,
+        }
+    }
+
+    /// Sets how long a backup waits for a request to execute before it starts a view change. The time doubles with each
+    /// view that executes nothing. Requests and fetches are retransmitted after half of it, and status after a tenth.
+    /// The default is 1 s.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `timeout` is zero.
+    pub fn view_timeout(self, timeout: Duration) -> Self {
+        assert!(!timeout.is_zero(), "the view timeout must be positive");
+        Pbft { timeout, ..self }
+    }
+
+    /// Sets the number of batches between checkpoints, which must be the same at all replicas. The high watermark is
+    /// two intervals above the last stable checkpoint. The default is 128.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `batches` is 0.
+    pub fn checkpoint_interval(self, batches: u32) -> Self {
+        assert!(batches > 0, "the checkpoint interval must be at least 1");
+        Pbft { checkpoint_interval: batches.into(), ..self }
+    }
+
+    /// Sets the number of unexecuted batches at which the primary collects requests for a larger one. The default is 4.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `batches` is 0.
+    pub fn max_inflight_batches(self, batches: u32) -> Self {
+        assert!(batches > 0, "max_inflight_batches must be at least 1");
+        Pbft { max_inflight_batches: batches.into(), ..self }
+    }
+
+    /// Sets the maximum size of a request with several commands, and of a batch with several requests. The slowest link
+    /// must carry one in half of the view timeout. The default is 256 KiB.
+    pub fn max_message_bytes(self, max_message_bytes: u64) -> Self {
+        Pbft { max_message_bytes, ..self }
+    }
+
+    /// Sets the number of pending commands and reads at which this process refuses more. The default is 4,096.
+    pub fn max_pending_requests(self, max_pending_requests: usize) -> Self {
+        Pbft { max_pending_requests, ..self }
+    }
+
+    /// Returns the primary of `view`.
+    pub fn primary(&self, view: u64) -> Id {
+        Id::from((view % self.quorums.processes() as u64) as usize)
+    }
+
+    /// Returns `true` if `sequence` is between the watermarks of the stable checkpoint at `stable`.
+    #[doc(hidden)]
+    pub fn is_in_window(&self, stable: u64, sequence: u64) -> bool {
+        stable < sequence && sequence - stable <= 2 * self.checkpoint_interval
+    }
+
+    fn is_replica(&self, id: Id) -> bool {
+        usize::from(id) < self.quorums.processes()
+    }
+}
+
+impl<M: Machine, K: Keys> Actor for Pbft<M, K> {
+    type Msg = Event<Request<M::Command>, Indication<M::Output>, MessageOf<M, K::Signature>>;
+    type State = State<M, K::Signature>;
+    type Storage = ();
+    type Timer = Timer;
+    type Random = ();
+
+    fn on_start(&self, id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
+        crash_stop::assume("pbft", out);
+        let mut state = State::new(self.initial.clone());
+        Process { config: self, id, state: &mut state, out }.on_start();
+        state
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let mut process = Process { config: self, id, state: state.to_mut(), out };
+        match event {
+            Event::Request(request) => process.submit(request),
+            Event::Wire(message) => process.on_message(from, message),
+            Event::Indication(_) => {}
+        }
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Timer, out: &mut Out<Self>) {
+        let mut process = Process { config: self, id, state: state.to_mut(), out };
+        match timer {
+            Timer::Request => process.retransmit_request(),
+            Timer::View => process.on_view_timeout(),
+            Timer::Status => process.report_status(),
+            Timer::Fetch => process.fetch_elsewhere(),
+        }
+    }
+
+    fn name(&self) -> String {
+        "PBFT".to_string()
+    }
+}
