@@ -9,12 +9,12 @@ use std::borrow::Cow;
 use std::time::Duration;
 use synod::broadcast::{best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, raft_broadcast::Agreed};
 use synod::broadcast::{
-    consensus_broadcast::Rounds, durable_causal, full_history::FullHistory, gossip::Gossip, lamport_broadcast::Stamped,
-    sequencer::Sequencer, uniform::Uniform,
+    bracha::Bracha, consensus_broadcast::Rounds, durable_causal, full_history::FullHistory, gossip::Gossip,
+    lamport_broadcast::Stamped, sequencer::Sequencer, uniform::Uniform, viewstamped::Viewstamped, zab::Zab,
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{self, Configuration, Raft, StateMachine, compaction::Compaction};
-use synod::consensus::{impatient::ProposalRetry, multi_paxos::MultiPaxos, paxos::Paxos};
+use synod::consensus::{impatient::ProposalRetry, multi_paxos::MultiPaxos, paxos::Paxos, pbft::Pbft};
 use synod::crdt::{self, Put, Replica, Splice, last_writer::LastWriter, multi_value::MultiValue, text::Text};
 use synod::detector::ping::Ping;
 use synod::event::{Data, Emit, Event, Module};
@@ -23,7 +23,7 @@ use synod::link::rpc::Calls;
 use synod::link::{self, fifo_link::OrderedLinks, mailbox::Mailboxes, perfect::PerfectLinks, tcp::Tcp};
 use synod::mutex::{central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue};
 use synod::mutex::{ricart_agrawala::RicartAgrawala, token::Token};
-use synod::quorum::{Majority, ProcessSet};
+use synod::quorum::{Byzantine, Majority, ProcessSet};
 use synod::register::abd::{Abd, Stubborn};
 use synod::register::bitwise::Bitwise;
 use synod::register::{
@@ -92,6 +92,11 @@ const WINDOW: usize = 1 << 14;
 
 fn majority() -> Majority {
     Majority::new(N)
+}
+
+/// Three processes tolerate no Byzantine fault, so these quorums measure only the protocols.
+fn byzantine() -> Byzantine {
+    Byzantine::new(N, 0).expect("the quorums exist")
 }
 
 fn detector() -> Ping {
@@ -190,6 +195,14 @@ fn replication() -> Vec<Algorithm> {
                 load,
             )
         }),
+        Algorithm::new("pbft", |load| {
+            run(
+                |id| Pbft::new(byzantine(), Sum(0), Ideal(id.into())).max_pending_requests(WINDOW),
+                PROPOSALS,
+                whole,
+                load,
+            )
+        }),
         Algorithm::new("primary_backup", |load| {
             let layer = || PrimaryBackup::new(N, view(load), Sum(0)).expect("the view is valid");
             run(|_| Stack::new(layer(), fifo_links()), COMMANDS, whole, admitted(load))
@@ -268,6 +281,9 @@ fn broadcasts() -> Vec<Algorithm> {
             run(|_| over_links(Stack::new(Rounds::new(N), below())), Broadcasts, changes, load)
         }),
         Algorithm::new("raft_broadcast", |load| run(|_| Agreed::new(N), Broadcasts, changes, load)),
+        Algorithm::new("viewstamped", |load| run(|_| Viewstamped::new(N), Broadcasts, whole, load)),
+        Algorithm::new("zab", |load| run(|_| Zab::new(N), Broadcasts, changes, load)),
+        Algorithm::new("bracha", |load| run(|_| over_links(Bracha::new(byzantine())), Broadcasts, whole, load)),
     ]
 }
 

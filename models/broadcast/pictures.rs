@@ -1,7 +1,7 @@
 //! The roles and pictures of the processes.
 
 use synod_models_common::pictures::{each, replicated_log, vector_clock};
-use synod_testkit::view::{Picture, Process};
+use synod_testkit::view::{Field, Picture, Process};
 
 pub fn best_effort(p: &Process<'_>) -> Picture {
     Picture::new("member").row("state", "none").rows(p, &["links=outgoing"])
@@ -59,4 +59,40 @@ pub fn durable_causal(p: &Process<'_>) -> Picture {
 
 pub fn full_history(p: &Process<'_>) -> Picture {
     vector_clock(Picture::new("member"), "delivered", p.get("delivered"), p.count()).rows(p, &["past"])
+}
+
+pub fn bracha(p: &Process<'_>) -> Picture {
+    let voters = |votes: Field<'_>| each(votes.item(0), &|it| format!("{} from {}", it.item(0), it.item(1))).join("; ");
+    let row = |it: Field<'_>| vec![it.key().to_string(), voters(it.get("echoes")), voters(it.get("readies"))];
+    let delivered =
+        each(p.get("delivered"), &|it| (it.get("below").to_string(), it.get("below").number().unwrap_or(0)));
+    Picture::new("member")
+        .log("delivered, by sender", delivered, &[])
+        .table(&["broadcast", "echoes", "ready"], each(p.get("pending"), &row))
+}
+
+pub fn viewstamped(p: &Process<'_>) -> Picture {
+    let role = p.get("status").name().replace("ViewChange", "changing view").to_lowercase();
+    primary_log(Picture::new(&role).rows(p, &["view=durable.view", "last normal view=last_normal"]), p, p.get("log"))
+}
+
+pub fn zab(p: &Process<'_>) -> Picture {
+    let role = match p.get("role").name() {
+        "Leading" if !p.get("leader").is_empty() => "leader",
+        "Leading" | "Discovering" => "prospective leader",
+        "Following" => "follower",
+        _ => "looking",
+    };
+    let rows = ["promised epoch=durable.promised", "accepted epoch=durable.accepted"];
+    primary_log(Picture::new(role).rows(p, &rows), p, p.get("durable.history"))
+}
+
+/// Adds a log that is colored by view or epoch. An entry prints as `TERM:PAYLOAD`.
+fn primary_log(picture: Picture, p: &Process<'_>, log: Field<'_>) -> Picture {
+    let cell = |entry: Field<'_>| {
+        let term = entry.name().split(':').next().and_then(|term| term.parse().ok()).unwrap_or(0);
+        (format!("{term}: msg {}", entry.get("payload")), term + 1)
+    };
+    let delivered = p.get("client.delivered").number().unwrap_or(0);
+    picture.log("log", each(log, &cell), &[("delivered", delivered)]).rows(p, &["fetching from=transfer.source"])
 }

@@ -1,15 +1,16 @@
 //! The systems of [`synod::broadcast::raft_broadcast`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
-use std::collections::{BTreeMap, BTreeSet};
+use crate::line::Line;
+use std::collections::BTreeSet;
 use std::time::Duration;
+use synod::broadcast::Broadcast;
 use synod::broadcast::raft_broadcast::{Agreed, Indication, Order};
-use synod::broadcast::{Broadcast, Deliver};
 use synod::consensus::raft::{DurableOf, Role, StateOf, Timer};
 use synod::event::{Data, Module};
 use synod::stack::Linked;
 use synod::stateright::actor::{Actor, Id};
-use synod::system::{Faults, Limit, Network, Observation, Script, System, Timing};
+use synod::system::{Faults, Limit, Network, Script, System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::soak;
@@ -177,58 +178,16 @@ fn on_any_network<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> 
     happens::everything_arrives(broadcasting(led_once(invariants(system)), 1, [1, 2]), 2)
 }
 
-/// The total order of deliveries at any process, and each process's position in it since its last start.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Line {
-    messages: BTreeMap<u64, (Id, Payload)>,
-    places: Vec<u64>,
-    is_broken: bool,
-    /// The number of missed messages last reported to each process since its last start.
-    missed: Vec<Option<u64>>,
-    /// The messages that must be delivered: those whose sender has not crashed since it broadcast them.
-    owed: BTreeSet<(Id, Payload)>,
-}
-
-impl Line {
-    fn observe<I: Clone + Into<Indication<Payload>>>(&mut self, seen: &Observation<Broadcast<Payload>, I>) {
-        match seen {
-            Observation::Request { process, request: Broadcast(payload) } => _ = self.owed.insert((*process, *payload)),
-            Observation::Indication { process, indication } => {
-                let process = usize::from(*process);
-                let place = &mut self.places[process];
-                match indication.clone().into() {
-                    Indication::Deliver(Deliver { sender, payload }) => {
-                        let message = (sender, payload);
-                        self.is_broken |= *self.messages.entry(*place).or_insert(message) != message;
-                        *place += 1;
-                    }
-                    Indication::Missed(messages) => {
-                        self.is_broken |= messages == 0;
-                        *place += messages;
-                        self.missed[process] = Some(messages);
-                    }
-                }
-            }
-            Observation::Crash { process } => {
-                (self.places[usize::from(*process)], self.missed[usize::from(*process)]) = (0, None);
-                self.owed.retain(|(sender, _)| sender != process);
-            }
-            _ => {}
-        }
-    }
-
-    fn has(&self, message: &(Id, Payload)) -> bool {
-        self.messages.values().any(|delivered| delivered == message)
-    }
-}
-
 /// Asserts that all processes, including restarted ones, deliver the same messages at the same positions.
 fn in_line<A: Agreeing + Module<Request = Broadcast<Payload>, Indication: Into<Indication<Payload>>>>(
     actors: Vec<A>,
 ) -> System<A, Line> {
-    let processes = actors.len();
-    let first = Line { places: vec![0; processes], missed: vec![None; processes], ..Line::default() };
-    invariants(System::new(actors).observing(first, Line::observe))
+    let first = Line::new(actors.len());
+    let read = |indication: A::Indication| match indication.into() {
+        Indication::Deliver(message) => Ok(message),
+        Indication::Missed(count) => Err(count),
+    };
+    invariants(System::new(actors).observing(first, move |line, seen| line.observe(seen, read)))
         .always("a message has one position in the total order")
         .history(|line| BTreeSet::from_iter(line.messages.values()).len() == line.messages.len())
         .always("a sender keeps its message until it is delivered")

@@ -4,5 +4,6 @@ pub mod broadcast;
 pub mod detector;
 pub mod pictures;
 pub mod register;
+pub mod restricted;
 pub mod snapshot;
 pub mod true_time;

@@ -11,6 +11,7 @@ pub mod ben_or;
 pub mod first_delivered;
 pub mod multi_paxos;
 pub mod paxos;
+pub mod pbft;
 mod pictures;
 pub mod raft;
 pub mod runs;
@@ -27,6 +28,7 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
         multi_paxos::algorithm().view(pictures::log),
         raft::algorithm().view(pictures::log),
         ben_or::algorithm().view(pictures::ben_or),
+        pbft::algorithm().view(pictures::pbft),
     ]
 }
 

@@ -1,6 +1,6 @@
 //! The roles and pictures of the processes.
 
-use synod_models_common::pictures::{each, replicated_log};
+use synod_models_common::pictures::{cells, each, replicated_log};
 use synod_testkit::view::{Field, Picture, Process};
 
 pub fn arbiter(p: &Process<'_>) -> Picture {
@@ -37,4 +37,26 @@ pub fn log(p: &Process<'_>) -> Picture {
 pub fn ben_or(p: &Process<'_>) -> Picture {
     let picture = Picture::new("voter").rows(p, &["phase", "own vote=own", "votes"]);
     picture.badge(if p.is_empty() { "decided" } else { "" })
+}
+
+/// All systems have four replicas.
+pub fn pbft(p: &Process<'_>) -> Picture {
+    if p.id() >= 4 {
+        return Picture::new("client").rows(p, &["completed requests=completed", "waiting=queue"]);
+    }
+    let role = match p.get("status").name() {
+        "Active" if p.get("view").number().map(|view| view % 4) == Some(p.id()) => "primary",
+        "Active" => "backup",
+        _ => "changing view",
+    };
+    let cell = |slot: Field<'_>| {
+        let stages = [("committed", "committed", 3), ("prepared", "prepared", 2), ("votes", "proposed", 1)];
+        let (path, stage, color) = stages.into_iter().find(|it| !slot.get(it.0).is_empty()).unwrap_or(stages[2]);
+        (format!("{}: {} {stage}", slot.key(), slot.get(path).item(0).get("digest")), color)
+    };
+    Picture::new(role)
+        .rows(p, &["view", "executed"])
+        .row("stable checkpoint", p.get("stable").item(0).get("sequence"))
+        .log("log", each(p.get("log"), &cell), &[])
+        .log("applied commands", cells(p.get("machine").item(0)), &[])
 }

@@ -12,11 +12,14 @@ use synod::event::{Data, Module};
 use synod::system::{Observation, Script, System, history};
 use synod::time::vector::VectorClock;
 
+pub mod counter;
 pub mod last_writer;
 pub mod multi_value;
+pub mod or_set;
 mod pictures;
 pub mod replicas;
 pub mod runs;
+pub mod semantics;
 pub mod spec;
 pub mod state_based;
 pub mod text;
@@ -30,6 +33,8 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
         state_based::algorithm().view(pictures::map),
         text::algorithm().view(pictures::text),
         transformation::algorithm().view(pictures::transformation),
+        counter::algorithm().view(pictures::counter),
+        or_set::algorithm().view(pictures::or_set),
     ]
 }
 

@@ -24,6 +24,19 @@ pub fn transformation(p: &Process<'_>) -> Picture {
     replica(p).log("text", each(p.get("text"), &|it| (character(it), 0)), &[]).rows(p, &["pending"])
 }
 
+pub fn counter(p: &Process<'_>) -> Picture {
+    let sums = each(p.get("sums"), &|it| [0, 1].map(|side| it.item(side).number().unwrap_or(0) as i64));
+    let cells = sums.iter().zip(1..).map(|([up, down], color)| (format!("+{up} −{down}"), color)).collect();
+    replica(p).row("value", sums.iter().map(|[up, down]| up - down).sum::<i64>()).log("sums, by author", cells, &[])
+}
+
+pub fn or_set(p: &Process<'_>) -> Picture {
+    let additions = |entry| each(entry, &|it| format!("{} #{}", it.get("author"), it.get("number"))).join(", ");
+    let entries = copy(p).get("value").item(0).item(0).items();
+    let rows = entries.into_iter().map(|entry| vec![entry.key().to_string(), additions(entry)]).collect();
+    replica(p).table(&["element", "additions"], rows)
+}
+
 fn replica(p: &Process<'_>) -> Picture {
     vector_clock(Picture::new("replica"), "version", copy(p).get("version"), p.count())
 }

@@ -1,7 +1,10 @@
 //! The Explorer's lessons. `docs/learn/topics.md` names the source of each topic.
 
+mod byzantine;
 mod consensus;
+mod crdts;
 mod order;
+mod primary_log;
 mod raft;
 mod replication;
 mod transactions;
@@ -13,6 +16,16 @@ use synod_testkit::Lesson;
 pub fn lessons() -> &'static [Lesson] {
     static ALL: OnceLock<Vec<Lesson>> = OnceLock::new();
     ALL.get_or_init(|| {
-        [raft::LESSONS, consensus::LESSONS, order::LESSONS, replication::LESSONS, transactions::LESSONS].concat()
+        [
+            raft::LESSONS,
+            consensus::LESSONS,
+            primary_log::LESSONS,
+            byzantine::LESSONS,
+            order::LESSONS,
+            replication::LESSONS,
+            crdts::LESSONS,
+            transactions::LESSONS,
+        ]
+        .concat()
     })
 }

@@ -165,4 +165,8 @@ pub enum Crdt {
     Text,
     /// [`synod::crdt::transformation::Transformed`].
     Transformed,
+    /// [`synod::crdt::counter::PnCounter`].
+    Counter,
+    /// [`synod::crdt::or_set::OrSet`].
+    OrSet,
 }

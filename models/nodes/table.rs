@@ -8,19 +8,19 @@ use crate::{Deployment, Erased, Faults, Links, Payload, Tolerance};
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::broadcast::{
-    best_effort::BestEffort, causal::Causal, consensus_broadcast::Rounds, durable_causal::Logged, eager::Eager,
-    fifo::Fifo, full_history::FullHistory, gossip::Gossip, lamport_broadcast::Stamped, raft_broadcast::Agreed,
-    sequencer::Sequencer, uniform::Uniform,
+    best_effort::BestEffort, bracha::Bracha, causal::Causal, consensus_broadcast::Rounds, durable_causal::Logged,
+    eager::Eager, fifo::Fifo, full_history::FullHistory, gossip::Gossip, lamport_broadcast::Stamped,
+    raft_broadcast::Agreed, sequencer::Sequencer, uniform::Uniform, viewstamped::Viewstamped, zab::Zab,
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{Configuration, Raft, compaction::Compaction};
 use synod::consensus::{
     arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, impatient::ProposalRetry,
-    multi_paxos::MultiPaxos, paxos::Paxos,
+    multi_paxos::MultiPaxos, paxos::Paxos, pbft::Pbft,
 };
 use synod::crdt::{
-    Replica, last_writer::LastWriter, multi_value::MultiValue, state_based::Merged, text::Text,
-    transformation::Transformed,
+    Replica, counter::PnCounter, last_writer::LastWriter, multi_value::MultiValue, or_set::OrSet, state_based::Merged,
+    text::Text, transformation::Transformed,
 };
 use synod::detector::{eventually_perfect::EventuallyPerfect, ping::Ping};
 use synod::election::{bully::Bully, monarch::Monarch, ring::Ring};
@@ -35,7 +35,7 @@ use synod::mutex::{
     central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue, ricart_agrawala::RicartAgrawala,
     token::Token,
 };
-use synod::quorum::Majority;
+use synod::quorum::{Byzantine, Majority};
 use synod::register::abd::{Abd, Stubborn};
 use synod::register::{
     abd_fast_reads::Announcing, bitwise::Bitwise, invalidation::Invalidation, many_readers::ManyReaders,
@@ -131,6 +131,10 @@ pub fn deployments() -> Vec<Deployment> {
             Stack::new(Rounds::<P>::new(n), Both::new(Eager::new(n), Many::new(impatient_paxos(n)).forgetting()));
         durable_causal: Problem::Broadcast { order: Order::Causal, reach: Reach::Agreement, logged: true }, Transport,
             RECOVERS => Logged::<P>::new(n);
+        bracha: broadcast(Order::None, Reach::Agreement), Perfect, Faults { stopped: 1, ..STOPS } =>
+            Bracha::<P>::new(byzantine(n));
+        viewstamped: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Viewstamped::<P>::new(n);
+        zab: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Zab::<P>::new(n);
 
         arbiter: consensus, Perfect, STOPS => Arbiter::<P>::new(n);
         first_delivered: consensus, Ordered, STOPS => Stack::new(FirstDelivered::<P>::new(), Sequencer::new(n));
@@ -145,6 +149,10 @@ pub fn deployments() -> Vec<Deployment> {
         raft: StateMachine(Machine::Log), Transport, RECOVERS =>
             Raft::new(voters(n), Ledger::default()).snapshots(32, 4).check_quorum();
         ben_or: Problem::Consensus { binary: true, retried: false }, Perfect, STOPS => BenOr::new(n);
+        pbft: StateMachine(Machine::Log), Transport, Faults { stopped: 1, ..STOPS } =>
+            Pbft::new(byzantine(n), Ledger::default(), keys(n, id));
+        pbft: StateMachine(Machine::Log), Transport, Faults { stopped: 1, ..STOPS } =>
+            Pbft::new(byzantine(n), Ledger::default(), keys(n, id)).checkpoint_interval(4);
 
         oral_messages: Generals, Transport, Faults { stopped: 1, ..TIMED } =>
             OralMessages::<P>::new(n, 1, 3 * DELAY).expect("there are more than three generals");
@@ -253,6 +261,10 @@ pub fn deployments() -> Vec<Deployment> {
             Stack::new(Replica::on_log(LastWriter::<P, P>::default()), Logged::new(n));
         multi_value: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
             Stack::new(Replica::on_log(MultiValue::<P, P>::default()), Logged::new(n));
+        counter: Problem::Crdt(Crdt::Counter), Transport, RECOVERS =>
+            Stack::new(Replica::on_log(PnCounter::default()), Logged::new(n));
+        or_set: Problem::Crdt(Crdt::OrSet), Transport, RECOVERS =>
+            Stack::new(Replica::on_log(OrSet::<P>::default()), Logged::new(n));
         state_based: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Merged::new(n, LastWriter::<P, P>::default(), DELAY);
         state_based: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
@@ -261,6 +273,8 @@ pub fn deployments() -> Vec<Deployment> {
             Merged::new(n, LastWriter::<P, P>::default(), DELAY).merkle();
         state_based: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
             Merged::new(n, MultiValue::<P, P>::default(), DELAY).merkle();
+        state_based: Problem::Crdt(Crdt::OrSet), Transport, RECOVERS =>
+            Merged::new(n, OrSet::<P>::default(), DELAY).merkle();
         text: Problem::Crdt(Crdt::Text), Transport, RECOVERS =>
             Stack::new(Replica::on_log(Text::default()), Logged::new(n));
         transformation: Problem::Crdt(Crdt::Transformed), Ordered, STOPS =>
@@ -307,6 +321,10 @@ fn gfs(n: usize, id: usize) -> Role<Master, Role<ChunkServer, gfs::Client>> {
         _ if id + 1 < n => Role::Second(Role::First(ChunkServer::new(Id::from(SERVER), settings).expect(VALID))),
         _ => Role::Second(Role::Second(gfs::Client::new(Id::from(SERVER), 0, settings).expect(VALID))),
     }
+}
+
+fn byzantine(n: usize) -> Byzantine {
+    Byzantine::new(n, (n - 1) / 3).expect("there are not too many processes")
 }
 
 fn voters(n: usize) -> Configuration {

@@ -10,7 +10,7 @@ pub mod spec;
 use liveness::{lost_fetch, probed, timely};
 use server::{Server, each, servers};
 use synod::consensus::multi_paxos::{Body, Timer};
-use synod::consensus::replicated_log::Request;
+use synod::consensus::replicated_log::{Entry, Payload, Request};
 use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Configuration, ProcessSet};
@@ -119,6 +119,8 @@ systems! {
     snapshot_transfer_with_loss: verified(2_316, liveness::lossy_transfer());
     /// half of the servers crash: expects that a command gets no response
     blocks_without_quorum: violated(23, "termination", 3, no_quorum());
+    /// a deposed leader leads again: expects that its second proposal is applied after a rival has replaced its first
+    no_primary_order: violated(64_066, "primary order", 27, primary_order());
     /// three servers with different limits read and write at random, with snapshots and all faults
     soak: soak(soak::register());
     /// five servers get every kind of request, many at a time, with snapshots and all faults
@@ -180,6 +182,44 @@ fn ending(system: System<Server, Atomic>, operations: &'static [u16]) -> System<
 
 fn no_quorum() -> System<Server, Atomic> {
     settles(safe(servers(majorities(2), 1), ONE)).network(Network::unordered()).crash_stop(1)
+}
+
+/// Server 0 proposes the command of server 2 and then its own. Server 1 leads in between, and reaches only server 2.
+fn primary_order() -> System<Server, Atomic> {
+    // A leader then sends its second proposal without waiting for a response to the first.
+    let mut servers = each(servers(majorities(3), 2), Server::oversized);
+    servers[0].timers = &[Timer::Election, Timer::Heartbeat];
+    servers[0].unreachable.insert(1.into());
+    servers[1].unreachable.insert(0.into());
+    servers[1].campaigns_once = true;
+    guarantees(servers, &[&[Write(2)], &[Write(3)], &[Write(1)]])
+        .network(any_network())
+        .firings(2)
+        .explore_while("server 2 casts no vote in ballot 3, and server 1 campaigns after both proposals")
+        .processes(|p| {
+            let [first, rival, third] = [0, 1, 2].map(|id| &p.get(id.into()).state().expect("none crashes").acceptor);
+            (third.promised() > 3 || third.reached() == 0)
+                && (rival.promised() == 0 || first.durable.log.len() >= 2)
+                && p.get(0.into()).fired.get(&Timer::Heartbeat) <= Some(&1)
+        })
+        .explore_while("the other servers get their commands first, and server 1 proposes only one")
+        .processes(|p| {
+            let length = |id: usize| p.get(id.into()).state().map_or(0, |state| state.acceptor.durable.log.len());
+            let [first, rival, third] = [0, 1, 2].map(|id| p.get(id.into()));
+            usize::from(first.asked) * 2 <= length(0)
+                && length(1) <= 1
+                && (first.fired.is_empty() || rival.asked + third.asked == 2)
+        })
+        .always("primary order")
+        .everything(|view| {
+            // In ballot 3, server 0 has only the commands 1 and 2.
+            let is_own = |entry: &Entry<_>| matches!(&entry.payload, Payload::Command(it) if it.process == 0.into());
+            let was_second = view.messages.iter().any(|sent| match &sent.message.body {
+                Body::Accept { after: 1, entries, .. } => sent.message.ballot == 3 && entries.iter().any(is_own),
+                _ => false,
+            });
+            !(was_second && view.processes.states().any(|(_, state)| state.machine.0 == [3, 2]))
+        })
 }
 
 fn two_ballots() -> System<Server, Atomic> {

@@ -3,7 +3,7 @@
 use super::{Entry, Mapped, Numbering, numbers, numbers_by_process, step, translated};
 use std::any::Any;
 use std::collections::{BTreeMap, BTreeSet};
-use synod::crdt::{self, Put, Splice, last_writer, multi_value, text, transformation};
+use synod::crdt::{self, Put, Splice, counter, last_writer, multi_value, or_set, text, transformation};
 use synod::runtime::replay::Observed;
 use synod::time::vector::VectorClock;
 use synod_models::conformance::Trace;
@@ -20,6 +20,8 @@ pub enum Change {
     Set(Payload, Vec<Payload>),
     /// A text changes.
     Splice(Splice),
+    /// A counter has this value.
+    Count(i128),
 }
 
 /// An indication of a replica.
@@ -33,13 +35,15 @@ pub enum Told {
     Refused(u64),
 }
 
-/// A map or a text, as its application knows it from the changes.
+/// A map, a text or a counter, as its application knows it from the changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Content {
     /// The values of each key that has any.
     pub map: BTreeMap<Payload, BTreeSet<Payload>>,
     /// The characters.
     pub text: Vec<char>,
+    /// The value of the counter.
+    pub count: i128,
 }
 
 impl Content {
@@ -49,6 +53,7 @@ impl Content {
             Change::Set(key, values) if values.is_empty() => _ = self.map.remove(key),
             Change::Set(key, values) => _ = self.map.insert(key.clone(), values.iter().cloned().collect()),
             Change::Splice(splice) => return splice.apply_to(&mut self.text).is_ok(),
+            Change::Count(count) => self.count = *count,
         }
         true
     }
@@ -80,6 +85,12 @@ pub fn history(crdt: Crdt, history: &[Entry]) -> Vec<Entry<Change, Told>> {
         |_, request| match crdt {
             Crdt::LastWriter | Crdt::MultiValue => edit(request, put),
             Crdt::Text | Crdt::Transformed => edit(request, splice),
+            Crdt::OrSet => edit(request, |edit| match edit {
+                or_set::Edit::Add(element) => membership(element, true),
+                or_set::Edit::Remove(element) => membership(element, false),
+                other => panic!("unknown edit {other:?}"),
+            }),
+            Crdt::Counter => None,
         },
         |indication| told(crdt, indication),
     )
@@ -105,11 +116,20 @@ pub fn told(crdt: Crdt, indication: &Indication) -> Option<Told> {
         }),
         Crdt::Text => of::<text::Text>(indication, splice),
         Crdt::Transformed => of::<transformation::Transformed>(indication, splice),
+        Crdt::OrSet => {
+            of::<or_set::OrSet<Payload>>(indication, |(element, is_present)| membership(element, *is_present))
+        }
+        Crdt::Counter => of::<counter::PnCounter>(indication, |count| Change::Count(*count)),
     }
 }
 
 fn put(Put { key, value }: &Put<Payload, Payload>) -> Change {
     Change::Set(key.clone(), value.iter().cloned().collect())
+}
+
+/// Represents a set as a map from each element to itself.
+fn membership(element: &Payload, is_present: bool) -> Change {
+    Change::Set(element.clone(), Vec::from_iter(is_present.then(|| element.clone())))
 }
 
 fn splice(splice: &Splice) -> Change {

@@ -21,8 +21,8 @@
 //! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
 //! | batch jobs | `Batch.tla` | |
 //!
-//! The specifications with a limit search all orders or all subsets. Records of `commit_wait`, `spanner`, `gfs` and
-//! `chandy_lamport` are not checked; the verdict gives the reason.
+//! The specifications with a limit search all orders or all subsets. Records of `commit_wait`, `spanner`, `gfs`,
+//! `counter` and `chandy_lamport` are not checked; the verdict gives the reason.
 
 pub mod batch;
 pub mod commit;
@@ -155,6 +155,9 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Time => time::map_readings(n, &typed(history)),
         Problem::Lease => time::map_leases(n, &typed(history)),
         Problem::Siblings { fresh } => siblings::map(fresh, &typed(history)),
+        Problem::Crdt(synod_nodes::problem::Crdt::Counter) => {
+            return Err(Unmapped::Unknown("Counter.tla needs the states of the replicas"));
+        }
         Problem::Crdt(crdt) => crdt::map(n, crdt, &crdt::history(crdt, history)),
         Problem::Batch => batch::map(&typed(history)),
         Problem::Appends => return Err(Unmapped::Unknown("Gfs.tla needs the contents of the replicas")),

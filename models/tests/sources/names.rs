@@ -32,7 +32,7 @@ fn lookup_ignores_case_and_the_kind_of_separator() {
     assert_eq!(find("Multi-Paxos"), Some("multi_paxos"));
     assert_eq!(find("total_order"), Some("raft_broadcast"));
     assert_eq!(find("two phase locking"), Some("two_phase_locking"));
-    assert_eq!([find(""), find("2"), find("pbft")], [None; 3]);
+    assert_eq!([find(""), find("2"), find("hotstuff")], [None; 3]);
 }
 
 #[test]

@@ -23,7 +23,7 @@ use std::path::Path;
 use std::time::Duration;
 use synod::runtime::replay::Records;
 use synod_models::share;
-use synod_nodes::problem::Problem;
+use synod_nodes::problem::{Crdt, Problem};
 use synod_nodes::{Deployment, deployments};
 use synod_replay::{Verdict, judges};
 
@@ -145,7 +145,11 @@ fn replay(row: Deployment, directory: &Path) -> Result<(), String> {
     }
     let has_no_spec = matches!(
         row.problem,
-        Problem::Appends | Problem::Snapshot | Problem::Spanner { .. } | Problem::Transaction { clocked: true }
+        Problem::Appends
+            | Problem::Crdt(Crdt::Counter)
+            | Problem::Snapshot
+            | Problem::Spanner { .. }
+            | Problem::Transaction { clocked: true }
     );
     match judgement.spec {
         Verdict::Judged { report, .. } if report.refusal.is_none() && report.pairs > 0 => Ok(()),

@@ -105,7 +105,7 @@ fn faults(row: &Deployment, cut: Fault, load: Load) -> Vec<Phase> {
 fn restarts(row: &Deployment) -> Vec<Fault> {
     let mut victims = vec![vec![2], vec![SERVER]];
     // The replicas of these machines are in memory.
-    if row.problem != Problem::StateMachine(Machine::Views) {
+    if row.problem != Problem::StateMachine(Machine::Views) && row.algorithm != "viewstamped" {
         victims.push((0..NODES).collect());
     }
     victims.into_iter().filter(|_| row.faults.restarts).map(Fault::Restart).collect()

@@ -5,13 +5,16 @@ use crate::clients::Clients;
 use crate::cluster::NODES;
 use std::collections::{HashMap, HashSet};
 use std::hash::{BuildHasher, RandomState};
-use synod::crdt::{Put, Request::Edit, Splice};
+use synod::crdt::{Put, Request::Edit, Splice, or_set};
 use synod::runtime::replay::Observed::{Indication, Request, Restart};
 use synod::time::vector::VectorClock;
 use synod_nodes::problem::Crdt;
 use synod_nodes::value;
 use synod_replay::problem::Entry;
 use synod_replay::problem::crdt::{self, Change, Content, Told};
+
+/// What each node adds to a counter.
+const AMOUNTS: [i64; NODES] = [1, -1_000, 1_000_000, -7, 31];
 
 pub struct Edits {
     crdt: Crdt,
@@ -42,6 +45,14 @@ impl Workload for Edits {
         let number = clients.begin(node, [node]);
         if matches!(self.crdt, Crdt::Text | Crdt::Transformed) {
             let edit = self.splice(clients, node, number);
+            clients.request(node, Edit { number, edit });
+        } else if self.crdt == Crdt::Counter {
+            clients.request(node, Edit { number, edit: AMOUNTS[node] });
+        } else if self.crdt == Crdt::OrSet {
+            let elements = (4 * clients.in_flight).min(200);
+            let element = clients.random.below(elements) as u64;
+            let edit = if clients.random.below(3) > 0 { or_set::Edit::Add } else { or_set::Edit::Remove };
+            let edit = edit(clients.payload(element));
             clients.request(node, Edit { number, edit });
         } else {
             // In a long run, enough keys that the map exceeds the transport's frames.
@@ -110,6 +121,10 @@ fn check(history: &[Entry<Change, Told>]) -> Result<(), String> {
                 for change in changes {
                     if let Change::Set(key, values) = change {
                         require!(values.iter().all(|value| written.contains(&(key, value))), entry, "no creation");
+                    }
+                    if let (Change::Count(_), Some(Change::Count(last))) = (change, changes.last()) {
+                        let sum: i64 = next.iter().zip(AMOUNTS).map(|((_, edits), amount)| edits as i64 * amount).sum();
+                        require!(*last == sum.into(), entry, "a counter is the sum of its edits");
                     }
                     require!(content.apply(change), entry, "changes fit the copy");
                 }

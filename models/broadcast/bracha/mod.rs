@@ -1,0 +1,138 @@
+//! The systems of [`synod::broadcast::bracha`].
+
+pub mod spec;
+
+use crate::Payload;
+use stateright::actor::Id;
+use synod::broadcast::bracha::{Bracha, Message};
+use synod::broadcast::{self, Broadcast};
+use synod::event::others;
+use synod::quorum::Byzantine;
+use synod::system::{Faults, Observation, Script, System, View};
+use synod_models_common::restricted::{Links, Restricted};
+use synod_testkit::live::any_network;
+use synod_testkit::{Algorithm, soak};
+
+/// Returns the registry entry for Bracha's broadcast.
+pub fn algorithm() -> Algorithm {
+    Algorithm::new("bracha")
+        .family("broadcast")
+        .summary("reliable broadcast despite Byzantine processes, which may include the sender")
+        .cases(Systems::all())
+        .conformance("Bracha.tla", spec::suite)
+        .known_as("Bracha's Byzantine reliable broadcast", &["brb", "double-echo"])
+}
+
+systems! {
+    /// the sender among four processes is Byzantine, and sends any message with either of two payloads
+    byzantine_sender: verified(1_192_504, byzantine(system(4, 1), 0, |_, _| true).network(any_network())).slow();
+    /// the Byzantine sender tells one process a different payload than the other two
+    equivocation: verified(14_747, byzantine(system(4, 1), 0, SPLIT).network(any_network()));
+    /// liveness of `equivocation`: if one correct process delivers, all do
+    totality: verified(18_737, live(byzantine(system(4, 1), 0, SPLIT)));
+    /// liveness: the sender is correct, and a Byzantine process sends any message with another payload
+    byzantine_receiver: verified(22_126, byzantine_receiver());
+    /// three processes with the thresholds for f = 0: expects that a Byzantine sender splits the other two
+    three_processes_disagree: violated(41, "consistency", 3, byzantine(system(3, 0), 0, SPLIT));
+    /// three processes with the thresholds for f = 1: expects that a silent process blocks the other two
+    three_processes_block: violated(7, "validity (liveness)", 4, validity(correct_sender(3)));
+    /// seven processes, of which three broadcast twice, one is Byzantine and one crashes, with duplication
+    soak: soak(soaked(7, 2).crash_stop(1));
+    /// five processes, whose quorums of echoes exceed 2f+1
+    soak_five_processes: soak(soaked(5, 1));
+}
+
+type Actor = Restricted<Bracha<Payload>>;
+type Model = System<Actor, Delivered>;
+
+/// The senders and payloads that each process has delivered, sorted.
+type Delivered = Vec<Vec<(Id, Payload)>>;
+
+/// Returns whether a Byzantine process may tell a payload to a receiver.
+type Lies = fn(usize, Payload) -> bool;
+
+const SPLIT: Lies = |to, payload| (to == 1) == (payload == 2);
+
+fn system(n: usize, faulty: usize) -> Model {
+    restricted(n, faulty, |_, _, _| true)
+}
+
+/// The constructor refuses n = 3f. Its thresholds would be those of 3f+1 processes, of which one does not exist.
+fn restricted(n: usize, faulty: usize, links: Links<Bracha<Payload>>) -> Model {
+    let quorums = Byzantine::new(n.max(3 * faulty + 1), faulty).expect("there are enough processes");
+    let actor = Restricted::new(Bracha::new(quorums), |_, _| true, links);
+    System::new(vec![actor; n])
+        .observing(vec![Vec::new(); n], |delivered: &mut Delivered, seen| {
+            if let Observation::Indication { process, indication } = seen {
+                let (own, message) = (&mut delivered[usize::from(*process)], (indication.sender, indication.payload));
+                own.insert(own.partition_point(|other| *other < message), message);
+            }
+        })
+        .always("consistency")
+        .history(|delivered| {
+            let has = |payload| delivered.iter().any(|own| own.contains(&(0.into(), payload)));
+            !(has(1) && has(2))
+        })
+        .always("no duplication")
+        .history(|delivered| delivered.iter().all(|own| own.is_sorted_by(|one, next| one < next)))
+        .always("no creation")
+        .everything(|view| {
+            view.history.concat().iter().all(|&(sender, payload)| {
+                let sender = view.processes.get(sender);
+                !sender.is_up() || u16::from(payload) <= sender.asked
+            })
+        })
+}
+
+fn correct(view: View<'_, Actor, Delivered>) -> Vec<&Vec<(Id, Payload)>> {
+    view.processes.states().map(|(id, _)| &view.history[usize::from(id)]).collect()
+}
+
+/// Process `id` may turn Byzantine, and send any kind of message about the first broadcast of process 0.
+fn byzantine(system: Model, id: usize, lies: Lies) -> Model {
+    let n = system.process_count();
+    system
+        .byzantine(Faults::at_most(1).among([id]), move |id| {
+            let mut messages = Vec::new();
+            for to in others(n, id) {
+                for payload in (1..=2).filter(|payload| lies(to.into(), *payload)) {
+                    let content = || broadcast::Message { sender: 0.into(), sequence: 0, payload };
+                    messages
+                        .extend([Message::Initial, Message::Echo, Message::Ready].map(|kind| (to, kind(content()))));
+                }
+            }
+            messages
+        })
+        .sometimes("all correct processes deliver")
+        .everything(|view| correct(view).iter().all(|own| !own.is_empty()))
+}
+
+/// Process 0 broadcasts, and the last of three or four processes does not follow the protocol.
+fn correct_sender(n: usize) -> Model {
+    restricted(n, 1, if n == 3 { |_, to, _| to < 2 } else { |_, to, _| to < 3 })
+        .script(0, Script::at_any_time([Broadcast(1)]))
+}
+
+fn byzantine_receiver() -> Model {
+    validity(byzantine(correct_sender(4), 3, |_, payload| payload == 2))
+}
+
+fn validity(system: Model) -> Model {
+    system.eventually_always("validity (liveness)").everything(|view| {
+        view.processes.states().all(|(id, _)| {
+            view.history[usize::from(id)].iter().filter(|it| it.0 == id).count()
+                == usize::from(view.processes.get(id).asked)
+        })
+    })
+}
+
+fn live(system: Model) -> Model {
+    validity(system)
+        .eventually_always("totality (liveness)")
+        .everything(|view| correct(view).is_sorted_by(|one, next| one == next))
+}
+
+fn soaked(n: usize, faulty: usize) -> Model {
+    let system = live(byzantine(system(n, faulty), 0, |_, _| true)).network(soak::duplicating());
+    (1..=3).fold(system, |system, id| system.script(id, Script::at_any_time([Broadcast(1), Broadcast(2)])))
+}

@@ -1,0 +1,146 @@
+//! The systems of [`synod::broadcast::zab`].
+
+pub mod spec;
+
+use crate::Payload;
+use crate::line::Line;
+use crate::primary_log::{self, HEARTBEAT, LIVENESS, SYNCHRONOUS, live, timeout};
+use synod::broadcast::zab::{Body, Timer, Zab};
+use synod::system::{Faults, LocalStep, Network, Parameter, System};
+use synod_models_common::restricted::{Links, Restricted, Timers};
+use synod_testkit::live::any_network;
+use synod_testkit::{Algorithm, soak};
+
+/// Returns the registry entry for Zab.
+pub fn algorithm() -> Algorithm {
+    Algorithm::new("zab")
+        .family("broadcast")
+        .summary("total order broadcast with primary order: a new leader synchronizes a majority first")
+        .cases(Systems::all())
+        .conformance("Zab.tla", spec::suite)
+        .known_as("ZooKeeper atomic broadcast (Zab)", &["zookeeper"])
+}
+
+const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
+
+systems! {
+    /// the leader and a follower broadcast in one epoch, with loss and duplication
+    two_senders: resizable(27_032, [PROCESSES], |[n]| safe(group(n, FIRST, ALL), &[&[1], &[2]]));
+    /// two processes that cannot reach each other compete for the third, and each broadcasts
+    two_leaders: verified(3_824, safe(group(3, ELECTIONS, RIVALS), &[&[1], &[2]]));
+    /// the first leader makes two proposals that reach no follower, and leads again after a second leader
+    three_epochs: verified(98_580, three_epochs());
+    /// a proposal of epoch 1 is committed in epoch 3, and must then outrank one of epoch 2, as in Raft's figure 8
+    four_epochs: verified(333_016, four_epochs());
+    /// two processes broadcast, either restarts, and either may lead
+    recovers: verified(23_444, safe(group(2, ELECTIONS, ALL), &[&[1], &[2]]).crash_recovery(1));
+    /// liveness: a follower broadcasts, and the leader may crash; messages are timely
+    crash_liveness: verified(8_247, timely(3, &[&[], &[1]]).crash_stop(Faults::at_most(1).among([0])));
+    /// liveness: a single process broadcasts before and after it restarts
+    one_process: verified(
+        113, timely(1, &[&[1, 2]]).network(Network::fifo().fair_loss()).crash_recovery(1).fair_recovery(),
+    );
+    /// one of two processes crashes, leaving no majority: expects that delivery stops
+    quorum_loss_blocks_delivery: violated(
+        270, LIVENESS, 7, timely(2, &[&[1]]).crash_stop(Faults::at_most(1).among([1])),
+    );
+    /// five processes broadcast four messages each, with all faults
+    soak: soak(soaked(5, &[1, 2, 3, 4]));
+    /// three processes broadcast ten messages each, with all faults
+    soak_three_processes: soak(soaked(3, &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10]));
+}
+
+type Actor = Zab<Payload>;
+type Model = System<Restricted<Actor>, Line>;
+
+const FIRST: Timers<Actor> = |id, timer| (id, *timer) == (0, Timer::Election);
+const ELECTIONS: Timers<Actor> = |_, timer| *timer == Timer::Election;
+const ALL: Links<Actor> = |_, _, _| true;
+/// Processes 0 and 1 reach only process 2, which never leads.
+const RIVALS: Links<Actor> = |from, to, message| to == 2 || from == 2 && message.body != Body::Elect;
+
+/// Process 2 sends one entry per message.
+fn group(n: usize, timers: Timers<Actor>, links: Links<Actor>) -> Vec<Restricted<Actor>> {
+    let process =
+        |id| Zab::new(n).timeouts(HEARTBEAT, timeout(id)).max_message_bytes(if id == 2 { 60 } else { 1 << 20 });
+    (0..n).map(|id| Restricted::new(process(id), timers, links)).collect()
+}
+
+fn guarantees(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
+    primary_log::system(actors, scripts, |process| {
+        process.storage.as_ref().map(|saved| (saved.accepted, &saved.history))
+    })
+    .durable(|state, saved| saved == Some(&state.durable))
+    // A leader only appends, so a history that contains one of its proposals has all earlier ones. Epochs never
+    // decrease in a `Log`, which is global primary order.
+    .always("primary order")
+    .processes(|all| {
+        let histories = Vec::from_iter(all.stored().map(|(_, saved)| &saved.history));
+        histories.iter().all(|one| {
+            histories.iter().all(|other| {
+                (one.agrees_up_to(other) + 1..=one.last().index).all(|at| one.term_at(at) != other.term_at(at))
+            })
+        })
+    })
+    .assert_steps(primary_integrity)
+}
+
+fn primary_integrity(step: &LocalStep<'_, Restricted<Actor>>) {
+    let state = step.after();
+    if step.sent().any(|(_, message)| matches!(message.body, Body::Propose { .. })) {
+        let next = state.durable.history.term_at(state.delivered() + 1);
+        assert_eq!(next, Some(state.durable.promised), "primary integrity: earlier epochs must be delivered first");
+    }
+}
+
+fn safe(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
+    guarantees(actors, scripts).network(any_network()).firings(1)
+}
+
+fn timely(n: usize, scripts: &[&[Payload]]) -> Model {
+    live(guarantees(group(n, |_, _| true, ALL), scripts)).network(Network::fifo()).timing(SYNCHRONOUS)
+}
+
+fn three_epochs() -> Model {
+    let links: Links<Actor> = |from, to, message| match message.body {
+        Body::Propose { .. } if from == 0 => false,
+        Body::NewEpoch if (from == 1) != (message.epoch == 2) => false,
+        Body::Elect if message.epoch > 1 => false,
+        _ => RIVALS(from, to, message),
+    };
+    let system = guarantees(group(3, ELECTIONS, links), &[&[1, 2], &[3]]).network(Network::fifo()).firings(2);
+    system
+        .sometimes("the first leader replaces its history")
+        .processes(|all| all.get(0.into()).state().is_some_and(|state| state.durable.history.term_at(1) == Some(2)))
+}
+
+fn four_epochs() -> Model {
+    let links: Links<Actor> = |from, to, message| match message.body {
+        Body::Propose { .. } | Body::Commit(_) => false,
+        // Duplicates of the first `Elect` serve the later elections.
+        Body::Elect => to == 2 && message.epoch == 0,
+        Body::CurrentEpoch => message.epoch < 4 && to as u64 == message.epoch % 2,
+        _ => RIVALS(from, to, message),
+    };
+    guarantees(group(3, ELECTIONS, links), &[&[1], &[2]])
+        .network(any_network())
+        .firings(3)
+        .sometimes("the older proposal reaches the author of the newer one")
+        .processes(|all| all.stored().any(|(_, saved)| saved.accepted == 4 && saved.history.term_at(1) == Some(1)))
+        .explore_while("there are four epochs, and both leaders broadcast first")
+        .processes(|all| {
+            let last = if all.iter().take(2).all(|(_, it)| it.asked > 0) { 4 } else { 0 };
+            all.stored().all(|(_, saved)| saved.promised <= last)
+        })
+}
+
+fn soaked(n: usize, script: &[Payload]) -> Model {
+    soak::patching(soak::restarting(live(guarantees(group(n, |_, _| true, ALL), &vec![script; n]))))
+        .crash_stop(n as u8 / 2)
+        .sometimes("a history has several epochs")
+        .processes(|all| {
+            all.stored().any(|(_, it)| it.history.term_at(1).is_some_and(|first| first < it.history.last().term))
+        })
+        .eventually_always("no request or transfer is left")
+        .processes(|all| all.states().all(|(_, state)| soak::has_released(state, &["pending.waiting", "transfer"])))
+}

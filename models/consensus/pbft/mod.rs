@@ -1,0 +1,198 @@
+//! The systems of [`synod::consensus::pbft`]. `docs/use/pbft.md` states their restrictions.
+
+mod adversary;
+mod node;
+mod properties;
+pub mod spec;
+
+use adversary::{batch, byzantine, falsify, new_views, view_changes, votes};
+use node::{Node, Wire};
+use properties::{Model, live, one_quorum_at_a_time, system};
+use stateright::actor::Id;
+use std::time::Duration;
+use synod::consensus::pbft::message::{Message, Phase};
+use synod::consensus::pbft::{Pbft, Timer};
+use synod::consensus::replicated_log::Request;
+use synod::quorum::Byzantine;
+use synod::signature::Ideal;
+use synod::system::{Faults, Network, Script, Timing};
+use synod_testkit::live::any_network;
+use synod_testkit::{Algorithm, soak};
+
+/// Returns the registry entry for PBFT.
+pub fn algorithm() -> Algorithm {
+    Algorithm::new("pbft")
+        .family("consensus")
+        .summary("a replicated state machine that tolerates Byzantine replicas, fewer than a third")
+        .cases(Systems::all())
+        .conformance("Pbft.tla", spec::suite)
+        .known_as("Practical Byzantine Fault Tolerance (PBFT)", &["bft"])
+}
+
+systems! {
+    /// four replicas serve one command of a client, with loss and duplication; two replies can arrive
+    one_command: verified(68_645, proposing(safe(nodes(5, |_, _| false, |from, to, _| to < 4 || from > 1), 8), 4));
+    /// the Byzantine primary gives its successor another command than the rest, and hides its certificate
+    equivocating_primary: verified(7_025, equivocating_primary());
+    /// the Byzantine primary sends any vote for two commands, and replays any certificate in its view change
+    byzantine_primary: verified(3_381_195, byzantine_primary()).slow();
+    /// a Byzantine backup becomes the primary, replays any quorum of view changes, and proposes another command
+    byzantine_successor: verified(158_376, byzantine_successor()).slow();
+    /// the Byzantine primary also proposes a sequence number above the high watermark
+    watermarks: verified(716, watermarks());
+    /// a replica misses a command and its checkpoint, and fetches the state
+    state_transfer: verified(1_269, state_transfer());
+    /// liveness: the primary is silent or crashes, and its successor serves the client; messages are timely
+    silent_primary: verified(1_796, silent_primary());
+    /// two of four replicas are Byzantine: expects that the other two apply different commands
+    two_byzantine_replicas_break_agreement: violated(90, "agreement", 10, two_byzantine());
+    /// three clients make all kinds of requests, with frequent checkpoints, loss, duplication and a crash
+    soak: soak(soaked(|_, _, _| true).crash_stop(1));
+    /// as `soak`, but replica 0 falsifies its proposals, votes, replies, view changes and state, and may fall silent
+    soak_byzantine: soak(byzantine(soaked(falsify), &[0], |id, _| votes(id, 0, 1, Vec::new())));
+}
+
+/// The first four processes are replicas.
+fn nodes(count: usize, timers: fn(usize, Timer) -> bool, links: fn(usize, usize, &mut Wire) -> bool) -> Vec<Node> {
+    let quorums = Byzantine::new(4, 1).expect("four replicas tolerate one");
+    let pbft = |id: usize| Pbft::new(quorums, Default::default(), Ideal(id.into())).max_inflight_batches(1);
+    (0..count).map(|id| Node { pbft: pbft(id), timers, links, reports_signatures: false }).collect()
+}
+
+fn safe(nodes: Vec<Node>, interval: u32) -> Model {
+    one_quorum_at_a_time(system(nodes, interval)).network(any_network()).firings(1)
+}
+
+fn proposing(system: Model, client: usize) -> Model {
+    system.script(client, Script::at_any_time([Request::Propose { number: 1, command: Some(1) }]))
+}
+
+/// Only the messages of the three phases and of view changes arrive.
+fn is_agreement(_from: usize, _to: usize, message: &mut Wire) -> bool {
+    !matches!(message, Message::Request(_) | Message::Reply(_) | Message::Fetch(..))
+}
+
+/// Commits affect only their receiver, so few replicas get them. View changes go only to the next primary.
+fn is_observed(to: usize, message: &Wire) -> bool {
+    match message {
+        Message::Vote(vote) if vote.value.phase == Phase::Commit(0) => to == 0 || to == 3,
+        Message::Vote(vote) if vote.value.phase == Phase::Commit(1) => to == 2,
+        Message::ViewChange(_) => to == 1,
+        _ => true,
+    }
+}
+
+fn observed(to: usize, mut messages: Vec<Wire>) -> Vec<Wire> {
+    messages.retain(|message| is_observed(to, message));
+    messages
+}
+
+fn changing_views(timers: fn(usize, Timer) -> bool) -> Model {
+    let mut nodes = nodes(4, timers, |from, to, message| is_agreement(from, to, message) && is_observed(to, message));
+    nodes.iter_mut().for_each(|node| node.reports_signatures = true);
+    safe(nodes, 8).sometimes("replicas of both views have executed a batch").processes(|all| {
+        (0..2).all(|view| all.states().any(|(_, it)| it.view == view && it.is_active() && it.executed > 0))
+    })
+}
+
+fn equivocating_primary() -> Model {
+    byzantine(changing_views(|id, timer| id < 3 && timer == Timer::View), &[0], |id, to| {
+        let mut lies = votes(id, 0, 1, batch(id, if to == 1 { 2 } else { 1 }));
+        lies.push(Message::ViewChange(view_changes(id, id, &[]).remove(0)));
+        if to < 3 {
+            lies.extend([1, 2].map(|command| votes(id, 1, 1, batch(id, command))).concat());
+        }
+        observed(to, lies)
+    })
+}
+
+fn any_votes(id: Id) -> Vec<Wire> {
+    [(0, 1), (0, 2), (1, 1), (1, 2)].map(|(view, command)| votes(id, view, 1, batch(id, command))).concat()
+}
+
+fn byzantine_primary() -> Model {
+    byzantine(changing_views(|_, timer| timer == Timer::View), &[0], |id, to| {
+        let changes = view_changes(id, id, &[1, 2]);
+        observed(to, [any_votes(id), changes.into_iter().map(Message::ViewChange).collect()].concat())
+    })
+}
+
+fn byzantine_successor() -> Model {
+    byzantine(changing_views(|_, timer| timer == Timer::View), &[1], |id, to| {
+        let mut lies = [(0, 1), (1, 1), (1, 2)].map(|(view, command)| votes(id, view, 1, batch(id, command))).concat();
+        lies.extend((to == 0).then(|| Message::Request(batch(id, 1).remove(0))));
+        observed(to, [lies, new_views()].concat())
+    })
+}
+
+fn watermarks() -> Model {
+    byzantine(safe(nodes(4, |_, _| false, is_agreement), 1), &[0], |id, to| {
+        let mut lies = vec![votes(id, 0, 1, batch(id, 1)).remove(0)];
+        lies.extend((to == 1).then(|| votes(id, 0, 3, Vec::new()).remove(0)));
+        lies
+    })
+    .sometimes("a checkpoint raises the high watermark")
+    .processes(|all| all.states().any(|(_, state)| state.votes().iter().any(|vote| vote.value.sequence == 3)))
+}
+
+fn state_transfer() -> Model {
+    let links = |_, to, message: &mut Wire| match message {
+        Message::Status { .. } => to == 0,
+        Message::Proof(_) | Message::Content(_) => true,
+        Message::Reply(_) => false,
+        _ => to != 3,
+    };
+    proposing(safe(nodes(4, |id, timer| (id, timer) == (3, Timer::Status), links), 1), 0)
+        .sometimes("the replica fetches a checkpoint")
+        .processes(|all| all.states().any(|(_, state)| state.stable() > state.executed))
+        .sometimes("all replicas have the checkpoint")
+        .processes(|all| all.states().all(|(_, state)| state.stable() == 1 && state.machine.0 == [1]))
+}
+
+fn silent_primary() -> Model {
+    let nodes = nodes(4, |_, timer| timer != Timer::Status, |from, to, _| from != 0 && to != 0);
+    live(proposing(system(nodes, 8), 1))
+        .network(Network::fifo())
+        .timing(Timing::Synchronous { unit: Duration::from_millis(100) })
+        .crash_stop(Faults::at_most(1).among([0]))
+}
+
+fn two_byzantine() -> Model {
+    let nodes = nodes(4, |_, _| false, |_, _, _| false);
+    byzantine(safe(nodes, 8), &[0, 3], |id, to| {
+        if to % 3 == 0 { Vec::new() } else { votes(id, 0, 1, batch(0.into(), to as u8)) }
+    })
+}
+
+fn soaked(links: fn(usize, usize, &mut Wire) -> bool) -> Model {
+    let mut nodes = nodes(6, |_, _| true, links);
+    for (id, node) in nodes.iter_mut().enumerate() {
+        let bytes = if id % 2 == 0 { 1_000 } else { 0 };
+        node.pbft =
+            node.pbft.clone().max_inflight_batches(3 - id as u32 % 3).max_message_bytes(bytes).max_pending_requests(4);
+    }
+    let mut system = live(system(nodes, 2)).network(soak::lossy());
+    for client in 3..6 {
+        let requests = |round: u8| {
+            let (number, value) = (2 * u64::from(round), 20 * client + 2 * round);
+            [
+                Request::Propose { number, command: Some(value) },
+                Request::ProposeAll { number, commands: vec![Some(value), Some(value + 1)] },
+                Request::Read { number, query: None },
+                Request::Open { number },
+            ]
+        };
+        system = system.script(client.into(), Script::choosing((0..6).map(requests)));
+    }
+    system
+        .sometimes("a replica needs a state transfer")
+        .processes(|all| all.states().any(|(_, state)| state.stable() > state.executed))
+        .sometimes("a third view starts")
+        .processes(|all| all.states().any(|(_, state)| state.view > 1 && state.is_active()))
+        .eventually_always("all replicas catch up")
+        .processes(|all| {
+            all.states()
+                .filter(|(id, _)| usize::from(*id) < 4)
+                .is_sorted_by(|one, next| one.1.machine == next.1.machine)
+        })
+}

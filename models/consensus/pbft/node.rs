@@ -1,0 +1,95 @@
+//! The actor of the systems: an unchanged process, whose outputs a system can observe, drop or falsify.
+
+use stateright::actor::{Actor, Command, Id, Out};
+use std::borrow::Cow;
+use synod::consensus::pbft::message::{Message, MessageOf, ViewChange, Vote};
+use synod::consensus::pbft::{Pbft, State, Timer};
+use synod::consensus::replicated_log::{Indication, Request};
+use synod::event::{Emit, Event};
+use synod::signature::{Digest, Ideal};
+use synod_models_common::register::journal::Journal;
+
+pub type Signature = (Id, Digest);
+pub type Wire = MessageOf<Journal, Signature>;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Output {
+    Response(Indication<Option<u8>>),
+    Signs(Statement),
+}
+
+/// What a Byzantine process may replay once a correct one has signed it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Statement {
+    Vote(Vote),
+    ViewChange(ViewChange<Signature>),
+}
+
+#[derive(Clone)]
+pub struct Node {
+    pub pbft: Pbft<Journal, Ideal>,
+    /// Returns whether a timer of a process can fire.
+    pub timers: fn(usize, Timer) -> bool,
+    /// May change a message from one process to another, and returns whether it is sent.
+    pub links: fn(usize, usize, &mut Wire) -> bool,
+    pub reports_signatures: bool,
+}
+
+impl Node {
+    fn pass_on(&self, id: Id, commands: Out<Pbft<Journal, Ideal>>, out: &mut Out<Self>) {
+        let mut signed = Vec::new();
+        for command in commands {
+            match command {
+                Command::Send(to, Event::Wire(mut message)) => {
+                    match &message {
+                        _ if !self.reports_signatures => {}
+                        Message::PrePrepare(vote, _) | Message::Vote(vote) => signed.push(Statement::Vote(vote.value)),
+                        Message::ViewChange(change) => signed.push(Statement::ViewChange(change.value.clone())),
+                        _ => {}
+                    }
+                    if to == id || (self.links)(id.into(), to.into(), &mut message) {
+                        out.wire(to, message);
+                    }
+                }
+                Command::Send(to, Event::Indication(response)) => out.indicate(to, Output::Response(response)),
+                Command::SetTimer(timer, range) if (self.timers)(id.into(), timer) => out.set_timer(timer, range),
+                Command::SetTimer(timer, _) | Command::CancelTimer(timer) => out.cancel_timer(timer),
+                Command::ChooseRandom(key, values) => out.choose_random(key, values),
+                Command::Send(_, Event::Request(_)) | Command::Save(()) => panic!("PBFT has no such output"),
+            }
+        }
+        signed.dedup();
+        signed.into_iter().for_each(|statement| out.indicate(id, Output::Signs(statement)));
+    }
+}
+
+impl Actor for Node {
+    type Msg = Event<Request<Option<u8>>, Output, Wire>;
+    type State = State<Journal, Signature>;
+    type Storage = ();
+    type Timer = Timer;
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
+        let mut commands = Out::new();
+        let state = self.pbft.on_start(id, storage, &mut commands);
+        self.pass_on(id, commands, out);
+        state
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let mut commands = Out::new();
+        match event {
+            Event::Request(request) => self.pbft.on_msg(id, state, from, Event::Request(request), &mut commands),
+            Event::Wire(message) => self.pbft.on_msg(id, state, from, Event::Wire(message), &mut commands),
+            Event::Indication(_) => {}
+        }
+        self.pass_on(id, commands, out);
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Timer, out: &mut Out<Self>) {
+        let mut commands = Out::new();
+        self.pbft.on_timeout(id, state, timer, &mut commands);
+        self.pass_on(id, commands, out);
+    }
+}

@@ -1,0 +1,109 @@
+//! The systems of [`synod::crdt::or_set`].
+
+use crate::semantics::{self, EXPECTED, History, Issued, Plain, Semantics, converging};
+use crate::{Edits, runs};
+use synod::crdt::or_set::{Edit, OrSet};
+use synod::crdt::state_based::Merged;
+use synod::crdt::{MergeableMap, Versioned};
+use synod::event::Module;
+use synod::system::{Faults, Network, System};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::live::{any_network, over_fair_links};
+use synod_testkit::{Algorithm, soak};
+use tla_eval::Value;
+
+/// Returns the registry entry for the observed-remove set.
+pub fn algorithm() -> Algorithm {
+    Algorithm::new("or_set")
+        .family("crdt")
+        .summary("set CRDT without tombstones: an addition wins over a concurrent removal")
+        .cases(Systems::all())
+        .conformance("OrSet.tla", suite)
+        .known_as("observed-remove set (OR-Set)", &["add-wins-set", "orset"])
+}
+
+systems! {
+    /// two processes add and remove the same elements; between two, FIFO links give causal order
+    operation_based: verified(1_426, broadcasting(&["aAb", "aBA"]));
+    /// two processes add the same element, and one removes it; states are lost and duplicated, and one restarts
+    state_based: verified(1_308, merging(&["aA", "a"]).network(any_network()).crash_recovery(1));
+    /// liveness: the author of an edit may crash, and the other two replicas converge
+    crash_liveness: verified(
+        138, converging(over_fair_links(merging(&["a", "", ""]))).crash_stop(Faults::at_most(1).among([0])),
+    );
+    /// without causal order: expects that an addition arrives after its removal, and survives
+    reordering_revives_element: violated(43, EXPECTED, 5, broadcasting(&["a", "A", ""]));
+    /// three replicas add and remove two elements at random and exchange states, with all faults
+    soak: soak(soaked());
+}
+
+/// Returns the suite that checks conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let check = |words: &[&str]| {
+        Conformance::new("OrSet", "MCOrSet", merging(words).network(any_network()), |view| {
+            semantics::state(view, replica)
+        })
+        .one_after_another(&["msgs"])
+    };
+    Suite::in_full_view(
+        check(&["aA", "a"]).taking(216).besides("sending a state that is in flight"),
+        check(&["aA", "ba", "Ba"]).constant("N", number(3)).constant("Elements", set([1, 2].map(number))),
+    )
+}
+
+fn replica(copy: &Versioned<Set>, n: usize) -> Value {
+    let mut tags = Vec::new();
+    for (element, additions) in copy.value.entries().iter() {
+        tags.extend(
+            additions.iter().map(|(dot, ())| tuple([number(bit(element)), process(dot.author), number(dot.number)])),
+        );
+    }
+    record([("version", semantics::version(&copy.version, n)), ("tags", set(tags))])
+}
+
+type Set = OrSet<char>;
+
+const ADD_WINS: Semantics<Set> = Semantics {
+    expected: unobserved_additions,
+    actual: |set| set.iter().map(bit).sum(),
+    changed: |set, (element, is_present)| if *is_present { set | bit(element) } else { set & !bit(element) },
+};
+
+fn unobserved_additions(edits: &[Issued<Edit<char>>]) -> Plain {
+    edits.iter().fold(0, |set, (dot, edit, _)| match edit {
+        Edit::Add(element)
+            if !edits.iter().any(|(_, other, seen)| *other == Edit::Remove(*element) && dot.is_in(seen)) =>
+        {
+            set | bit(element)
+        }
+        _ => set,
+    })
+}
+
+fn bit(element: &char) -> Plain {
+    1 << (*element as u8 - b'a')
+}
+
+/// An uppercase letter removes the lowercase one.
+fn edit(letter: char) -> Edit<char> {
+    if letter.is_lowercase() { Edit::Add(letter) } else { Edit::Remove(letter.to_ascii_lowercase()) }
+}
+
+fn edits(words: &[&str]) -> Edits<Edit<char>> {
+    words.iter().map(|word| word.chars().map(|letter| vec![edit(letter)]).collect()).collect()
+}
+
+fn broadcasting(words: &[&str]) -> System<impl Module + use<>, History<Edit<char>>> {
+    semantics::system(runs::unordered(words.len(), Set::default()), |state| &state.layer.copy, ADD_WINS, edits(words))
+        .network(Network::fifo())
+}
+
+fn merging(words: &[&str]) -> System<Merged<Set>, History<Edit<char>>> {
+    semantics::merging(ADD_WINS, edits(words))
+}
+
+fn soaked() -> System<Merged<Set>, History<Edit<char>>> {
+    let system = converging(semantics::merging(ADD_WINS, vec![vec![['a', 'b', 'A', 'B'].map(edit).to_vec(); 8]; 3]));
+    soak::patching(soak::restarting(system)).crash_stop(1)
+}

@@ -1,0 +1,78 @@
+//! Lessons on Bracha's broadcast and PBFT.
+
+use synod_testkit::Lesson;
+
+pub const LESSONS: &[Lesson] = &[
+    Lesson::new("bracha", "Bracha: a sender that equivocates", "bracha/equivocation")
+        .about("Echoes let at most one payload through. Ready messages make every correct process follow the first.")
+        .cues(&[
+            ("corrupt p0", "The sender is Byzantine."),
+            ("p0 → p1 Initial", "It tells p1 that its payload is 2, and p1 echoes that."),
+            ("p0 → p2 Initial", "It tells p2 that its payload is 1."),
+            ("p0 → p3 Initial", "It tells p3 the same."),
+            ("p0 → p2 Echo", ""),
+            (
+                "deliver p3 → p2 Echo => sends Ready",
+                "Three of four processes have echoed 1, so no other payload can get three echoes. p2 is ready.",
+            ),
+            ("p0 → p3 Echo", ""),
+            ("deliver p2 → p3 Echo => sends Ready", "p3 is ready too."),
+            ("deliver p2 → p1 Ready", "One ready process could be Byzantine, so p1 waits."),
+            (
+                "deliver p3 → p1 Ready => indicates * payload: 1",
+                "One of two must be correct. p1 joins them, which makes three, and delivers 1 although it was told \
+                 2.",
+            ),
+            ("→ p2 Ready => indicates", "p2 delivers 1."),
+            ("→ p3 Ready => indicates", "So does p3."),
+        ]),
+    Lesson::new("pbft-phases", "PBFT: pre-prepare, prepare and commit", "pbft/one_command")
+        .about("Four replicas order a command, and the client trusts a result that two of them report.")
+        .cues(&[
+            ("request p4", "The client signs its request, and sends it to the primary."),
+            ("deliver p4 → p0 => PrePrepare", "The primary assigns sequence number 1. This counts as its prepare."),
+            ("deliver p0 → p2 PrePrepare", "A backup accepts the assignment, and tells all replicas."),
+            ("deliver p0 → p3 PrePrepare", "So does another."),
+            (
+                "deliver p3 → p2 => sends * Commit",
+                "With three matching prepares, no other batch can be prepared here in this view. p2 sends its \
+                 commit.",
+            ),
+            ("deliver p2 → p3 => sends * Commit", "p3 is prepared too."),
+            ("→ p0 => sends * Commit", "So is the primary."),
+            (
+                "→ p2 => sends Reply",
+                "Three commits ensure that every later view learns of the batch. p2 executes it, and replies.",
+            ),
+            ("→ p3 => sends Reply", "p3 executes it too."),
+            ("→ p4 => indicates", "Two matching replies include a correct one. p1 was never needed."),
+        ]),
+    Lesson::new("pbft-view-change", "PBFT: replacing a Byzantine primary", "pbft/equivocating_primary")
+        .about(
+            "A primary that equivocates can delay a command, but a prepared certificate carries it into the next \
+             view.",
+        )
+        .cues(&[
+            ("corrupt p0", "The primary is Byzantine."),
+            ("p0 → p1 PrePrepare", "It proposes command 2 to p1."),
+            ("p0 → p2 PrePrepare", "It proposes command 1 to p2, with the same sequence number."),
+            ("p0 → p3 PrePrepare", "p3 also gets command 1."),
+            (
+                "deliver p3 → p2 => sends * Commit",
+                "p2 has a prepared certificate for command 1. Another replica might now execute it.",
+            ),
+            ("timeout p2", "Nothing executes in time, so p2 asks for view 1, and attaches its certificate."),
+            ("p0 → p1 ViewChange", "The Byzantine replica claims to have no certificate."),
+            (
+                "deliver p2 → p1 ViewChange => NewView",
+                "p1 joins, and starts view 1. The certificate forces it to propose command 1 instead of the one it \
+                 had accepted.",
+            ),
+            ("deliver p1 → p2 NewView", "p2 verifies the three view changes, and derives the same proposal."),
+            ("deliver p1 → p3 NewView", "So does p3."),
+            ("→ p1 => sends * Commit", ""),
+            ("→ p3 => sends * Commit", ""),
+            ("→ p2 => Signs * Commit", "All three correct replicas are prepared."),
+            ("→ p2 => executed", "p2 executes command 1."),
+        ]),
+];
