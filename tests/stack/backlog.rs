@@ -73,17 +73,6 @@ fn a_module_hands_its_layer_any_number_of_indications_at_the_start() {
 }
 
 #[test]
-fn a_layer_drains_its_backlog_one_by_one() {
-    let layer = ToyLayer::transparent().on_start(|it, _| *it.state = vec![1; BACKLOG]).on_indication(|it, _| {
-        it.state.pop().into_iter().for_each(|next| it.out.request(next));
-    });
-    let echo = Toy::new().on_request(|it, request| it.indicate(request));
-    let mut process = Process::new(Stack::new(layer, echo), 0, 1);
-    process.request(1);
-    assert!(process.state.layer.is_empty());
-}
-
-#[test]
 fn a_process_sends_itself_any_number_of_messages() {
     let toy = Toy::new()
         .on_request(|it, _| (0..BACKLOG).for_each(|_| it.send(0, 1)))

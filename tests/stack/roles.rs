@@ -10,7 +10,6 @@ use synod::map_reduce::{Coordinator, Job, Worker, coordinator};
 use synod::patch::Patch;
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
-use synod::step::start;
 use synod::system::{Network, Script, System};
 
 type Links = PerfectLinks<u8>;
@@ -66,17 +65,4 @@ fn a_role_saves_changes_where_its_actor_does() {
     stored.apply(now.change_since(&before).expect("it is the same job"));
     assert!(stored == now && stored != before);
     assert!(now.change_since(&Either::Second(1)).is_none());
-}
-
-#[test]
-#[should_panic(expected = "process 0 has the first role, but got a request of the second")]
-fn a_request_for_the_other_role_is_refused() {
-    Process::new(Role::<Links, Links>::First(Links::new()), 0, 2).request(Either::Second(send(1)));
-}
-
-#[test]
-#[should_panic(expected = "process 0 has the second role, but got the storage of the first")]
-fn the_storage_of_the_other_role_is_refused() {
-    let storage = Process::new(Role::<Links, Links>::First(Links::new()), 0, 1).storage;
-    _ = start(&Role::<Links, Links>::Second(Links::new()), Id::from(0), 1, &storage);
 }

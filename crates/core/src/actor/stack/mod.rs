@@ -10,6 +10,8 @@ mod parts;
 mod patch;
 mod role;
 mod stacked;
+#[cfg(test)]
+mod tests;
 
 pub use both::{Both, BothState, Either};
 pub use layer::Layer;
