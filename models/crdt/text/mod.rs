@@ -9,7 +9,7 @@ use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
 use synod::crdt::state_based::Merged;
 use synod::crdt::text::Text;
-use synod::crdt::{Crdt, Dot, Splice};
+use synod::crdt::{Crdt, Dot, Mergeable, Splice};
 use synod::event::Module;
 use synod::system::System;
 use synod_testkit::Algorithm;
@@ -65,6 +65,8 @@ systems! {
     three_replicas_restart: verified(1_946, runs::recovering(three_replicas(&["a", "-"])));
     /// the author of an edit may crash: the other two replicas converge
     crash_liveness: verified(140, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
+    /// one process deletes the first character of a text that is just too long for one run of a snapshot
+    long_run: verified(5, lossy(long_run()));
     /// three replicas make random edits and exchange full states, with all faults
     soak_state_based: soak(soaked_states());
 }
@@ -130,4 +132,14 @@ fn three_replicas(words: &[&str]) -> System<Merged<Text>, Copies> {
 fn soaked_states() -> System<Merged<Text>, Copies> {
     let system = list(runs::three_merging(nested_with("12", 30)), "12", runs::random_splices());
     runs::restorable(eventually_identical(runs::soak(state_based(system, letters)), |copy| copy))
+}
+
+fn long_run() -> System<Merged<Text>, Copies> {
+    // The properties need distinct characters. These have four bytes each.
+    let text = String::from_iter(('\u{20000}'..).take(258));
+    runs::restorable(merging(Text::from(&*text), typing(1, &["-", ""])))
+        .always("a run has at most 1,024 bytes")
+        .processes(|all| {
+            all.states().all(|(_, copy)| copy.value.parts().concat().iter().all(|run| run.text.len() <= 1024))
+        })
 }
