@@ -21,9 +21,10 @@ const RUNNER: &str = "synod-mutator-runner";
 const ROOT: &str = "SYNOD_MUTATED";
 
 /// Shared code: its directory, its name, and the algorithm whose systems check it.
-const SHARED: [(&str, &str, &str); 4] = [
+const SHARED: [(&str, &str, &str); 5] = [
     ("crates/core/src/util", "quorum", "paxos"),
     ("crates/core/src/actor", "stack", "stack"),
+    ("src/broadcast", "primary_log", "viewstamped"),
     ("src/consensus", "replicated_log", "raft"),
     ("src/shared_memory", "multiple_writer", "lazy_release"),
 ];

@@ -40,3 +40,15 @@ pub fn majority_index(indices: &[Option<u64>]) -> Option<u64> {
     let reached_by = |index: &Option<u64>| indices.iter().filter(|other| *other >= index).count();
     *indices.iter().filter(|index| reached_by(index) >= majority(indices.len())).max()?
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_confirmation_needs_new_responses_from_a_majority() {
+        let mut acknowledgements = Acknowledgements::new(5);
+        let confirmed = [0, 1, 1, 2, 2, 3].map(|from| acknowledgements.confirms(0.into(), from.into()));
+        assert_eq!(confirmed, [false, false, false, true, false, true]);
+    }
+}

@@ -95,8 +95,25 @@ mod tests {
                 pieces += 1;
             }
             assert_eq!(transfer.copy, *source);
+            assert!(!transfer.receive(peer, Piece::of(source, source.last(), &settings)));
             // Finding the common prefix of these logs takes at most two round trips.
             assert!(pieces <= source.last().index - source.agrees_up_to(own) + 2);
         }
+    }
+
+    #[test]
+    fn a_piece_without_entries_still_removes_a_conflict() {
+        let (settings, peer) = (Settings::default(), Id::from(1));
+        let mut transfer = Transfer::new(&log(&[0, 1]), peer, log(&[0, 2]).last());
+        assert!(transfer.receive(peer, Piece::of(&log(&[0]), transfer.copy.last(), &settings)));
+        assert_eq!(transfer.copy, log(&[0]));
+    }
+
+    #[test]
+    fn the_piece_that_finds_the_common_prefix_also_extends_it() {
+        let (source, peer) = (log(&[0, 2]), Id::from(1));
+        let mut transfer = Transfer::new(&log(&[0, 1]), peer, source.last());
+        assert!(transfer.receive(peer, Piece::of(&source, transfer.copy.last(), &Settings::default())));
+        assert_eq!(transfer.copy, source);
     }
 }
