@@ -1,6 +1,6 @@
 //! The refinement mapping to `tla/broadcast/Bracha.tla`.
 
-use super::{Actor, Delivered, Model, SPLIT, byzantine, correct_sender, system};
+use super::{Actor, Delivered, Lies, Model, SPLIT, byzantine, correct_sender, system};
 use stateright::actor::Id;
 use synod::broadcast::bracha::Message;
 use synod::system::View;
@@ -15,12 +15,13 @@ pub fn suite() -> Suite {
         Conformance::new("Bracha", run, system.network(any_network()), move |view| state(view, faulty.into()))
             .one_after_another(&["echoed", "ready", "delivered"])
     };
-    let explored = check("MCBracha", 0, byzantine(system(4, 1), 0, SPLIT)).excluding("NextBroadcast");
-    Suite::in_full_view(
-        explored.taking(58).besides("votes that reach no threshold"),
-        check("MCBrachaCorrectSender", 3, byzantine(correct_sender(4), 3, |_, _| true)),
-    )
-    .sample(check("MCBracha", 0, byzantine(system(4, 1), 0, |_, _| true)))
+    let unseen = "votes that reach no threshold";
+    let sender = |lies: Lies| check("MCBracha", 0, byzantine(system(4, 1), 0, lies));
+    let receiver = |lies: Lies| check("MCBrachaCorrectSender", 3, byzantine(correct_sender(4), 3, lies));
+    Suite::in_full_view(sender(SPLIT).taking(58).besides(unseen), sender(|_, _| true)).and(Suite::in_full_view(
+        receiver(|to, payload| (to, payload) == (1, 1)).taking(38).besides(unseen),
+        receiver(|_, _| true),
+    ))
 }
 
 fn state(view: View<'_, Actor, Delivered>, faulty: Id) -> State {

@@ -54,9 +54,9 @@ systems! {
     /// synchronous; a joining voter may crash; expected violation: the change may never complete (candidates: any)
     new_voter_crash_blocks_change: violated(230, "a requested membership change terminates", 4, a_newcomer_stops());
     /// a follower restarts with a configuration in its log, and gets a delayed snapshot from before it (candidates: 0)
-    late_snapshot_during_change: verified(1, late_snapshot());
+    late_snapshot_during_change: verified(1_612, late_snapshot());
     /// a deposed leader learns at once that its change and its successor's are committed (candidates: 0, 1)
-    two_changes_in_one_batch: verified(1, two_changes_in_one_batch());
+    two_changes_in_one_batch: verified(1_526, two_changes_in_one_batch());
 }
 
 pub(super) fn voters(voters: &[usize]) -> Configuration {
