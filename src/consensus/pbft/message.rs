@@ -21,7 +21,7 @@ pub type Batch<C, S> = Vec<Signed<Request<C>, S>>;
 pub type Certificate<S> = Vec<Signed<Vote, S>>;
 
 /// A message between processes.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Message<C, O, P, S> {
     /// A client's request, which a backup may relay.
@@ -53,6 +53,34 @@ pub enum Message<C, O, P, S> {
     Fetch(u64, Digest),
     /// The response to `Fetch`.
     Content(Content<C, O, P, S>),
+}
+
+impl<C: fmt::Debug, O: fmt::Debug, P: fmt::Debug, S: fmt::Debug> fmt::Debug for Message<C, O, P, S> {
+    /// Names a vote after its phase, so that traces and diagrams show the paper's messages.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (name, fields): (_, &[&dyn fmt::Debug]) = match self {
+            Message::Request(request) => ("Request", &[request]),
+            Message::PrePrepare(vote, batch) => ("PrePrepare", &[vote, batch]),
+            Message::Vote(vote) => match vote.value.phase {
+                Phase::Prepare(_) => ("Prepare", &[vote]),
+                Phase::Commit(_) => ("Commit", &[vote]),
+                Phase::Checkpoint => ("Checkpoint", &[vote]),
+            },
+            Message::Reply(reply) => ("Reply", &[reply]),
+            Message::ViewChange(change) => ("ViewChange", &[change]),
+            Message::NewView(new_view) => ("NewView", &[new_view]),
+            Message::Status { view, is_active, stable, committed } => {
+                return write!(
+                    f,
+                    "Status {{ view: {view}, is_active: {is_active}, stable: {stable}, committed: {committed} }}"
+                );
+            }
+            Message::Proof(certificate) => ("Proof", &[certificate]),
+            Message::Fetch(sequence, digest) => ("Fetch", &[sequence, digest]),
+            Message::Content(content) => ("Content", &[content]),
+        };
+        fields.iter().fold(&mut f.debug_tuple(name), |tuple, field| tuple.field(field)).finish()
+    }
 }
 
 /// What a digest stands for.

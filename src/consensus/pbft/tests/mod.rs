@@ -44,10 +44,7 @@ fn configured(configure: fn(Node) -> Node) -> Transcript<Node> {
         100.. => Request::ProposeAll { number: 100, commands: vec![0; 2 * usize::from(command)] },
         _ => Request::Propose { number: command.into(), command },
     };
-    Transcript::new((0..7).map(node).collect(), request, |message| match message {
-        Message::Vote(vote) => format!("{:?}", vote.value.phase),
-        other => format!("{other:?}"),
-    })
+    Transcript::new((0..7).map(node).collect(), request, |message| format!("{message:?}"))
 }
 
 /// The watermarks are 4 apart.
