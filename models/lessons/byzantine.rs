@@ -75,4 +75,17 @@ pub const LESSONS: &[Lesson] = &[
             ("→ p2 => Signs * Commit", "All three correct replicas are prepared."),
             ("→ p2 => executed", "p2 executes command 1."),
         ]),
+    Lesson::new("pbft-checkpoints", "PBFT: a checkpoint and a state transfer", "pbft/state_transfer")
+        .about("A replica has missed a command that the others have discarded. It fetches their state instead.")
+        .cues(&[
+            ("request p0", "The primary proposes a command. No vote reaches p3."),
+            ("→ p0 => executed", "p0 executes the command, and signs the digest of its state."),
+            (
+                "→ p0 Checkpoint => stable",
+                "Three matching digests make the checkpoint stable, and p0 truncates its log.",
+            ),
+            ("timeout p3", "p3 has made no progress, and reports its status."),
+            ("→ p3 Proof", "The three signatures prove the digest, so p3 may fetch the state from any one replica."),
+            ("→ p3 Content => executed", "The state matches the digest, and p3 has caught up."),
+        ]),
 ];

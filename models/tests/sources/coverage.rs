@@ -38,7 +38,9 @@ fn harness(algorithm: &Algorithm) -> Option<(String, bool)> {
     let path = quoted.find(|text| text.starts_with("proofs/") && text.ends_with(".rs"))?;
     let harnesses = read(Path::new(path));
     // In a file that algorithms share, a proof belongs to the one whose imported items it names.
-    let is_own_file = path.ends_with(&format!("/{}.rs", algorithm.name));
+    let module = path.trim_start_matches("proofs/").trim_end_matches(".rs").replace('/', "::");
+    let is_of_dependency = module.contains("::") && source.contains(&format!("\nuse crate::{module}::"));
+    let is_own_file = is_of_dependency || path.ends_with(&format!("/{}.rs", algorithm.name));
     let prefix = format!("use synod::{}::{}::", algorithm.family, algorithm.name);
     let imports = Vec::from_iter(harnesses.lines().filter_map(|line| line.strip_prefix(&prefix)).flat_map(words));
     let mut proofs = harnesses.split("\n#[kani::proof]").skip(1).filter_map(|rest| rest.split("\n}").next());
