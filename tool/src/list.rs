@@ -60,8 +60,8 @@ pub fn run(args: &args::List, algorithms: &[Algorithm], out: &mut Output<'_>) ->
 
 /// Prints each family with its algorithms and their usual names, as many to a line as fit.
 fn overview(algorithms: &[Algorithm], out: &mut Output<'_>) {
-    let margin = algorithms.iter().map(|algorithm| around("", algorithm.family, "  ").len()).max().unwrap_or(0);
     for family in algorithms.chunk_by(|one, other| one.family == other.family) {
+        let margin = around("", family[0].family, "  ").len();
         let mut lines: Vec<String> = Vec::new();
         for algorithm in family {
             let about =

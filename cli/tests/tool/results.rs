@@ -73,8 +73,7 @@ fn list_all_names_every_system_in_text() {
 #[test]
 fn plain_list_is_short_and_names_every_algorithm() {
     let text = run("list").stdout;
-    let limit = synod_models::algorithms().len() * 3 / 4;
-    assert!(text.lines().count() <= limit && text.lines().all(|line| line.len() <= 100), "{text}");
+    assert!(text.lines().count() <= 60 && text.lines().all(|line| line.len() <= 100), "{text}");
     for algorithm in synod_models::algorithms() {
         assert!(text.contains(&format!(" {}: {}", algorithm.name, algorithm.usual_name())), "{}", algorithm.name);
     }
