@@ -4,6 +4,7 @@
 //! has no parts. This is not a stable interface.
 
 use std::collections::HashMap;
+use std::ops::Range;
 
 /// The width below which a long value is shown without its parts.
 const NARROW: usize = 20;
@@ -46,7 +47,7 @@ impl<'a> Value<'a> {
     /// Parses a text.
     pub fn of(text: &'a str) -> Self {
         let text = text.trim();
-        parsed(text).unwrap_or(Value::atom(text))
+        marks(text).map_or(Value::atom(text), |marks| parsed(text, 0..text.len(), &marks))
     }
 
     fn atom(text: &'a str) -> Self {
@@ -139,64 +140,71 @@ impl<'a> Part<'a> {
     }
 }
 
-fn parsed(text: &str) -> Option<Value<'_>> {
-    let marks = marks(text)?;
-    let mut outer = marks.iter().filter(|mark| mark.depth == 0 && !matches!(mark.sign, ',' | ':'));
-    let (open, close) = (outer.next()?, outer.next()?);
-    if close.place + 1 != text.len() {
-        return None;
+/// Parses `text[range]`, which has these `marks`.
+fn parsed<'a>(text: &'a str, range: Range<usize>, marks: &[Mark]) -> Value<'a> {
+    let own = text[range.clone()].trim_end();
+    let (end, own) = (range.start + own.len(), own.trim_start());
+    let Some(open) = marks.iter().position(|mark| mark.span > 0) else { return Value::atom(own) };
+    let close = open + marks[open].span;
+    if marks[close].place + 1 != end {
+        return Value::atom(own);
     }
-    let separators = marks.iter().filter(|mark| mark.depth == 1 && matches!(mark.sign, ',' | ':'));
-    let (mut parts, mut label, mut from) = (Vec::new(), None, open.place + 1);
-    for mark in separators.chain([close]) {
-        let piece = text[from..mark.place].trim();
-        match mark.sign {
-            ':' if label.is_some() => continue,
-            ':' => label = Some(piece),
-            // An empty collection, or the end of a tuple of one element.
-            _ if piece.is_empty() && label.is_none() => {}
-            _ => parts.push(Part { label: label.take(), value: Value::of(piece) }),
+    let (mut parts, mut label, mut from, mut index) = (Vec::new(), None, open, open + 1);
+    while index <= close {
+        let Mark { place, sign, span } = marks[index];
+        if span == 0 && (sign != b':' || label.is_none()) {
+            let piece = marks[from].place + 1..place;
+            if sign == b':' {
+                label = Some(text[piece].trim());
+            } else {
+                let value = parsed(text, piece, &marks[from + 1..index]);
+                // Otherwise it is an empty collection, or the end of a tuple of one element.
+                if !value.text.is_empty() || label.is_some() {
+                    parts.push(Part { label: label.take(), value });
+                }
+            }
+            from = index;
         }
-        from = mark.place + 1;
+        index += span + 1;
     }
-    Some(Value { text, head: text[..open.place].trim_end(), bracket: Some(open.sign), parts })
+    let head = text[end - own.len()..marks[open].place].trim_end();
+    Value { text: own, head, bracket: Some(marks[open].sign.into()), parts }
 }
 
 /// A character that separates something.
+#[derive(Clone, Copy)]
 struct Mark {
     place: usize,
-    sign: char,
-    /// The number of brackets that are open around it.
-    depth: usize,
+    sign: u8,
+    /// For an opening bracket, the number of marks up to its closing one. Otherwise 0.
+    span: usize,
 }
 
 /// The brackets, commas and colons before blanks outside of quotations; `None` if the brackets do not match.
 fn marks(text: &str) -> Option<Vec<Mark>> {
-    let mut marks = Vec::new();
-    let mut open = Vec::new();
-    let mut place = 0;
-    while let Some(sign) = text[place..].chars().next() {
+    let (mut marks, mut open) = (Vec::<Mark>::with_capacity(text.len() / 4), Vec::new());
+    let (bytes, mut place) = (text.as_bytes(), 0);
+    while let Some(&sign) = bytes.get(place) {
+        let mark = Mark { place, sign, span: 0 };
         match sign {
-            '"' | '\'' => {
-                place += quoted(&text[place..], sign).unwrap_or(1);
-                continue;
+            b'"' | b'\'' => place += quoted(&text[place..], sign.into()).map_or(0, |length| length - 1),
+            b'(' | b'[' | b'{' => {
+                open.push(marks.len());
+                marks.push(mark);
             }
-            '(' | '[' | '{' => {
-                marks.push(Mark { place, sign, depth: open.len() });
-                open.push(sign);
-            }
-            ')' | ']' | '}' => {
+            b')' | b']' | b'}' => {
                 let opened = open.pop()?;
-                if !matches!((opened, sign), ('(', ')') | ('[', ']') | ('{', '}')) {
+                if !matches!((marks[opened].sign, sign), (b'(', b')') | (b'[', b']') | (b'{', b'}')) {
                     return None;
                 }
-                marks.push(Mark { place, sign, depth: open.len() });
+                marks[opened].span = marks.len() - opened;
+                marks.push(mark);
             }
-            ',' => marks.push(Mark { place, sign, depth: open.len() }),
-            ':' if text[place + 1..].starts_with(' ') => marks.push(Mark { place, sign, depth: open.len() }),
+            b',' => marks.push(mark),
+            b':' if bytes.get(place + 1) == Some(&b' ') => marks.push(mark),
             _ => {}
         }
-        place += sign.len_utf8();
+        place += 1;
     }
     open.is_empty().then_some(marks)
 }
@@ -254,6 +262,15 @@ mod tests {
             assert_eq!(Value::of(text), Value::atom(text), "{text}");
         }
         assert_eq!(Value::of("it isn't (1, 2)").parts.len(), 2);
+    }
+
+    #[test]
+    fn a_part_is_parsed_like_a_whole_text() {
+        for part in ["7", "é (1) and (2)", "A { b: [], c: (1,) }", "{(1, 2): x: [y]}", "it isn't ( 1 , \"(\" )"] {
+            let text = format!("Outer {{ first:  {part} , second: ({part}) }}");
+            let [first, second] = &Value::of(&text).parts[..] else { panic!("{text}") };
+            assert_eq!([&first.value, &second.value.parts[0].value], [&Value::of(part); 2]);
+        }
     }
 
     #[test]
