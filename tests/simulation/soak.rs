@@ -1,5 +1,7 @@
 //! Soak runs require progress once the faults have ended, and step assertions fail like a panic.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use synod::check::check;
 use synod::event::Module;
 use synod::link::fair_loss::PlainLinks;
@@ -80,4 +82,44 @@ fn a_step_assertion_has_a_counterexample_in_a_search_and_in_a_simulation() {
     for shrunk in [typed, erased] {
         assert_eq!((shrunk.property, shrunk.trace.unwrap().steps.len()), (NO_PANIC, 3));
     }
+}
+
+#[test]
+fn a_step_assertion_sees_the_timers_after_the_step() {
+    let toy = Toy::with_timers([(1, 1..2), (2, 5..5)]).on_timeout(|it, timer| {
+        it.state.push(timer);
+        if timer == 1 {
+            it.arm(2, 7..7);
+            it.arm(3, 1..1);
+            it.out.cancel_timer(3);
+        }
+    });
+    let system = System::new([toy]).assert_steps(|step| {
+        let set = [1, 2, 3].map(|timer| step.timer_set(&timer).map(|range| range.end.as_secs()));
+        let pending = [1, 2, 3].map(|timer| step.is_timer_pending(&timer));
+        let expected = match step.timeout() {
+            None => ([Some(2), Some(5), None], [true, true, false]),
+            Some(1) => ([None, Some(7), None], [false, true, false]),
+            Some(_) => ([None; 3], [!step.after().contains(&1), false, false]),
+        };
+        assert_eq!((set, pending), expected);
+    });
+    let system = system.sometimes("a timer fires twice").processes(|all| all.states().any(|(_, it)| it == &[2, 1, 2]));
+    check(&system).verified();
+}
+
+#[test]
+fn shrinking_the_panic_of_a_process_evaluates_no_property() {
+    let evaluations = Arc::new(AtomicUsize::new(0));
+    let counter = evaluations.clone();
+    let system = System::new([Toy::new().on_request(|it, request| it.state.push(request))])
+        .script(0, Script::at_any_time(0..20))
+        .always("counted")
+        .processes(move |_| counter.fetch_add(1, Relaxed) < usize::MAX)
+        .assert_steps(|step| assert!(step.after().len() < 20));
+    let failure = Simulation::new(system.soak()).unwrap().search(1, 100).unwrap_err();
+    let before = evaluations.load(Relaxed);
+    assert_eq!(failure.shrink().trace.unwrap().steps.len(), 20);
+    // Only the final trace evaluates it.
+    assert!(evaluations.load(Relaxed) <= before + 1);
 }

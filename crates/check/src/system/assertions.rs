@@ -3,14 +3,16 @@
 use super::System;
 use super::any::Value;
 use super::local::{Cause, Local, LocalOf};
-use super::process::EnvelopeOf;
+use super::process::{EnvelopeOf, Process};
 use crate::event::{Data, Module};
-use crate::step::Effects;
+use crate::step::{Change, Effects};
 use stateright::actor::Id;
 use std::any::Any;
 use std::fmt;
 use std::marker::PhantomData;
+use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
 /// One step of a process: its input, its outputs, and its state before and after. See [`System::assert_steps`].
 pub struct LocalStep<'a, A> {
@@ -29,6 +31,22 @@ struct Parts<'a> {
     message: Option<(Id, &'a dyn Any)>,
     indications: Vec<&'a dyn Any>,
     sent: Vec<(Id, &'a dyn Any)>,
+    timeout: Option<&'a dyn Any>,
+    /// The timers that were pending, and then what happens to timers in the step, in order.
+    timers: Vec<(&'a dyn Any, TimerStatus<'a>)>,
+}
+
+#[derive(Clone, Copy)]
+enum TimerStatus<'a> {
+    Pending,
+    Set(&'a Range<Duration>),
+    Stopped,
+}
+
+impl<'a> Parts<'a> {
+    fn status(&self, is_wanted: &dyn Fn(&dyn Any) -> bool) -> TimerStatus<'a> {
+        self.timers.iter().rfind(|(timer, _)| is_wanted(*timer)).map_or(TimerStatus::Stopped, |(_, status)| *status)
+    }
 }
 
 fn typed<T: Any>(mut value: &dyn Any) -> &T {
@@ -86,6 +104,25 @@ impl<'a, A: Module> LocalStep<'a, A> {
     pub fn sent(&self) -> impl Iterator<Item = (Id, &'a A::Wire)> + use<'a, A> {
         self.parts.sent.iter().map(|(to, message)| (*to, typed(*message)))
     }
+
+    /// Returns the timer whose expiry the step handles, if any.
+    pub fn timeout(&self) -> Option<&'a A::Timer> {
+        self.parts.timeout.map(typed)
+    }
+
+    /// Returns the duration with which the step starts or restarts `timer`, unless it then cancels it.
+    pub fn timer_set(&self, timer: &A::Timer) -> Option<&'a Range<Duration>> {
+        if let TimerStatus::Set(range) = self.status(timer) { Some(range) } else { None }
+    }
+
+    /// Returns `true` if `timer` is pending after the step.
+    pub fn is_timer_pending(&self, timer: &A::Timer) -> bool {
+        !matches!(self.status(timer), TimerStatus::Stopped)
+    }
+
+    fn status(&self, timer: &A::Timer) -> TimerStatus<'a> {
+        self.parts.status(&|other| typed::<A::Timer>(other) == timer)
+    }
 }
 
 #[derive(Clone, Default)]
@@ -98,18 +135,31 @@ impl fmt::Debug for Assertions {
 }
 
 impl Assertions {
-    /// Runs all assertions on a step. `after` is `None` if the state has not changed.
+    /// Runs all assertions on a step of `process`. `after` is `None` if the state has not changed.
     pub(super) fn run<A: Module>(
         &self,
-        process: Id,
+        id: Id,
+        process: &Process<A>,
         cause: Cause<&EnvelopeOf<A>, &LocalOf<A>>,
-        [before, after]: [Option<&A::State>; 2],
-        stored: Option<&A::Storage>,
+        after: Option<&A::State>,
         effects: &Effects<A>,
     ) {
+        let (before, stored) = (process.state(), process.storage.as_ref());
         let Some(after) = after.or(before).filter(|_| !self.0.is_empty()) else { return };
+        let timeout = if let Cause::Local(Local::Timeout(timer)) = cause { Some(timer as &dyn Any) } else { None };
+        let mut timers = Vec::from_iter(process.timers.iter().map(|(timer, _)| (timer as _, TimerStatus::Pending)));
+        timers.extend(timeout.map(|timer| (timer, TimerStatus::Stopped)));
+        for change in &effects.changes {
+            match change {
+                Change::SetTimer(timer, range) => timers.push((timer, TimerStatus::Set(range))),
+                Change::CancelTimer(timer) => timers.push((timer, TimerStatus::Stopped)),
+                Change::Choose(..) => {}
+            }
+        }
         let parts = Parts {
-            process,
+            process: id,
+            timeout,
+            timers,
             before: before.map(|state| state as _),
             after,
             stored: stored.map(|storage| storage as _),
@@ -126,8 +176,8 @@ impl Assertions {
 impl<A: Module, H: Data> System<A, H> {
     /// Calls `assertion` after each step of a process. Its panic is reported like a handler's, with a counterexample.
     ///
-    /// Use it for what no single state shows: that a value never decreases, or that a response is true when it is
-    /// given. It adds no states. The timed runs of a simulation do not call it.
+    /// Use it for what no single state shows: that a value never decreases, that a response is true when it is given,
+    /// or that a heartbeat restarts a timer. It adds no states. The timed runs of a simulation do not call it.
     ///
     /// ```
     /// # use synod::check::check;

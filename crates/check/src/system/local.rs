@@ -143,7 +143,7 @@ impl<A: Module, H: Data> System<A, H> {
         // A panic must not end the search: it is a finding, with a shortest trace of its own.
         let handled = caught(|| {
             let (state, effects) = self.handle(me, process, cause)?;
-            self.rules.assertions.run(me, cause, [process.state(), state.as_ref()], process.storage.as_ref(), &effects);
+            self.rules.assertions.run(me, process, cause, state.as_ref(), &effects);
             if let Some(state) = state {
                 next.life = Life::Up(state);
             }

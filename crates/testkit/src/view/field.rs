@@ -1,6 +1,6 @@
 //! Finds the parts of a state by their names in its `Debug` output.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::fmt::{self, Display, Formatter};
 use synod::system::structure::{Part, Value};
@@ -33,6 +33,17 @@ impl<'a> Field<'a> {
             panic!("the state has no field {path}");
         }
         result
+    }
+
+    /// Like [`inspect`](Self::inspect), but returns any value, so that an assertion can compare two states.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `read` looks up a path that does not exist.
+    pub fn read<T>(state: &dyn fmt::Debug, read: impl Fn(Field<'_>) -> T) -> T {
+        let result = Cell::new(None);
+        Field::inspect(state, &|field| result.replace(Some(read(field))).is_none());
+        result.into_inner().expect("`inspect` calls its closure")
     }
 
     /// Returns the field at a path such as `ballot.term`. Each name selects the least deeply nested field with that
@@ -80,7 +91,8 @@ impl<'a> Field<'a> {
 
     /// Returns the value of an unsigned integer, or of a process ID.
     pub fn number(&self) -> Option<usize> {
-        self.text().trim_start_matches('p').parse().ok()
+        let digits = if self.name() == "Id" { self.item(0) } else { *self };
+        digits.text().trim_start_matches('p').parse().ok()
     }
 
     /// Returns the value of a `Duration` in seconds.
@@ -135,6 +147,12 @@ impl Display for Field<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_process_id_is_read_from_a_state() {
+        let state = (stateright::actor::Id::from(3), Some(4));
+        assert_eq!(Field::read(&state, |state| [0, 1].map(|index| state.item(index).number())), [Some(3), Some(4)]);
+    }
 
     #[test]
     fn a_path_selects_the_nearest_fields() {

@@ -4,7 +4,8 @@ use super::swarm::Plan;
 use super::{Run, Simulation, Summary, scripted};
 use crate::event::{Data, Module};
 use crate::system::{
-    Action, Kind, Local, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, caught, in_scope, last_panic,
+    Action, Cells, Kind, Local, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, caught, in_scope,
+    last_panic,
 };
 use stateright::Model;
 use std::fmt;
@@ -50,6 +51,14 @@ pub struct Shrunk {
     pub trace: Option<Trace>,
 }
 
+/// The search for a shorter counterexample.
+struct Search {
+    /// The number of steps that may still be tried.
+    effort: usize,
+    /// Whether a process panics. Looking for any other panic runs every property and enabled handler in each state.
+    is_process_panic: bool,
+}
+
 impl<A: Module, H: Data> Failure<A, H> {
     pub(super) fn new(simulation: &Simulation<A, H>, property: &'static str, run: Run<H>, before: Summary) -> Self {
         // The violation may have occurred in a commit, after the last event.
@@ -93,20 +102,24 @@ impl<A: Module, H: Data> Failure<A, H> {
             let trace = Some(self.trace(&self.steps[..end.min(self.steps.len())]));
             return Shrunk { property: self.property, from: self.steps.len(), trace };
         }
-        let mut effort = if is_soak { SOAK_EFFORT } else { EFFORT };
-        let mut steps = self.attempt(&self.steps, &mut effort);
+        let mut search = Search { effort: if is_soak { SOAK_EFFORT } else { EFFORT }, is_process_panic: true };
+        let mut steps = if property.is_none() { self.attempt(&self.steps, &mut search) } else { None };
+        if steps.is_none() {
+            search.is_process_panic = false;
+            steps = self.attempt(&self.steps, &mut search);
+        }
         let mut chunk = steps.as_ref().map_or(0, |steps| steps.len().div_ceil(2));
         while let Some(current) = &steps
             && chunk > 0
-            && effort > 0
+            && search.effort > 0
         {
-            match self.without_some(current, chunk, &mut effort) {
+            match self.without_some(current, chunk, &mut search) {
                 Some(fewer) => {
                     chunk = chunk.min(fewer.len().div_ceil(2));
                     steps = Some(fewer);
                 }
                 None if chunk > 1 => chunk /= 2,
-                None => match self.without_two(current, &mut effort) {
+                None => match self.without_two(current, &mut search) {
                     Some(fewer) => steps = Some(fewer),
                     None => break,
                 },
@@ -133,16 +146,16 @@ impl<A: Module, H: Data> Failure<A, H> {
 
     /// Removes as many chunks of this length as possible, or returns `None` if none can be removed. Later chunks are
     /// tried first, so that steps are removed before those that they depend on.
-    fn without_some(&self, steps: &[Action<A>], chunk: usize, effort: &mut usize) -> Option<Vec<Action<A>>> {
+    fn without_some(&self, steps: &[Action<A>], chunk: usize, search: &mut Search) -> Option<Vec<Action<A>>> {
         let mut current = steps.to_vec();
         let mut end = current.len();
         let mut spared = false;
-        while end > 0 && *effort > 0 {
+        while end > 0 && search.effort > 0 {
             let start = end.saturating_sub(chunk);
             let mut candidate = current.clone();
             candidate.drain(start..end);
             end = start;
-            if let Some(fewer) = self.attempt(&candidate, effort) {
+            if let Some(fewer) = self.attempt(&candidate, search) {
                 end = end.min(fewer.len());
                 current = fewer;
                 spared = true;
@@ -152,15 +165,15 @@ impl<A: Module, H: Data> Failure<A, H> {
     }
 
     /// Removes two steps that can only be removed together, such as a crash and its recovery.
-    fn without_two(&self, steps: &[Action<A>], effort: &mut usize) -> Option<Vec<Action<A>>> {
+    fn without_two(&self, steps: &[Action<A>], search: &mut Search) -> Option<Vec<Action<A>>> {
         let pairs = (0..steps.len()).flat_map(|second| (0..second).map(move |first| (first, second)));
         for (first, second) in pairs {
-            if *effort == 0 {
+            if search.effort == 0 {
                 return None;
             }
             let kept = (0..).zip(steps).filter(|(place, _)| *place != first && *place != second);
             let candidate: Vec<_> = kept.map(|(_, step)| step.clone()).collect();
-            if let Some(fewer) = self.attempt(&candidate, effort) {
+            if let Some(fewer) = self.attempt(&candidate, search) {
                 return Some(fewer);
             }
         }
@@ -172,19 +185,23 @@ impl<A: Module, H: Data> Failure<A, H> {
     }
 
     /// Replays `steps`, skipping those that are not enabled, up to the first state that violates the property.
-    fn attempt(&self, steps: &[Action<A>], effort: &mut usize) -> Option<Vec<Action<A>>> {
+    fn attempt(&self, steps: &[Action<A>], search: &mut Search) -> Option<Vec<Action<A>>> {
         let system = self.system_for(steps);
         let property = system.properties().iter().find(|property| property.name == self.property);
         let mut state = system.rules.initial(&mut Plain(&system));
-        let mut taken = Vec::new();
-        if falls(&system, property, &state) {
+        let (mut taken, is_process_panic) = (Vec::new(), search.is_process_panic);
+        let violates = |state: &State<A, H>| match is_process_panic {
+            true => system.has_panicked(state),
+            false => falls(&system, property, state),
+        };
+        if violates(&state) {
             return Some(taken);
         }
         for step in steps {
             if !may_be_enabled::<A, H>(step, &state) {
                 continue;
             }
-            *effort = effort.saturating_sub(1);
+            search.effort = search.effort.saturating_sub(1);
             if !is_enabled(&system, &state, step) {
                 continue;
             }
@@ -193,7 +210,7 @@ impl<A: Module, H: Data> Failure<A, H> {
                 return None;
             }
             taken.push(step.clone());
-            if falls(&system, property, &state) {
+            if violates(&state) {
                 return Some(taken);
             }
         }
@@ -211,11 +228,15 @@ fn is_input<A: Module>(step: &Action<A>) -> bool {
 }
 
 fn is_enabled<A: Module, H: Data>(system: &System<A, H>, state: &State<A, H>, step: &Action<A>) -> bool {
-    let needs_handler = step.death().is_some() || matches!(step, Step::Deliver { kept: true, .. } | Step::Lie { .. });
-    if system.rules.soak && !needs_handler {
-        let mut candidates = Vec::new();
-        system.rules.candidates(&mut Plain(system), state, &mut candidates);
-        return candidates.iter().any(|candidate| candidate.step == *step);
+    if system.rules.soak && step.death().is_none() {
+        let (mut candidates, cells) = (Vec::new(), &mut Plain(system));
+        system.rules.candidates(cells, state, &mut candidates);
+        let mut has_effect = || {
+            let reaction = system.rules.reaction(cells, state, step);
+            reaction.and_then(|(outcomes, which)| cells.outcome(&outcomes, which)).is_some_and(|it| !it.ignored)
+        };
+        let needs_effect = matches!(step, Step::Deliver { kept: true, .. } | Step::Lie { .. });
+        return candidates.iter().any(|candidate| candidate.step == *step) && (!needs_effect || has_effect());
     }
     let mut enabled = Vec::new();
     system.actions(state, &mut enabled);
