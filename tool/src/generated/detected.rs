@@ -20,8 +20,9 @@ impl Detected {
         Detected { file, outcomes }
     }
 
-    pub fn outcome(&self, mutant: &Mutation) -> Option<&Outcome> {
-        self.outcomes.get(&mutant.name)
+    /// With `tests_last`, a failed test settles nothing: a system that is new, or was not tried, may catch the mutant.
+    pub fn outcome(&self, mutant: &Mutation, tests_last: bool) -> Option<&Outcome> {
+        self.outcomes.get(&mutant.name).filter(|outcome| !tests_last || matches!(outcome, Outcome::Caught(_)))
     }
 
     /// Saves an outcome at once, so that an interrupted run can be continued. A failed write only costs time later.
@@ -45,10 +46,21 @@ mod tests {
         let (read, mutant) = (|| Detected::read(directory.path()), Mutation::default());
         let seen = Seen { system: None, why: "the test a fails".to_string() };
         read().record(&mutant, &Outcome::Tested(seen.clone()));
-        assert_eq!(read().outcome(&mutant), Some(&Outcome::Tested(seen.clone())));
+        assert_eq!(read().outcome(&mutant, false), Some(&Outcome::Tested(seen.clone())));
         read().record(&mutant, &Outcome::Counted(seen));
-        assert_eq!(read().outcome(&mutant), None);
+        assert_eq!(read().outcome(&mutant, false), None);
         fs::write(directory.path().join("detected.json"), "{").unwrap();
-        assert_eq!(read().outcome(&mutant), None);
+        assert_eq!(read().outcome(&mutant, false), None);
+    }
+
+    #[test]
+    fn with_tests_last_only_caught_mutants_are_skipped() {
+        let directory = tempfile::tempdir().unwrap();
+        let (mut detected, mutant) = (Detected::read(directory.path()), Mutation::default());
+        let seen = Seen { system: None, why: String::new() };
+        detected.record(&mutant, &Outcome::Tested(seen.clone()));
+        assert_eq!(detected.outcome(&mutant, true), None);
+        detected.record(&mutant, &Outcome::Caught(seen.clone()));
+        assert_eq!(detected.outcome(&mutant, true), Some(&Outcome::Caught(seen)));
     }
 }

@@ -81,7 +81,8 @@ fn mutate(
     let mut pending = Vec::new();
     for mutant in viable {
         // A listed mutant runs again, because its entry must be removed if it is caught.
-        match detected.outcome(mutant).filter(|_| args.iterate && !harmless.reasons.contains_key(&mutant.name)) {
+        let skips = args.iterate && !harmless.reasons.contains_key(&mutant.name);
+        match detected.outcome(mutant, args.tests_last).filter(|_| skips) {
             Some(outcome) => report.add(mutant, Some(outcome.clone()), out),
             None => pending.push(mutant),
         }
