@@ -21,7 +21,7 @@ pub fn digest(batch: Batch<Option<u8>, Signature>) -> Digest {
     Ideal(0.into()).digest(&Content::<_, Option<u8>, u8, _>::Batch(batch))
 }
 
-fn sign(id: Id, vote: Vote) -> Signed<Vote, Signature> {
+pub fn sign(id: Id, vote: Vote) -> Signed<Vote, Signature> {
     Signed::new(&Ideal(id), id, vote)
 }
 

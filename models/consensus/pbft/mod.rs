@@ -1,11 +1,14 @@
 //! The systems of [`synod::consensus::pbft`]. `docs/use/pbft.md` states their restrictions.
 
 mod adversary;
+mod forgeries;
 mod node;
 mod properties;
+mod soak;
 pub mod spec;
+mod steps;
 
-use adversary::{batch, byzantine, falsify, new_views, view_changes, votes};
+use adversary::{batch, byzantine, new_views, view_changes, votes};
 use node::{Node, Wire};
 use properties::{Model, live, one_quorum_at_a_time, system};
 use stateright::actor::Id;
@@ -16,8 +19,8 @@ use synod::consensus::replicated_log::Request;
 use synod::quorum::Byzantine;
 use synod::signature::Ideal;
 use synod::system::{Faults, Network, Script, Timing};
+use synod_testkit::Algorithm;
 use synod_testkit::live::any_network;
-use synod_testkit::{Algorithm, soak};
 
 /// Returns the registry entry for PBFT.
 pub fn algorithm() -> Algorithm {
@@ -47,9 +50,12 @@ systems! {
     /// two of four replicas are Byzantine: expects that the other two apply different commands
     two_byzantine_replicas_break_agreement: violated(90, "agreement", 10, two_byzantine());
     /// three clients make all kinds of requests, with frequent checkpoints, loss, duplication and a crash
-    soak: soak(soaked(|_, _, _| true).crash_stop(1));
-    /// as `soak`, but replica 0 falsifies its proposals, votes, replies, view changes and state, and may fall silent
-    soak_byzantine: soak(byzantine(soaked(falsify), &[0], |id, _| votes(id, 0, 1, Vec::new())));
+    soak: soak(soak::crashing());
+    /// three clients make all kinds of requests, and replica 0 falsifies its proposals, votes, replies, view changes
+    /// and state
+    soak_falsifying_replica: soak(soak::falsifying());
+    /// three clients make all kinds of requests, and replica 0 turns Byzantine: it only repeats a proposal
+    soak_byzantine: soak(soak::silent());
 }
 
 /// The first four processes are replicas.
@@ -162,37 +168,4 @@ fn two_byzantine() -> Model {
     byzantine(safe(nodes, 8), &[0, 3], |id, to| {
         if to % 3 == 0 { Vec::new() } else { votes(id, 0, 1, batch(0.into(), to as u8)) }
     })
-}
-
-fn soaked(links: fn(usize, usize, &mut Wire) -> bool) -> Model {
-    let mut nodes = nodes(6, |_, _| true, links);
-    for (id, node) in nodes.iter_mut().enumerate() {
-        let bytes = if id % 2 == 0 { 1_000 } else { 0 };
-        node.pbft =
-            node.pbft.clone().max_inflight_batches(3 - id as u32 % 3).max_message_bytes(bytes).max_pending_requests(4);
-    }
-    let mut system = live(system(nodes, 2)).network(soak::lossy());
-    for client in 3..6 {
-        let requests = |round: u8| {
-            let (number, value) = (2 * u64::from(round), 20 * client + 2 * round);
-            [
-                Request::Propose { number, command: Some(value) },
-                Request::ProposeAll { number, commands: vec![Some(value), Some(value + 1)] },
-                Request::Read { number, query: None },
-                Request::Open { number },
-            ]
-        };
-        system = system.script(client.into(), Script::choosing((0..6).map(requests)));
-    }
-    system
-        .sometimes("a replica needs a state transfer")
-        .processes(|all| all.states().any(|(_, state)| state.stable() > state.executed))
-        .sometimes("a third view starts")
-        .processes(|all| all.states().any(|(_, state)| state.view > 1 && state.is_active()))
-        .eventually_always("all replicas catch up")
-        .processes(|all| {
-            all.states()
-                .filter(|(id, _)| usize::from(*id) < 4)
-                .is_sorted_by(|one, next| one.1.machine == next.1.machine)
-        })
 }

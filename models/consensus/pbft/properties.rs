@@ -15,6 +15,8 @@ pub struct History {
     open: Vec<Call>,
     /// The calls that have completed, in order, with their outputs.
     completed: Vec<(Call, Option<u8>)>,
+    /// The index that each completed command has reported, with the command.
+    indices: Vec<(u64, Option<u8>)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -47,6 +49,9 @@ impl History {
                 if let Indication::Applied { output, .. } | Indication::Answered { output, .. } = response {
                     self.completed.push((call, *output));
                 }
+                if let Indication::Applied { index, .. } = *response {
+                    self.indices.insert(self.indices.partition_point(|it| it.0 < index), (index, call.command));
+                }
             }
             Observation::Indication { process, indication: Output::Signs(statement) } => {
                 let signed = (*process, statement.clone());
@@ -62,10 +67,14 @@ impl History {
     }
 
     fn is_linearizable(&self, journal: &[u8]) -> bool {
+        let place = |command: Option<u8>| journal.iter().position(|value| Some(*value) == command);
+        if !self.indices.is_sorted_by(|one, next| one.0 < next.0 && place(one.1) < place(next.1)) {
+            return false;
+        }
         // The length of the journal that the first calls to complete have seen.
         let mut seen = vec![0];
         self.completed.iter().all(|(call, output)| {
-            let length = journal.iter().position(|value| Some(*value) == *output).map_or(0, |place| place + 1);
+            let length = place(*output).map_or(0, |place| place + 1);
             seen.push(length.max(seen[seen.len() - 1]));
             let is_true = output.is_some() == (length > 0) && (call.command.is_none() || call.command == *output);
             is_true && length >= seen[call.after] + usize::from(call.command.is_some())

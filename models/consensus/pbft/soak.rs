@@ -1,0 +1,71 @@
+//! The soak systems of PBFT.
+
+use super::adversary::{byzantine, falsify, votes};
+use super::node::{Node, Wire};
+use super::properties::{self, Model, live};
+use super::{forgeries, steps};
+use synod::consensus::replicated_log::Request;
+use synod::system::Script;
+use synod_testkit::soak;
+
+pub const CHECKPOINT_INTERVAL: u32 = 2;
+pub const MAX_PENDING_REQUESTS: usize = 4;
+
+pub fn max_inflight_batches(id: usize) -> u32 {
+    [3, 2, 1][id % 3]
+}
+
+pub fn max_message_bytes(id: usize) -> u64 {
+    [1_000, 0][id % 2]
+}
+
+pub fn crashing() -> Model {
+    let nodes = nodes(|_, _, _| true);
+    let system = system(nodes.clone()).crash_stop(1).assert_steps(steps::check);
+    system.assert_steps(move |step| forgeries::check(step, &nodes[usize::from(step.process())]))
+}
+
+pub fn falsifying() -> Model {
+    system(nodes(falsify)).assert_steps(steps::check_replica)
+}
+
+pub fn silent() -> Model {
+    byzantine(system(nodes(|_, _, _| true)), &[0], |id, _| votes(id, 0, 1, Vec::new()))
+}
+
+fn nodes(links: fn(usize, usize, &mut Wire) -> bool) -> Vec<Node> {
+    let mut nodes = super::nodes(6, |_, _| true, links);
+    for (id, Node { pbft, .. }) in nodes.iter_mut().enumerate() {
+        *pbft = (pbft.clone().checkpoint_interval(CHECKPOINT_INTERVAL).max_pending_requests(MAX_PENDING_REQUESTS))
+            .max_inflight_batches(max_inflight_batches(id))
+            .max_message_bytes(max_message_bytes(id));
+    }
+    nodes
+}
+
+fn system(nodes: Vec<Node>) -> Model {
+    let mut system = live(properties::system(nodes, CHECKPOINT_INTERVAL)).network(soak::lossy());
+    for client in 3..6 {
+        let requests = |round: u8| {
+            let (number, value) = (2 * u64::from(round), 20 * client + 2 * round);
+            [
+                Request::Propose { number, command: Some(value) },
+                Request::ProposeAll { number, commands: vec![Some(value), Some(value + 1)] },
+                Request::Read { number, query: None },
+                Request::Open { number },
+            ]
+        };
+        system = system.script(client.into(), Script::choosing((0..6).map(requests)));
+    }
+    system
+        .sometimes("a replica needs a state transfer")
+        .processes(|all| all.states().any(|(_, state)| state.stable() > state.executed))
+        .sometimes("a third view starts")
+        .processes(|all| all.states().any(|(_, state)| state.view > 1 && state.is_active()))
+        .eventually_always("all replicas catch up")
+        .processes(|all| {
+            all.states()
+                .filter(|(id, _)| usize::from(*id) < 4)
+                .is_sorted_by(|one, next| one.1.machine == next.1.machine)
+        })
+}
