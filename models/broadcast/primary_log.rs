@@ -3,6 +3,7 @@
 use crate::line::Line;
 use crate::{Broadcasting, Payload};
 use stateright::actor::Id;
+use std::fmt::Debug;
 use std::ops::Range;
 use std::time::Duration;
 use synod::broadcast::Broadcast;
@@ -11,6 +12,7 @@ use synod::consensus::replicated_log::{self, Entry, Position};
 use synod::quorum::majority;
 use synod::system::{Process, Script, System, Timing};
 use synod_testkit::conformance::{Transition, value::*};
+use synod_testkit::view::Field;
 use tla_eval::{State, Value};
 
 const DELAY: Duration = Duration::from_millis(1);
@@ -20,6 +22,9 @@ pub const SYNCHRONOUS: Timing = Timing::Synchronous { unit: DELAY };
 
 /// The heartbeat interval.
 pub const HEARTBEAT: Duration = DELAY.saturating_mul(4);
+
+/// The process that sends one entry per message.
+pub const SLOW_SENDER: usize = 2;
 
 /// Returns the timeout of a process. Those of different processes expire one after the other.
 pub fn timeout(id: usize) -> Range<Duration> {
@@ -84,6 +89,54 @@ pub fn live<A: Broadcasting>(system: System<A, Line>) -> System<A, Line> {
         let has_all = |id: Id| line.places[usize::from(id)] == line.messages.len() as u64;
         line.owed.iter().all(|owed| line.has(owed)) && view.processes.states().all(|(id, _)| has_all(id))
     })
+}
+
+/// The private fields that both protocols have.
+pub struct Private {
+    /// The name of the role or status.
+    pub role: String,
+    /// In Zab, whether the process knows an established leader.
+    pub has_leader: bool,
+    /// The transfer in progress, as text.
+    pub transfer: Option<String>,
+    /// The number of the process's broadcasts that it has not delivered.
+    pub pending: usize,
+    /// At a primary, the processes that have responded since a majority last did.
+    responsive: Option<Vec<Option<usize>>>,
+}
+
+impl Private {
+    /// Reads a state whose role is in the field `role`.
+    pub fn of(state: &dyn Debug, role: &'static str) -> Self {
+        Field::read(state, |state| {
+            let (role, transfer) = (state.get(role), state.get("transfer"));
+            let responsive = || role.get("responsive").items().iter().map(Field::number).collect();
+            Private {
+                role: role.name().to_string(),
+                has_leader: state.items().iter().any(|field| field.key() == "leader" && !field.is_empty()),
+                transfer: (!transfer.is_empty()).then(|| transfer.text().to_string()),
+                pending: state.get("pending.waiting").items().len(),
+                responsive: ["Primary", "Leading"].contains(&role.name()).then(responsive),
+            }
+        })
+    }
+}
+
+/// Checks a step that may have left its view or epoch, and may have requested entries.
+pub fn check_transfer([before, after]: [&Private; 2], has_left: bool, fetches: bool, is_timer_pending: bool) {
+    assert_eq!(after.transfer.is_some(), is_timer_pending, "exactly a transfer needs its timer");
+    let is_unchanged = !has_left && before.transfer == after.transfer;
+    assert!(after.transfer.is_none() || is_unchanged || fetches, "a transfer must end with its view or epoch");
+}
+
+/// Checks a step in which only the response of `responder` to a primary may restart the failure timer.
+pub fn check_responses([before, after]: [&Private; 2], responder: Option<Id>, processes: usize, restarts: bool) {
+    let (Some(earlier), Some(responder)) = (&before.responsive, responder) else {
+        return assert!(!restarts, "only a sign of life may restart the failure timer");
+    };
+    let count = earlier.len() + usize::from(!earlier.contains(&Some(responder.into())));
+    assert_eq!(restarts, count + 1 >= majority(processes), "a primary must stay exactly while a majority responds");
+    assert_eq!(after.responsive.as_ref().map(Vec::len), Some(if restarts { 0 } else { count }));
 }
 
 /// Returns a log of the specifications: the view or epoch of each entry.

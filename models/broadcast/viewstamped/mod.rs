@@ -1,10 +1,11 @@
 //! The systems of [`synod::broadcast::viewstamped`].
 
 pub mod spec;
+mod steps;
 
 use crate::Payload;
 use crate::line::Line;
-use crate::primary_log::{self, HEARTBEAT, LIVENESS, SYNCHRONOUS, live, timeout};
+use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, live, timeout};
 use synod::broadcast::viewstamped::{Body, Timer, Viewstamped};
 use synod::system::{Faults, Network, Parameter, System};
 use synod_models_common::restricted::{Links, Restricted, Timers};
@@ -60,10 +61,14 @@ const NONE: Timers<Actor> = |_, _| false;
 const SECOND: Timers<Actor> = |id, timer| (id, *timer) == (1, Timer::View);
 const ALL: Links<Actor> = |_, _, _| true;
 
-/// Replica 2 sends one entry per message.
 fn group(n: usize, timers: Timers<Actor>, links: Links<Actor>) -> Vec<Restricted<Actor>> {
-    let replica =
-        |id| Viewstamped::new(n).timeouts(HEARTBEAT, timeout(id)).max_message_bytes(if id == 2 { 60 } else { 1 << 20 });
+    let replica = |id| {
+        Viewstamped::new(n).timeouts(HEARTBEAT, timeout(id)).max_message_bytes(if id == SLOW_SENDER {
+            60
+        } else {
+            1 << 20
+        })
+    };
     (0..n).map(|id| Restricted::new(replica(id), timers, links)).collect()
 }
 
@@ -72,6 +77,14 @@ fn guarantees(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
         process.state().filter(|state| !state.is_recovering()).map(|state| (state.last_normal, &state.log))
     })
     .durable(|state, saved| saved == Some(&state.durable))
+    .always("the logs of one view are prefixes of each other")
+    .processes(|all| {
+        let logs = || all.states().filter(|(_, it)| !it.is_recovering()).map(|(_, it)| (it.last_normal, &it.log));
+        logs().all(|(view, log)| {
+            let mut longer = logs().filter(|(other, it)| *other == view && it.last().index >= log.last().index);
+            longer.all(|(_, other)| log.agrees_up_to(other) == log.last().index)
+        })
+    })
 }
 
 fn safe(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
@@ -119,6 +132,7 @@ fn no_majority() -> Model {
 
 fn soaked(n: usize, script: &[Payload]) -> Model {
     soak::restarting(guarantees(group(n, |_, _| true, ALL), &vec![script; n]))
+        .assert_steps(move |step| steps::check(step, n))
         .sometimes("a replica recovers into a later view")
         .processes(|all| all.states().any(|(_, it)| it.durable.incarnation > 0 && it.last_normal > 0))
         .eventually_always("no request or transfer is left")

@@ -1,10 +1,11 @@
 //! The systems of [`synod::broadcast::zab`].
 
 pub mod spec;
+mod steps;
 
 use crate::Payload;
 use crate::line::Line;
-use crate::primary_log::{self, HEARTBEAT, LIVENESS, SYNCHRONOUS, live, timeout};
+use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, live, timeout};
 use synod::broadcast::zab::{Body, Timer, Zab};
 use synod::system::{Faults, LocalStep, Network, Parameter, System};
 use synod_models_common::restricted::{Links, Restricted, Timers};
@@ -59,10 +60,10 @@ const ALL: Links<Actor> = |_, _, _| true;
 /// Processes 0 and 1 reach only process 2, which never leads.
 const RIVALS: Links<Actor> = |from, to, message| to == 2 || from == 2 && message.body != Body::Elect;
 
-/// Process 2 sends one entry per message.
 fn group(n: usize, timers: Timers<Actor>, links: Links<Actor>) -> Vec<Restricted<Actor>> {
-    let process =
-        |id| Zab::new(n).timeouts(HEARTBEAT, timeout(id)).max_message_bytes(if id == 2 { 60 } else { 1 << 20 });
+    let process = |id| {
+        Zab::new(n).timeouts(HEARTBEAT, timeout(id)).max_message_bytes(if id == SLOW_SENDER { 60 } else { 1 << 20 })
+    };
     (0..n).map(|id| Restricted::new(process(id), timers, links)).collect()
 }
 
@@ -137,6 +138,7 @@ fn four_epochs() -> Model {
 fn soaked(n: usize, script: &[Payload]) -> Model {
     soak::patching(soak::restarting(live(guarantees(group(n, |_, _| true, ALL), &vec![script; n]))))
         .crash_stop(n as u8 / 2)
+        .assert_steps(move |step| steps::check(step, n))
         .sometimes("a history has several epochs")
         .processes(|all| {
             all.stored().any(|(_, it)| it.history.term_at(1).is_some_and(|first| first < it.history.last().term))
