@@ -74,7 +74,7 @@ pub struct ServerState {
     pub(super) tasks: VecDeque<Task>,
     /// Whether the first task is a copy that waits for its source.
     is_fetching: bool,
-    failure: Option<Failure>,
+    pub(super) failure: Option<Failure>,
     pub(super) is_full: bool,
 }
 

@@ -76,6 +76,7 @@ fn add_foreign_file(processes: &mut [Process]) {
                 client.background = vec![
                     (Operation::Query(Query::Delete(path.clone())), Err(Error::Denied)),
                     (Operation::Append(2, 1), Err(Error::Denied)),
+                    (Operation::Append(1, 3), Err(Error::Size { bytes: 3, limit: 2 })),
                     (Operation::Read(2, 0), Ok(Answer::Hole)),
                 ];
             }
@@ -86,6 +87,7 @@ fn add_foreign_file(processes: &mut [Process]) {
 
 fn system(mut processes: Vec<Process>, operations: fn(usize) -> Vec<Vec<Operation>>, suspicions: usize) -> Gfs {
     add_foreign_file(&mut processes);
+    let has_timeouts = matches!(&processes[0], Role::First(master) if master.timeouts);
     let script = |id| match id {
         0 => Script::choosing(vec![
             [MasterInput::Tick, suspect(1), suspect(2), suspect(3), suspect(4)].map(First);
@@ -96,7 +98,7 @@ fn system(mut processes: Vec<Process>, operations: fn(usize) -> Vec<Vec<Operatio
             .waiting_for(|_, _| true),
     };
     ending(soak::scripted(soak::restarting(safe(processes)), script))
-        .assert_steps(|step| steps::check(step, setup()))
+        .assert_steps(move |step| steps::check(step, setup(), has_timeouts))
         .always("each namespace change takes effect exactly once")
         .history(|history| history.directories.values().all(|directory| !directory.has_wrong_response))
         .always("operations fail only for the expected reasons")
