@@ -172,7 +172,10 @@ impl Node {
         let mut sent = Vec::new();
         for command in commands {
             match command {
-                Command::Save(storage) => state.saved.0 = storage,
+                Command::Save(storage) => {
+                    assert!(input.is_none() || storage != state.saved.0, "a node must save only what has changed");
+                    state.saved.0 = storage;
+                }
                 Command::SetTimer(timer, duration) => out.set_timer(timer, duration),
                 Command::CancelTimer(timer) => out.cancel_timer(timer),
                 Command::Send(to, Event::Wire(message)) => {

@@ -3,9 +3,11 @@
 //! The preference list of every key is the members in the order of their IDs. Each system enables only the background
 //! mechanisms that it is about, because their periodic messages multiply the states.
 
+mod background;
 pub mod client;
 pub mod log;
 pub mod properties;
+mod requests;
 mod soak;
 pub mod spec;
 mod steps;

@@ -4,7 +4,7 @@ use super::client::Operation::{self, Delete, Get, Join, Leave, Put, Status};
 use super::client::{Cart, Node};
 use super::properties::{Cluster, Properties, has_refused_write};
 use super::steps::{self, REQUESTS, SIBLINGS, UNKNOWN_NODE};
-use super::{PERIOD, mixed, nodes, on_a_ring, scripted, timely};
+use super::{PERIOD, background, mixed, nodes, on_a_ring, requests, scripted, timely};
 use std::num::{NonZeroU16, NonZeroUsize};
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use synod::system::{Faults, Network, Processes, Script};
 use synod_testkit::soak;
 
 pub(super) fn sloppy() -> Cluster {
-    system(on_a_ring(), &[Join(0), Leave(0), Join(3), Leave(3), Join(UNKNOWN_NODE)])
+    system(on_a_ring(), true, &[Join(0), Leave(0), Join(3), Leave(3), Join(UNKNOWN_NODE)])
         .eventually_always("the replicas converge")
         .processes(have_converged)
         .sometimes("a node stores a hint")
@@ -22,7 +22,7 @@ pub(super) fn sloppy() -> Cluster {
 }
 
 pub(super) fn strict() -> Cluster {
-    system(on_a_ring().strict(), &[])
+    system(on_a_ring(), false, &[])
         .crash_stop(1)
         .fresh()
         .without_obsolete_values()
@@ -32,7 +32,7 @@ pub(super) fn strict() -> Cluster {
 }
 
 pub(super) fn strict_membership() -> Cluster {
-    system(on_a_ring().strict(), &[Join(0), Leave(0), Join(3), Leave(3)])
+    system(on_a_ring(), false, &[Join(0), Leave(0), Join(3), Leave(3)])
         .eventually_always("the replicas converge")
         .processes(have_converged)
 }
@@ -50,7 +50,7 @@ pub(super) fn absent_key() -> Cluster {
 pub(super) fn removal() -> Cluster {
     let has_left =
         |all: Processes<'_, Node>| all.states().all(|(_, it)| it.node.storage().membership.get(4.into()) > 0);
-    system(with_tokens(5, 2), &[Leave(0), Leave(4)])
+    system(with_tokens(5, 2), true, &[Leave(0), Leave(4)])
         .crash_stop(Faults::at_most(1).among([4]))
         .eventually_always("the replicas converge, unless a member has crashed")
         .everything(move |view| (view.spent.stops > 0 && !has_left(view.processes)) || have_converged(view.processes))
@@ -123,17 +123,20 @@ fn limited(node: Dynamo<u8, Cart>, id: usize) -> Dynamo<u8, Cart> {
         .anti_entropy(PERIOD)
         .max_siblings(limit(SIBLINGS))
         .max_requests(limit(REQUESTS))
-        .max_inflight(limit(1 + id), 4)
+        .max_inflight(limit(steps::window(id)), steps::WINDOW_BYTES as u64)
         .max_message_bytes(steps::message_bytes(id))
         .value_bytes(steps::value_bytes(id))
 }
 
-fn system(node: Dynamo<u8, Cart>, changes: &[Operation]) -> Cluster {
+fn system(node: Dynamo<u8, Cart>, is_sloppy: bool, changes: &[Operation]) -> Cluster {
+    let (count, node) = (node.processes(), if is_sloppy { node } else { node.strict() });
     const HELD: &[&str] = &["background", "requests.active", "requests.active_bytes", "requests.waiting"];
-    let system = mixed(&vec![&[][..]; node.processes()], |id| limited(node.clone(), id));
+    let system = mixed(&vec![&[][..]; count], |id| limited(node.clone(), id));
     let system = soak::restarting(soak::patching_part(system, |(storage, _)| Some(storage)));
     soak::scripted(system, |id| if id < 4 { script(id, changes) } else { Script::silent() })
         .assert_steps(steps::check)
+        .assert_steps(move |step| requests::check(step, is_sloppy))
+        .assert_steps(move |step| background::check(step, count))
         .with_siblings()
         .always("a refused write has no effect")
         .everything(|view| !has_refused_write(view))

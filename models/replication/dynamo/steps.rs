@@ -7,15 +7,29 @@ use std::sync::Arc;
 use synod::replication::dynamo::{Error, Indication, Message, Storage, Versions};
 use synod::size;
 use synod::system::LocalStep;
+use synod_testkit::view::Field;
 
 pub(super) const SIBLINGS: usize = 3;
 pub(super) const REQUESTS: usize = 4;
+pub(super) const WINDOW_BYTES: usize = 4;
 pub(super) const UNKNOWN_NODE: usize = 4;
 /// The node whose limit admits exactly the small carts.
 const SMALL_NODE: usize = 2;
 
-type Step<'a> = LocalStep<'a, Node>;
+pub(super) type Step<'a> = LocalStep<'a, Node>;
 type Disk = Storage<u8, Cart>;
+
+pub(super) fn number(field: Field<'_>) -> usize {
+    field.number().expect("the field is a number")
+}
+
+pub(super) fn ids(field: Field<'_>) -> Vec<usize> {
+    field.items().into_iter().map(number).collect()
+}
+
+pub(super) fn window(node: usize) -> usize {
+    1 + node
+}
 
 pub(super) fn message_bytes(node: usize) -> u64 {
     [0, 1_000, 300][node % 3]
@@ -37,6 +51,9 @@ pub(super) fn check(step: &Step<'_>) {
     }
     for response in step.indications() {
         assert!(is_true(step, response, after), "the response {response:?} must be true");
+    }
+    if let Some((from, message)) = step.message() {
+        assert!(step.sent().all(|(to, sent)| to != from || is_needed(step, message, sent)), "a needless response");
     }
     if is_too_large(step) {
         let is_refused = matches!(step.indications().next(), Some(Indication::Failed(_, Error::TooLarge { .. })));
@@ -106,6 +123,15 @@ fn is_handled(step: &Step<'_>, from: Id, message: &Message<u8, Cart>, before: &D
             let has_all = outlines.iter().all(|(key, outline)| covers(after.data.get(key), outline));
             response.is_some() == (has_all && *membership == after.membership)
         }
+        _ => true,
+    }
+}
+
+fn is_needed(step: &Step<'_>, message: &Message<u8, Cart>, response: &Message<u8, Cart>) -> bool {
+    let disk = step.after().node.storage();
+    match (message, response) {
+        (Message::Fetched(_, known), Message::Repair(_, versions)) => !known.covers(versions),
+        (Message::Fetch(_, key), Message::Alive(_)) => disk.data.get(key).is_none_or(|it| it.siblings().is_empty()),
         _ => true,
     }
 }

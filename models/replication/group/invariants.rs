@@ -10,7 +10,7 @@ use synod::consensus::raft::Raft;
 use synod::consensus::replicated_log::StateMachine;
 use synod::event::Data;
 use synod::quorum::Majority;
-use synod::replication::group::{Group, Layout, Log, LogState, Replicable, Storage};
+use synod::replication::group::{Group, Layout, Log, LogState, Replicable, Storage, Timer};
 use synod::system::System;
 use synod_models_common::snapshot::assert_restores;
 
@@ -73,6 +73,12 @@ pub fn invariants<A: Replicable + Durable, L: Log<A> + Durable, H: Data>(
                 && before.machine().steps() != after.machine().steps()
             {
                 assert_restores(before.machine(), after.machine());
+            }
+            if let (Some(Timer::Actor(timer)), Some(before)) = (step.timeout(), step.before())
+                && before.is_leader()
+                && before.log().is_some_and(|log| log.machine().timers().any(|pending| pending == timer))
+            {
+                assert!(before != step.after(), "a leader must submit the timeout of a pending timer");
             }
         })
         .always("replicas at the same log position are equal")
