@@ -9,11 +9,12 @@ use synod::size;
 use synod::stack::{Either, Role};
 use synod::time::clock::Reading;
 use synod::transaction::Values;
+use synod::transaction::spanner::server::Leading;
 use synod::transaction::spanner::shard::Shard;
 use synod::transaction::spanner::{Client, Error, Indication, Outcome, Request, Server};
 use synod_models_common::true_time::{Application, IndicationOf, RequestOf, StateOf};
 
-type Log = Group<Shard<usize, u8>>;
+pub type Log = Group<Shard<usize, u8>>;
 
 pub struct Host(pub Role<Server<usize, u8, Log>, Client<usize, u8, <Log as Module>::Wire>>);
 
@@ -100,6 +101,8 @@ pub struct Memory {
     expects_in_use: bool,
     /// The transactions whose outcome a server has reported.
     reported: BTreeSet<u8>,
+    /// Whether a server has reported that it leads.
+    pub is_leader: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -242,7 +245,13 @@ impl Application for Host {
     }
 
     fn on_indication(&self, memory: &mut Memory, indication: IndicationOf<Self>) -> Option<Report> {
-        let Either::Second(response) = indication else { return None };
+        let response = match indication {
+            Either::First(Leading { is_leader, .. }) => {
+                assert_ne!(std::mem::replace(&mut memory.is_leader, is_leader), is_leader, "only a change is reported");
+                return None;
+            }
+            Either::Second(response) => response,
+        };
         memory.wants_reading |= matches!(response, Indication::WakeAfter(_));
         let number = response.number()? as u8;
         if std::mem::take(&mut memory.expects_in_use) {

@@ -1,8 +1,11 @@
 //! The soak systems of Spanner: the whole database on Raft, in true time.
 
 mod application;
+mod client;
 mod history;
+mod locks;
 mod steps;
+mod strays;
 
 use application::{Host, Input, Operation, Program, Report};
 use history::History;
@@ -20,6 +23,9 @@ use synod_testkit::soak;
 /// The number of keys. Larger keys have no shard.
 const KEYS: usize = 4;
 const CLIENTS: usize = 3;
+const LIFETIME: Duration = millis(600);
+const RETRANSMISSION: Duration = millis(100);
+const TIMEOUT: Duration = millis(300);
 const RETENTION: Duration = millis(900);
 const LIMIT: NonZeroUsize = NonZeroUsize::new(2).unwrap();
 
@@ -41,8 +47,8 @@ pub(super) fn system(shards: usize, replicas: usize) -> System<Timed<Host>, Hist
     let config = |timeout| {
         Config::new(shards, replicas, move |key: &usize| if *key < KEYS { key % shards } else { shards })
             .and_then(|config| config.clocks(millis(400), millis(50)))
-            .and_then(|config| config.expiry(millis(600), RETENTION))
-            .and_then(|config| config.timeouts(millis(100), timeout))
+            .and_then(|config| config.expiry(LIFETIME, RETENTION))
+            .and_then(|config| config.timeouts(RETRANSMISSION, timeout))
             .and_then(|config| config.max_bytes(write_bytes(), read_bytes()))
             .expect("the settings are valid")
             .limits(LIMIT, LIMIT)
@@ -53,9 +59,11 @@ pub(super) fn system(shards: usize, replicas: usize) -> System<Timed<Host>, Hist
     };
     let servers = shards * replicas;
     // A timeout would hide a transaction that blocks, so only one client has one.
-    let client = |id| Role::Second(Client::new(config((id == servers).then_some(millis(300)))));
-    let host = |id| Timed(Host(Server::with_log(config(None), id, log).map_or_else(|_| client(id), Role::First)));
-    let system = System::new((0..servers + CLIENTS).map(host)).observing(History::default(), History::observe);
+    let client = |id| Role::Second(Client::new(config((id == servers).then_some(TIMEOUT))));
+    let host = |id| Host(Server::with_log(config(None), id, log).map_or_else(|_| client(id), Role::First));
+    let hosts = Vec::from_iter((0..servers + CLIENTS).map(host));
+    let system =
+        System::new((0..servers + CLIENTS).map(host).map(Timed)).observing(History::default(), History::observe);
     let system =
         soak::patching_part(system, |(_, saved)| if let Some(Either::First(it)) = saved { Some(it) } else { None });
     let mortal = if replicas > 1 { 0 } else { servers }..servers + CLIENTS;
@@ -63,6 +71,7 @@ pub(super) fn system(shards: usize, replicas: usize) -> System<Timed<Host>, Hist
     soak::responsive(soak::scripted(soak::restarting(system), script))
         .crash_stop(Faults::at_most(1).among(mortal))
         .assert_steps(move |step| steps::check(step, shards, replicas))
+        .assert_steps(move |step| strays::check(step, &hosts, shards, replicas))
         .always("clients and shards agree on each outcome")
         .history(|history| !history.has_disagreement)
         .always("strict serializability")
