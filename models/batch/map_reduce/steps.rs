@@ -6,6 +6,7 @@ use synod::batch::map_reduce::coordinator::{self, Refusal};
 use synod::batch::map_reduce::{Message, worker};
 use synod::stack::Either::{First, Second};
 use synod::system::LocalStep;
+use synod_testkit::view::Field;
 
 type Step<'a> = LocalStep<'a, Process>;
 type State = coordinator::State<Program, File>;
@@ -32,6 +33,10 @@ pub(super) fn check(step: &Step<'_>, max_attempts: u32) {
     }
     if let Some(failure) = after.saved.failure.as_ref().filter(|failure| !failure.is_canceled()) {
         assert_eq!((failure.task.job, failure.attempts), (after.saved.number, max_attempts), "a failure must be true");
+    }
+    if let Some((worker, Wire::Protocol(Message::Idle { attempt, .. }))) = step.message() {
+        let last = Field::read(&after.workers[&worker], |slot| slot.get("attempt").number());
+        assert!(last >= Some(*attempt as usize), "a worker's next attempt must follow the last that it has started");
     }
     let Some(before) = before else { return };
     let mapped = after.tasks.mapped.len();

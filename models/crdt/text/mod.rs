@@ -67,6 +67,8 @@ systems! {
     crash_liveness: verified(140, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
     /// one process deletes the first character of a text that is just too long for one run of a snapshot
     long_run: verified(5, lossy(long_run()));
+    /// two processes edit a text whose positions are abbreviated twice; its snapshot may be split after any run
+    snapshot_in_many_parts: verified(149, lossy(split_anywhere()));
     /// three replicas make random edits and exchange full states, with all faults
     soak_state_based: soak(soaked_states());
 }
@@ -142,4 +144,12 @@ fn long_run() -> System<Merged<Text>, Copies> {
         .processes(|all| {
             all.states().all(|(_, copy)| copy.value.parts().concat().iter().all(|run| run.text.len() <= 1024))
         })
+}
+
+fn split_anywhere() -> System<Merged<Text>, Copies> {
+    merging(nested(68), typing(2, &["a", "-"])).assert_steps(|step| {
+        let text = &step.after().value;
+        let parts = Vec::from_iter(text.parts().concat().into_iter().map(|run| vec![run]));
+        assert!(Text::from_parts(&parts) == *text, "a snapshot must be restored wherever its parts end");
+    })
 }

@@ -17,8 +17,8 @@ pub struct End {
     pub received: Vec<u8>,
     /// Whether this end has indicated the peer's FIN.
     pub has_fin: bool,
-    /// Whether the application has closed this end after the peer lost the connection in a crash.
-    pub has_closed_in_vain: bool,
+    /// Whether the application has sent a message or its FIN after the peer lost the connection in a crash.
+    pub has_sent_in_vain: bool,
     /// How the connection has ended here, if it has.
     pub outcome: Option<Outcome>,
 }
@@ -73,13 +73,8 @@ impl Connections {
     fn request(&mut self, me: Id, request: &Request<u8>) -> Option<()> {
         match *request {
             Request::Connect(to) => self.connecting.insert((me, to)).then_some(())?,
-            Request::Send(socket, message) => self.open(me, socket).filter(|end| !end.has_closed)?.sent.push(message),
-            Request::Close(socket) => {
-                let opposite = self.ends.get(&(socket.peer(), socket.opposite(me)));
-                let is_lost = opposite.is_some_and(|end| end.outcome == Some(Outcome::Crashed));
-                let end = self.open(me, socket).filter(|end| !end.has_closed)?;
-                (end.has_closed, end.has_closed_in_vain) = (true, is_lost);
-            }
+            Request::Send(socket, message) => self.sending(me, socket)?.sent.push(message),
+            Request::Close(socket) => self.sending(me, socket)?.has_closed = true,
             // The mutants compile this file in one crate with the enum, where no other variant can exist.
             #[allow(unreachable_patterns)]
             _ => return None,
@@ -105,6 +100,15 @@ impl Connections {
         Some(())
     }
 
+    /// Returns an end that is about to send, unless it may not.
+    fn sending(&mut self, me: Id, socket: Socket) -> Option<&mut End> {
+        let opposite = self.ends.get(&(socket.peer(), socket.opposite(me)));
+        let is_lost = opposite.is_some_and(|end| end.outcome == Some(Outcome::Crashed));
+        let end = self.open(me, socket).filter(|end| !end.has_closed)?;
+        end.has_sent_in_vain = is_lost;
+        Some(end)
+    }
+
     fn open(&mut self, me: Id, socket: Socket) -> Option<&mut End> {
         self.ends.get_mut(&(me, socket)).filter(|end| end.outcome.is_none())
     }
@@ -123,13 +127,17 @@ impl Connections {
     }
 
     /// Returns `true` if every requested connection has opened and, on the connections that no crash has ended, all
-    /// messages and FINs have arrived and those that both ends have closed are released.
+    /// messages and FINs have arrived and those that both ends have closed are released. An end that has sent to a
+    /// peer without the connection must have been reset.
     pub fn is_settled(&self) -> bool {
         self.connecting.is_empty()
             && self.ends.iter().all(|((me, socket), end)| {
                 let Some(opposite) = self.ends.get(&(socket.peer(), socket.opposite(*me))) else {
                     return !self.crashed.is_empty();
                 };
+                if end.has_sent_in_vain {
+                    return end.outcome.is_some();
+                }
                 [end.outcome, opposite.outcome].contains(&Some(Outcome::Crashed))
                     || (&end.received, end.has_fin) == (&opposite.sent, opposite.has_closed)
                         && end.outcome.is_some() == (end.has_closed && end.has_fin)

@@ -9,7 +9,7 @@ use stateright::actor::Id;
 use std::time::Duration;
 use synod::link::handshake::Unanswered;
 use synod::link::tcp::{Message, Request, Role, Socket, State, Tcp, Timer};
-use synod::system::{Faults, Network, Script, System, Timing};
+use synod::system::{Faults, Limit, Network, Script, System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::soak;
 
@@ -35,15 +35,17 @@ systems! {
     /// the client opens two connections and sends a message on each, and the network reorders; no timer fires
     two_connections: verified(587, two_connections(system(2, reordering()).firings(0)));
     /// the server restarts during a session, over fair-loss FIFO links
-    server_restarts: verified(30_872, quiet(resetting(session(restarting(1, Network::fifo()), &[1], &[]))));
+    server_restarts: verified(31_146, quiet(resetting(session(restarting(1, Network::fifo()), &[1], &[]))));
     /// the client restarts, connects again and sends on the new connection; no timer fires
-    client_restarts: verified(4_608, resetting(reconnecting(restarting(0, Network::unordered()).firings(0))));
+    client_restarts: verified(5_474, resetting(reconnecting(restarting(0, Network::unordered()).firings(0))));
     /// liveness in a synchronous system: either process may restart between two connections, which each carry a message
-    reconnects: verified(23_107, eventually(resetting(reconnects())));
+    reconnects: verified(24_104, eventually(resetting(reconnects())));
     /// liveness in a synchronous system: three messages in a window of two, over fair-loss links
     full_window: verified(12_342, full_window());
     /// one of three processes is a client and a server, with equal connection numbers; no timer fires
     three_processes: verified(6_699, three_processes());
+    /// the server restarts, and the two ends have different connection numbers; no timer fires
+    restart_with_unequal_numbers: verified(738, unequal_numbers());
     /// the server restarts while the connection is idle: expects that the client's end stays open forever
     half_open: violated(63, "no connection is half-open", 6, never_half_open(restarting(1, Network::fifo())));
     /// two processes connect, send and close at random on several sockets, with restarts, loss and duplication
@@ -90,7 +92,7 @@ fn among(processes: usize, window: usize, network: Network) -> Processes {
         .history(|seen| {
             // A crash can keep a process's last indications from its application.
             seen.all(|end, peer, id| {
-                let may_have_fin = peer.has_fin || seen.crashed.contains(id) && !end.has_closed_in_vain;
+                let may_have_fin = peer.has_fin || seen.crashed.contains(id) && !end.has_sent_in_vain;
                 end.outcome != Some(Outcome::Closed) || end.has_fin && may_have_fin
             })
         })
@@ -200,6 +202,19 @@ fn three_processes() -> Processes {
         .script(2, client(1, 3))
         .sometimes("all three connections carry a message")
         .history(|seen| seen.ends.values().filter(|end| !end.received.is_empty()).count() == 3)
+}
+
+/// Process 0 uses up its first number on process 2. Then it connects to process 1, and sends a message.
+fn unequal_numbers() -> Processes {
+    let send = Request::Send(socket(0, 1), 1);
+    resetting(among(3, 1, Network::fifo().loss(Limit::Unlimited)).firings(0))
+        .script(0, Script::at_any_time([Request::Connect(Id::from(2)), connect(), send]))
+        .crash_recovery(Faults::at_most(1).among([1]))
+        .always("a restarted peer acknowledges nothing")
+        .everything(|view| {
+            let mut waiting = view.history.ends.iter().filter(|(_, end)| end.has_sent_in_vain && end.outcome.is_none());
+            waiting.all(|((id, socket), _)| view.processes.get(*id).timers.get(&Timer::Segment(*socket)).is_some())
+        })
 }
 
 fn resetting(system: Processes) -> Processes {

@@ -12,7 +12,7 @@ use synod::quorum::Majority;
 use synod::register::abd::{Abd, Message, Replica, State, Stubborn};
 use synod::register::{Indication, Request};
 use synod::stack::{Instance, Keyed, Many};
-use synod::system::{Observation, Script, System};
+use synod::system::{Network, Observation, Script, System};
 use synod_testkit::live::any_links;
 
 /// The only key in use.
@@ -24,6 +24,11 @@ type Told = Keyed<Key, Indication<Value>>;
 /// second.
 pub fn at_rest() -> System<Many<Key, Abd<Value, Majority>>, Atomic> {
     written_and_read(owned(Majority::new(3)))
+}
+
+/// A stored key is overwritten between two reads, the second of which must not count the responses to the first.
+pub fn overwritten() -> System<Many<Key, Abd<Value, Majority>>, Atomic> {
+    at_rest().replace_script(0, operating(&[Write(1), Write(2)])).network(Network::fifo())
 }
 
 /// Like `idle_instances_dropped`, with two processes that retransmit. Either may restart.

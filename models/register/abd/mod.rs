@@ -156,6 +156,8 @@ systems! {
     retransmission_after_restart: verified(1_626, checked(retransmitting::asks_whoever_recovers()));
     /// one instance per key, dropped when idle: each operation starts a new instance, as a restarted process does
     idle_instances_dropped: verified(3_836, checked(keyed::at_rest()));
+    /// one instance per key, on FIFO links: two writes and two reads, so that a read starts from a stored version
+    idle_instance_overwritten: verified(15_926, checked(keyed::overwritten()));
     /// the regular register is not atomic: expects that a read returns an older value than the previous read
     new_old_inversion: violated(2_514, "atomicity", 7, replicas(inversion(regular())));
     /// two messages are lost: expects that an operation never completes

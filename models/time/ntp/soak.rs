@@ -75,8 +75,10 @@ impl Application for Host {
 
     fn request(&self, memory: &mut Memory, now: Duration, input: Input) -> Option<RequestOf<Self>> {
         let Some(drift) = self.drift else { return Some(Second(respond(memory.queries.pop_front()?, now, input))) };
+        let mut request =
+            |local| First(memory.arrivals.pop_front().map_or(Request::Read(local), |it| Request::Timestamp(it, local)));
         let (direction, offset) = match input {
-            Input::Backward => return Some(First(Request::Read(memory.read?.1 - millis(1)))),
+            Input::Backward => return Some(request(memory.read?.1 - millis(1))),
             Input::Drift(direction, offset) => (i128::from(direction), i128::from(offset)),
             _ => (0, 0),
         };
@@ -85,7 +87,7 @@ impl Application for Host {
         let (elapsed, drift) = (now - then, direction * i128::from(drift));
         let local = shifted(local + elapsed, elapsed.as_nanos() as i128 * drift / (1_000_000 - drift));
         memory.read = Some((now, local));
-        Some(First(memory.arrivals.pop_front().map_or(Request::Read(local), |it| Request::Timestamp(it, local))))
+        Some(request(local))
     }
 
     fn on_indication(&self, memory: &mut Memory, indication: Either<Indication, Query>) -> Option<Self::Report> {
@@ -232,6 +234,11 @@ fn check_filter(id: usize, before: &State, after: &State, &Arrival { server, ori
     }
 }
 
+/// Removes a margin for rounding.
+fn narrowed(bounds: &Reading) -> Reading {
+    Reading { earliest: shifted(bounds.earliest, 4), latest: shifted(bounds.latest, -4) }
+}
+
 fn check_selection(id: usize, state: &State, now: Duration, response: &Result<Time, Unsynchronized>) {
     let all = BTreeMap::from_iter(state.samples.iter().map(|(server, it)| (*server, bounds(id, it, state.local))));
     let is_true = |server: &Id| all[server].contains(now);
@@ -243,6 +250,12 @@ fn check_selection(id: usize, state: &State, now: Duration, response: &Result<Ti
     match response {
         Ok(time) => {
             assert!(time.reading.contains(now), "the interval must contain the true time");
+            let silent = CLIENTS[id].0.len() - all.len();
+            let is_possible = |time: &Duration| {
+                2 * (silent + all.values().filter(|it| narrowed(it).contains(*time)).count()) > CLIENTS[id].0.len()
+            };
+            let mut possible = all.values().map(narrowed).flat_map(|it| [it.earliest, it.latest]).filter(is_possible);
+            assert!(possible.all(|it| time.reading.contains(it)), "the interval must have each time of any majority");
             assert!(!(has_majority && time.falsetickers.iter().any(is_true)), "a correct server must not be outvoted");
             let agreeing = Vec::from_iter(all.keys().filter(|server| !time.falsetickers.contains(server)));
             assert!(2 * agreeing.len() > CLIENTS[id].0.len(), "an interval needs a majority");

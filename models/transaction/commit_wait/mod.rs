@@ -47,7 +47,9 @@ systems! {
     /// two clients write a key if it is empty, and the smaller timestamp may arrive last; a third reads the key
     writes_out_of_timestamp_order: verified(399, late_write());
     /// a snapshot reads an old and a new version on one shard, and a later snapshot may have a smaller timestamp
-    snapshot_of_old_and_new_versions: verified(1_255, two_versions());
+    snapshot_of_old_and_new_versions: verified(1_255, two_versions(write(2, 2)));
+    /// a snapshot finds that a key was removed, and a later snapshot may have a smaller timestamp
+    snapshot_of_removed_key: verified(1_399, two_versions(Transaction::default().write(0, None)));
     /// a key is overwritten, versions are kept briefly, and a shard's reading goes back; a read may be late
     old_versions_discarded: verified(2_865, retention());
     /// a transaction is refused if its reading ends before it begins, or if it writes and spans shards
@@ -160,9 +162,9 @@ fn late_write() -> System<Process, Outcomes> {
     scripted(Workload { retention: 20, shards: [&[6, 20], &[]], coordinators }, &[Abort::Unexpected])
 }
 
-fn two_versions() -> System<Process, Outcomes> {
+fn two_versions(second: Transaction) -> System<Process, Outcomes> {
     let read = |latest| (Some(latest), Transaction::default().read(0).read(2));
-    let coordinators = vec![vec![(Some(1), write(0, 1)), (Some(4), write(2, 2))], vec![read(5), read(3)]];
+    let coordinators = vec![vec![(Some(1), write(0, 1)), (Some(4), second)], vec![read(5), read(3)]];
     scripted(Workload { retention: 20, shards: [&[2, 20], &[]], coordinators }, &[])
 }
 

@@ -77,6 +77,8 @@ systems! {
     soak: soak(soak::patching(properties::soaked(with_table(InOrder))));
     /// the reference version runs random transactions that may deadlock, with restarts, loss and duplication
     soak_reference: soak(properties::soaked(with_list(AtOnce)));
+    /// a client submits, queries and resubmits transactions whose outcomes are soon forgotten, with all faults
+    soak_status: soak(status::soaked());
 }
 
 fn reference(control: Locking) -> Vec<WithList<Locking>> {

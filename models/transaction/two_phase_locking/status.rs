@@ -10,6 +10,7 @@ use synod::system::{Limit, Network, Observation, Script, System};
 use synod::transaction::two_phase_locking::Locking::{self, AtOnce};
 use synod::transaction::two_phase_locking::status::{Indication, Request, Status, WithStatus};
 use synod::transaction::two_phase_locking::{Shard, Sharded, State};
+use synod_testkit::soak;
 
 type Reporting = WithStatus<usize, u8, Locking, Links>;
 
@@ -79,24 +80,25 @@ pub fn forgetting() -> System<Reporting, Heard> {
 
 /// Each transaction writes its number to a key of its own on each shard. The second one expects its key on shard 1
 /// to have the value `expected`, if there is one.
-pub fn asking(control: Locking, retention: usize, expected: Option<u8>) -> System<Reporting, Heard> {
-    let submit = |number: u8| {
-        let key = 2 * usize::from(number);
-        let transaction = Transaction::default().write(key, Some(number)).write(key + 1, Some(number));
-        let transaction = match expected {
-            Some(_) if number == 2 => transaction.expect(key + 1, expected),
-            _ => transaction,
-        };
-        Request::Submit(Submit { number: number.into(), transaction })
+fn submit(number: u8, expected: Option<u8>) -> Request<usize, u8> {
+    let key = 2 * usize::from(number);
+    let transaction = Transaction::default().write(key, Some(number)).write(key + 1, Some(number));
+    let transaction = match expected {
+        Some(_) if number == 2 => transaction.expect(key + 1, expected),
+        _ => transaction,
     };
-    let ask = |number| Request::Status { number };
+    Request::Submit(Submit { number: number.into(), transaction })
+}
+
+fn ask(number: u8) -> Request<usize, u8> {
+    Request::Status { number: number.into() }
+}
+
+fn reporting(control: Locking, retention: usize) -> System<Reporting, Heard> {
     let shards = Sharded::new(placement(), control);
-    let system = System::new(vec![shards.with_status(PlainLinks::new(), commit(), retention); 2])
-        .script(0, Script::at_any_time([submit(1), submit(2), ask(2), ask(1), submit(1)]))
-        .network(Network::fifo().loss(Limit::Unlimited))
-        .crash_recovery(1)
-        .firings(0)
-        .observing(Heard::default(), |heard, seen| match seen {
+    let system = System::new(vec![shards.with_status(PlainLinks::new(), commit(), retention); 2]).observing(
+        Heard::default(),
+        |heard, seen| match seen {
             Observation::Indication { indication: Indication::Ended(ended), .. } => {
                 heard.is_revived |= heard.knows(ended.number);
                 heard.ended.insert(ended.number);
@@ -112,20 +114,43 @@ pub fn asking(control: Locking, retention: usize, expected: Option<u8>) -> Syste
                 _ => _ = heard.statuses.insert((*number, *status)),
             },
             _ => {}
-        });
+        },
+    );
     invariants(system)
         .always("a finished transaction does not run again")
         .history(|heard| !heard.is_revived)
-        .always("the latest outcomes are retained")
-        .history(move |heard| !heard.has(2, Status::Forgotten) && (retention < 2 || !heard.has(1, Status::Forgotten)))
         .always("the reported status matches the shard's state")
         .everything(|view| {
             view.processes.states().all(|(_, state)| view.history.agrees_with(state.below.layer.shard()))
         })
+}
+
+/// A client submits two transactions, queries their status, and submits the first again.
+pub fn asking(control: Locking, retention: usize, expected: Option<u8>) -> System<Reporting, Heard> {
+    let submit = |number| submit(number, expected);
+    reporting(control, retention)
+        .script(0, Script::at_any_time([submit(1), submit(2), ask(2), ask(1), submit(1)]))
+        .network(Network::fifo().loss(Limit::Unlimited))
+        .crash_recovery(1)
+        .firings(0)
+        .always("the latest outcomes are retained")
+        .history(move |heard| !heard.has(2, Status::Forgotten) && (retention < 2 || !heard.has(1, Status::Forgotten)))
         .sometimes("both transactions finish")
         .history(|heard| heard.ended.len() == 2)
         .sometimes("a status query reveals a commit")
         .history(|heard| heard.has_only_by_asking(Status::Committed))
         .sometimes("a status query reveals an abort")
         .history(|heard| heard.has_only_by_asking(Status::Aborted))
+}
+
+/// A client submits and queries transactions in nearly increasing order, so they end and are forgotten in any order.
+pub fn soaked() -> System<Reporting, Heard> {
+    let requests =
+        |last: u8| [submit(last, None), submit(last + 1, None), submit(last - 2, None), ask(last), ask(last - 2)];
+    soak::restarting(reporting(AtOnce, 2))
+        .script(0, Script::choosing((6..60).map(|place| requests(place / 2))))
+        .eventually_always("no transaction stays pending")
+        .processes(|all| all.states().all(|(_, state)| soak::has_released(&state.layer, &["pending"])))
+        .sometimes("an outcome is discarded")
+        .history(|heard| heard.statuses.iter().any(|(_, status)| *status == Status::Forgotten))
 }
