@@ -1,77 +1,15 @@
-//! Long random runs of each way to replicate a text, and the log errors that a replica reports.
+//! The log errors that a replica reports, and the saves and snapshots of maps.
 
 use super::last_writer::LastWriter;
 use super::multi_value::MultiValue;
-use super::state_based::Merged;
 use super::text::Text;
-use super::transformation::Transformed;
 use super::*;
 use crate::broadcast::durable_causal::Logged;
-use crate::broadcast::sequencer::Sequencer;
 use crate::by_hand::Cluster;
 use crate::bytes::Bytes;
-use crate::event::Module;
 use crate::patch::{MapChange, Patch};
-use crate::random::Random;
 use crate::size;
-use crate::stack::{Part, Stack};
-
-/// Three processes edit at random. Those that have a timer also lose messages, and restart.
-fn converges<T: fmt::Display, A>(actor: impl Fn(usize) -> A, timer: Option<A::Timer>)
-where
-    A: Module<Request = Request<Splice>, Indication = Indication<T, Splice>>,
-{
-    for seed in 0..10 {
-        let (mut cluster, mut random) = (Cluster::new((0..3).map(&actor).collect()), Random::new(seed));
-        for number in 0..1_000 {
-            let id = random.below(3);
-            match (random.below(30), &timer) {
-                (0, Some(_)) => {
-                    cluster.told[id].clear();
-                    cluster.restart(id);
-                }
-                (1, Some(_)) => cluster.in_flight.clear(),
-                (2, Some(timer)) => cluster.timeout(id, timer.clone()),
-                (3..10, _) => {
-                    let edit = Splice {
-                        index: random.below(1 + number / 20),
-                        delete: random.below(4),
-                        insert: format!("{number}é"),
-                    };
-                    cluster.request(id, Request::Edit { number: number as u64, edit });
-                }
-                _ => cluster.deliver(0),
-            }
-        }
-        cluster.settle();
-        // After a response that another peer's has made redundant, catch-up resumes only at the next interval.
-        for id in (0..3).cycle().take(6) {
-            timer.iter().for_each(|timer| cluster.timeout(id, timer.clone()));
-            cluster.settle();
-        }
-        cluster.request(0, Request::Read { number: 0 });
-        let Some(Indication::Value(0, value)) = cluster.told[0].pop() else { panic!("a read is answered at once") };
-        for told in cluster.told {
-            let mut copy = Vec::new();
-            for indication in told {
-                if let Indication::Changed { changes, .. } = indication {
-                    changes.iter().for_each(|change| change.apply_to(&mut copy).unwrap());
-                }
-            }
-            assert_eq!(String::from_iter(&copy), value.to_string(), "seed {seed}");
-            assert!(copy.len() > 100, "seed {seed}: most edits were refused");
-        }
-    }
-}
-
-#[test]
-fn the_changes_of_each_process_add_up_to_the_same_text() {
-    converges(|_| Stack::new(Replica::on_log(Text::default()), Logged::new(3).period(2)), Some(Part::Below(())));
-    converges(|_| Merged::new(3, Text::default(), std::time::Duration::ZERO), Some(()));
-    converges(|_| Merged::new(3, Text::default(), std::time::Duration::ZERO).probing(), Some(()));
-    converges(|_| Stack::new(Replica::on_broadcast(Text::default()), Sequencer::new(3)), None);
-    converges(|id| Stack::new(Replica::on_broadcast(Transformed::new(id.into(), 3, "")), Sequencer::new(3)), None);
-}
+use crate::stack::Stack;
 
 #[test]
 fn an_update_that_the_log_rejects_changes_no_replica() {

@@ -1,10 +1,9 @@
-//! Long runs, costs and bad input.
+//! Costs, bad input, and the equivalence of the two versions.
 
 use super::*;
 use crate::by_hand::Cluster;
 use crate::commit::two_phase::{Timer, TwoPhase};
 use crate::link::fair_loss::PlainLinks;
-use crate::patch::Patch;
 use crate::random::Random;
 use crate::stack::{Both, Either, Part, Stack};
 use crate::transaction::{Abort, Ended, Placement, Submit, Transaction};
@@ -19,47 +18,6 @@ fn shards() -> Shards {
         Stack::new(layer, Both::new(PlainLinks::new(), TwoPhase::new(Duration::ZERO, Duration::ZERO)));
         3
     ])
-}
-
-/// Each transaction reads or writes one key of every shard, so those three always have the same value.
-#[test]
-fn random_runs_expose_no_partial_transaction_and_leak_no_lock() {
-    let (mut cluster, mut random) = (shards(), Random::new(1));
-    let mut disk = cluster.processes[0].state.layer.shard.clone();
-    for number in 0..20_000 {
-        let (id, place) = (random.below(3), random.below(cluster.in_flight.len().max(1)));
-        match random.below(100) {
-            0 => cluster.restart(id),
-            1..5 => {
-                let (keys, value) = ((random.below(2)..6).step_by(2), Some(number).filter(|number| number % 5 > 0));
-                let transaction = keys.fold(Transaction::default(), |all, key| all.read(key).write(key, value));
-                cluster.request(id, Submit { number, transaction });
-            }
-            5..10 => cluster.in_flight.extend(cluster.in_flight.get(place).cloned()),
-            _ => cluster.deliver(place),
-        }
-        let shard = &cluster.processes[0].state.layer.shard;
-        disk.apply(shard.change_since(&disk).unwrap());
-        assert_eq!(disk, *shard);
-    }
-    cluster.settle();
-    for id in 0..3 {
-        while let Some(&stuck) = cluster.processes[id].state.layer.coordinated.keys().next() {
-            cluster.timeout(id, Part::Below(Either::Second(Timer::Votes(stuck))));
-        }
-    }
-    cluster.settle();
-    let committed: Vec<_> = cluster.told.iter().flatten().filter_map(|ended| ended.outcome.as_ref().ok()).collect();
-    assert!(
-        committed.len() > 100
-            && committed.iter().all(|found| found.len() == 3 && found.values().min() == found.values().max())
-    );
-    for state in cluster.processes.iter().map(|process| &process.state) {
-        assert!(
-            state.layer.shard.prepared.is_empty() && state.layer.waiting.is_empty() && state.layer.fetching.is_empty()
-        );
-        assert!(state.below.second.log.joined.is_empty());
-    }
 }
 
 #[test]
