@@ -136,7 +136,11 @@ pub fn check_responses([before, after]: [&Private; 2], responder: Option<Id>, pr
     };
     let count = earlier.len() + usize::from(!earlier.contains(&Some(responder.into())));
     assert_eq!(restarts, count + 1 >= majority(processes), "a primary must stay exactly while a majority responds");
-    assert_eq!(after.responsive.as_ref().map(Vec::len), Some(if restarts { 0 } else { count }));
+    assert_eq!(
+        after.responsive.as_ref().map(Vec::len),
+        Some(if restarts { 0 } else { count }),
+        "each response must count once"
+    );
 }
 
 /// Returns a log of the specifications: the view or epoch of each entry.

@@ -1,109 +1,158 @@
 //! The rules that each step obeys, in the soak systems.
 
 use super::Actor;
+use crate::Payload;
 use crate::primary_log::{Private, SLOW_SENDER, check_responses, check_transfer};
-use synod::broadcast::viewstamped::{Body, Timer};
+use synod::broadcast::viewstamped::{Body, State, Timer};
 use synod::quorum::majority;
 use synod::system::LocalStep;
 use synod_models_common::restricted::Restricted;
 use synod_testkit::view::Field;
 
-type Step<'a> = LocalStep<'a, Restricted<Actor>>;
-
-pub fn check(step: &Step<'_>, replicas: usize) {
+pub fn check(step: &LocalStep<'_, Restricted<Actor>>, replicas: usize) {
     let are_pending = step.is_timer_pending(&Timer::Heartbeat) && step.is_timer_pending(&Timer::View);
     assert!(are_pending, "the heartbeat and view timers must always run");
-    let sends = |is_wanted: &dyn Fn(&Body<_>) -> bool| step.sent().filter(|(_, it)| is_wanted(&it.body)).count();
-    let sends_to_all = |is_wanted: &dyn Fn(&Body<_>) -> bool| sends(is_wanted) >= replicas - 1;
     let new = step.after();
     if new.is_recovering() && (step.before().is_none() || step.timeout() == Some(&Timer::View)) {
-        assert!(sends_to_all(&|body| matches!(body, Body::Recovery(_))), "a restarted replica must request recovery");
+        let requests = step.sent().filter(|(_, sent)| matches!(sent.body, Body::Recovery(_)));
+        assert_eq!(requests.count(), replicas - 1, "a restarted replica must request recovery");
     }
     let Some(old) = step.before() else { return };
+    let current = step.message().filter(|(_, message)| message.view == new.durable.view);
     let (before, after) = (Private::of(old, "status"), Private::of(new, "status"));
-    let (view, last) = (new.durable.view, new.log.last());
-    let is_new_view = old.durable.view < view;
-    let fetches = sends(&|body| matches!(body, Body::GetState(_))) > 0;
-    check_transfer([&before, &after], is_new_view, fetches, step.is_timer_pending(&Timer::Transfer));
-    assert!(!new.is_normal() || new.last_normal == view, "a normal replica must record its view");
+    let step = Step { local: step, replicas, old, new, before, after, body: current.map(|(_, it)| &it.body) };
+    step.check_timers();
+    step.check_replication();
+    step.check_forwarding();
+    step.check_views();
+    if old.is_recovering() {
+        step.check_recovery();
+    }
+}
 
-    let received = step.message().filter(|(_, message)| message.view == view);
-    let (from, body) = received.map(|(from, message)| (from, &message.body)).unzip();
-    let is_from_primary =
-        !old.is_recovering() && matches!(body, Some(Body::StartView(_) | Body::Prepare { .. } | Body::Commit { .. }));
-    let has_advanced = matches!(body, Some(Body::NewState(_))) && !is_new_view && before.transfer != after.transfer;
-    let restarts = step.timer_set(&Timer::View).is_some();
-    if is_from_primary || has_advanced || is_new_view && !old.is_recovering() || step.timeout() == Some(&Timer::View) {
-        assert!(restarts, "a primary's message, a new view and a transfer's progress must postpone the view change");
-    } else {
-        let responder = from.filter(|_| matches!(body, Some(Body::PrepareOk(_) | Body::GetState(_))));
-        check_responses([&before, &after], responder, replicas, restarts);
-    }
-    if matches!(body, Some(Body::NewState(_))) && after.transfer.is_some() {
-        assert!(step.timer_set(&Timer::Transfer).is_some(), "a piece must postpone the retransmission of its request");
-    }
+struct Step<'a> {
+    local: &'a LocalStep<'a, Restricted<Actor>>,
+    replicas: usize,
+    old: &'a State<Payload>,
+    new: &'a State<Payload>,
+    before: Private,
+    after: Private,
+    /// The received message, if it belongs to the view in which the step ends.
+    body: Option<&'a Body<Payload>>,
+}
 
-    if after.role == "Backup" && (is_from_primary || has_advanced && after.transfer.is_none()) {
-        assert!(sends(&|body| *body == Body::PrepareOk(last.index)) > 0, "a backup must acknowledge its log");
-    }
-    if let Some(Body::Prepare { commit, .. } | Body::Commit { commit, .. }) = body.filter(|_| new.is_normal()) {
-        assert!(new.delivered() >= last.index.min(*commit), "a backup must deliver what is committed");
-    }
-    if let Some(Body::Prepare { previous, .. }) = body.filter(|_| before.transfer.is_none() && new.is_normal()) {
-        assert!(last > *previous || fetches, "a backup must append or fetch the primary's entries");
-    }
-    if after.role == "Primary" {
-        let is_new_primary = before.role != after.role;
-        assert_eq!(
-            is_new_primary,
-            sends_to_all(&|body| matches!(body, Body::StartView(_))),
-            "a view must be announced"
-        );
-        let has_appended = old.log.last() < last;
-        assert!(is_new_primary || has_appended == sends_to_all(&|body| matches!(body, Body::Prepare { .. })));
-    }
-    let must_forward =
-        if old.is_normal() { step.request().is_some() && before.pending == 0 } else { after.pending > 0 };
-    let forwards = sends(&|body| matches!(body, Body::Request(_))) > 0;
-    assert!(after.role != "Backup" || !must_forward || forwards, "the primary must get each broadcast at once");
-    assert!(new.is_normal() || !forwards, "only a normal replica may forward broadcasts");
-
-    if step.timeout() == Some(&Timer::Heartbeat) && after.role == "Backup" && step.process() != SLOW_SENDER.into() {
-        assert_eq!(forwards, after.pending > 0, "each heartbeat interval must retransmit small broadcasts");
-    }
-    assert!(after.role == "Primary" || sends(&|body| matches!(body, Body::StartView(_))) == 0);
-    assert!(after.role != "ViewChange" || after.transfer.is_none(), "a view change must end before its transfer");
-    if before.transfer.is_some() && !is_new_view && !matches!(body, Some(Body::NewState(_))) {
-        assert_eq!(before.transfer, after.transfer, "only a piece may change a transfer");
+impl Step<'_> {
+    fn sends(&self, is_wanted: &dyn Fn(&Body<Payload>) -> bool) -> bool {
+        self.local.sent().any(|(_, sent)| is_wanted(&sent.body))
     }
 
-    let count = |state, path| Field::read(state, |fields| fields.get(path).items().len());
-    if let (Some(from), true) = (from, old.is_recovering() && before.transfer.is_none() && (fetches || new.is_normal()))
-    {
-        let others = Field::read(old, |it| {
-            it.get("responded").items().iter().filter(|it| it.number() != Some(from.into())).count()
-        });
-        assert!(others + 1 >= majority(replicas), "recovery needs the responses of a majority");
+    fn sends_to_all(&self, is_wanted: &dyn Fn(&Body<Payload>) -> bool) -> bool {
+        self.local.sent().filter(|(_, sent)| is_wanted(&sent.body)).count() >= self.replicas - 1
     }
-    let reports = sends(&|body| matches!(body, Body::DoViewChange { .. })) > 0;
-    assert!(
-        !reports || count(new, "started") >= majority(replicas),
-        "a report needs a majority that has left the view"
-    );
-    if is_new_view && !old.is_recovering() {
-        assert!(sends_to_all(&|body| *body == Body::StartViewChange), "a view change must be announced");
+
+    fn is_new_view(&self) -> bool {
+        self.old.durable.view < self.new.durable.view
     }
-    if before.role == "ViewChange" {
-        let has_quorum = count(old, "started") >= majority(replicas);
-        assert!(step.timeout() != Some(&Timer::View) || is_new_view == has_quorum, "a lone replica must keep its view");
-        assert!(is_new_view || !has_quorum || !reports, "a replica must report its log once in a view");
+
+    fn is_from_primary(&self) -> bool {
+        let describes_log = matches!(self.body, Some(Body::StartView(_) | Body::Prepare { .. } | Body::Commit { .. }));
+        describes_log && !self.old.is_recovering()
     }
-    if is_new_view && old.is_recovering() && !matches!(body, Some(Body::RecoveryResponse { last: Some(_), .. })) {
-        let has_no_target = new.is_recovering() && Field::inspect(new, &|state| state.get("status.target").is_empty());
-        assert!(has_no_target, "recovery must use the log of the current view's primary");
+
+    fn advances_transfer(&self) -> bool {
+        let is_piece = matches!(self.body, Some(Body::NewState(_)));
+        is_piece && !self.is_new_view() && self.before.transfer != self.after.transfer
     }
-    if let Some((_, message)) = step.message().filter(|(_, message)| message.view < view) {
-        assert!(old == new, "a message of an earlier view must have no effect");
-        assert!(matches!(message.body, Body::Recovery(_)) || step.sent().next().is_none());
+
+    fn fetches(&self) -> bool {
+        self.sends(&|body| matches!(body, Body::GetState(_)))
+    }
+
+    fn check_timers(&self) {
+        let Step { local, before, after, body, .. } = self;
+        check_transfer([before, after], self.is_new_view(), self.fetches(), local.is_timer_pending(&Timer::Transfer));
+        if matches!(body, Some(Body::NewState(_))) && after.transfer.is_some() {
+            assert!(local.timer_set(&Timer::Transfer).is_some(), "a piece must postpone the next request");
+        }
+        if before.transfer.is_some() && !self.is_new_view() && !self.advances_transfer() {
+            assert_eq!(before.transfer, after.transfer, "only a piece may change a transfer");
+        }
+        let starts_over = self.is_new_view() && !self.old.is_recovering() || local.timeout() == Some(&Timer::View);
+        let restarts = local.timer_set(&Timer::View).is_some();
+        if self.is_from_primary() || self.advances_transfer() || starts_over {
+            assert!(restarts, "a primary's message, a new view and a transfer's progress must postpone the next view");
+        } else {
+            let response = local.message().filter(|_| matches!(body, Some(Body::PrepareOk(_) | Body::GetState(_))));
+            check_responses([before, after], response.map(|(from, _)| from), self.replicas, restarts);
+        }
+    }
+
+    fn check_replication(&self) {
+        let Step { old, new, before, after, body, .. } = self;
+        let last = new.log.last();
+        if after.role == "Backup" && (self.is_from_primary() || self.advances_transfer() && after.transfer.is_none()) {
+            assert!(self.sends(&|body| *body == Body::PrepareOk(last.index)), "a backup must acknowledge its log");
+        }
+        if let Some(Body::Prepare { commit, .. } | Body::Commit { commit, .. }) = body.filter(|_| new.is_normal()) {
+            assert!(new.delivered() >= last.index.min(*commit), "a backup must deliver what is committed");
+        }
+        if let Some(Body::Prepare { previous, .. }) = body.filter(|_| before.transfer.is_none() && new.is_normal()) {
+            assert!(last > *previous || self.fetches(), "a backup must append or fetch the primary's entries");
+        }
+        if before.role == "Primary" && after.role == "Primary" {
+            let prepares = self.sends_to_all(&|body| matches!(body, Body::Prepare { .. }));
+            assert_eq!(prepares, old.log.last() < last, "new entries must be prepared");
+        }
+    }
+
+    fn check_forwarding(&self) {
+        let Step { local, old, new, before, after, .. } = self;
+        let forwards = self.sends(&|body| matches!(body, Body::Request(_)));
+        assert!(new.is_normal() || !forwards, "only a normal replica may forward broadcasts");
+        let can_forward = after.role == "Backup" && after.pending > 0;
+        let is_news = !old.is_normal() || before.pending == 0;
+        assert!(forwards || !(can_forward && is_news), "the primary must get each broadcast at once");
+        if local.timeout() == Some(&Timer::Heartbeat) && local.process() != SLOW_SENDER.into() {
+            assert_eq!(forwards, can_forward, "each heartbeat interval must retransmit small broadcasts");
+        }
+    }
+
+    fn check_views(&self) {
+        let Step { local, old, new, before, after, .. } = self;
+        assert!(!new.is_normal() || new.last_normal == new.durable.view, "a normal replica must record its view");
+        assert!(after.role != "ViewChange" || after.transfer.is_none(), "a view change must end before its transfer");
+        let starts_view = self.sends_to_all(&|body| matches!(body, Body::StartView(_)));
+        assert_eq!(starts_view, after.role == "Primary" && before.role != "Primary", "a view must be announced once");
+        if self.is_new_view() && !old.is_recovering() {
+            assert!(self.sends_to_all(&|body| *body == Body::StartViewChange), "a view change must be announced");
+        }
+        let has_quorum = |state| Field::read(state, |it| it.get("started").items().len()) >= majority(self.replicas);
+        let reports = self.sends(&|body| matches!(body, Body::DoViewChange { .. }));
+        assert!(!reports || has_quorum(new), "a report needs a majority that has left the view");
+        if before.role == "ViewChange" && local.timeout() == Some(&Timer::View) {
+            assert_eq!(self.is_new_view(), has_quorum(old), "a replica without a majority must keep its view");
+        } else if reports && !self.is_new_view() {
+            assert!(!has_quorum(old), "a replica must report its log once in a view");
+        }
+        if let Some((_, message)) = local.message().filter(|(_, message)| message.view < new.durable.view) {
+            let is_silent = local.sent().next().is_none() || matches!(message.body, Body::Recovery(_));
+            assert!(old == new && is_silent, "a message of an earlier view must have no effect");
+        }
+    }
+
+    fn check_recovery(&self) {
+        let Step { local, old, new, before, body, .. } = self;
+        if let Some((from, _)) = local.message()
+            && before.transfer.is_none()
+            && (self.fetches() || new.is_normal())
+        {
+            let is_other = |responder: &&Field<'_>| responder.number() != Some(from.into());
+            let others = Field::read(old, |state| state.get("responded").items().iter().filter(is_other).count());
+            assert!(others + 1 >= majority(self.replicas), "recovery needs the responses of a majority");
+        }
+        if self.is_new_view() && !matches!(body, Some(Body::RecoveryResponse { last: Some(_), .. })) {
+            let has_no_target = new.is_recovering() && Field::inspect(new, &|it| it.get("status.target").is_empty());
+            assert!(has_no_target, "recovery must use the log of the current view's primary");
+        }
     }
 }

@@ -196,7 +196,10 @@ fn check_proposals(step: &Step<'_>, before: &Private, after: &Private) {
         }
         for request in batch.iter().map(|it| (usize::from(it.signer), it.value.timestamp as usize)) {
             assert!(!proposed.contains(&request), "a request must be proposed once in a view");
-            assert!(after.proposed.contains(&request) || !after.pending.contains(&request));
+            assert!(
+                after.proposed.contains(&request) || !after.pending.contains(&request),
+                "a proposal must be recorded"
+            );
             proposed.push(request);
         }
     }
@@ -214,7 +217,10 @@ fn check_view_timer(step: &Step<'_>, before: &Private, after: &Private) {
         let expected = if has_progressed { 0 } else { before.failed_views };
         assert_eq!(after.failed_views, expected, "exactly progress of the oldest request must reset the backoff");
     }
-    assert!(old.view == new.view || after.failed_views > before.failed_views || old.executed < new.executed);
+    assert!(
+        old.view == new.view || after.failed_views > before.failed_views || old.executed < new.executed,
+        "a view change must increase the backoff"
+    );
     let restart = step.timer_set(&Timer::View);
     if let Some(range) = restart.filter(|_| old.executed == new.executed) {
         assert_eq!(

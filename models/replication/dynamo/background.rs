@@ -67,7 +67,11 @@ pub(super) fn check(step: &Step<'_>, nodes: usize) {
                     "progress must keep a session"
                 );
             } else {
-                assert_eq!((after.session, Some(after.compared_peer)), (None, next(before.compared_peer)));
+                assert_eq!(
+                    (after.session, Some(after.compared_peer)),
+                    (None, next(before.compared_peer)),
+                    "an idle session must give way to the next peer"
+                );
                 assert!(compared.iter().all(|peer| *peer == after.compared_peer), "a node must compare with one peer");
             }
             let asked = receivers(step, |it| matches!(it, Message::Release(..)));

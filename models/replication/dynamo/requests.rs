@@ -152,7 +152,10 @@ fn check_window(step: &Step<'_>, before: &Private, after: &Private) {
 fn check_targets(step: &Step<'_>, old: Option<&Operation>, new: &Operation, suspected: &[usize], is_sloppy: bool) {
     let earlier = old.map_or(&[][..], |old| &old.asked);
     for &(node, replica) in &new.asked {
-        assert!(new.replicas.contains(&replica) && (node == replica || is_sloppy && !new.replicas.contains(&node)));
+        assert!(
+            new.replicas.contains(&replica) && (node == replica || is_sloppy && !new.replicas.contains(&node)),
+            "a node must stand for itself, or be a fallback"
+        );
         assert!(earlier.iter().all(|it| it.0 != node || it.1 == replica), "a fallback must stand for one replica");
     }
     let mut receivers = Vec::new();

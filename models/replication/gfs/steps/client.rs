@@ -19,7 +19,10 @@ pub(super) fn check(step: &Step<'_>, before: &ClientState, after: &ClientState, 
     }
     for open in &later.open {
         let period = if matches!(&*open.phase, "Asking" | "Pausing") { UNIT } else { 2 * UNIT };
-        assert!(step.timer_set(&timer(Timer::Retry(open.ticket))).is_none_or(|range| range.start == period));
+        assert!(
+            step.timer_set(&timer(Timer::Retry(open.ticket))).is_none_or(|range| range.start == period),
+            "a retry must wait for the timeout of its phase"
+        );
         if let Some(old) = earlier.get(open.ticket) {
             check_retry(step, old, open, &later, setup);
         }
@@ -125,7 +128,10 @@ fn private(client: Field<'_>) -> Private {
 
 /// A client asks the master at once after a first failure, and pauses after further ones.
 fn check_retry(step: &Step<'_>, old: &Open, new: &Open, later: &Private, setup: Setup) {
-    assert!(new.full_disks <= setup.replicas && old.index <= new.index && old.attempt <= new.attempt);
+    assert!(
+        new.full_disks <= setup.replicas && old.index <= new.index && old.attempt <= new.attempt,
+        "the counters of an operation must only grow, within their limit"
+    );
     let has_timed_out = step.timeout() == Some(&Second(Second(Some(Timer::Retry(old.ticket)))));
     let has_waited_in_vain = has_timed_out && old.phase == "Asking" && old.is_read;
     assert!(!has_waited_in_vain || later.is_master_silent, "after an unanswered query, a client must try the shadows");

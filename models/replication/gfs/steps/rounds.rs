@@ -120,7 +120,11 @@ fn check_full(
     let is_dispensable = spares(after, &[]).iter().filter(|it| others.contains(it)).count() >= setup.min_replicas;
     let is_current = chunk.grant.as_ref().is_some_and(|grant| grant.version == version) && members.contains(&from);
     let started = after.rounds.get(&handle).filter(|round| round.version > chunk.proposed).map(|round| &round.members);
-    assert_eq!(started, Some(&others).filter(|_| is_current && (is_replaceable || is_dispensable)));
+    assert_eq!(
+        started,
+        Some(&others).filter(|_| is_current && (is_replaceable || is_dispensable)),
+        "a full replica must be dropped exactly if others suffice"
+    );
     if started.is_some() {
         let primary = chunk.primary().filter(|(primary, _)| *primary != from);
         assert_eq!(after.saved.chunks[&handle].primary(), primary, "exactly a full primary must give up its lease");

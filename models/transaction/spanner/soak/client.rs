@@ -69,7 +69,10 @@ fn check_operations(step: &Step<'_>, client: &Private) {
         step.after().timers.keys().filter_map(|timer| if let Second(it) = timer { Some(*it as usize) } else { None });
     assert!(timers.eq(client.pending.iter().map(|it| it.0)), "exactly a pending operation must have a timer");
     let waiting = Vec::from_iter(client.open.iter().filter(|(_, phase)| phase == "CommitWait").map(|it| it.0));
-    assert!(waiting.len() == client.waits.len() && client.waits.iter().all(|it| waiting.contains(it)));
+    assert!(
+        waiting.len() == client.waits.len() && client.waits.iter().all(|it| waiting.contains(it)),
+        "exactly a commit wait must be queued"
+    );
 }
 
 fn check_timeouts(step: &Step<'_>, before: &Private, after: &Private, has_timeout: bool) {

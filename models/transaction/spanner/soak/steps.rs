@@ -22,7 +22,8 @@ pub(super) fn check(step: &Step<'_>, shards: usize, replicas: usize) {
     let Some(host) = step.before() else { return };
     match (&host.actor, &step.after().actor) {
         (First(before), First(after)) => {
-            check_server(step, before, after, replicas);
+            check_admission(step, before, after);
+            check_clock_reports(step, before, after, replicas);
             let (before, after) = (before.log(), after.log());
             if before.steps() != after.steps() {
                 check_shard(before.actor(), after.actor());
@@ -89,8 +90,8 @@ fn check_upkeep(before: &Shard, after: &Shard, inputs: usize) {
     assert!(expired.count().max(dropped.count()) <= inputs * LIMIT.get(), "a tick must stay within its batch");
 }
 
-/// Checks how a server admits the messages of clients and shards, and where it reports its clock.
-fn check_server(step: &Step<'_>, before: &Server, after: &Server, replicas: usize) {
+/// Checks how a server admits the messages of clients and shards.
+fn check_admission(step: &Step<'_>, before: &Server, after: &Server) {
     let number = |server: &Server, path| Field::read(server, |fields| fields.get(path).number());
     match step.message() {
         Some((_, (_, First(Message::ReadAt { number, timestamp, .. })))) => Field::read(after, |fields| {
@@ -116,6 +117,9 @@ fn check_server(step: &Step<'_>, before: &Server, after: &Server, replicas: usiz
         }
         Some(_) => {}
     }
+}
+
+fn check_clock_reports(step: &Step<'_>, before: &Server, after: &Server, replicas: usize) {
     let Some(First(reading)) = step.after().request.as_ref().filter(|_| step.message().is_none()) else { return };
     let mut reports = step.sent().filter_map(|(_, (_, message))| match message {
         First(Message::Snapshot { result: Ok((values, time)), .. }) if values.is_empty() => Some(*time),
