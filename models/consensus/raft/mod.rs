@@ -48,6 +48,7 @@ mod snapshots;
 pub mod soak;
 pub mod spec;
 mod stable;
+mod steps;
 mod transfer;
 
 pub use answers::Answers;

@@ -54,7 +54,8 @@ fn script(servers: usize, id: usize, administers: bool) -> Script<Request<u8>, I
     Script::choosing(places)
 }
 
-/// Returns all servers as voters, and each choice of three consecutive voters with and without learners.
+/// Returns all servers as voters, each choice of three consecutive voters with and without learners, and a joint
+/// configuration, which must be refused.
 fn configurations(servers: usize) -> impl Iterator<Item = Configuration> {
     let (all, none) = (ProcessSet::all(servers), ProcessSet::new());
     let mut members = BTreeSet::from([(all, none)]);
@@ -62,7 +63,9 @@ fn configurations(servers: usize) -> impl Iterator<Item = Configuration> {
         let voters: ProcessSet = (first..first + 3).map(|id| Id::from(id % servers)).collect();
         members.extend([(voters, none), (voters, all.difference(voters))]);
     }
-    members.into_iter().map(|(voters, learners)| Configuration::with_learners(voters, learners).expect("it has voters"))
+    let configuration = |(voters, learners)| Configuration::with_learners(voters, learners).expect("it has voters");
+    let joint = configuration((all, none)).towards(configuration((all, none))).expect("neither is joint");
+    members.into_iter().map(configuration).chain([joint])
 }
 
 /// What the responses so far say about the journal.
