@@ -4,6 +4,7 @@
 //! A timeout that could expire at any time would let a job restart its tasks forever. Here the coordinator's timeout
 //! for a worker expires once that worker has crashed, and otherwise only when the script says so.
 
+use super::TIMEOUT;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use synod::batch::map_reduce::coordinator::{self, Coordinator, Timer};
@@ -90,18 +91,21 @@ type Actual = Coordinator<Program, File>;
 type CoordinatorState = Host<coordinator::State<Program, File>>;
 
 impl CoordinatorHost {
-    fn pass_on(&self, me: Id, state: &mut CoordinatorState, commands: Out<Actual>, out: &mut Out<Self>) {
+    fn pass_on(&self, state: &mut CoordinatorState, commands: Out<Actual>, out: &mut Out<Self>) {
         for command in commands {
             match command {
                 Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Protocol(message)),
-                Command::Send(_, Event::Indication(indication)) => {
+                Command::Send(to, Event::Indication(indication)) => {
                     if let coordinator::Indication::Ended(_) = indication {
                         out.choose_random("acknowledge", vec![state.actor.saved.number]);
                     }
-                    out.indicate(me, indication);
+                    out.indicate(to, indication);
                 }
                 Command::Save(saved) => out.save(saved),
-                Command::SetTimer(Timer::Silent(worker), _) => _ = state.watched.insert(worker),
+                Command::SetTimer(Timer::Silent(worker), duration) => {
+                    assert_eq!(duration, TIMEOUT..TIMEOUT, "a worker must be suspected after the configured timeout");
+                    state.watched.insert(worker);
+                }
                 Command::SetTimer(timer, duration) if self.backups => out.set_timer(timer, duration),
                 Command::CancelTimer(timer) => out.cancel_timer(timer),
                 _ => {}
@@ -118,12 +122,12 @@ impl CoordinatorHost {
         out: &mut Out<Self>,
     ) {
         let commands = handle(&mut state.actor, |state, out| self.coordinator.on_msg(me, state, from, event, out));
-        self.pass_on(me, state, commands, out);
+        self.pass_on(state, commands, out);
     }
 
     fn expire(&self, me: Id, state: &mut CoordinatorState, timer: Timer, out: &mut Out<Self>) {
         let commands = handle(&mut state.actor, |state, out| self.coordinator.on_timeout(me, state, &timer, out));
-        self.pass_on(me, state, commands, out);
+        self.pass_on(state, commands, out);
     }
 }
 
@@ -137,7 +141,7 @@ impl Actor for CoordinatorHost {
     fn on_start(&self, me: Id, saved: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
         let mut commands = Out::new();
         let mut state = Host::new(self.coordinator.on_start(me, saved, &mut commands));
-        self.pass_on(me, &mut state, commands, out);
+        self.pass_on(&mut state, commands, out);
         for worker in (1..=self.known_workers).map(Id::from) {
             self.deliver(me, &mut state, worker, Event::Wire(Message::Idle { attempt: 0, finished: None }), out);
         }
@@ -210,15 +214,15 @@ pub enum Fault {
 type WorkerState = Host<worker::State<File>>;
 
 impl WorkerHost {
-    fn pass_on(&self, me: Id, commands: Out<Worker<Program, File>>, out: &mut Out<Self>) {
+    fn pass_on(&self, commands: Out<Worker<Program, File>>, out: &mut Out<Self>) {
         for command in commands {
             match command {
                 Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Protocol(message)),
-                Command::Send(_, Event::Indication(indication)) => {
+                Command::Send(to, Event::Indication(indication)) => {
                     if let (worker::Indication::Run(assignment), false) = (&indication, self.hangs) {
                         out.choose_random("finish", vec![assignment.clone()]);
                     }
-                    out.indicate(me, indication);
+                    out.indicate(to, indication);
                 }
                 Command::Save(attempt) => out.save(attempt),
                 Command::SetTimer(timer, duration) if self.heartbeats => out.set_timer(timer, duration),
@@ -232,11 +236,7 @@ impl WorkerHost {
         let (attempt, wrong) = (state.actor.attempt, Outcome::Done(File { counts: [0; 2], writer: None }));
         for (attempt, outcome) in [(attempt.saturating_sub(1), wrong.clone()), (attempt, outcome), (attempt, wrong)] {
             let finish = Event::Request(Finish { attempt, outcome });
-            self.pass_on(
-                me,
-                handle(&mut state.actor, |state, out| self.worker.on_msg(me, state, me, finish, out)),
-                out,
-            );
+            self.pass_on(handle(&mut state.actor, |state, out| self.worker.on_msg(me, state, me, finish, out)), out);
         }
     }
 }
@@ -268,7 +268,7 @@ impl Actor for WorkerHost {
     fn on_start(&self, me: Id, attempt: &Option<u64>, out: &mut Out<Self>) -> Self::State {
         let mut commands = Out::new();
         let state = Host::new(self.worker.on_start(me, attempt, &mut commands));
-        self.pass_on(me, commands, out);
+        self.pass_on(commands, out);
         state
     }
 
@@ -290,7 +290,7 @@ impl Actor for WorkerHost {
             Event::Wire(Wire::Protocol(message)) => {
                 let event = Event::Wire(message);
                 let commands = handle(&mut state.actor, |state, out| self.worker.on_msg(me, state, from, event, out));
-                self.pass_on(me, commands, out);
+                self.pass_on(commands, out);
             }
             Event::Wire(Wire::Crashed(worker)) => _ = state.crashed.insert(worker),
             Event::Indication(_) => {}
@@ -299,7 +299,7 @@ impl Actor for WorkerHost {
 
     fn on_timeout(&self, me: Id, state: &mut Cow<Self::State>, (): &(), out: &mut Out<Self>) {
         let commands = handle(&mut state.to_mut().actor, |state, out| self.worker.on_timeout(me, state, &(), out));
-        self.pass_on(me, commands, out);
+        self.pass_on(commands, out);
     }
 
     fn on_random(&self, me: Id, state: &mut Cow<Self::State>, assignment: &Self::Random, out: &mut Out<Self>) {

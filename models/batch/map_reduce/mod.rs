@@ -14,6 +14,7 @@ use synod_testkit::soak;
 
 pub mod hosts;
 pub mod properties;
+mod scheduling;
 pub mod spec;
 mod steps;
 
@@ -101,6 +102,7 @@ systems! {
 }
 
 const PERIOD: Duration = Duration::from_millis(20);
+const TIMEOUT: Duration = PERIOD.saturating_mul(5);
 const MAX_ATTEMPTS: NonZeroU32 = NonZeroU32::new(2).expect("it is not 0");
 
 /// A process: the coordinator or a worker.
@@ -178,7 +180,7 @@ impl Setup {
 
     /// Returns the system, with the safety properties.
     pub fn system(self) -> MapReduce {
-        let coordinator = Coordinator::new(5 * PERIOD, PERIOD).max_attempts(self.max_attempts);
+        let coordinator = Coordinator::new(TIMEOUT, PERIOD).max_attempts(self.max_attempts);
         let worker = |id| {
             let worker = Worker::new(Id::from(0), PERIOD);
             let (hangs, is_broken) = (self.hanging && id == 1, self.broken && id == 1);
@@ -263,6 +265,7 @@ fn soaked() -> MapReduce {
         |id| if id == 0 { Script::choosing((0..60).map(inputs)) } else { Script::choosing(vec![faults.clone(); 20]) };
     draining(soak::scripted(soak::restarting(setup.system()), script))
         .assert_steps(move |step| steps::check(step, setup.max_attempts.get()))
+        .assert_steps(move |step| scheduling::check(step, setup.max_attempts.get()))
         .sometimes("a third job succeeds")
         .history(|history| history.number >= 3 && history.succeeded == Some(true))
 }

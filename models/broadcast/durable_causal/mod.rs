@@ -3,9 +3,11 @@
 mod application;
 mod properties;
 pub mod spec;
+mod steps;
 
 use self::application::{Collector, Part, Process};
 use self::properties::{Incarnations, invariants, safety};
+use self::steps::Settings;
 use super::{Deliveries, Payload, agreement, broadcasting, happens, ordered_system, uniform_agreement, validity};
 use std::time::Duration;
 use synod::broadcast::durable_causal::{Body, INTERVAL, Log, Logged};
@@ -193,27 +195,28 @@ fn discards() -> System<Process, Incarnations> {
 /// The process of `mixed_limits` whose application takes time to provide a snapshot.
 const SLOW: usize = 1;
 
-fn mixed_limits() -> Vec<Process> {
+fn mixed_limits() -> Vec<(Collector, Settings)> {
     vec![
-        Stack::new(Collector::default(), Logged::new(4).period(2)),
-        Stack::new(Collector { delay: Some(INTERVAL), padding: 0 }, Logged::new(4).period(3).weighing(|_| 1, 2)),
-        Stack::new(Collector { delay: None, padding: 2 }, one_per_message(4, 1)),
-        Stack::new(Collector::default(), Logged::new(4).period(8).weighing(|_| 1, 3)),
+        (Collector::default(), Settings { period: 2, batch: None }),
+        (Collector { delay: Some(INTERVAL), padding: 0 }, Settings { period: 3, batch: Some(2) }),
+        (Collector { delay: None, padding: 2 }, Settings { period: 1, batch: Some(1) }),
+        (Collector::default(), Settings { period: 8, batch: Some(3) }),
     ]
 }
 
 /// Returns three processes whose parts are too large to fetch from two peers at once.
-fn largest_parts() -> Vec<Process> {
-    vec![Stack::new(Collector { delay: None, padding: 64 }, one_per_message(3, 1)); 3]
+fn largest_parts() -> Vec<(Collector, Settings)> {
+    vec![(Collector { delay: None, padding: 64 }, Settings { period: 1, batch: Some(1) }); 3]
 }
 
-fn soaked(actors: Vec<Process>, updates_each: usize) -> System<Process, Incarnations> {
+fn soaked(all: Vec<(Collector, Settings)>, updates_each: usize) -> System<Process, Incarnations> {
+    let actors = Vec::from_iter(all.iter().map(|(collector, it)| Stack::new(collector.clone(), it.actor(all.len()))));
     let updates = Vec::from_iter((1..).take(actors.len() * updates_each));
     let system = soak::restarting(safety(actors, &Vec::from_iter(updates.chunks(updates_each))));
     soak::patching_part(soak::patching(system), |saved| saved.below.as_deref())
         .always("a prompt application replaces two snapshots by one")
         .processes(|p| p.states().all(|(id, state)| id == SLOW.into() || state.below.log.snapshots.len() <= 1))
-        .assert_steps(properties::check_step)
+        .assert_steps(move |step| steps::check(step, all[usize::from(step.process())].1))
         .crash_stop(1)
         .eventually_always("all live processes deliver the same updates")
         .processes(|p| p.states().all(|(_, a)| p.states().all(|(_, b)| a.below.log.version == b.below.log.version)))

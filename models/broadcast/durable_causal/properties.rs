@@ -3,11 +3,11 @@
 use super::application::{Part, Process};
 use crate::Payload;
 use std::collections::{BTreeMap, BTreeSet};
-use synod::broadcast::durable_causal::{Body, Log, Snapshot};
+use synod::broadcast::durable_causal::{Log, Snapshot};
 use synod::broadcast::{Broadcast, Deliver};
 use synod::event::Data;
 use synod::stack::Part as Owner;
-use synod::system::{LocalStep, Observation, ObservationOf, Script, System};
+use synod::system::{Observation, ObservationOf, Script, System};
 use synod::time::vector::VectorClock;
 
 /// Adds the invariants that every system has.
@@ -33,37 +33,6 @@ pub fn invariants<H: Data>(system: System<Process, H>) -> System<Process, H> {
         })
         .always("the next probe is scheduled")
         .processes(|p| p.iter().all(|(_, it)| !it.is_up() || it.timers.iter().any(|(t, _)| *t == Owner::Below(()))))
-}
-
-/// Asserts that a process sends and requests exactly the updates that are missing.
-pub fn check_step(step: &LocalStep<'_, Process>) {
-    let (Some(before), after) = (step.before().map(|state| &state.below), &step.after().below) else { return };
-    for (to, message) in step.sent() {
-        let Body::Updates(updates) = &message.body else { continue };
-        let mut has = after.peers[&to].version.clone();
-        assert!(!updates.is_empty(), "a response must not be empty");
-        for update in updates {
-            has.tick(update.sender);
-            assert_eq!(update.number, has.get(update.sender), "a peer must get the next updates that it lacks");
-        }
-    }
-    let Some((from, message)) = step.message() else { return };
-    let peer = &after.peers[&from].version;
-    assert!(message.version.at_most(peer), "a process must remember what its peers have");
-    if let Body::Part { of, .. } = &message.body {
-        let [old, new] = [before, after].map(|state| state.peers[&from].arriving.as_ref());
-        let grown = new.filter(|new| new.parts.len() > old.map_or(0, |old| old.parts.len()));
-        assert!(grown.is_none_or(|snapshot| snapshot.version == *of), "a part must join only its own snapshot");
-    }
-    let asks = step.sent().any(|(_, sent)| matches!(sent.body, Body::Ask(_)));
-    let responds = step.sent().any(|(_, sent)| matches!(sent.body, Body::Updates(_) | Body::Part { .. }));
-    let is_request = matches!(message.body, Body::Ask(_));
-    assert_eq!(responds, is_request && !after.log.version.at_most(peer), "a peer that is behind must get a response");
-    if !matches!(message.body, Body::Part { .. }) {
-        let awaits =
-            !before.peers[&from].version.at_most(&before.log.version) && before.log.version == after.log.version;
-        assert_eq!(asks, !peer.at_most(&after.log.version) && !awaits, "a process that is behind must ask once");
-    }
 }
 
 fn version_of<'a>(updates: impl IntoIterator<Item = &'a Deliver<Payload>>) -> VectorClock {
