@@ -61,8 +61,13 @@ pub fn eventually_terminating<A: Committing>(system: System<A, Outcomes>) -> Sys
 /// Nine overlapping transactions with changing coordinators and participants. Some votes may be no, and applications
 /// report earlier transactions as applied, whether or not these are decided.
 pub fn soak<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
+    soak_with_gaps(actors, false)
+}
+
+/// Like [`soak`]. With `has_gaps`, the coordinators skip every other number, and some processes vote on those too.
+pub fn soak_with_gaps<A: Committing>(actors: Vec<A>, has_gaps: bool) -> System<A, Outcomes> {
     let n = actors.len();
-    soak::scripted(system(actors), |id| Script::choosing(soak_requests(n, id)))
+    soak::scripted(system(actors), |id| Script::choosing(soak_requests(n, id, has_gaps)))
         .sometimes("two transactions commit, and another aborts")
         .history(|outcomes| count(outcomes, Decision::Commit) >= 2 && count(outcomes, Decision::Abort) > 0)
 }
@@ -71,13 +76,18 @@ fn count(outcomes: &Outcomes, decision: Decision) -> usize {
     outcomes.asked.keys().filter(|it| outcomes.has(it.coordinator, **it, decision)).count()
 }
 
-fn soak_requests(n: usize, id: usize) -> Vec<Vec<Request>> {
-    let nth = |index: usize| Transaction { coordinator: Id::from(index % 3), number: 1 + index as u64 / 3 };
+fn soak_requests(n: usize, id: usize, has_gaps: bool) -> Vec<Vec<Request>> {
+    let number = |index: usize| (1 + index as u64 / 3) * (1 + u64::from(has_gaps));
+    let nth = |index: usize| Transaction { coordinator: Id::from(index % 3), number: number(index) };
     let applied = |index| Request::Applied { transaction: nth(index) };
     let mut requests = Vec::new();
     for index in 0..9 {
         let transaction = nth(index);
         let participants: ProcessSet = (0..n).filter(|other| *other != index % (n + 1)).map(Id::from).collect();
+        if has_gaps && index % 4 == id {
+            let skipped = Transaction { number: transaction.number - 1, ..transaction };
+            requests.push(vec![Request::Vote { transaction: skipped, vote: Vote::Yes }]);
+        }
         if transaction.coordinator == id.into() {
             requests.push(vec![Request::Commit { number: transaction.number, participants }]);
         }

@@ -232,7 +232,13 @@ fn forgetting() -> System<On<Arbiter<Vote>>, Outcomes> {
 }
 
 fn soaked() -> System<On<Paxos<Vote, Majority>>, Outcomes> {
-    closed(soak::restarting(super::runs::soak(on_paxos(3))).crash_stop(1))
+    closed(soak::restarting(super::runs::soak_with_gaps(on_paxos(3), true)).crash_stop(1))
+        .assert_steps(|step| {
+            let Some(before) = step.before() else { return };
+            let [before, after] = [before, step.after()].map(|state| &state.layer.process().log.records);
+            let is_kept = |(transaction, record): (_, &Record)| record.is_applied || after.contains_key(transaction);
+            assert!(step.request().is_some() || before.iter().all(is_kept), "a record must stay until it is applied");
+        })
         .always("a coordinator retries until all participants apply its oldest transaction")
         .processes(|p| {
             p.states().all(|(id, state)| {

@@ -4,10 +4,10 @@ use super::server::Server;
 use super::{invariants, majorities};
 use crate::raft::Journal;
 use crate::raft::responses::{self, Responses};
-use synod::consensus::multi_paxos::{Body, Message, MultiPaxos, Timer};
+use synod::consensus::multi_paxos::{Body, Message, MultiPaxos, Role, Timer};
 use synod::consensus::replicated_log::compaction::Compaction;
-use synod::quorum::ReadWrite;
-use synod::system::System;
+use synod::quorum::{Quorums, ReadWrite};
+use synod::system::{LocalStep, System};
 use synod_models_common::register::{Atomic, atomic, runs};
 use synod_testkit::soak;
 
@@ -32,8 +32,11 @@ pub(super) fn all_requests(count: usize) -> System<MultiPaxos<Journal, ReadWrite
     soak::patching(responses::system(servers[..count].to_vec(), count == 5, |state| {
         (&state.machine, state.proposals.len() + state.reads.len())
     }))
+    .assert_steps(move |step| check_reads(step, quorums))
     .assert_steps(|step| {
         let (Some(before), after) = (step.before(), step.after()) else { return };
+        let timers = [Timer::Heartbeat, Timer::Election].map(|timer| step.is_timer_pending(&timer));
+        assert_eq!(timers, [true, !matches!(after.role, Role::Leader(_))], "all but a leader must await an election");
         let is_new_ballot = before.acceptor.durable.ballot.term < after.acceptor.durable.ballot.term;
         responses::check_arrival(&before.arrival, &after.arrival, is_new_ballot);
         if let Some((from, Message { ballot, body: Body::Prepare | Body::Accept { .. } })) = step.message() {
@@ -49,4 +52,20 @@ pub(super) fn all_requests(count: usize) -> System<MultiPaxos<Journal, ReadWrite
     .eventually_always("every snapshot transfer to a live server ends")
     .processes(|all| all.states().all(|(_, state)| state.transfers.keys().all(|to| !all.get(*to).is_up())))
     .durable(|state, saved| saved.is_some_and(|saved| saved.durable == state.acceptor.durable))
+}
+
+/// Asserts that a round of confirmations ends exactly with a write quorum, which meets the read quorum of any rival.
+fn check_reads(step: &LocalStep<'_, MultiPaxos<Journal, ReadWrite>>, quorums: ReadWrite) {
+    let (Some(Role::Leader(before)), Role::Leader(after)) = (step.before().map(|it| &it.role), &step.after().role)
+    else {
+        return;
+    };
+    let (Some(current), mut confirmed) = (before.rounds.current(), before.rounds.confirmed()) else { return };
+    if let Some((from, Message { ballot, body: Body::Confirmed(round) })) = step.message()
+        && (*ballot, *round) == (step.after().acceptor.durable.ballot.term, current)
+    {
+        confirmed.insert(from);
+    }
+    let has_ended = after.rounds.current() != Some(current);
+    assert_eq!(has_ended, quorums.is_write_quorum(confirmed), "a read must wait for exactly a write quorum");
 }
