@@ -1,5 +1,6 @@
 //! Simulation: every run is a run of the system, the seed determines the run, and bugs are found and shrunk.
 
+mod application;
 mod defaults;
 mod faults;
 mod kafka;

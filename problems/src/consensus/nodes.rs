@@ -2,7 +2,7 @@
 
 use crate::nodes::{Clients, Numbered, Workload};
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use synod::consensus::{Decide, Propose};
 
 /// A workload in which each node that has not decided proposes a value of its own. An operation completes when its node
@@ -12,7 +12,7 @@ pub struct NodeWorkload {
     retries: bool,
     decided: BTreeSet<usize>,
     proposals: u32,
-    last_proposal: Option<Instant>,
+    last_proposal: Option<Duration>,
 }
 
 impl NodeWorkload {
@@ -28,7 +28,7 @@ impl NodeWorkload {
     }
 
     fn propose<V: Numbered>(&mut self, clients: &Clients, operation: u64) -> Propose<V> {
-        (self.proposals, self.last_proposal) = (self.proposals + 1, Some(Instant::now()));
+        (self.proposals, self.last_proposal) = (self.proposals + 1, Some(clients.now()));
         Propose(clients.value(operation))
     }
 }
@@ -50,7 +50,7 @@ impl<V: Numbered> Workload<Propose<V>, Decide<V>> for NodeWorkload {
 
     fn on_tick(&mut self, clients: &mut Clients) -> Option<(usize, Propose<V>)> {
         let node = clients.random.below(clients.status.len());
-        let is_due = self.retries && self.last_proposal?.elapsed() > self.proposals * Duration::from_millis(20);
+        let is_due = self.retries && clients.now() > self.last_proposal? + self.proposals * Duration::from_millis(20);
         let operation = clients.open_at(node).filter(|_| is_due)?;
         Some((node, self.propose(clients, operation)))
     }

@@ -40,7 +40,10 @@ pub struct Clients {
     /// The source of the workload's random choices. It has a fixed seed.
     pub random: Random,
     last: u64,
-    paused: Vec<Option<Instant>>,
+    /// The time until which each client waits.
+    paused: Vec<Duration>,
+    start: Instant,
+    virtual_time: Option<Duration>,
 }
 
 impl Clients {
@@ -53,8 +56,20 @@ impl Clients {
             bytes: 16,
             random: Random::new(1),
             last: 0,
-            paused: vec![None; nodes],
+            paused: vec![Duration::ZERO; nodes],
+            start: Instant::now(),
+            virtual_time: None,
         }
+    }
+
+    /// Returns the time since the start of the run. A workload that reads no other clock can also be simulated.
+    pub fn now(&self) -> Duration {
+        self.virtual_time.unwrap_or_else(|| self.start.elapsed())
+    }
+
+    /// Replaces the real clock by a virtual one, which shows `now` until the next call.
+    pub fn set_virtual_time(&mut self, now: Duration) {
+        self.virtual_time = Some(now);
     }
 
     /// Returns the nodes that are up.
@@ -101,13 +116,13 @@ impl Clients {
     /// Ends an operation that does not count as progress, and pauses its client briefly.
     pub fn refuse(&mut self, number: u64) {
         if let Some(operation) = self.open.remove(&number) {
-            self.paused[operation.origin] = Some(Instant::now() + PAUSE);
+            self.paused[operation.origin] = self.now() + PAUSE;
         }
     }
 
     /// Returns `true` if the client at `node` waits after a rejection.
     pub fn is_paused(&self, node: usize) -> bool {
-        self.paused[node].is_some_and(|until| Instant::now() < until)
+        self.now() < self.paused[node]
     }
 
     /// Notes that `node` has stopped. Its operations are abandoned, and no other operation waits for it.

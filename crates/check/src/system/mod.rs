@@ -129,6 +129,8 @@ pub(crate) use trace::trace;
 pub(crate) use words::{EnvelopeInWords, LocalInWords, ProcessInWords, Words};
 #[cfg(feature = "runtime")]
 pub(crate) use {aged::MESSAGES_MAX, any::Claimed, any::Scope, any::in_scope, any::shared, any::typed_local};
+#[cfg(feature = "runtime")]
+pub(crate) use {any::erased_local, any::known, any::typed_observations};
 
 use crate::event::{Data, Module};
 use crate::step::MayPrecedeSave;

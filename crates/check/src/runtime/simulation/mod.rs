@@ -56,6 +56,8 @@
 //! `eventually_always` properties hold. If they do not hold 10,000 steps after the last fault or request, the first
 //! such property is violated.
 //!
+//! [`Simulation::run_application`] takes the requests from an [`Application`] instead, which reacts to indications.
+//!
 //! # Ticks in timed runs
 //!
 //! A system with [tick-based timing](Timing::Ticks) is simulated within its bounds, regardless of the conditions. A
@@ -72,6 +74,7 @@
 //! - [`System::explore_while`] does not bound a timed run.
 
 mod any;
+mod application;
 mod chance;
 mod conditions;
 mod failure;
@@ -87,6 +90,7 @@ mod stepwise;
 mod swarm;
 mod world;
 
+pub use application::Application;
 pub use conditions::{Conditions, Disk, Link, Partitions};
 pub use failure::{Failure, Shrunk};
 pub use judge::Judging;

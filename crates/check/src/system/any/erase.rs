@@ -98,6 +98,12 @@ fn observation<R: Data, I: Data>(seen: &Observation<Value, Value>) -> Observatio
     }
 }
 
+/// Returns the observations of a step with their types.
+#[cfg(feature = "runtime")]
+pub(crate) fn typed_observations<R: Data, I: Data>(seen: &Value) -> impl Iterator<Item = Observation<R, I>> {
+    known::<Vec<Observation<Value, Value>>>(&**seen).iter().map(observation)
+}
+
 fn may_precede_save<D: Data, W: Data>(
     early: Arc<dyn Fn(Option<&D>, &W) -> bool + Send + Sync>,
 ) -> Box<MayPrecedeSave<AnyActor>> {

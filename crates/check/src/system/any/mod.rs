@@ -40,6 +40,8 @@ pub(crate) use erase::{normal_form, rename, rename_value};
 pub(crate) use value::{Content, Value, known};
 #[cfg(feature = "runtime")]
 pub(crate) use {behaviour::Claimed, scoped::Scope, scoped::in_scope, twin::typed_local, value::shared};
+#[cfg(feature = "runtime")]
+pub(crate) use {erase::typed_observations, twin::erased_local};
 
 #[cfg(doc)]
 use super::System;

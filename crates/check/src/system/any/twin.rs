@@ -176,7 +176,7 @@ pub(crate) fn typed_local<R: Data, T: Data, X: Data>(local: &Value) -> Arc<Local
     })
 }
 
-pub(super) fn erased_local<R: Data, T: Data, X: Data>(local: Local<R, T, X>) -> Value {
+pub(crate) fn erased_local<R: Data, T: Data, X: Data>(local: Local<R, T, X>) -> Value {
     any(match local {
         Local::Request(request) => Local::Request(any(request)),
         Local::Timeout(timer) => Local::Timeout(any(timer)),

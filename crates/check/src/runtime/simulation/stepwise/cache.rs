@@ -109,7 +109,7 @@ pub(super) type Set<K> = HashSet<K, BuildHasherDefault<Fold>>;
 pub(super) type State<'a> = StateIn<Cache<'a>>;
 type Offers = Rc<[(Part, Sort)]>;
 /// The outcomes of a reaction, each with its observations if it has any.
-type Reaction = Rc<[Outcome<Part, Part, Option<Part>>]>;
+pub(super) type Reaction = Rc<[Outcome<Part, Part, Option<Part>>]>;
 
 pub(super) struct Cache<'a> {
     pub system: &'a dyn Behaviour,
@@ -152,7 +152,7 @@ impl<'a> Cache<'a> {
         }
     }
 
-    fn part(&mut self, value: AnyData) -> Part {
+    pub fn part(&mut self, value: AnyData) -> Part {
         self.serials += 1;
         let (standing, ends, indications) = Default::default();
         let entry = Entry { digest: value.digest(), value, serial: self.serials, standing, ends, indications };

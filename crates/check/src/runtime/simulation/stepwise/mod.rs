@@ -3,6 +3,7 @@
 //! The steps come from the rules that the model checker uses, so a run obeys every fault budget and timing assumption,
 //! whatever the scheduler does. This code is compiled once, for all types of systems.
 
+mod application;
 mod branches;
 mod cache;
 mod event;
@@ -11,6 +12,7 @@ mod soak;
 mod strategy;
 mod targeting;
 
+use super::application::AnyApplication;
 use super::swarm::is_branching;
 use super::{Conditions, Counts, End, Judging, RUN_EVENTS, Run};
 use crate::random::Random;
@@ -45,6 +47,8 @@ pub(super) struct Runner<'a> {
     rates: Option<&'a Conditions>,
     /// The steps of the last run, if they are recorded.
     pub steps: Option<Vec<ErasedStep>>,
+    /// The source of requests in a soak run without scripts.
+    pub application: Option<&'a mut dyn AnyApplication>,
 }
 
 /// A run in progress.
@@ -65,7 +69,8 @@ struct Progress<'a> {
 impl<'a> Runner<'a> {
     pub fn new(system: &'a dyn Behaviour, judging: Judging, rates: Option<&'a Conditions>) -> Self {
         let (claims, bounds, interval) = (system.claims(), system.cuts(), judging.interval().into());
-        Runner { rules: system.rules(), cache: Cache::new(system), claims, bounds, interval, rates, steps: None }
+        let (rules, cache) = (system.rules(), Cache::new(system));
+        Runner { rules, cache, claims, bounds, interval, rates, steps: None, application: None }
     }
 
     /// Makes the run of `seed`, of at most `events` steps. The `sometimes` properties in `reached` are not checked.

@@ -20,6 +20,8 @@ const GOAL_INTERVAL: u64 = 7;
 const CONFIRMATIONS: u32 = 4;
 /// With more messages in flight, timers and requests wait.
 const CONGESTED: usize = 40;
+/// The number of times that an application is polled without an enabled step before the faults end early.
+const IDLE_POLLS: u32 = 1_000;
 
 /// The mean numbers of steps between two faults, from which a period draws one. With 0, the fault does not occur.
 const INTERVALS: [(Class, &[usize]); 7] = [
@@ -127,10 +129,17 @@ impl<'a> Runner<'a> {
         let is_goal = |kind| matches!(kind, Kind::Finally | Kind::Eventually | Kind::EventuallyAlways);
         let mut goals = Vec::from_iter((0..self.claims.len()).filter(|index| is_goal(self.claims[*index].kind)));
         let (mut injector, mut choices) = (Injector::new(random), Choices::default());
-        let (mut settled, mut last_request) = (0, 0);
+        let (mut settled, mut last_request, mut idle_polls) = (0, 0, 0);
+        let mut is_busy = self.application.is_some();
+        if is_busy {
+            self.report_start();
+        }
         loop {
             if self.has_panicked(&progress.state) {
-                return Ok(End::Violated { property: NO_PANIC });
+                return match self.application {
+                    Some(_) => Err(self.panic_in(&progress.state)),
+                    None => Ok(End::Violated { property: NO_PANIC }),
+                };
             }
             self.cache.trim();
             if let Some(property) = self.check(progress, &[])? {
@@ -143,11 +152,16 @@ impl<'a> Runner<'a> {
             if now >= injector.period_end {
                 (progress.scheduler, settled) = (injector.next_period(now, self.rules.processes), 0);
             }
+            is_busy = is_busy && self.application.as_mut().is_some_and(|it| it.poll(now >= injector.end));
             self.list(progress, &injector, &mut choices);
+            if is_busy {
+                self.list_requests(&progress.state, &mut choices.steps, &mut choices.events);
+                last_request = now;
+            }
             let is_pending = |event: &Event| {
                 matches!(event.class, Class::Request | Class::Recovery | Class::Heal | Class::Stabilization)
             };
-            let has_work = choices.events.iter().any(is_pending);
+            let has_work = is_busy || choices.events.iter().any(is_pending);
             let skips_goals = has_work || !now.is_multiple_of(GOAL_INTERVAL);
             settled += u32::from(self.unmet(progress, &mut goals, skips_goals)?.is_none() && !skips_goals);
             let is_over = settled >= CONFIRMATIONS || now >= injector.end.max(last_request) + PROGRESS_STEPS;
@@ -156,11 +170,14 @@ impl<'a> Runner<'a> {
                 last_request = if is_request { now } else { last_request };
                 injector.pace(now, &step, is_request);
                 injector.targeting.update(&mut injector.random, now, &step, &progress.state.network, &mut self.cache);
+                idle_polls = 0;
             } else if now < injector.end {
-                if is_over || !(injector.paused.pop().is_some() || injector.targeting.release()) {
+                idle_polls += 1;
+                let waits = is_busy && idle_polls < IDLE_POLLS;
+                if is_over || !(injector.paused.pop().is_some() || injector.targeting.release() || waits) {
                     (injector.end, injector.period_end) = (now, now);
                 }
-            } else {
+            } else if !is_busy {
                 return Ok(match self.unmet(progress, &mut goals, has_work)? {
                     None if !has_work => End::Rest,
                     // A bound may have prevented the steps that meet the goal.
@@ -259,6 +276,9 @@ impl<'a> Runner<'a> {
                 event.crash = Some(class);
             }
             if self.try_step(progress, &before, &candidate, &event, index)? {
+                if let Some((id, (reaction, which))) = event.process.zip(candidate.reaction.as_ref()) {
+                    self.report(id, reaction, *which);
+                }
                 return Ok(Some(candidate));
             }
         }
