@@ -11,7 +11,7 @@ use std::sync::Arc;
 use synod::event::{Data, Event};
 use synod::runtime::Runnable;
 
-/// An actor of any type. It runs on nodes and in replays; it cannot be model-checked, since its states are opaque.
+/// An actor of any type. It runs on nodes, in replays and in soak runs. Its states are opaque to a model checker.
 #[derive(Clone)]
 pub struct Erased(Arc<dyn Handlers>);
 
@@ -164,11 +164,16 @@ pub struct Token(Arc<dyn AnyToken>);
 
 trait AnyToken: Any + Debug + Send + Sync {
     fn compare(&self, other: &Token) -> Ordering;
+    fn hash_into(&self, hasher: &mut dyn Hasher);
 }
 
 impl<T: Data> AnyToken for T {
     fn compare(&self, other: &Token) -> Ordering {
         self.cmp(other.get())
+    }
+
+    fn hash_into(&self, mut hasher: &mut dyn Hasher) {
+        self.hash(&mut hasher);
     }
 }
 
@@ -200,7 +205,9 @@ impl Ord for Token {
 }
 
 impl Hash for Token {
-    fn hash<H: Hasher>(&self, _: &mut H) {}
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (*self.0).hash_into(hasher);
+    }
 }
 
 macro_rules! by_order {

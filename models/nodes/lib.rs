@@ -6,6 +6,7 @@
 //! ```sh
 //! cargo test -p synod-nodes --test nodes                        # the short runs
 //! cargo test -p synod-nodes --test nodes short::raft            # one of them
+//! cargo test -p synod-nodes --test nodes soak::raft             # the same workload and oracle, simulated
 //! cargo test -p synod-nodes --test nodes -- --ignored long::    # the long runs
 //! ```
 //!

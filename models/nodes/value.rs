@@ -97,7 +97,8 @@ impl<'d> Deserialize<'d> for Change {
 impl<const ROLE: usize> fmt::Debug for Value<ROLE> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match serde_json::to_string(self) {
-            Ok(json) => f.write_str(&json),
+            // A soak run takes the kind of a message from the names that are written separately.
+            Ok(json) => json.split_inclusive('"').try_for_each(|piece| f.write_str(piece)),
             Err(_) => write!(f, "{:02x?}", self.bytes()),
         }
     }

@@ -1,24 +1,22 @@
-//! The applications of all nodes: their history, and their open operations.
+//! The applications of all nodes: their open operations, and the requests that they have yet to make.
 
-use crate::cluster::{Cluster, NODES};
+use crate::cluster::NODES;
 use serde::Serialize;
 use std::ops::{Deref, DerefMut};
-use std::time::Duration;
 use synod::event::Data;
-use synod::runtime::replay::Observed;
 use synod_nodes::Payload;
-use synod_nodes::value::{Indication, Request};
+use synod_nodes::value::Request;
 use synod_problems::nodes;
-use synod_replay::problem::Entry;
 
 pub use synod_problems::nodes::Status;
 
 pub struct Clients {
-    pub cluster: Cluster,
-    /// A request is added before it is made and an indication after, so the order respects real time.
-    pub history: Vec<Entry>,
+    /// The requests of the workload, each with its node. The run takes them from here.
+    pub requests: Vec<(usize, Request)>,
     /// The largest number of open operations.
     pub in_flight: usize,
+    /// The factor by which timers last longer than their actors say.
+    pub time_scale: u32,
     operations: nodes::Clients,
 }
 
@@ -37,8 +35,8 @@ impl DerefMut for Clients {
 }
 
 impl Clients {
-    pub fn new(cluster: Cluster) -> Self {
-        Clients { cluster, history: Vec::new(), in_flight: 3, operations: nodes::Clients::new(NODES) }
+    pub fn new(time_scale: u32) -> Self {
+        Clients { requests: Vec::new(), in_flight: 3, time_scale, operations: nodes::Clients::new(NODES) }
     }
 
     pub fn payload(&self, operation: u64) -> Payload {
@@ -57,38 +55,6 @@ impl Clients {
     }
 
     pub fn request(&mut self, node: usize, request: impl Data + Serialize) {
-        let request = Request::new(request);
-        self.note(node, Observed::Request(request.clone()));
-        self.cluster.request(node, request);
-    }
-
-    /// Returns the next indication, if one comes in time. Those that a stopped node had made are lost with it.
-    pub fn indication(&mut self, timeout: Duration) -> Result<Option<(usize, Indication)>, String> {
-        while let Ok((node, incarnation, report)) = self.cluster.reports.recv_timeout(timeout) {
-            let indication = report?;
-            if self.status[node] == Status::Up && incarnation == self.cluster.incarnations[node] {
-                self.note(node, Observed::Indication(indication.clone()));
-                return Ok(Some((node, indication)));
-            }
-        }
-        Ok(None)
-    }
-
-    pub fn kill(&mut self, node: usize, status: Status) {
-        self.stop(node, status);
-        self.note(node, Observed::Stop);
-        self.cluster.kill(node);
-    }
-
-    pub fn restart(&mut self, nodes: &[usize]) {
-        for &node in nodes {
-            self.status[node] = Status::Up;
-            self.note(node, Observed::Restart);
-        }
-        self.cluster.launch(nodes);
-    }
-
-    fn note(&mut self, node: usize, event: Observed<Request, Indication>) {
-        self.history.push(Entry { at: self.history.len(), node, event });
+        self.requests.push((node, Request::new(request)));
     }
 }

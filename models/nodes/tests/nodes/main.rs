@@ -1,19 +1,24 @@
-//! Runs every algorithm on five nodes, on TCP and disks, under the faults that its header allows.
+//! Runs every algorithm on five nodes, under the faults that its header allows: on TCP and disks, and simulated.
 //!
 //! | tests | what they do |
 //! | --- | --- |
 //! | `short::ALGORITHM` | run it under each fault, check the history, and replay the records as `synod replay` does |
 //! | `long::ALGORITHM::KIND` | run it under a [heavy load](plan::Long) and check the history; ignored by default |
+//! | `soak::ALGORITHM` | [simulate](soak) it with the same workload and oracle, under all these faults together |
+//! | `long::ALGORITHM::soak` | simulate it for 100,000 events; ignored by default |
 //! | `oracle::PROBLEM` | show that the oracle and the specification of a problem reject wrong histories |
 //!
 //! `SYNOD_SHARE=2/4` selects a share of the long runs. A run that fails keeps its stores and records.
+//! `SYNOD_SEED` and `SYNOD_EVENTS` set the first seed and the length of a soak test.
 
 mod clients;
 mod cluster;
+mod driver;
 mod network;
 mod plan;
 mod problem;
 mod run;
+mod soak;
 
 use libtest_mimic::{Arguments, Failed, Trial};
 use plan::Long;
@@ -24,12 +29,16 @@ use std::time::Duration;
 use synod::runtime::replay::Records;
 use synod_models::share;
 use synod_nodes::problem::{Crdt, Problem};
-use synod_nodes::{Deployment, deployments};
+use synod_nodes::{Deployment, Links, deployments};
 use synod_replay::{Verdict, judges};
 
 const SHORT: Settings = Settings { time_scale: 2, stall: Duration::from_secs(180), recorded: true };
 /// Records of these runs would take gigabytes.
 const LONG: Settings = Settings { time_scale: 4, stall: Duration::from_secs(180), recorded: false };
+
+/// The numbers of events after which a soak test starts no further run.
+const SHORT_SOAK: u64 = 3_000;
+const LONG_SOAK: u64 = 100_000;
 
 /// Returns the number of steps that are checked against a specification.
 fn specified(problem: Problem) -> usize {
@@ -46,6 +55,8 @@ fn main() {
     let mut trials = vec![
         Trial::test("every_algorithm_has_a_run", every_algorithm_has_a_run),
         Trial::test("runs_have_the_faults_of_the_headers", runs_have_the_faults_of_the_headers),
+        Trial::test("soak_runs_reject_promises_that_are_not_kept", soak_runs_reject_promises_that_are_not_kept),
+        Trial::test("a_seed_reproduces_its_soak_run", a_seed_reproduces_its_soak_run),
     ];
     trials.extend(problem::ORACLES.map(|(name, rejects)| {
         Trial::test(format!("oracle::{name}"), move || {
@@ -58,6 +69,8 @@ fn main() {
         for (&row, number) in rows.iter().zip(1..) {
             let name = if number == 1 { row.algorithm.to_string() } else { format!("{}::{number}", row.algorithm) };
             trials.push(trial(format!("short::{name}"), row, plan::short(&row), SHORT));
+            trials.push(soak_trial(format!("soak::{name}"), row, SHORT_SOAK));
+            long.push(soak_trial(format!("long::{name}::soak"), row, LONG_SOAK).with_ignored_flag(true));
             // The other forms of these algorithms are documented not to scale.
             let scales = |row: &Deployment| ["scalable", "probing", "merkle"].iter().any(|it| row.source.contains(it));
             if !scales(&row) && rows.iter().any(scales) {
@@ -106,6 +119,41 @@ fn runs_have_the_faults_of_the_headers() -> Result<(), Failed> {
         }
     }
     Ok(())
+}
+
+fn deployment(algorithm: &str) -> Deployment {
+    deployments().into_iter().find(|row| row.algorithm == algorithm).expect("the table has the algorithm")
+}
+
+fn soak_runs_reject_promises_that_are_not_kept() -> Result<(), Failed> {
+    let [eager, best_effort, sequencer] = ["eager", "best_effort", "sequencer"].map(deployment);
+    for (row, expected) in [
+        (Deployment { problem: sequencer.problem, ..eager }, "total order"),
+        (Deployment { problem: eager.problem, faults: eager.faults, ..best_effort }, "no progress"),
+        (Deployment { links: Links::Transport, ..best_effort }, "no duplication"),
+    ] {
+        let reason = soak::run(row, 1, LONG_SOAK).expect_err(expected).reason;
+        assert!(reason.starts_with(expected), "{expected}: {reason}");
+    }
+    Ok(())
+}
+
+fn a_seed_reproduces_its_soak_run() -> Result<(), Failed> {
+    for row in ["raft", "paxos", "two_phase", "dynamo", "commit_wait"].map(deployment) {
+        let digests = soak::run(row, 1, SHORT_SOAK)?;
+        assert_eq!(digests.last(), soak::run(row, digests.len() as u64, 1)?.first(), "{}", row.algorithm);
+    }
+    Ok(())
+}
+
+fn soak_trial(name: String, row: Deployment, events: u64) -> Trial {
+    let (seed, events) = (setting("SYNOD_SEED", 1), setting("SYNOD_EVENTS", events));
+    Trial::test(name, move || Ok(soak::run(row, seed, events).map(drop)?))
+}
+
+fn setting(variable: &str, default: u64) -> u64 {
+    let parse = |text: String| text.parse().unwrap_or_else(|_| panic!("{variable} must be a number, not {text:?}"));
+    std::env::var(variable).map_or(default, parse)
 }
 
 fn trial(name: String, row: Deployment, runs: Vec<Vec<Phase>>, settings: Settings) -> Trial {

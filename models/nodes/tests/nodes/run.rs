@@ -1,14 +1,12 @@
 //! A run: a workload on a cluster, through phases with faults.
 
-use crate::clients::{Clients, Status};
+use crate::clients::Status;
 use crate::cluster::{Cluster, NODES};
+use crate::driver::{Driver, TICK};
 use crate::network::Condition;
-use crate::problem::{Workload, workload};
 use std::path::Path;
 use std::time::{Duration, Instant};
 use synod_nodes::Deployment;
-
-const TICK: Duration = Duration::from_millis(10);
 
 /// An asynchronous algorithm makes progress only if its timeouts are long enough for the machine. So they are doubled
 /// whenever no operation completes for this long, times their scale.
@@ -58,32 +56,31 @@ pub struct Settings {
 }
 
 struct Run {
-    clients: Clients,
-    workload: Box<dyn Workload>,
+    cluster: Cluster,
+    /// A request is recorded before it is made and an indication after, so the history respects real time.
+    driver: Driver,
     stall: Duration,
     is_synchronous: bool,
-    turn: usize,
     ticked: Instant,
 }
 
 /// Runs the phases and checks the history.
 pub fn run(row: Deployment, phases: &[Phase], settings: Settings, directory: &Path) -> Result<(), String> {
-    let clients = Clients::new(Cluster::start(row, directory, settings.time_scale, settings.recorded));
-    let workload = workload(row.problem);
+    let cluster = Cluster::start(row, directory, settings.time_scale, settings.recorded);
+    let driver = Driver::new(row.problem, settings.time_scale);
     let (stall, is_synchronous) = (settings.stall, row.faults.synchronous);
-    let mut run = Run { clients, workload, stall, is_synchronous, turn: 0, ticked: Instant::now() };
+    let mut run = Run { cluster, driver, stall, is_synchronous, ticked: Instant::now() };
     let progress =
         phases.iter().try_for_each(|phase| run.phase(phase).map_err(|why| format!("{why}\nin the phase {phase:?}")));
-    let Run { clients: Clients { cluster, history, .. }, workload, .. } = run;
-    let ended = progress.and_then(|()| cluster.shut_down());
+    let ended = progress.and_then(|()| run.cluster.shut_down());
     // A violation of safety may be the cause of a stall, so it comes first.
-    workload.check(&history).and(ended)
+    run.driver.check().and(ended)
 }
 
 impl Run {
     fn phase(&mut self, Phase { fault, load, live }: &Phase) -> Result<(), String> {
-        (self.clients.bytes, self.clients.in_flight) = (load.bytes, load.in_flight);
-        let switch = self.clients.cluster.network.switch.clone();
+        (self.driver.clients.bytes, self.driver.clients.in_flight) = (load.bytes, load.in_flight);
+        let switch = self.cluster.network.switch.clone();
         match fault {
             Fault::None => {}
             Fault::Cut { then_slow } => {
@@ -99,8 +96,9 @@ impl Run {
             Fault::Restart(nodes) => {
                 self.kill(nodes, Status::Down)?;
                 self.attempt(load)?;
-                self.clients.restart(nodes);
-                nodes.iter().for_each(|node| self.workload.on_restart(&mut self.clients, *node));
+                self.make_requests();
+                self.cluster.launch(nodes);
+                nodes.iter().for_each(|node| self.driver.on_restart(*node));
             }
             Fault::Stop(nodes) => {
                 self.kill(nodes, Status::Gone)?;
@@ -116,13 +114,14 @@ impl Run {
 
     /// Kills nodes in the middle of operations.
     fn kill(&mut self, nodes: &[usize], status: Status) -> Result<(), String> {
-        (0..NODES).for_each(|_| _ = self.offer());
+        (0..NODES).for_each(|_| _ = self.driver.offer());
         for _ in 0..NODES {
             self.poll()?;
         }
         for &node in nodes {
-            self.clients.kill(node, status);
-            self.workload.on_stop(&mut self.clients, node);
+            self.cluster.kill(node);
+            self.driver.on_stop(node, status);
+            self.make_requests();
         }
         Ok(())
     }
@@ -132,7 +131,7 @@ impl Run {
         let (start, mut begun) = (Instant::now(), 0);
         loop {
             let part = start.elapsed().div_duration_f64(load.outage).min(1.0);
-            while begun as f64 <= part * (load.operations - 1) as f64 && self.offer() {
+            while begun as f64 <= part * (load.operations - 1) as f64 && self.driver.offer() {
                 begun += 1;
             }
             if part == 1.0 {
@@ -144,54 +143,46 @@ impl Run {
 
     /// Completes the open operations and further ones, as far as the workload has any, and waits for all nodes.
     fn complete(&mut self, load: &Load) -> Result<(), String> {
-        let target = self.clients.completed + self.clients.open.len().min(load.in_flight) + load.operations;
-        let (mut completed, mut progressed) = (self.clients.completed, Instant::now());
-        loop {
-            let is_paused = (0..NODES).any(|node| self.clients.is_paused(node));
-            let room =
-                |clients: &Clients| clients.open.len() < load.in_flight.min(target.saturating_sub(clients.completed));
-            while room(&self.clients) && self.offer() {}
-            let is_over = self.clients.open.is_empty() && (self.clients.completed >= target || !is_paused);
-            if is_over && self.workload.lag(&self.clients).is_none() {
-                return Ok(());
-            }
-            if self.clients.completed > completed {
-                (completed, progressed) = (self.clients.completed, Instant::now());
+        let (mut completed, mut progressed) = (self.driver.clients.completed, Instant::now());
+        let target = completed + self.driver.clients.open.len().min(load.in_flight) + load.operations;
+        while !self.driver.complete(target) {
+            if self.driver.clients.completed > completed {
+                (completed, progressed) = (self.driver.clients.completed, Instant::now());
             } else if progressed.elapsed() > self.stall {
-                let open = &self.clients.open;
-                let (count, first) = (open.len(), open.iter().take(5).collect::<Vec<_>>());
-                let lag = self.workload.lag(&self.clients).unwrap_or_default();
-                return Err(format!(
-                    "no progress for {:?} after {completed} operations; {count} are open, first {first:?}. {lag}",
-                    self.stall
-                ));
+                return Err(format!("no progress for {:?}: {}", self.stall, self.driver.pending()));
             }
-            let scale = self.clients.cluster.time_scale();
+            let scale = self.cluster.time_scale();
             if !self.is_synchronous && scale < TIME_SCALE_MAX && progressed.elapsed() > TIMEOUT * scale {
-                self.clients.cluster.double_timeouts();
+                self.cluster.double_timeouts();
+                self.driver.clients.time_scale = self.cluster.time_scale();
             }
             self.poll()?;
         }
+        Ok(())
     }
 
-    /// Begins an operation at the next node that can; returns whether there is one.
-    fn offer(&mut self) -> bool {
-        (0..NODES).any(|_| {
-            let node = self.turn;
-            self.turn = (node + 1) % NODES;
-            let is_ready = self.clients.status[node] == Status::Up && !self.clients.is_paused(node);
-            is_ready && self.workload.offer(&mut self.clients, node)
-        })
-    }
-
+    /// Handles the next indication, if one arrives within a tick. Those of a stopped node are lost with it.
     fn poll(&mut self) -> Result<(), String> {
-        if let Some((node, indication)) = self.clients.indication(TICK)? {
-            self.workload.on_indication(&mut self.clients, node, &indication);
+        self.make_requests();
+        while let Ok((node, incarnation, report)) = self.cluster.reports.recv_timeout(TICK) {
+            let indication = report?;
+            if self.driver.clients.status[node] == Status::Up && incarnation == self.cluster.incarnations[node] {
+                self.driver.on_indication(node, indication);
+                break;
+            }
         }
         if self.ticked.elapsed() >= TICK {
             self.ticked = Instant::now();
-            self.workload.on_tick(&mut self.clients);
+            self.driver.on_tick();
         }
+        self.make_requests();
         Ok(())
+    }
+
+    fn make_requests(&mut self) {
+        for (node, request) in std::mem::take(&mut self.driver.clients.requests) {
+            self.driver.on_request(node, request.clone());
+            self.cluster.request(node, request);
+        }
     }
 }

@@ -4,10 +4,10 @@ use super::{Checks, Workload};
 use crate::clients::{Clients, Status};
 use crate::cluster::NODES;
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use synod::replication::gfs::chunk_server::{self, Task};
 use synod::replication::gfs::client::{self, Indication::*, Operation};
-use synod::replication::gfs::{Access, Answer, Attempt, Failure, Handle, Location, Query, Version};
+use synod::replication::gfs::{Access, Answer, Attempt, Error, Failure, Handle, Location, Query, Version};
 use synod::runtime::replay::Observed;
 use synod::stack::Either::{self, First, Second};
 use synod::time::clock::Reading;
@@ -52,15 +52,15 @@ impl Disks {
 #[derive(Default)]
 pub struct Appends {
     disks: Disks,
-    /// When the run began, and when the master last got a reading.
-    clock: Option<(Instant, Instant)>,
+    /// When the master last got a reading. It is `None` until the run begins.
+    clock: Option<Duration>,
     has_file: bool,
 }
 
 impl Appends {
     fn begin(&mut self, clients: &mut Clients) {
         if self.clock.is_none() {
-            self.clock = Some((Instant::now(), Instant::now()));
+            self.clock = Some(clients.now());
             (0..NODES).for_each(|node| self.on_restart(clients, node));
         }
     }
@@ -83,12 +83,12 @@ impl Workload for Appends {
     }
 
     fn on_tick(&mut self, clients: &mut Clients) {
-        if let Some((began, read)) = &mut self.clock
-            && read.elapsed() > Duration::from_millis(200)
+        if let Some(read) = &mut self.clock
+            && clients.now() > *read + Duration::from_millis(200)
             && clients.status[SERVER] == Status::Up
         {
-            *read = Instant::now();
-            clients.request(SERVER, Request::First(Reading::around(began.elapsed(), Duration::ZERO)));
+            *read = clients.now();
+            clients.request(SERVER, Request::First(Reading::around(*read, Duration::ZERO)));
         }
     }
 
@@ -113,6 +113,7 @@ impl Workload for Appends {
             Indication::Second(Second(Transfer(_, attempt, _))) => {
                 clients.request(node, Request::Second(Second(client::Request::Transferred(*attempt, true))));
             }
+            Indication::Second(Second(Ended(number, Err(Error::TimedOut)))) => clients.refuse(*number),
             Indication::Second(Second(Ended(number, _))) => {
                 self.has_file = true;
                 clients.reach(*number, node);
@@ -152,7 +153,8 @@ fn check(history: &[Entry<Request, Indication>]) -> Result<(), String> {
                     require!(is_stored, entry, "on every current replica");
                     records.insert((handle, *offset), record);
                 }
-                (transfer, _) => require!(transfer.is_none(), entry, "appends succeed"),
+                (_, Err(Error::TimedOut)) => {}
+                (transfer, _) => require!(transfer.is_none(), entry, "appends succeed or time out"),
             },
             _ => {}
         }

@@ -14,6 +14,9 @@ use synod_nodes::{Payload, value};
 use synod_replay::problem::batch::{Indication, Request, map};
 use synod_replay::problem::{Entry, typed};
 
+/// The coordinator's default.
+const MAX_ATTEMPTS: u32 = 4;
+
 /// An output is a number whose last digit is the node that wrote it, and whose other digits are a sum.
 fn output(sum: u64, node: usize) -> Payload {
     value(10 * sum + node as u64)
@@ -62,9 +65,11 @@ impl Workload for Jobs {
         match indication.get() {
             Indication::First(Ready) => (self.is_ready, self.current) = (true, None),
             Indication::First(Started { number, job }) => self.current = Some((*number, job.clone())),
-            Indication::First(Ended(_)) => {
+            Indication::First(Ended(result)) => {
                 let (number, job) = self.current.as_ref().expect("the job has started");
-                job.splits.iter().for_each(|split| clients.reach(split.number(), SERVER));
+                for split in job.splits.iter().map(Payload::number) {
+                    if result.is_ok() { clients.reach(split, SERVER) } else { clients.refuse(split) }
+                }
                 clients.request(SERVER, Request::First(coordinator::Request::Acknowledge(*number)));
             }
             Indication::Second(worker::Indication::Run(assignment)) => {
@@ -92,10 +97,16 @@ impl Workload for Jobs {
 
 fn check(history: &[Entry<Request, Indication>]) -> Result<(), String> {
     let (mut latest, mut sum, mut partitions, mut commits) = (0, 0, 0, BTreeMap::new());
+    let mut has_failed = false;
     for entry in history {
         match &entry.event {
             Observed::Indication(Either::First(Started { number, job })) if *number != latest => {
-                require!(*number == latest + 1 && commits.len() == partitions, entry, "one job at a time");
+                require!(
+                    *number == latest + 1 && (has_failed || commits.len() == partitions),
+                    entry,
+                    "one job at a time"
+                );
+                has_failed = false;
                 sum = job.splits.iter().map(Payload::number).sum();
                 (latest, partitions, commits) = (*number, job.partitions as usize, BTreeMap::new());
             }
@@ -103,8 +114,13 @@ fn check(history: &[Entry<Request, Indication>]) -> Result<(), String> {
                 require!(output.number() / 10 == sum * u64::from(partition + 1), entry, "sequential output");
                 require!(*commits.entry(partition).or_insert(output) == output, entry, "one commit per partition");
             }
-            Observed::Indication(Either::First(Ended(result))) => {
-                require!(result.is_ok() && commits.len() == partitions, entry, "complete output");
+            Observed::Indication(Either::First(Ended(Ok(())))) => {
+                require!(commits.len() == partitions, entry, "complete output");
+            }
+            Observed::Indication(Either::First(Ended(Err(failure)))) => {
+                // No task fails by itself, but its worker may crash or be suspected.
+                require!(failure.attempts == MAX_ATTEMPTS, entry, "no failure before the last attempt");
+                has_failed = true;
             }
             _ => {}
         }

@@ -9,21 +9,29 @@ use synod_nodes::{Payload, value};
 use synod_replay::problem::{Entry, generals, typed};
 
 #[derive(Default)]
-pub struct Command(Option<u64>);
+pub struct Command {
+    operation: Option<u64>,
+    obeyed: [bool; NODES],
+}
 
 impl Workload for Command {
     fn offer(&mut self, clients: &mut Clients, node: usize) -> bool {
-        if self.0.is_some() || commander() != node.into() {
+        if self.operation.is_some() || self.obeyed.contains(&true) || commander() != node.into() {
             return false;
         }
         let up = clients.up();
-        let operation = *self.0.insert(clients.begin(node, up));
+        let operation = *self.operation.insert(clients.begin(node, up));
         clients.request(node, Order(clients.payload(operation)));
         true
     }
 
     fn on_indication(&mut self, clients: &mut Clients, node: usize, _: &value::Indication) {
-        clients.reach(self.0.unwrap_or_default(), node);
+        self.obeyed[node] = true;
+        clients.reach(self.operation.unwrap_or_default(), node);
+    }
+
+    fn lag(&self, clients: &Clients) -> Option<String> {
+        clients.up().into_iter().find(|node| !self.obeyed[*node]).map(|node| format!("node {node} has not decided"))
     }
 
     fn check(&self, history: &[Entry]) -> Result<(), String> {
@@ -31,14 +39,14 @@ impl Workload for Command {
     }
 }
 
-/// The commander is loyal, so validity implies agreement.
+/// The commander is loyal, so validity implies agreement. Without an order in the first round, it commands the default.
 fn check(history: &[Entry<Order<Payload>, Obey<Payload>>]) -> Result<(), String> {
-    let (mut ordered, mut obeyed) = (None, [false; NODES]);
+    let (default, mut ordered, mut obeyed) = (Payload::default(), None, [false; NODES]);
     for entry @ Entry { node, event, .. } in history {
         match event {
-            Request(Order(order)) => ordered = Some(order),
+            Request(Order(order)) => _ = ordered.get_or_insert(order),
             Indication(Obey(order)) => {
-                require!(ordered == Some(order), entry, "validity");
+                require!(*ordered.get_or_insert(&default) == order, entry, "validity");
                 require!(!std::mem::replace(&mut obeyed[*node], true), entry, "integrity");
             }
             _ => {}

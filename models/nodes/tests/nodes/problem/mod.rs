@@ -1,4 +1,6 @@
 //! For each problem one workload, one oracle, and wrong histories that the oracle must reject.
+//!
+//! The runs on nodes and the soak runs share them, so a workload must take its time and its choices from [`Clients`].
 
 /// Returns from an oracle unless a condition holds of an event.
 macro_rules! require {
@@ -82,7 +84,7 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
         Problem::Detector { perfect } => Box::new(detector::Suspicions { perfect, suspected: Default::default() }),
         Problem::Election { orderly } => Box::new(election::Leaders { orderly, named: Default::default() }),
         Problem::Mutex => Box::<mutex::Visits>::default(),
-        Problem::Time => Box::new(time::Synchronizations(std::time::Instant::now())),
+        Problem::Time => Box::new(time::Synchronizations),
         Problem::Lease => Box::<time::Tenures>::default(),
         Problem::Siblings { fresh } => Box::new(siblings::Updates::new(fresh)),
         Problem::Crdt(crdt) => Box::new(crdt::Edits::new(crdt)),

@@ -4,7 +4,7 @@ use super::{Checks, Workload};
 use crate::clients::Clients;
 use crate::cluster::NODES;
 use std::collections::{BTreeMap, VecDeque};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use synod::runtime::replay::Observed;
 use synod::stack::Either::{First, Second};
 use synod::step::{self, Input};
@@ -22,12 +22,10 @@ const MS: Duration = Duration::from_millis(1);
 const SKEWS: [u32; NODES] = [50, 90_000, 0, 1, 30];
 
 /// An operation waits until a client knows the time.
-pub struct Synchronizations(pub Instant);
+pub struct Synchronizations;
 
-impl Synchronizations {
-    fn clock(&self, node: usize) -> Duration {
-        self.0.elapsed() + SKEWS[node] * MS
-    }
+fn clock(clients: &Clients, node: usize) -> Duration {
+    clients.now() + SKEWS[node] * MS
 }
 
 impl Workload for Synchronizations {
@@ -38,7 +36,7 @@ impl Workload for Synchronizations {
 
     fn on_tick(&mut self, clients: &mut Clients) {
         for node in clients.up().into_iter().filter(|node| *node < TIME_CLIENTS) {
-            clients.request(node, Request::First(ntp::Request::Read(self.clock(node))));
+            clients.request(node, Request::First(ntp::Request::Read(clock(clients, node))));
         }
     }
 
@@ -46,10 +44,10 @@ impl Workload for Synchronizations {
         match indication.get::<Indication>() {
             First(ntp::Indication::Time(Ok(_))) => clients.reach_first(node),
             First(ntp::Indication::Arrived(arrival)) => {
-                clients.request(node, Request::First(ntp::Request::Timestamp(*arrival, self.clock(node))));
+                clients.request(node, Request::First(ntp::Request::Timestamp(*arrival, clock(clients, node))));
             }
             Second(query) => {
-                let time = ServerTime::new(self.clock(node), 1).with_root(MS, MS / 2);
+                let time = ServerTime::new(clock(clients, node), 1).with_root(MS, MS / 2);
                 clients.request(node, Request::Second((*query, time)));
             }
             First(_) => {}
@@ -112,7 +110,7 @@ impl Workload for Tenures {
     }
 
     fn on_tick(&mut self, clients: &mut Clients) {
-        self.0 += 20 * MS / clients.cluster.time_scale();
+        self.0 += 20 * MS / clients.time_scale;
         for node in clients.up() {
             if node == SERVER || clients.open_at(node).is_some() {
                 clients.request(node, lease::Request::Time(Reading::around(self.0, node as u32 * MS)));

@@ -6,7 +6,7 @@
 use super::{Checks, Workload, value};
 use crate::clients::Clients;
 use std::collections::{BTreeMap, HashMap};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use synod::runtime::replay::Observed::{Indication, Request};
 use synod::stack::Either;
 use synod::time::clock::Reading;
@@ -17,7 +17,6 @@ use synod_replay::problem::transaction::{self, Ended, Submit};
 
 pub struct Transactions {
     clocked: bool,
-    epoch: Instant,
     /// The values that were last read or written.
     latest: Values<Payload, Payload>,
     writes: HashMap<u64, Values<Payload, Payload>>,
@@ -25,12 +24,12 @@ pub struct Transactions {
 
 impl Transactions {
     pub fn new(clocked: bool) -> Self {
-        Transactions { clocked, epoch: Instant::now(), latest: Values::new(), writes: HashMap::new() }
+        Transactions { clocked, latest: Values::new(), writes: HashMap::new() }
     }
 
     fn read_clock(&self, clients: &mut Clients, node: usize) {
         const ERROR: Duration = Duration::from_millis(2);
-        let earliest = self.epoch.elapsed();
+        let earliest = clients.now();
         clients.request(node, Either::<Submit, _>::Second(Reading { earliest, latest: earliest + 2 * ERROR }));
     }
 }
