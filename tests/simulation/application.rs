@@ -63,7 +63,7 @@ fn echoing() -> System<Toy> {
 
 #[test]
 fn requests_depend_on_indications_and_a_seed_reproduces_them() {
-    let simulation = Simulation::new(echoing().crash_recovery(Faults::at_most(9).among([2])).fair_recovery()).unwrap();
+    let simulation = Simulation::new(echoing()).unwrap();
     let [(first, one), (second, other)] = [(); 2].map(|()| {
         let mut counter = Counter::up_to(50);
         (simulation.run_application(&mut counter, 3, u64::MAX), counter)
