@@ -90,7 +90,7 @@ impl Browser {
         self.click(&format!("//*[@id='{id}']//button[contains(., '{text}')]"));
     }
 
-    fn find(&self, path: &str) -> String {
+    pub fn find(&self, path: &str) -> String {
         let found = self.ask("POST", "/element", &json!({ "using": "xpath", "value": path }));
         found[ELEMENT].as_str().expect("an element").to_string()
     }

@@ -45,7 +45,8 @@ fn playback_continues_with_random_steps() {
     let (_explorer, browser) = start("raft");
     browser.click("//option[@value='10']");
     browser.choose("explorer", "Play");
-    browser.text("//*[@id='diagram']//*[name() = 'text'][. = '20']");
+    // Playback redraws the diagram, so the element may be gone before its text is read.
+    browser.find("//*[@id='diagram']//*[name() = 'text'][. = '20']");
     browser.choose("explorer", "Pause");
     browser.expect("play", "Play");
 }
