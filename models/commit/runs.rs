@@ -64,7 +64,7 @@ pub fn soak<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
     soak_with_gaps(actors, false)
 }
 
-/// Like [`soak`]. With `has_gaps`, the coordinators skip every other number, and some processes vote on those too.
+/// Like [`soak()`]. With `has_gaps`, the coordinators skip every other number, and some processes vote on those too.
 pub fn soak_with_gaps<A: Committing>(actors: Vec<A>, has_gaps: bool) -> System<A, Outcomes> {
     let n = actors.len();
     soak::scripted(system(actors), |id| Script::choosing(soak_requests(n, id, has_gaps)))
