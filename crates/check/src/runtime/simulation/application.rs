@@ -57,7 +57,7 @@ impl<R: Data, I: Data> AnyApplication for &mut dyn Application<R, I> {
 }
 
 impl<A: Module, H: Data> Simulation<A, H> {
-    /// Runs a [soak system](self#soak-systems) once, with the requests of `application`. The run ends when the
+    /// Runs a soak system once, with the requests of `application`. The run ends when the
     /// application has no work left and the system's goals are met, or after `events` events.
     ///
     /// A seed reproduces its run if the application is deterministic. A process can make at most 65,535 requests.
