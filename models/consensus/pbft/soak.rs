@@ -10,6 +10,7 @@ use synod_testkit::soak;
 
 pub const CHECKPOINT_INTERVAL: u32 = 2;
 pub const MAX_PENDING_REQUESTS: usize = 4;
+pub const MAX_REQUEST_OPERATIONS: usize = 3;
 
 pub fn max_inflight_batches(id: usize) -> u32 {
     [3, 2, 1][id % 3]
@@ -38,6 +39,7 @@ fn nodes(links: fn(usize, usize, &mut Wire) -> bool) -> Vec<Node> {
     for (id, Node { pbft, .. }) in nodes.iter_mut().enumerate() {
         *pbft = (pbft.clone().checkpoint_interval(CHECKPOINT_INTERVAL).max_pending_requests(MAX_PENDING_REQUESTS))
             .max_inflight_batches(max_inflight_batches(id))
+            .max_request_operations(MAX_REQUEST_OPERATIONS)
             .max_message_bytes(max_message_bytes(id));
     }
     nodes

@@ -1,7 +1,9 @@
 //! The rules that each step of a correct process obeys, in the soak systems.
 
 use super::node::{Node, Output, Wire};
-use super::soak::{CHECKPOINT_INTERVAL, MAX_PENDING_REQUESTS, max_inflight_batches, max_message_bytes};
+use super::soak::{
+    CHECKPOINT_INTERVAL, MAX_PENDING_REQUESTS, MAX_REQUEST_OPERATIONS, max_inflight_batches, max_message_bytes,
+};
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::consensus::pbft::Timer;
@@ -138,7 +140,8 @@ fn check_client(step: &Step<'_>, before: &Private, after: &Private) {
         let Message::Request(request) = message else { panic!("a client must send only requests") };
         assert!(!before.has_request || step.indications().any(|_| true), "a client must have one request in flight");
         assert_eq!(to, primary(after.known_view as u64), "a request must go to the known primary");
-        let expected = if max_message_bytes(step.process().into()) == 0 { 1 } else { after.queued };
+        let limit = if max_message_bytes(step.process().into()) == 0 { 1 } else { MAX_REQUEST_OPERATIONS };
+        let expected = after.queued.min(limit);
         assert_eq!(request.value.operations.len(), expected, "a request must carry the operations that fit");
     }
 }

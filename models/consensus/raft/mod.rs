@@ -97,6 +97,11 @@ impl StateMachine for Journal {
         if self.0.len() > 8 { 7 } else { 0 }
     }
 
+    /// Two sessions fit, and three do not.
+    fn session_part_bytes() -> u64 {
+        80
+    }
+
     fn snapshot(&self) -> Vec<u8> {
         self.0.clone()
     }

@@ -23,7 +23,7 @@ fn servers() -> Vec<Settings> {
     let base = Settings::default();
     vec![
         Settings { after: 3, inflight_messages: 3, ..base },
-        Settings { after: 5, keep: 2, check_quorum: true, entries: 8, weight: 3, ..base },
+        Settings { after: 5, keep: 2, check_quorum: true, entries: 8, weight: 3, forwarded: 1, ..base },
         Settings { after: 4, keep: 1, inflight_messages: 4, message_bytes: 70, inflight_bytes: 100, ..base },
         Settings { after: 2, keep: 1, ahead: 2, check_quorum: true, ..base },
         Settings { after: 12, keep: 4, entries: 16, ..base },

@@ -2,7 +2,7 @@
 
 use super::server::Server;
 use super::{Body, Role};
-use crate::consensus::replicated_log::forwarding::{Trigger, forward};
+use crate::consensus::replicated_log::forwarding::{Trigger, forward_within};
 use crate::consensus::replicated_log::operations::{carry_out, entries_of, weight_of_entry};
 use crate::consensus::replicated_log::{
     Indication, Operation, Payload, Proposal, Refusal, Request, Run, SESSIONS, Sessions, StateMachine, Turn,
@@ -78,7 +78,8 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     /// Forwards as many pending proposals to the leader as flow control allows.
     pub(super) fn forward(&mut self, trigger: Trigger) {
         let Some(leader) = self.state.leader else { return };
-        for (serial, operations) in forward::<M>(&mut self.state.proposals, trigger, &self.paxos.limits) {
+        let (limits, window) = (&self.paxos.limits, self.paxos.forwarded);
+        for (serial, operations) in forward_within::<M>(&mut self.state.proposals, trigger, limits, window) {
             self.send(leader, Body::Propose(self.turn(serial), operations));
         }
     }

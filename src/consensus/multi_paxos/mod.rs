@@ -55,7 +55,9 @@ pub use state::{Follower, Leader, Role, State, Timer};
 pub use votes::{Span, Votes, source};
 
 use crate::consensus::replicated_log::compaction::Compaction;
+use crate::consensus::replicated_log::forwarding::PROPOSALS;
 use crate::consensus::replicated_log::limits::Limits;
+use crate::consensus::replicated_log::sending::STALLED;
 use crate::consensus::replicated_log::{
     ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, Indication, PieceOf, Request, StateMachine, WINDOW,
 };
@@ -88,6 +90,8 @@ pub struct MultiPaxos<M, Q> {
     election_timeout: Range<Duration>,
     heartbeat_interval: Duration,
     limits: Limits,
+    forwarded: u64,
+    stalled: u8,
     window: usize,
     compaction: Option<Compaction>,
 }
@@ -103,6 +107,8 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
             election_timeout,
             heartbeat_interval,
             limits: Limits::default(),
+            forwarded: PROPOSALS,
+            stalled: STALLED,
             window: WINDOW,
             compaction: None,
         }
@@ -140,6 +146,23 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
     pub fn max_inflight_bytes(self, flight_bytes: u64) -> Self {
         assert!(flight_bytes > 0, "max_inflight_bytes must be at least 1");
         MultiPaxos { limits: Limits { flight_bytes, ..self.limits }, ..self }
+    }
+
+    /// Limits the forwarded proposals that are not yet applied, as
+    /// [`Raft::max_forwarded_proposals`](crate::consensus::raft::Raft::max_forwarded_proposals) does.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `proposals` is 0.
+    pub fn max_forwarded_proposals(self, proposals: u64) -> Self {
+        assert!(proposals > 0, "max_forwarded_proposals must be at least 1");
+        MultiPaxos { forwarded: proposals, ..self }
+    }
+
+    /// Limits how long the transfer of an outdated snapshot may make no progress, as
+    /// [`Raft::max_stalled_heartbeats`](crate::consensus::raft::Raft::max_stalled_heartbeats) does.
+    pub fn max_stalled_heartbeats(self, heartbeats: u8) -> Self {
+        MultiPaxos { stalled: heartbeats, ..self }
     }
 
     /// Limits the number of pending proposals, and of pending reads, at a server. The default is [`WINDOW`].

@@ -61,7 +61,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     pub(super) fn on_heartbeat(&mut self) {
         self.out.set_timer(Timer::Heartbeat, self.paxos.heartbeat_interval..self.paxos.heartbeat_interval);
         for transfer in self.state.transfers.values_mut() {
-            transfer.on_heartbeat(&self.state.acceptor.durable, &self.paxos.limits);
+            transfer.count_heartbeat(&self.state.acceptor.durable, &self.paxos.limits, self.paxos.stalled);
         }
         match &self.state.role {
             Role::Follower => self.ask_leader_again(),

@@ -8,9 +8,6 @@ use crate::quorum::Quorums;
 use crate::size;
 use std::collections::VecDeque;
 
-/// The maximum number of operations in a request, which bounds the size of its reply.
-const OPERATIONS: usize = 256;
-
 /// The number of times that the retransmission timeout doubles.
 const DOUBLINGS: u8 = 3;
 
@@ -60,8 +57,8 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
         if client.request.is_some() || client.queue.is_empty() {
             return;
         }
-        let mut operations = Vec::new();
-        for (_, operation) in fitting(self.config.max_message_bytes, client.queue.iter().take(OPERATIONS), size::of) {
+        let (mut operations, waiting) = (Vec::new(), client.queue.iter().take(self.config.max_request_operations));
+        for (_, operation) in fitting(self.config.max_message_bytes, waiting, size::of) {
             operations.push(operation.clone());
         }
         let request = Signed::new(&self.config.keys, self.id, Request::new(client.completed + 1, operations));

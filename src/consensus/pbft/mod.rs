@@ -83,6 +83,7 @@ pub struct Pbft<M, K> {
     checkpoint_interval: u64,
     max_inflight_batches: u64,
     max_message_bytes: u64,
+    max_request_operations: usize,
     max_pending_requests: usize,
 }
 
@@ -98,6 +99,7 @@ impl<M, K> Pbft<M, K> {
             checkpoint_interval: 128,
             max_inflight_batches: 4,
             max_message_bytes: 256 << 10,
+            max_request_operations: 256,
             max_pending_requests: WINDOW,
         }
     }
@@ -139,6 +141,17 @@ impl<M, K> Pbft<M, K> {
     /// must carry one in half of the view timeout. The default is 256 KiB.
     pub fn max_message_bytes(self, max_message_bytes: u64) -> Self {
         Pbft { max_message_bytes, ..self }
+    }
+
+    /// Sets the maximum number of commands and reads in one request of this process. A reply has an output for each, so
+    /// lower it if outputs are large. The default is 256.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `max_request_operations` is 0.
+    pub fn max_request_operations(self, max_request_operations: usize) -> Self {
+        assert!(max_request_operations > 0, "max_request_operations must be at least 1");
+        Pbft { max_request_operations, ..self }
     }
 
     /// Sets the number of pending commands and reads at which this process refuses more. The default is 4,096.

@@ -3,7 +3,7 @@
 use super::message::Body;
 use super::server::Server;
 use super::state::{Role, State, Timer};
-use crate::consensus::replicated_log::forwarding::{Trigger, forward};
+use crate::consensus::replicated_log::forwarding::{Trigger, forward_within};
 use crate::consensus::replicated_log::operations::{carry_out, entries_of, weight_of_entry};
 use crate::consensus::replicated_log::{
     Entry, Operation, Payload, Proposal, Refusal, Run, Sessions, StateMachine, Turn,
@@ -42,7 +42,7 @@ impl<M: StateMachine> Server<'_, M> {
     /// Forwards as many pending proposals to the leader as flow control allows.
     pub(super) fn forward(&mut self, trigger: Trigger) {
         let Some(leader) = self.state.leader else { return };
-        let messages = forward::<M>(&mut self.state.proposals, trigger, &self.raft.limits);
+        let messages = forward_within::<M>(&mut self.state.proposals, trigger, &self.raft.limits, self.raft.forwarded);
         match trigger {
             Trigger::Applied if self.state.proposals.is_empty() => self.cancel_timer(Timer::Propose),
             Trigger::Tick { .. } if !self.state.proposals.is_empty() => self.set_timer(Timer::Propose),

@@ -189,6 +189,8 @@ pub struct Raft<M> {
     heartbeat_interval: Duration,
     batch: u64,
     limits: Limits,
+    forwarded: u64,
+    stalled: u8,
     flight: usize,
     window: usize,
     sessions: u64,
@@ -209,6 +211,8 @@ impl<M> Raft<M> {
             heartbeat_interval: HEARTBEAT_INTERVAL,
             batch: BATCH,
             limits: Limits::default(),
+            forwarded: forwarding::PROPOSALS,
+            stalled: sending::STALLED,
             flight: FLIGHT,
             window: WINDOW,
             sessions: SESSIONS,
@@ -270,6 +274,27 @@ impl<M> Raft<M> {
     pub fn max_inflight_bytes(self, bytes: u64) -> Self {
         assert!(bytes > 0, "max_inflight_bytes must be at least 1");
         Raft { limits: Limits { flight_bytes: bytes, ..self.limits }, ..self }
+    }
+
+    /// Pauses forwarding to the leader while this many forwarded proposals are not yet applied. The last message may
+    /// exceed the limit. It bounds the small messages in flight, which the limit in bytes does not count. The default
+    /// is 4,096.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `proposals` is 0.
+    pub fn max_forwarded_proposals(self, proposals: u64) -> Self {
+        assert!(proposals > 0, "max_forwarded_proposals must be at least 1");
+        Raft { forwarded: proposals, ..self }
+    }
+
+    /// Sets the number of heartbeats without progress after which the transfer of an outdated snapshot starts over with
+    /// the latest one. The default is 100.
+    ///
+    /// The slowest link must carry a [part](StateMachine::Part) of a snapshot in that time. Until then, the sender
+    /// keeps the outdated snapshot in memory.
+    pub fn max_stalled_heartbeats(self, heartbeats: u8) -> Self {
+        Raft { stalled: heartbeats, ..self }
     }
 
     /// Sets the maximum number of messages with entries in flight to a follower. Entries that arrive while the limit is

@@ -48,7 +48,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
         self.set_timer(Timer::Heartbeat);
         for transfer in self.state.transfers.values_mut() {
-            transfer.on_heartbeat(&self.state.durable, &self.raft.limits);
+            transfer.count_heartbeat(&self.state.durable, &self.raft.limits, self.raft.stalled);
         }
         for follower in self.followers() {
             if let Some(previous) = self.probe_or_expire(follower) {

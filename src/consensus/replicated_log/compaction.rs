@@ -4,7 +4,7 @@ use super::client_sessions::Clients;
 use super::entry::Position;
 use super::operations::{fitting, weight_of_entry};
 use super::snapshot::{Header, Piece, Snapshot};
-use super::{BATCH_BYTES, DurableOf, SnapshotOf, StateMachine};
+use super::{DurableOf, SnapshotOf, StateMachine};
 use crate::size;
 use stateright::actor::Id;
 use std::sync::Arc;
@@ -125,7 +125,7 @@ impl<M: StateMachine> Applied<'_, M> {
         let sessions: Vec<_> = self.clients.iter().collect();
         let (mut rest, mut clients) = (&sessions[..], Vec::new());
         while !rest.is_empty() {
-            let some = fitting(BATCH_BYTES, rest.iter().take(CLIENTS), size::of);
+            let some = fitting(M::session_part_bytes(), rest.iter().take(CLIENTS), size::of);
             let some: Vec<_> = some.map(|&(session, client)| (session, client.clone())).collect();
             rest = &rest[some.len()..];
             clients.push(Piece::Clients(some));

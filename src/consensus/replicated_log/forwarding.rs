@@ -10,8 +10,8 @@ use super::limits::{Limits, bytes_of};
 use super::proposals::{Forwarding, Proposals};
 use std::time::Duration;
 
-/// No further message is sent while this many proposals are in flight.
-const PROPOSALS: u64 = 4096;
+/// By default, no further message is sent while this many proposals are in flight.
+pub const PROPOSALS: u64 = 4096;
 
 /// The number of times that the retransmission timeout doubles.
 const DOUBLINGS: u8 = 3;
@@ -33,11 +33,21 @@ pub enum Trigger {
 /// The number of the first operation of a message, and the operations.
 type Forwarded<M> = (u64, Vec<Operation<<M as StateMachine>::Command>>);
 
-/// Returns the messages to send to the leader now, which count as in flight.
+/// Like [`forward_within`], with the default number of proposals in flight.
 pub fn forward<M: StateMachine>(
     proposals: &mut Proposals<Operation<M::Command>>,
     trigger: Trigger,
     limits: &Limits,
+) -> Vec<Forwarded<M>> {
+    forward_within::<M>(proposals, trigger, limits, PROPOSALS)
+}
+
+/// Returns the messages to send to the leader now, which count as in flight. None begins while `window` proposals are.
+pub fn forward_within<M: StateMachine>(
+    proposals: &mut Proposals<Operation<M::Command>>,
+    trigger: Trigger,
+    limits: &Limits,
+    window: u64,
 ) -> Vec<Forwarded<M>> {
     let (first, end) = (proposals.first(), proposals.first() + proposals.len() as u64);
     if proposals.is_empty() {
@@ -56,7 +66,7 @@ pub fn forward<M: StateMachine>(
             return Vec::from_iter(retransmit::<M>(proposals, interval, timeout, limits));
         }
     }
-    std::iter::from_fn(|| next::<M>(proposals, limits)).collect()
+    std::iter::from_fn(|| next::<M>(proposals, limits, window)).collect()
 }
 
 fn retransmit<M: StateMachine>(
@@ -85,14 +95,18 @@ fn retransmit<M: StateMachine>(
     }
     let doublings = DOUBLINGS.min(doublings + 1);
     proposals.forwarding = Forwarding { held: Some(first), doublings, ..Forwarding::default() };
-    next::<M>(proposals, limits)
+    next::<M>(proposals, limits, 1)
 }
 
 /// Returns a message with proposals that were held back, if the limits allow one.
-fn next<M: StateMachine>(proposals: &mut Proposals<Operation<M::Command>>, limits: &Limits) -> Option<Forwarded<M>> {
+fn next<M: StateMachine>(
+    proposals: &mut Proposals<Operation<M::Command>>,
+    limits: &Limits,
+    window: u64,
+) -> Option<Forwarded<M>> {
     let (first, end) = (proposals.first(), proposals.first() + proposals.len() as u64);
     let serial = proposals.forwarding.held?.max(first);
-    if proposals.forwarding.load.is_full(limits) || serial - first >= PROPOSALS {
+    if proposals.forwarding.load.is_full(limits) || serial - first >= window {
         return None;
     }
     let (operations, bytes) = batch::<M>(proposals, serial, limits);

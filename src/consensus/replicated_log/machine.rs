@@ -77,6 +77,15 @@ pub trait StateMachine: Data {
         Box::new(self.snapshot().into_iter())
     }
 
+    /// Returns the largest size of a snapshot part with several client sessions, each of which has an output. The
+    /// default is 512 KiB. Lower it together with the size of your own parts.
+    ///
+    /// It belongs to the machine because all servers must split a snapshot alike: a Multi-Paxos candidate combines the
+    /// parts of several senders.
+    fn session_part_bytes() -> u64 {
+        super::BATCH_BYTES
+    }
+
     /// Replaces the state with that of a snapshot, given all of its parts in order.
     fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Self::Part>);
 }

@@ -10,8 +10,8 @@ use super::snapshot::{Cursor, Part, Transfer, window};
 use std::hash::Hash;
 use std::sync::Arc;
 
-/// An outdated snapshot is replaced after this many heartbeats without progress.
-const STALLED: u8 = 100;
+/// By default, an outdated snapshot is replaced after this many heartbeats without progress.
+pub const STALLED: u8 = 100;
 
 /// What to send for a transfer that is not acknowledged.
 pub enum Retry<P> {
@@ -63,16 +63,21 @@ impl<P: Clone + Hash> Transfer<P> {
         })
     }
 
-    /// Counts a heartbeat. Switches a stalled transfer to the sender's latest snapshot if the receiver would need that
-    /// one afterwards anyway.
+    #[deprecated = "use `count_heartbeat`"]
     pub fn on_heartbeat<C>(&mut self, durable: &Durable<C, P>, limits: &Limits) {
+        self.count_heartbeat(durable, limits, STALLED);
+    }
+
+    /// Counts a heartbeat. After `max_stalled` without progress, switches to the sender's latest snapshot if the
+    /// receiver would need that one afterwards anyway.
+    pub fn count_heartbeat<C>(&mut self, durable: &Durable<C, P>, limits: &Limits, max_stalled: u8) {
         if durable.log.base().index <= self.snapshot.header.last.index || self.is_rest_small(limits) {
             return;
         }
         let cursor = self.snapshot.cursor;
         match &durable.snapshot {
-            Some(latest) if cursor.stalled == STALLED => *self = Transfer { snapshot: latest.clone(), number: 0 },
-            _ => self.set(Cursor { stalled: STALLED.min(cursor.stalled + 1), ..cursor }),
+            Some(latest) if cursor.stalled == max_stalled => *self = Transfer { snapshot: latest.clone(), number: 0 },
+            _ => self.set(Cursor { stalled: cursor.stalled.saturating_add(1), ..cursor }),
         }
     }
 

@@ -14,8 +14,10 @@ mod snapshots;
 use super::membership::members;
 use super::{Journal, Known, Server};
 use synod::consensus::raft::{
-    BATCH_BYTES, Body, Entry, FLIGHT_BYTES, Followers, Message, Operation, Payload, PieceOf, Progress, Role, Timer,
+    BATCH_BYTES, Body, DurableOf, Entry, FLIGHT_BYTES, Followers, Message, Operation, Payload, PieceOf, Progress, Role,
+    Timer,
 };
+use synod::patch::Patch;
 use synod::stateright::actor::Id;
 use synod::system::LocalStep;
 
@@ -38,6 +40,7 @@ pub(super) struct Settings {
     pub message_bytes: u64,
     pub inflight_bytes: u64,
     pub inflight_messages: usize,
+    pub forwarded: u64,
 }
 
 impl Default for Settings {
@@ -52,6 +55,7 @@ impl Default for Settings {
             message_bytes: BATCH_BYTES,
             inflight_bytes: FLIGHT_BYTES,
             inflight_messages: 1,
+            forwarded: WINDOW as u64 + 1,
         }
     }
 }
@@ -63,6 +67,7 @@ impl Settings {
         let server = server.max_message_entries(self.entries).max_message_weight(self.weight);
         let server = server.max_message_bytes(self.message_bytes).max_inflight_bytes(self.inflight_bytes);
         let server = server.max_inflight_messages(self.inflight_messages);
+        let server = server.max_forwarded_proposals(self.forwarded).max_stalled_heartbeats(2);
         if self.check_quorum { server.check_quorum() } else { server }
     }
 
@@ -150,6 +155,8 @@ pub(super) fn check(local: &LocalStep<'_, Server>, settings: &Settings) {
     assert!(before.commit <= after.commit && before.term() <= after.term(), "commit index and term must not decrease");
     assert!(local.sent().all(|(_, Message { term, .. })| *term == after.term()), "a message must carry the term");
     assert!(local.saved().is_none_or(|saved| *saved != before.durable), "a save must change something");
+    let is_incremental = |(before, now): (_, &DurableOf<Journal>)| now.change_since(before).is_some();
+    assert!(local.stored().zip(local.saved()).is_none_or(is_incremental), "a step must not need a whole save");
     elections::check(&step);
     followers::check(&step);
     leaders::check(&step);

@@ -54,6 +54,11 @@ fn check_forwarding(step: &Step<'_>) {
             is_retry_due(step).then_some(&first),
             "a retry must begin with the oldest, in time"
         );
+    } else if settings.forwarded < WINDOW as u64 {
+        let limit = first + settings.forwarded;
+        assert!(forwarded.first().is_none_or(|serial| *serial < limit), "proposals in flight must be limited");
+        let is_full = forwarding(after).0.is_none_or(|held| held >= limit);
+        assert!(is_full || forwarded.is_empty() && first == pending_before.start, "the window must be refilled");
     } else if !settings.is_narrow() {
         let expected = if is_new_leader { pending_before } else { pending_before.end..end };
         assert!(forwarded.into_iter().eq(expected), "each leader must get each proposal once, without delay");

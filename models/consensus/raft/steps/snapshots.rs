@@ -3,15 +3,22 @@
 use super::super::responses::check_arrival;
 use super::{Content, Journal, Known, Step, progress};
 use synod::consensus::raft::limits::is_probe;
-use synod::consensus::raft::snapshot::Transfer;
-use synod::consensus::raft::{Body, Flow, PieceOf, StateMachine, Timer};
+use synod::consensus::raft::snapshot::{Piece, Transfer};
+use synod::consensus::raft::{Body, Flow, Indication, Operation, PieceOf, Refusal, StateMachine, Timer};
+use synod::consensus::replicated_log::Waiting;
+use synod::consensus::replicated_log::client_sessions::Client;
 use synod::stateright::actor::Id;
+use synod_testkit::view::Field;
 
 pub(super) fn check(step: &Step<'_>) {
     let Step { before, after, .. } = *step;
     check_arrival(&before.arrival, &after.arrival, before.term() < after.term());
     match step.received {
-        Some((from, Body::InstallSnapshot(part))) => check_part(step, from, part.header.last.index, part.number),
+        Some((from, Body::InstallSnapshot(part))) => {
+            check_part(step, from, part.header.last.index, part.number);
+            check_foreign_part(step, part.header.last.index, part.number);
+            check_covered_proposals(step);
+        }
         // A leader that leaves a joint configuration may commit twice in one step.
         _ if before.is_leader() && before.configurations.current() != after.configurations.current() => {}
         _ => check_compaction(step),
@@ -41,6 +48,13 @@ fn check_compaction(step: &Step<'_>) {
     let kept = after.commit.saturating_sub(settings.keep).min(covered(after));
     let base = before.durable.log.base().index.max(if is_taken { kept } else { 0 });
     assert_eq!(after.durable.log.base().index, base, "a snapshot must leave the configured number of entries");
+    if let Some(snapshot) = after.durable.snapshot.as_ref().filter(|_| is_taken) {
+        let sessions = |piece: &_| if let Piece::Clients(some) = piece { Some(some.len()) } else { None };
+        let counts = Vec::from_iter(snapshot.parts().filter_map(sessions));
+        assert!(matches!(counts[..], [] | [0..=2] | [2, 1]), "a part must have as many sessions as fit");
+        let is_written = covered(before) == 0 || after.commit - covered(after) >= settings.ahead;
+        assert!(is_written, "a background snapshot must not take effect before it is written");
+    }
     if settings.ahead > 0 {
         return assert!([0, applied].contains(&after.uncompacted), "all entries since the last snapshot must count");
     }
@@ -81,6 +95,43 @@ fn check_part(step: &Step<'_>, from: Id, last: u64, number: u64) {
     }
 }
 
+/// The parts of two journals are mostly equal, so a mixture of them would go unnoticed.
+fn check_foreign_part(step: &Step<'_>, last: u64, number: u64) {
+    let Step { before, after, .. } = *step;
+    let begun = Field::read(&before.arrival, |arrival| {
+        let snapshot = arrival.get("snapshot");
+        let position = (!snapshot.is_empty()).then(|| snapshot.get("header.last").text())?;
+        Some(position.split_once('.').and_then(|(_, index)| index.parse::<u64>().ok()).expect("it is `term.index`"))
+    });
+    let Some(begun) = begun.filter(|_| before.term() == after.term() && last > before.commit) else { return };
+    let is_foreign = last < begun || (last > begun && number > 0);
+    if is_foreign || (last, number) == (begun, 0) {
+        assert!(before.arrival == after.arrival, "only a new part of the same snapshot must be added");
+    }
+    let asks_for_more = step.sent.iter().any(|(_, body)| matches!(body, Body::Needs { number: 1.., .. }));
+    assert!(!(is_foreign && asks_for_more), "a part of another snapshot must restart that transfer");
+}
+
+fn check_covered_proposals(step: &Step<'_>) {
+    let mut proposals = step.before.proposals.clone();
+    while let Some(Waiting { number, command }) = proposals.take_up_to(step.after.proposals.first() - 1) {
+        let refusal = |reason| Indication::Refused { number, reason };
+        let expected = match command {
+            Operation::ApplyOnce { session, serial, .. } => {
+                match step.after.clients.iter().find(|(id, _)| *id == session).map(|(_, client)| client) {
+                    Some(&Client { serial: last, index, output: Some(output) }) if last == serial => {
+                        Indication::Applied { number, index, output }
+                    }
+                    Some(client) if client.serial >= serial => refusal(Refusal::Superseded),
+                    _ => refusal(Refusal::NoSession),
+                }
+            }
+            _ => Indication::Covered { number },
+        };
+        assert!(step.local.indications().any(|it| *it == expected), "a covered proposal must get its true outcome");
+    }
+}
+
 fn check_transfer(step: &Step<'_>, follower: Id) {
     let (transfer, sent) = (&step.after.transfers[&follower], step.sent_to(follower));
     let (last, count) = (transfer.snapshot.header.last.index, transfer.snapshot.parts().len() as u64);
@@ -106,6 +157,11 @@ fn check_transfer(step: &Step<'_>, follower: Id) {
             let probes = sent.iter().any(|body| matches!(body, Body::Confirm { round } if is_probe(*round)));
             assert!(probes == parts.is_empty() && parts.len() <= 1, "a heartbeat must repeat one part, or probe");
             assert!(probes || !step.settings.is_narrow(), "a large part must not be repeated without a probe");
+            let is_outdated = last < step.before.durable.log.base().index;
+            assert!(
+                !probes || (earlier != transfer) == is_outdated,
+                "exactly an outdated transfer must count its stall"
+            );
         }
         Some(&Body::Confirmed { round }) if is_probe(round) => {
             assert_eq!(parts.is_empty(), earlier == transfer, "a probe must have its part repeated only once");
