@@ -4,12 +4,16 @@ mod protocol;
 
 use std::collections::{BTreeMap, BTreeSet};
 use synod::link::rpc::{Answer, Call, Calls, Saved};
+use synod::patch::Patch;
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System, View, everything, history};
+use synod::system::{
+    Faults, Limit, LocalStep, Network, Observation, ObservationOf, Script, System, View, everything, history,
+};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Instance, Suite};
 use synod_testkit::soak;
+use synod_testkit::view::Field;
 
 /// Returns the registry entry for remote procedure calls (RPC).
 pub fn algorithm() -> Algorithm {
@@ -65,7 +69,7 @@ systems! {
         6, "every call gets a response", 2, answered(calling(system(at_most_once(2)), 1, &[0])),
     );
     /// three processes make twelve calls each, two at a time for each server, with all faults
-    soak: soak(soak::patching(soaked()));
+    soak: soak(soak::patching(soaked()).assert_steps(check_change));
 }
 
 /// Returns the checks of conformance to the protocol, and of the indications to `Call.tla`.
@@ -289,6 +293,15 @@ fn conformance(run: &'static str, system: System<Process, Seen>) -> Conformance 
             ("over", set(returned.union(given_up).copied().map(number))),
         ])
     })
+}
+
+/// Asserts that a save writes only the replies that are new.
+fn check_change(step: &LocalStep<'_, Process>) {
+    let Some((before, now)) = step.stored().zip(step.saved()) else { return };
+    let change = now.change_since(before).expect("a step must not need a whole save");
+    let replies = |caller: Field<'_>| caller.get("answers").items().len();
+    let written: usize = Field::read(&change, |change| change.get("callers").items().into_iter().map(replies).sum());
+    assert!(written <= 1, "a save must not repeat earlier replies");
 }
 
 fn soaked() -> System<Process, Seen> {

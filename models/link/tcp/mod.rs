@@ -3,6 +3,7 @@
 pub mod history;
 mod protocol;
 pub mod spec;
+mod steps;
 
 use self::history::{Connections, Outcome};
 use stateright::actor::Id;
@@ -50,6 +51,8 @@ systems! {
     half_open: violated(63, "no connection is half-open", 6, never_half_open(restarting(1, Network::fifo())));
     /// two processes connect, send and close at random on several sockets, with restarts, loss and duplication
     soak: soak(soaked());
+    /// one connection carries 200 messages in each direction, in a window of eight, with loss and duplication
+    soak_long_streams: soak(long_streams());
 }
 
 type Processes = System<Tcp<u8>, Connections>;
@@ -67,7 +70,11 @@ fn system(window: usize, network: Network) -> Processes {
 }
 
 fn among(processes: usize, window: usize, network: Network) -> Processes {
-    System::new(vec![Tcp::new().max_inflight_segments(window).timeout(TIMEOUT, TIMEOUT); processes])
+    backing_off(processes, window, TIMEOUT, network)
+}
+
+fn backing_off(processes: usize, window: usize, max_timeout: Duration, network: Network) -> Processes {
+    System::new(vec![Tcp::new().max_inflight_segments(window).timeout(TIMEOUT, max_timeout); processes])
         .network(network)
         .observing(Connections::default(), Connections::observe)
         .durable(|state, saved| state.handshake().numbers == saved.copied().unwrap_or(0))
@@ -249,8 +256,19 @@ fn soaked() -> Processes {
         }
         requests
     };
-    let system = soak::restarting(system(2, soak::lossy()));
+    let system = soak::restarting(stepwise(2));
     quiet(resetting(settling(soak::scripted(system, |id| Script::choosing((0..60).map(|it| requests(id, it)))))))
         .sometimes("both ends are released")
         .history(|seen| seen.count(Outcome::Closed) >= 2)
+}
+
+fn stepwise(window: usize) -> Processes {
+    backing_off(2, window, steps::MAX_TIMEOUT, soak::lossy()).assert_steps(move |step| steps::check(step, window))
+}
+
+fn long_streams() -> Processes {
+    let messages = Vec::from_iter(0..200);
+    quiet(settling(session(stepwise(8), &messages, &messages)))
+        .sometimes("a hundred messages arrive at one end")
+        .history(|seen| seen.ends.values().any(|end| end.received.len() >= 100))
 }
