@@ -3,11 +3,9 @@
 use super::{ExchangeMessage, Merged, MerkleExchange};
 use crate::by_hand::Cluster;
 use crate::crdt::last_writer::{LastWriter, Write};
-use crate::crdt::{MergeableMap, Put, Request, multi_value::MultiValue};
-use crate::random::Random;
+use crate::crdt::{MergeableMap, Put, Request};
 use crate::size;
 use crate::time::vector::VectorClock;
-use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::time::Duration;
 
@@ -22,56 +20,6 @@ fn cluster<T: MergeableMap + Default>(processes: usize, bytes: u64) -> Cluster<M
 
 fn put<V>(key: usize, value: Option<V>) -> Request<Put<usize, V>> {
     Request::Edit { number: 0, edit: Put { key, value } }
-}
-
-/// Each replica must at all times equal the result of merging whole states, which this test does on the side.
-fn matches_whole_states<T: MergeableMap<Edit = Put<usize, usize>> + Default>() {
-    for seed in 0..6 {
-        let (mut cluster, mut random) = (cluster::<T>(3, 100 << seed), Random::new(seed));
-        let first = cluster.processes[0].state.copy().clone();
-        let (mut copies, mut merges) = (BTreeMap::from([(first.version.clone(), first)]), 0);
-        for step in 0..1_500 {
-            let (mut id, place) = (random.below(3), random.below(cluster.in_flight.len().max(1)));
-            let before = Vec::from_iter(cluster.processes.iter().map(|process| process.state.copy().clone()));
-            match (random.below(100), cluster.in_flight.get(place).cloned()) {
-                (0, _) => cluster.restart(id),
-                (1..20, _) => cluster.request(id, put(random.below(80), (step % 4 > 0).then_some(step))),
-                (20..26, _) | (_, None) => cluster.timeout(id, ()),
-                (26..29, _) => _ = cluster.in_flight.remove(place),
-                (29..35, Some(message)) => cluster.in_flight.push_back(message),
-                (_, Some((_, to, _))) => {
-                    id = to;
-                    cluster.deliver(place);
-                    let after = cluster.processes[id].state.copy();
-                    let explains = |other| {
-                        let mut whole = before[id].clone();
-                        whole.merge(other);
-                        whole == *after
-                    };
-                    let mut sources = copies.values().filter(|other| {
-                        other.version.at_most(&after.version) && !other.version.at_most(&before[id].version)
-                    });
-                    assert!(*after == before[id] || sources.any(explains), "seed {seed}, step {step}");
-                    merges += usize::from(*after != before[id]);
-                }
-            }
-            let copy = cluster.processes[id].state.copy();
-            assert_eq!(copies.entry(copy.version.clone()).or_insert(copy.clone()), copy, "seed {seed}, step {step}");
-        }
-        assert!(merges > 10, "seed {seed}: only {merges} merges");
-        for id in (0..3).cycle().take(9) {
-            cluster.timeout(id, ());
-            cluster.settle();
-        }
-        let mut states = cluster.processes.iter().map(|process| &process.state);
-        assert!(states.all(|state| state.is_idle() && state.copy() == cluster.processes[0].state.copy()));
-    }
-}
-
-#[test]
-fn both_maps_match_whole_states_despite_losses_duplicates_and_restarts() {
-    matches_whole_states::<LastWriter<usize, usize>>();
-    matches_whole_states::<MultiValue<usize, usize>>();
 }
 
 /// Runs an exchange from process 0, with `ticks` further intervals during each message. Returns the replies' sizes.

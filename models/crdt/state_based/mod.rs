@@ -1,5 +1,8 @@
 //! The systems of [`synod::crdt::state_based`].
 
+mod many_keys;
+mod steps;
+
 use super::replicas::{eventually_identical, identical, is_saved, mirrored};
 use super::runs;
 use super::runs::{lossy, putting, recovering, restarting};
@@ -73,9 +76,11 @@ systems! {
         lossy(map(vec![Merged::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))),
     );
     /// three replicas make random edits and compare deep Merkle trees, with all faults
-    soak: soak(converges(runs::soak(exchanging_edits(17, runs::random_puts()))));
+    soak: soak(steps::exchanging(converges(runs::soak(exchanging_edits(PADDING, runs::random_puts())))));
+    /// three replicas with different message limits edit 60 keys, whose hashes collide in pairs, with all faults
+    soak_many_keys: soak(many_keys::system());
     /// three replicas make random edits and probe each other, with all faults
-    soak_probing: soak(runs::soak(probing_edits(runs::random_puts())));
+    soak_probing: soak(steps::probing(runs::soak(probing_edits(runs::random_puts()))));
     /// the author of an edit may crash: the other two replicas converge
     crash_liveness: verified(139, eventually_identical(runs::crashing(writing(&["a", "", ""])), |copy| copy));
     /// Merkle exchange: a process overwrites a key and restarts, and a reply from before the restart arrives late
@@ -150,6 +155,8 @@ impl Mergeable for Skewed {
 }
 
 const INTERVAL: Duration = Duration::from_millis(10);
+/// The number of further keys in the soak system, which is enough for a second level of the tree.
+const PADDING: u8 = 17;
 
 type Exchanging = System<MerkleExchange<Padded>, Copies>;
 
@@ -158,10 +165,14 @@ fn exchanging(padding: u8, words: &[&str]) -> Exchanging {
     exchanging_edits(padding, putting(words))
 }
 
-fn exchanging_edits(padding: u8, edits: Edits<Edit>) -> Exchanging {
+fn exchanger(processes: usize, padding: u8) -> MerkleExchange<Padded> {
     let first =
         Padded::from_entries((2..2 + padding).map(|key| (key, Siblings::from([(Dot::default(), '.')]))).collect());
-    let actor = Merged::new(edits.len(), first, INTERVAL).merkle().max_message_bytes(0);
+    Merged::new(processes, first, INTERVAL).merkle().max_message_bytes(0)
+}
+
+fn exchanging_edits(padding: u8, edits: Edits<Edit>) -> Exchanging {
+    let actor = exchanger(edits.len(), padding);
     // Each interval takes a snapshot that the next reply drops, so no state is quiescent.
     let system =
         lossless(map(vec![actor; edits.len()], edits)).without_property("all live replicas have seen the same edits");

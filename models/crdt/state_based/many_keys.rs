@@ -1,0 +1,106 @@
+//! The soak system of the Merkle exchange in which the maps differ in many keys.
+
+use super::INTERVAL;
+use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
+use synod::crdt::multi_value::MultiValue;
+use synod::crdt::state_based::{ExchangeMessage, Merged, MerkleExchange};
+use synod::crdt::{Dot, Indication, Put, Request, Versioned};
+use synod::size;
+use synod::stateright::actor::Id;
+use synod::step::{self, Input};
+use synod::system::{LocalStep, Observation, ObservationOf, Script, System};
+use synod::time::vector::VectorClock;
+use synod_testkit::soak;
+use synod_testkit::view::Field;
+
+const KEYS: u8 = 60;
+const EDITS: u8 = 40;
+/// The size at which each replica ends a reply.
+const MESSAGE_BYTES: [u64; 3] = [0, 100, u64::MAX];
+
+/// A key with the same hash as its neighbor, so that the two share a position in the tree.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Key(u8);
+
+impl Hash for Key {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (self.0 / 2).hash(hasher);
+    }
+}
+
+type Map = MultiValue<Key, u8>;
+type Replica = MerkleExchange<Map>;
+
+/// All edits, from which the value of any version follows.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Edits {
+    versions: BTreeMap<Id, VectorClock>,
+    /// For each key, the written values and the versions that their authors had.
+    writes: BTreeMap<Key, BTreeMap<Dot, (Option<u8>, VectorClock)>>,
+}
+
+impl Edits {
+    fn observe(&mut self, seen: &ObservationOf<Replica>) {
+        match seen {
+            Observation::Request { process, request: Request::Edit { edit, .. } } => {
+                let version = self.versions.get(process).cloned().unwrap_or_default();
+                let dot = Dot { author: *process, number: version.get(*process) + 1 };
+                // An edit that a crash has kept from being saved leaves its number to the next one.
+                self.writes.values_mut().for_each(|writes| _ = writes.remove(&dot));
+                self.writes.entry(edit.key).or_default().insert(dot, (edit.value, version));
+            }
+            Observation::Indication { process, indication: Indication::Changed { version, .. } } => {
+                self.versions.insert(*process, version.clone());
+            }
+            Observation::Crash { process } => _ = self.versions.remove(process),
+            _ => {}
+        }
+    }
+
+    fn explain(&self, copy: &Versioned<Map>) -> bool {
+        self.writes.iter().all(|(key, writes)| {
+            let seen = || writes.iter().filter(|(dot, _)| dot.is_in(&copy.version));
+            let latest = seen().filter(|(dot, _)| seen().all(|(_, (_, version))| !dot.is_in(version)));
+            latest.filter_map(|(_, (value, _))| *value).eq(copy.value.get(key))
+        })
+    }
+}
+
+pub(super) fn system() -> System<Replica, Edits> {
+    let replicas =
+        MESSAGE_BYTES.map(|bytes| Merged::new(3, Map::default(), INTERVAL).merkle().max_message_bytes(bytes));
+    let edits = |number: u8| {
+        let value = (number % 4 > 0).then_some(number);
+        (0..KEYS).map(move |key| Request::Edit { number: number.into(), edit: Put { key: Key(key), value } })
+    };
+    let system = System::new(replicas.clone()).observing(Edits::default(), Edits::observe);
+    soak::scripted(soak::restarting(system), |_| Script::choosing((0..EDITS).map(edits)))
+        .durable(|state, saved| crate::replicas::is_saved(state.copy(), saved))
+        .assert_steps(move |step| check_reply(step, &replicas[usize::from(step.process())]))
+        .always("each key has the causally latest writes of the replica's version")
+        .everything(|view| view.processes.states().all(|(_, state)| view.history.explain(state.copy())))
+        .eventually_always("replicas converge")
+        .processes(|all| all.states().all(|(_, one)| all.states().all(|(_, other)| one.copy() == other.copy())))
+        .sometimes("a replica has 30 keys")
+        .processes(|all| all.states().any(|(_, state)| state.copy().value.keys().count() >= 30))
+}
+
+fn check_reply(step: &LocalStep<'_, Replica>, replica: &Replica) {
+    let count = |message: &dyn std::fmt::Debug, path| Field::read(message, |message| message.get(path).items().len());
+    match (step.message(), step.sent().next()) {
+        (Some((_, ExchangeMessage::Query(_, query))), Some((_, ExchangeMessage::Reply(_, reply)))) => {
+            let (limit, entries) = (MESSAGE_BYTES[usize::from(step.process())], count(reply, "entries") as u64);
+            // An entry has more than 20 bytes. The last two may share a position, and are then sent together.
+            assert!(entries <= limit / 20 + 2, "a reply must end when it exceeds its limit");
+            let is_whole = count(reply, "compared") == count(query, "descriptions");
+            assert!(is_whole || size::of(reply) > limit, "a reply within its limit must answer the whole query");
+        }
+        (Some((from, message @ ExchangeMessage::Reply(..))), _) => {
+            let input = Input::Wire { from, message: message.clone() };
+            let (_, again) = step::react(replica, step.process(), 3, step.after(), input).expect("it is a valid step");
+            assert!(again.sent.is_empty(), "a duplicated reply must cause no query");
+        }
+        _ => {}
+    }
+}
