@@ -64,7 +64,8 @@ pub fn soak<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
     soak_with_gaps(actors, false)
 }
 
-/// Like [`soak()`]. With `has_gaps`, the coordinators skip every other number, and some processes vote on those too.
+/// Like [`soak()`]. With `has_gaps`, the coordinators skip every other number and repeat earlier requests, and some
+/// processes vote on the skipped numbers.
 pub fn soak_with_gaps<A: Committing>(actors: Vec<A>, has_gaps: bool) -> System<A, Outcomes> {
     let n = actors.len();
     soak::scripted(system(actors), |id| Script::choosing(soak_requests(n, id, has_gaps)))
@@ -80,16 +81,19 @@ fn soak_requests(n: usize, id: usize, has_gaps: bool) -> Vec<Vec<Request>> {
     let number = |index: usize| (1 + index as u64 / 3) * (1 + u64::from(has_gaps));
     let nth = |index: usize| Transaction { coordinator: Id::from(index % 3), number: number(index) };
     let applied = |index| Request::Applied { transaction: nth(index) };
+    let members = |index: usize| (0..n).filter(|other| *other != index % (n + 1)).map(Id::from).collect::<ProcessSet>();
+    let commit = |index| Request::Commit { number: number(index), participants: members(index) };
     let mut requests = Vec::new();
     for index in 0..9 {
-        let transaction = nth(index);
-        let participants: ProcessSet = (0..n).filter(|other| *other != index % (n + 1)).map(Id::from).collect();
+        let (transaction, participants) = (nth(index), members(index));
         if has_gaps && index % 4 == id {
             let skipped = Transaction { number: transaction.number - 1, ..transaction };
             requests.push(vec![Request::Vote { transaction: skipped, vote: Vote::Yes }]);
         }
         if transaction.coordinator == id.into() {
-            requests.push(vec![Request::Commit { number: transaction.number, participants }]);
+            requests.push(vec![commit(index)]);
+        } else if has_gaps && index % 3 == (id + 2) % 3 && index > id {
+            requests.push((id..index).step_by(3).map(commit).collect());
         }
         if participants.contains(id.into()) {
             let votes = if (index + id).is_multiple_of(5) { ANY } else { YES };

@@ -239,6 +239,15 @@ fn soaked() -> System<On<Paxos<Vote, Majority>>, Outcomes> {
             let is_kept = |(transaction, record): (_, &Record)| record.is_applied || after.contains_key(transaction);
             assert!(step.request().is_some() || before.iter().all(is_kept), "a record must stay until it is applied");
         })
+        .assert_steps(|step| {
+            let Some(Request::Commit { number, .. }) = step.request() else { return };
+            let (log, coordinator) = (&step.before().expect("it is up").layer.process().log, step.process());
+            let transaction = Transaction { coordinator, number: *number };
+            let mut later = log.records.range(transaction..).filter(|(it, _)| it.coordinator == coordinator);
+            let is_over = log.over.get(&coordinator).is_some_and(|last| last >= number);
+            let is_repeated = is_over || later.any(|(_, record)| record.participants.is_some());
+            assert_eq!(step.sent().next().is_none(), is_repeated, "exactly a new transaction must be prepared");
+        })
         .always("a coordinator retries until all participants apply its oldest transaction")
         .processes(|p| {
             p.states().all(|(id, state)| {

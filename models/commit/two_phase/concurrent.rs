@@ -1,6 +1,6 @@
 //! Small systems of two-phase commit with two transactions, in which progress is required.
 
-use super::{INTERVAL, TIMEOUT, Variant, checked, group, properties, reference};
+use super::{INTERVAL, TIMEOUT, Variant, checked, group, properties, reference, steps};
 use crate::runs::{independent, two_transactions};
 use crate::{Committing, Outcomes};
 use synod::commit::two_phase::TwoPhase;
@@ -16,10 +16,10 @@ systems! {
     two_transactions_restart: verified(122_773, checked(restarts(vec![windowed(1); 2])));
     /// as `two_transactions_restart`, in the reference version, which has no window
     two_transactions_reference: verified(125_715, timed(restarts(reference(2))));
-    /// three processes run nine overlapping transactions, with restarts, loss and duplication
-    soak: soak(soak::patching(checked(soaked(windowed(2)))));
+    /// three processes with different windows run nine overlapping transactions, with restarts, loss and duplication
+    soak: soak(steps::checked(checked(soaked(steps::WINDOWS.map(windowed).to_vec()))));
     /// the reference version runs nine overlapping transactions, with restarts, loss and duplication
-    soak_reference: soak(timed(soaked(TwoPhase::new(TIMEOUT, INTERVAL))));
+    soak_reference: soak(timed(soaked(reference(3))));
 }
 
 fn windowed(decisions: usize) -> Scalable {
@@ -39,7 +39,7 @@ fn restarts<A: Variant>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::everyone_decides_eventually(over_fair_links(system).crash_recovery(1).fair_recovery())
 }
 
-fn soaked<A: Variant + Clone>(process: A) -> System<A, Outcomes> {
-    let system = soak::restarting(crate::runs::soak(vec![process; 3]));
+fn soaked<A: Variant>(processes: Vec<A>) -> System<A, Outcomes> {
+    let system = soak::restarting(crate::runs::soak(processes));
     properties::everyone_acknowledges(properties::everyone_decides(system))
 }

@@ -6,6 +6,7 @@ mod cost;
 mod interchangeable;
 pub mod properties;
 pub mod spec;
+mod steps;
 mod variant;
 
 use super::{Committing, Outcomes};

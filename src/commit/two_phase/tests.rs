@@ -125,71 +125,13 @@ fn an_empty_window_is_refused() {
 }
 
 #[test]
-fn a_scalable_process_has_the_same_effects_and_saves_the_same_log() {
-    use crate::{patch::Patch, random::Random};
+fn a_log_that_has_lost_a_coordinator_is_saved_whole() {
+    use crate::patch::Patch;
 
-    fn digest(value: &impl std::hash::Hash) -> u64 {
-        std::hash::BuildHasher::hash_one(&std::hash::BuildHasherDefault::<std::hash::DefaultHasher>::new(), value)
-    }
-    let (mut plain, mut scalable, mut random) = (cluster().processes, scalable(usize::MAX).processes, Random::new(1));
-    let mut disks = vec![scalable::Log::default(); 4];
-    let (mut events, mut timers, mut commits) = (Vec::new(), std::collections::BTreeSet::new(), 0);
-    for number in 0..10_000 {
-        let (id, input) = match random.below(100) {
-            0 => (random.below(4), None),
-            1..4 if !timers.is_empty() => {
-                let (id, timer) = *timers.iter().nth(random.below(timers.len())).unwrap();
-                timers.remove(&(id, timer));
-                (id, Some(Input::Timeout(timer)))
-            }
-            10.. if !events.is_empty() => events.swap_remove(random.below(events.len())),
-            _ => {
-                let participants = [random.below(4), random.below(4)].into_iter().map(Id::from).collect();
-                (random.below(4), Some(Input::Request(Request::Commit { number, participants })))
-            }
-        };
-        let (expected, effects) = match input {
-            Some(input) => (plain[id].step(input.clone()), scalable[id].step(input)),
-            None => {
-                timers.retain(|(owner, _)| *owner != id);
-                (plain[id].restart(), scalable[id].restart())
-            }
-        };
-        assert_eq!((&effects.sent, &effects.indications), (&expected.sent, &expected.indications));
-        assert_eq!(digest(&effects.saved), digest(&expected.saved));
-        if let Some(saved) = &effects.saved {
-            let (change, mut follower) = (saved.change_since(&disks[id]).unwrap(), disks[id].clone());
-            assert!(change.3.len() <= 1, "a step concerns one coordinator");
-            follower.follow(saved, change.clone());
-            disks[id].apply(change);
-            assert!(disks[id] == *saved && follower == *saved);
-        }
-        let armed = [&effects.changes, &expected.changes].map(|changes| {
-            changes.iter().fold(timers.clone(), |mut timers, change| {
-                match change {
-                    Change::SetTimer(timer, _) => _ = timers.insert((id, *timer)),
-                    Change::CancelTimer(timer) => _ = timers.remove(&(id, *timer)),
-                    Change::Choose(..) => {}
-                }
-                timers
-            })
-        });
-        assert_eq!(armed[0], armed[1]);
-        [timers, _] = armed;
-        events.extend(
-            effects.sent.into_iter().map(|(to, message)| (to.into(), Some(Input::Wire { from: id.into(), message }))),
-        );
-        for indication in effects.indications {
-            commits += usize::from(matches!(indication, Indication::Decided { decision: Decision::Commit, .. }));
-            let request = match indication {
-                Indication::Prepare { transaction } => Request::Vote { transaction, vote: Vote::Yes },
-                Indication::Decided { transaction, .. } => Request::Applied { transaction },
-            };
-            events.push((id, Some(Input::Request(request))));
-        }
-    }
-    assert!(commits > 100, "{commits}");
-    assert!(disks.iter().all(|disk| scalable::Log::default().change_since(disk).is_none()));
+    let mut cluster = scalable(WINDOW);
+    (0..2).for_each(|number| commit(&mut cluster, number, &[1]));
+    let saved = cluster.processes[1].storage.as_ref().expect("the participant has saved its log");
+    assert!(scalable::Log::default().change_since(saved).is_none());
 }
 
 /// The bytes were written by an earlier version, in which the change of a composition held the whole log.
