@@ -46,6 +46,8 @@ pub struct State {
     /// The latest report of each process, if this is the service, and the process's own.
     reports: BTreeMap<Id, Report>,
     views: Vec<View>,
+    /// The refusals that the requests of the current step must get.
+    refusals: Vec<view::BadView>,
 }
 
 impl Application {
@@ -80,7 +82,12 @@ impl Layer for Application {
         let restarts = stored.map_or(0, |restarts| restarts + 1);
         out.save(restarts);
         out.set_timer((), Duration::ZERO..Duration::from_millis(10));
-        State { pending: BTreeMap::new(), reports: [(me, (restarts, None))].into(), views: vec![first()] }
+        State {
+            pending: BTreeMap::new(),
+            reports: [(me, (restarts, None))].into(),
+            views: vec![first()],
+            refusals: Vec::new(),
+        }
     }
 
     fn on_request(&self, _me: Id, state: &mut State, request: Request<Value>, out: &mut Outputs<Self>) {
@@ -109,7 +116,10 @@ impl Layer for Application {
                 assert_eq!(state.pending.len(), WINDOW, "a process must be busy only if its window is full");
                 out.indicate(Indication::Refused { number, reason: Refusal::Busy });
             }
-            Either::Second(_) => {}
+            Either::Second(view::Indication::BadView(_, view::BadView::NoCopy)) => {}
+            Either::Second(view::Indication::BadView(_, reason)) => {
+                assert_eq!(state.refusals.pop(), Some(reason), "only an invalid view must be refused");
+            }
         }
     }
 
@@ -129,6 +139,8 @@ impl Layer for Application {
         } else {
             // A view with an unknown member must have no effect.
             out.request(Either::Second(view::Request::View(View::new(view.number, [PROCESSES]))));
+            out.request(Either::Second(view::Request::View(View::new(0, [SERVICE]))));
+            state.refusals = vec![view::BadView::Number, view::BadView::Members];
         }
     }
 }
@@ -142,6 +154,8 @@ pub fn system<A: Replicating>(member: A, reader: fn(&View) -> Id) -> System<Proc
     termination(runs::soak_restarts(atomic(vec![process; PROCESSES]), 2))
         .script(SERVICE, Script::choosing(runs::reads_or_writes(SERVICE)))
         .crash_recovery(Faults::at_most(4).among(1..SERVICE))
+        .always("an invalid view is refused at once")
+        .processes(|all| all.states().all(|(_, state)| state.layer.refusals.is_empty()))
         .sometimes("a restarted process becomes the first member")
         .processes(|all| {
             let mut restarted = all.states().filter(|(id, state)| matches!(state.layer.reports[id], (1.., Some(_))));

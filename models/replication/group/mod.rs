@@ -9,6 +9,7 @@ pub mod probe;
 pub mod properties;
 pub mod protocols;
 pub mod spec;
+mod steps;
 
 use ideal::{Ideal, crashing};
 use invariants::Durable;
@@ -25,7 +26,7 @@ use synod::consensus::raft::{Raft, compaction::Compaction};
 use synod::event::{Data, Module};
 use synod::quorum::Majority;
 use synod::replication::group::{Group, Layout, Log, Machine, Replicable};
-use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod::system::{Faults, Limit, Network, Processes, Script, System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::live::any_network;
 use synod_testkit::soak;
@@ -90,6 +91,8 @@ systems! {
     request_at_learner: verified(44, timely(with_a_learner(&[&[], &[Set]])).live(2).handling(TIMEOUT));
     /// the lock server and its client are two groups on Raft, of one and two replicas; bounded delays
     two_groups: verified(1_314, two_groups());
+    /// a group that begins at node 1 and a single node each start with a message and a timer; a replica may crash
+    later_group: verified(782, later_group());
     /// two-phase commit on Raft, bounded delays; any of the coordinator's three replicas crashes, and nothing blocks
     replicated_two_phase_commit: verified(119_914, deciding(Layout::new().group(3).single()));
     /// the lock server on Raft, bounded delays; the server releases the lock to a client; its leader may crash
@@ -100,6 +103,8 @@ systems! {
     ).slow();
     /// three replicas on Raft with snapshots and small windows get random requests of every kind, with all faults
     soak: soak(soaked(on_raft(3, crowded, FOUR_NODES)).sending_early(Group::<Probe>::may_precede_save));
+    /// as `soak`, but one replica accepts no request or message, and the others only just accept them
+    soak_input_limits: soak(soak::patching(soaked(on_raft(3, limited, FOUR_NODES))).assert_steps(steps::check_limits));
     /// three replicas on Multi-Paxos with snapshots get random requests of every kind, with all faults
     soak_multi_paxos: soak(soaked(on_multi_paxos(3, false, FOUR_NODES)));
     /// two-phase commit with two participants on Raft with snapshots, and all faults
@@ -149,7 +154,7 @@ fn scripted<L: Log<Probe> + Durable>(
 
 /// Returns the replicas, the sequencer and an unreplicated process.
 fn ideal(replicas: usize, rotates: bool, scripts: &[&[Request]]) -> Probed<Ideal<Probe>> {
-    scripted(ideal::nodes(vec![Probe; 2], replicas, rotates), replicas, scripts)
+    scripted(ideal::nodes(vec![Probe::default(); 2], replicas, rotates), replicas, scripts)
 }
 
 /// Returns the replicas, and an unreplicated process if it has a script.
@@ -164,7 +169,7 @@ fn on_raft(
 ) -> Probed<Raft<Machine<Probe>>> {
     let layout = layout(replicas, scripts);
     let create = |actor, layout: &Layout, node| tune(Group::raft(actor, layout, node), node);
-    scripted(layout.replicate(vec![Probe; layout.processes()], create), replicas, scripts)
+    scripted(layout.replicate(vec![Probe::default(); layout.processes()], create), replicas, scripts)
 }
 
 fn on_multi_paxos(
@@ -179,7 +184,7 @@ fn on_multi_paxos(
             false => paxos.snapshots(Compaction { after: 1, keep: 0, ahead: 0 }),
         })
     };
-    scripted(layout.replicate(vec![Probe; layout.processes()], create), replicas, scripts)
+    scripted(layout.replicate(vec![Probe::default(); layout.processes()], create), replicas, scripts)
 }
 
 const HEARTBEAT: Duration = Duration::from_millis(100);
@@ -209,7 +214,7 @@ fn narrow(group: Group<Probe>, node: Id) -> Group<Probe> {
 
 fn with_a_learner(scripts: &[&[Request]]) -> Probed<Raft<Machine<Probe>>> {
     let create = |actor, layout: &Layout, node| timed(Group::raft(actor, layout, node), node);
-    scripted(Layout::new().group_with_learners(1, 1).replicate([Probe], create), 2, scripts)
+    scripted(Layout::new().group_with_learners(1, 1).replicate([Probe::default()], create), 2, scripts)
 }
 
 /// The IDs of the second group's nodes differ from their IDs in its log.
@@ -276,13 +281,37 @@ fn answered_once(system: Probed<Ideal<Probe>>) -> Probed<Ideal<Probe>> {
 /// The replicas take snapshots at different intervals.
 fn crowded(group: Group<Probe>, node: Id) -> Group<Probe> {
     let after = 2 + 100 * usize::from(node) as u64;
-    group.backlog(3).configure(|raft| raft.max_pending_requests(2).snapshots(after, after / 4))
+    group.backlog(steps::BACKLOG).configure(|raft| raft.max_pending_requests(2).snapshots(after, after / 4))
 }
 
 fn soaked<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
     let script = |node| match node {
-        3 => Script::at_any_time([Ping; 4]),
+        3 => Script::choosing([[Ping, Set, Toss]; 12]),
         _ => Script::choosing([[Set, SetBoth, Cancel, Toss, Roll, Withdraw, probe::Request::Ignore]; 8]),
     };
-    skipping(soak::scripted(soak::restarting(system).crash_stop(1), script)).live(3).handling(TIMEOUT)
+    skipping(soak::scripted(soak::restarting(system).crash_stop(1), script))
+        .live(3)
+        .handling(TIMEOUT)
+        .assert_steps(steps::check_timers)
+}
+
+fn limited(group: Group<Probe>, node: Id) -> Group<Probe> {
+    crowded(group, node).input_limit(steps::input_limit(node))
+}
+
+fn later_group() -> Probed<Raft<Machine<Probe>>> {
+    let create = |actor, layout: &Layout, node| timed(Group::raft(actor, layout, node), node);
+    let nodes = Layout::new().single().group(3).replicate([Probe { greets: true }; 2], create);
+    let has_handled = |all: Processes<'_, Group<Probe>>, node: usize, input| {
+        all.get(node.into()).state().is_none_or(|state| state.actor().contains(&input))
+    };
+    timely(safe(nodes.clone(), 0).network(Network::fifo()))
+        .without_property("the inputs form a run of the unreplicated actor")
+        .crash_stop(Faults::at_most(1).among([1]))
+        .assert_steps(steps::check_first_messages)
+        .assert_steps(move |step| steps::check_transfers(step, &nodes[usize::from(step.process())]))
+        .eventually_always("the first timers fire")
+        .processes(move |all| (0..4).all(|node| has_handled(all, node, Input::Timeout(Timer::Short))))
+        .eventually_always("the group's first message arrives")
+        .processes(move |all| has_handled(all, 0, Input::Message(1.into(), probe::Message::Pong)))
 }

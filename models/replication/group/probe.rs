@@ -62,8 +62,11 @@ pub enum Input {
 }
 
 /// The actor. Its state is the sequence of its inputs.
-#[derive(Clone, Debug)]
-pub struct Probe;
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Probe {
+    /// Whether it starts by sending a pong to the other of two processes, and by setting the short timer.
+    pub greets: bool,
+}
 
 impl Actor for Probe {
     type Msg = Event<Request, Input, Message>;
@@ -72,7 +75,11 @@ impl Actor for Probe {
     type Timer = Timer;
     type Random = u8;
 
-    fn on_start(&self, _: Id, _: &Option<()>, _: &mut Out<Self>) -> Vec<Input> {
+    fn on_start(&self, id: Id, _: &Option<()>, out: &mut Out<Self>) -> Vec<Input> {
+        if self.greets {
+            out.wire(Id::from(1 - usize::from(id)), Message::Pong);
+            out.set_timer(Timer::Short, 3 * UNIT..3 * UNIT);
+        }
         Vec::new()
     }
 

@@ -84,7 +84,7 @@ fn alone(inputs: &[Input]) -> Option<Alone> {
             }
         };
         // The probe's outputs do not depend on its state.
-        for change in step::react(&Probe, Id::from(0), 2, &Vec::new(), input).ok()?.1.changes {
+        for change in step::react(&Probe::default(), Id::from(0), 2, &Vec::new(), input).ok()?.1.changes {
             match change {
                 Change::SetTimer(timer, _) => _ = alone.timers.insert(timer),
                 Change::CancelTimer(timer) => _ = alone.timers.remove(&timer),
@@ -173,11 +173,11 @@ impl<L: Log<Probe>> Properties for Probed<L> {
     fn live(self, replicas: usize) -> Self {
         self.eventually_always("every request, timer and choice is handled").everything(move |seen| {
             let is_idle = |alone: Alone| alone.timers.is_empty() && alone.choices.values().all(Vec::is_empty);
-            applied(seen.processes, replicas).all(|inputs| {
-                indicated(inputs).count() >= seen.history.indicated.len()
-                    && seen.history.is_served_by(inputs, replicas)
-                    && alone(inputs).is_some_and(is_idle)
-            })
+            let is_served = |inputs: &Vec<Input>| {
+                indicated(inputs).count() >= seen.history.indicated.len() && seen.history.is_served_by(inputs, replicas)
+            };
+            applied(seen.processes, replicas).all(is_served)
+                && seen.processes.states().all(|(_, state)| alone(state.actor()).is_some_and(is_idle))
         })
     }
 

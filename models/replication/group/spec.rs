@@ -24,7 +24,9 @@ pub fn suite() -> Suite {
 
 fn conforming(config: &'static str, replicas: usize, scripts: &[&[Request]]) -> Conformance {
     let (sequencer, client) = (Id::from(replicas), Id::from(replicas + 1));
-    let nodes = ideal::nodes(vec![Probe; 2], replicas, true).into_iter().map(|node| node.configure(Ideal::recording));
+    let nodes = ideal::nodes(vec![Probe::default(); 2], replicas, true)
+        .into_iter()
+        .map(|node| node.configure(Ideal::recording));
     Conformance::new("Group", config, super::scripted(nodes.collect(), replicas, scripts), move |seen| {
         let each = |value: &dyn Fn(Id) -> Value| by_process(processes(replicas).map(value));
         let state = |node| seen.processes.get(node).state().expect("no node crashes");
