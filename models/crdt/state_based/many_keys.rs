@@ -71,7 +71,7 @@ pub(super) fn system() -> System<Replica, Edits> {
     let replicas =
         MESSAGE_BYTES.map(|bytes| Merged::new(3, Map::default(), INTERVAL).merkle().max_message_bytes(bytes));
     let edits = |number: u8| {
-        let value = (number % 4 > 0).then_some(number);
+        let value = (!number.is_multiple_of(4)).then_some(number);
         (0..KEYS).map(move |key| Request::Edit { number: number.into(), edit: Put { key: Key(key), value } })
     };
     let system = System::new(replicas.clone()).observing(Edits::default(), Edits::observe);
