@@ -134,6 +134,21 @@ fn a_worker_that_fails_twice_gets_only_the_tasks_of_stragglers_and_its_failures_
 }
 
 #[test]
+fn an_attempt_does_not_count_if_a_worker_with_fewer_failures_appears_during_it() {
+    let actor = Coordinator::new(SECOND, 2 * SECOND).max_attempts(NonZeroU32::new(2).unwrap());
+    let (mut coordinator, map) = (Process::<Actor>::new(actor, 0, 3), task(Phase::Map, 0));
+    let failed = |attempt| idle(attempt, map, Outcome::Failed("panic".into()));
+    coordinator.request(job(1, 1));
+    coordinator.receive(1, Message::Idle { attempt: 0, finished: None });
+    coordinator.receive(1, failed(1));
+    assert_eq!(assigned(&coordinator.receive(1, failed(1))), [(1, 2, map)]);
+    coordinator.receive(2, Message::Idle { attempt: 0, finished: None });
+    assert_eq!(assigned(&coordinator.receive(1, failed(2))), [(2, 1, map)]);
+    let ended = coordinator.receive(2, failed(1)).indications;
+    assert!(matches!(&ended[..], [Indication::Ended(Err(failure))] if failure.attempts == 2), "{ended:?}");
+}
+
+#[test]
 fn only_a_running_job_is_canceled() {
     let mut coordinator = coordinator();
     assert!(coordinator.request(Request::Cancel).is_empty());

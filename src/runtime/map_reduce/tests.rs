@@ -253,7 +253,9 @@ async fn a_panic_fails_the_job_after_four_attempts_and_names_the_record() {
     let error = cluster.run(cluster.job("strict", "1\n22\nbad\n3\n").split_bytes(4)).await.unwrap_err();
     let Error::Failed(failure) = error else { panic!("{error}") };
     assert_eq!(failure.reason, format!("{}, offset 5: map panicked: not a number", cluster.path("input").display()));
-    assert_eq!((failure.attempts, ATTEMPTS.load(SeqCst), entries(&cluster.path("output"))), (4, 4, BTreeSet::new()));
+    assert_eq!((failure.attempts, entries(&cluster.path("output"))), (4, BTreeSet::new()));
+    // An attempt does not count if a worker that has failed less becomes available during it.
+    assert!(ATTEMPTS.load(SeqCst) >= 4, "{ATTEMPTS:?}");
 
     let error = cluster.run(cluster.job("count", "poison").partitions(1)).await.unwrap_err().to_string();
     assert!(
