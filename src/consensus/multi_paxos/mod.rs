@@ -161,7 +161,12 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
 
     /// Limits how long the transfer of an outdated snapshot may make no progress, as
     /// [`Raft::max_stalled_heartbeats`](crate::consensus::raft::Raft::max_stalled_heartbeats) does.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `heartbeats` is 0.
     pub fn max_stalled_heartbeats(self, heartbeats: u8) -> Self {
+        assert!(heartbeats > 0, "max_stalled_heartbeats must be at least 1");
         MultiPaxos { stalled: heartbeats, ..self }
     }
 

@@ -293,7 +293,12 @@ impl<M> Raft<M> {
     ///
     /// The slowest link must carry a [part](StateMachine::Part) of a snapshot in that time. Until then, the sender
     /// keeps the outdated snapshot in memory.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `heartbeats` is 0.
     pub fn max_stalled_heartbeats(self, heartbeats: u8) -> Self {
+        assert!(heartbeats > 0, "max_stalled_heartbeats must be at least 1");
         Raft { stalled: heartbeats, ..self }
     }
 

@@ -277,3 +277,15 @@ fn a_candidate_gets_no_more_slots_than_it_fetches() {
     let sent = server.receive(0, Message { ballot: 4, body: Body::Fetch { after: 1, last: 3 } }).sent;
     assert_eq!(sent[0].1.body, Body::Fetched(1, entries(2)));
 }
+
+#[test]
+#[should_panic = "max_stalled_heartbeats must be at least 1"]
+fn a_limit_of_zero_stalled_heartbeats_is_refused() {
+    _ = paxos(3, 2).max_stalled_heartbeats(0);
+}
+
+#[test]
+#[should_panic = "max_forwarded_proposals must be at least 1"]
+fn a_limit_of_zero_forwarded_proposals_is_refused() {
+    _ = paxos(3, 2).max_forwarded_proposals(0);
+}

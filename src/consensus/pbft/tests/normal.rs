@@ -148,3 +148,9 @@ fn a_single_replica_serves_itself() {
 fn a_wrong_key_is_detected_at_the_start() {
     configured(|node| Node { keys: Ideal(0.into()), ..node });
 }
+
+#[test]
+#[should_panic = "max_request_operations must be at least 1"]
+fn a_limit_of_zero_request_operations_is_refused() {
+    configured(|node| node.max_request_operations(0));
+}

@@ -166,3 +166,9 @@ fn entries_carry_the_commit_index_after_a_snapshot() {
     three.replicate(0, 2, 20);
     assert_eq!(three.state(1).machine, Journal(vec![10]));
 }
+
+#[test]
+#[should_panic = "max_forwarded_proposals must be at least 1"]
+fn a_limit_of_zero_forwarded_proposals_is_refused() {
+    _ = Raft::new(Configuration::new(ProcessSet::all(3)).unwrap(), Journal::default()).max_forwarded_proposals(0);
+}

@@ -437,3 +437,9 @@ fn a_snapshot_does_not_cover_a_proposal_of_a_later_incarnation() {
     three.deliver_all();
     assert_eq!(three.told.last(), Some(&(2, Indication::Applied { number: 6, index: 5, output: 4 })));
 }
+
+#[test]
+#[should_panic = "max_stalled_heartbeats must be at least 1"]
+fn a_limit_of_zero_stalled_heartbeats_is_refused() {
+    _ = Raft::new(Configuration::new(ProcessSet::all(3)).unwrap(), Journal::default()).max_stalled_heartbeats(0);
+}
