@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::by_hand::Cluster;
+use crate::random::Random;
 use crate::step::{Change, Input};
 
 /// Returns two processes with an open connection, and the client's socket.
@@ -15,12 +16,18 @@ fn connected(tcp: Tcp<u32>) -> (Cluster<Tcp<u32>>, Socket) {
 }
 
 #[test]
-fn ten_thousand_messages_arrive_in_order_through_the_default_window() {
-    let (mut cluster, socket) = connected(Tcp::new());
+fn ten_thousand_messages_arrive_in_order_despite_loss_and_reordering() {
+    let ((mut cluster, socket), mut random) = (connected(Tcp::new()), Random::new(1));
     (0..10_000).for_each(|message| cluster.request(0, Request::Send(socket, message)));
     cluster.request(0, Request::Close(socket));
     assert_eq!(cluster.in_flight.len(), 64);
-    cluster.settle();
+    while cluster.told[1].len() <= 10_000 {
+        match cluster.in_flight.len() {
+            0 => cluster.timeout(0, Timer::Segment(socket)),
+            count if random.below(20) == 0 => drop(cluster.in_flight.remove(random.below(count))),
+            count => cluster.deliver(random.below(count)),
+        }
+    }
     let accepted = socket.opposite(0.into());
     let expected = (0..10_000).map(|message| Indication::Received(accepted, message));
     assert!(cluster.told[1].iter().cloned().eq(expected.chain([Indication::PeerClosed(accepted)])));
