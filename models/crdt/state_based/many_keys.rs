@@ -1,15 +1,16 @@
-//! The soak system of the Merkle exchange in which the maps differ in many keys.
+//! The soak systems of the Merkle exchange in which the maps differ in many keys.
 
 use super::INTERVAL;
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
+use synod::crdt::last_writer::LastWriter;
 use synod::crdt::multi_value::MultiValue;
 use synod::crdt::state_based::{ExchangeMessage, Merged, MerkleExchange};
-use synod::crdt::{Dot, Indication, Put, Request, Versioned};
+use synod::crdt::{Dot, Indication, MergeableMap, Put, Request};
 use synod::size;
 use synod::stateright::actor::Id;
 use synod::step::{self, Input};
-use synod::system::{LocalStep, Observation, ObservationOf, Script, System};
+use synod::system::{LocalStep, Observation, Script, System};
 use synod::time::vector::VectorClock;
 use synod_testkit::soak;
 use synod_testkit::view::Field;
@@ -29,8 +30,8 @@ impl Hash for Key {
     }
 }
 
-type Map = MultiValue<Key, u8>;
-type Replica = MerkleExchange<Map>;
+/// Decides whether a map is right at a key, given the causally latest writes of that key.
+type Rule<M> = fn(&M, &Key, &[Option<u8>]) -> bool;
 
 /// All edits, from which the value of any version follows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -41,7 +42,7 @@ pub struct Edits {
 }
 
 impl Edits {
-    fn observe(&mut self, seen: &ObservationOf<Replica>) {
+    fn observe<M, C>(&mut self, seen: &Observation<Request<Put<Key, u8>>, Indication<M, C>>) {
         match seen {
             Observation::Request { process, request: Request::Edit { edit, .. } } => {
                 let version = self.versions.get(process).cloned().unwrap_or_default();
@@ -58,35 +59,52 @@ impl Edits {
         }
     }
 
-    fn explain(&self, copy: &Versioned<Map>) -> bool {
+    fn explain(&self, version: &VectorClock, is_right: &dyn Fn(&Key, &[Option<u8>]) -> bool) -> bool {
         self.writes.iter().all(|(key, writes)| {
-            let seen = || writes.iter().filter(|(dot, _)| dot.is_in(&copy.version));
+            let seen = || writes.iter().filter(|(dot, _)| dot.is_in(version));
             let latest = seen().filter(|(dot, _)| seen().all(|(_, (_, version))| !dot.is_in(version)));
-            latest.filter_map(|(_, (value, _))| *value).eq(copy.value.get(key))
+            is_right(key, &Vec::from_iter(latest.map(|(_, (value, _))| *value)))
         })
     }
 }
 
-pub(super) fn system() -> System<Replica, Edits> {
-    let replicas =
-        MESSAGE_BYTES.map(|bytes| Merged::new(3, Map::default(), INTERVAL).merkle().max_message_bytes(bytes));
+pub(super) fn multi_value() -> System<MerkleExchange<MultiValue<Key, u8>>, Edits> {
+    system(Key, |map, key, latest| latest.iter().flatten().copied().eq(map.get(key)))
+}
+
+/// Two keys of this map can have equal entries, so their hashes must differ.
+pub(super) fn last_writer() -> System<MerkleExchange<LastWriter<Key, u8>>, Edits> {
+    system(
+        |index| Key(2 * index),
+        |map, key, latest| latest.contains(&map.get(key).copied()) || latest.is_empty() && map.get(key).is_none(),
+    )
+}
+
+fn system<M: MergeableMap<Edit = Put<Key, u8>> + Default>(
+    key: fn(u8) -> Key,
+    rule: Rule<M>,
+) -> System<MerkleExchange<M>, Edits> {
+    let replicas = MESSAGE_BYTES.map(|bytes| Merged::new(3, M::default(), INTERVAL).merkle().max_message_bytes(bytes));
     let edits = |number: u8| {
         let value = (!number.is_multiple_of(4)).then_some(number);
-        (0..KEYS).map(move |key| Request::Edit { number: number.into(), edit: Put { key: Key(key), value } })
+        (0..KEYS).map(key).map(move |key| Request::Edit { number: number.into(), edit: Put { key, value } })
     };
     let system = System::new(replicas.clone()).observing(Edits::default(), Edits::observe);
     soak::scripted(soak::restarting(system), |_| Script::choosing((0..EDITS).map(edits)))
         .durable(|state, saved| crate::replicas::is_saved(state.copy(), saved))
         .assert_steps(move |step| check_reply(step, &replicas[usize::from(step.process())]))
         .always("each key has the causally latest writes of the replica's version")
-        .everything(|view| view.processes.states().all(|(_, state)| view.history.explain(state.copy())))
+        .everything(move |view| {
+            let mut copies = view.processes.states().map(|(_, state)| state.copy());
+            copies.all(|copy| view.history.explain(&copy.version, &|key, latest| rule(&copy.value, key, latest)))
+        })
         .eventually_always("replicas converge")
         .processes(|all| all.states().all(|(_, one)| all.states().all(|(_, other)| one.copy() == other.copy())))
         .sometimes("a replica has 30 keys")
-        .processes(|all| all.states().any(|(_, state)| state.copy().value.keys().count() >= 30))
+        .processes(|all| all.states().any(|(_, state)| state.copy().value.entries().len() >= 30))
 }
 
-fn check_reply(step: &LocalStep<'_, Replica>, replica: &Replica) {
+fn check_reply<M: MergeableMap>(step: &LocalStep<'_, MerkleExchange<M>>, replica: &MerkleExchange<M>) {
     let count = |message: &dyn std::fmt::Debug, path| Field::read(message, |message| message.get(path).items().len());
     match (step.message(), step.sent().next()) {
         (Some((_, ExchangeMessage::Query(_, query))), Some((_, ExchangeMessage::Reply(_, reply)))) => {

@@ -78,7 +78,9 @@ systems! {
     /// three replicas make random edits and compare deep Merkle trees, with all faults
     soak: soak(steps::exchanging(converges(runs::soak(exchanging_edits(PADDING, runs::random_puts())))));
     /// three replicas with different message limits edit 60 keys, whose hashes collide in pairs, with all faults
-    soak_many_keys: soak(many_keys::system());
+    soak_many_keys: soak(many_keys::multi_value());
+    /// as `soak_many_keys`, with a last-writer-wins map
+    soak_many_lww_keys: soak(many_keys::last_writer());
     /// three replicas make random edits and probe each other, with all faults
     soak_probing: soak(steps::probing(runs::soak(probing_edits(runs::random_puts()))));
     /// the author of an edit may crash: the other two replicas converge

@@ -27,6 +27,9 @@ impl<T: MergeableMap> Merged<T> {
     /// Returns a variant for maps that sends only the entries that a peer lacks, in messages of bounded size.
     ///
     /// Requests, indications and storage are unchanged, but the messages differ: all processes must switch together.
+    ///
+    /// The `Hash` of a key must cover all that its `Eq` compares, as the derived one does. Two keys with the same hash
+    /// and equal entries look alike to the exchange, and replicas that differ in them would never converge.
     pub fn merkle(self) -> MerkleExchange<T> {
         MerkleExchange { merged: self, message_bytes: 1 << 20 }
     }
