@@ -142,7 +142,12 @@ impl ServerHost {
             Task::Copy(handle, version, ref sources) => {
                 state.is_fetching = true;
                 state.writes.remove(&handle);
-                return out.wire(sources[0], Wire::Fetch(None, handle, version));
+                out.wire(sources[0], Wire::Fetch(None, handle, version));
+                // A slow disk also finds the stale replica damaged while the copy replaces it.
+                if self.is_slow {
+                    self.request(me, state, Request::Damaged(handle), out);
+                }
+                return;
             }
             ref task => {
                 state.writes.remove(&task.handle());

@@ -8,7 +8,7 @@ use synod::event::{Emit, Event};
 use synod::replication::gfs::client::{self, Indication, Operation, Request};
 use synod::replication::gfs::master::{self, Timer};
 use synod::replication::gfs::{Access, Answer, Attempt, Client, Error, Handle, Location, Master, Message, Namespace};
-use synod::replication::gfs::{FileId, Query, Ticket, Version, median_time};
+use synod::replication::gfs::{Chunk, FileId, Query, Ticket, Version, median_time};
 use synod::stack::inner::handle;
 use synod::stateright::actor::{Actor, Command, Id, Out};
 use synod::time::clock::Reading;
@@ -22,6 +22,11 @@ pub const TERM: Duration = Duration::from_secs(1);
 /// Returns the reading of an exact clock after this many terms.
 pub fn after(terms: u32) -> Reading {
     Reading { earliest: TERM * terms, latest: TERM * terms }
+}
+
+/// Returns `true` if no lease that starts at this reading is valid.
+pub fn has_large_error(now: Reading) -> bool {
+    now.latest >= now.earliest + TERM
 }
 
 /// A message on the network.
@@ -55,6 +60,10 @@ pub enum MasterInput {
     Suspect(Id),
     /// A term passes.
     Tick,
+    /// The error of the clock exceeds a term, until the next term passes.
+    LargeError,
+    /// A reading from the previous term arrives late.
+    LateReading,
     /// The master restarts at once, so that no message is lost.
     Restart,
 }
@@ -85,17 +94,22 @@ impl MasterHost {
     }
 
     fn is_blocked(state: &master::State) -> bool {
-        state.saved.chunks.iter().any(|(handle, chunk)| {
+        let awaits_expiry = |(handle, chunk): (&Handle, &Chunk)| {
             let is_absent = |primary| !state.holders(*handle).contains(&primary);
             chunk.primary().is_some_and(|(primary, lease)| is_absent(primary) && !lease.has_expired(state.now))
-        })
+        };
+        has_large_error(state.now) || state.saved.chunks.iter().any(awaits_expiry)
     }
 
     fn tick(&self, me: Id, state: &mut master::State, out: &mut Out<Self>) {
-        let now = Reading { earliest: state.now.earliest + TERM, latest: state.now.latest + TERM };
+        let now = Reading { earliest: state.now.earliest + TERM, latest: state.now.earliest + TERM };
         let Some(now) = median_time((self.clock)(now), &[now; 2]) else { return };
         // The clock survives a crash.
         out.save((state.saved.clone(), now));
+        self.supply(me, state, now, out);
+    }
+
+    fn supply(&self, me: Id, state: &mut master::State, now: Reading, out: &mut Out<Self>) {
         self.run(state, out, |state, out| self.master.on_msg(me, state, me, Event::Request(now), out));
     }
 }
@@ -144,6 +158,14 @@ impl Actor for MasterHost {
                 *state = Cow::Owned(self.on_start(me, &Some((state.saved.clone(), state.now)), out));
             }
             Event::Request(MasterInput::Tick) => self.tick(me, state.to_mut(), out),
+            Event::Request(MasterInput::LargeError) => {
+                let now = Reading { latest: state.now.earliest + TERM, ..state.now };
+                self.supply(me, state.to_mut(), now, out);
+            }
+            Event::Request(MasterInput::LateReading) => {
+                let past = state.now.earliest.saturating_sub(TERM);
+                self.supply(me, state.to_mut(), Reading { earliest: past, latest: past }, out);
+            }
             Event::Wire(Wire::Control(message)) => {
                 let event = Event::Wire(message);
                 self.run(state.to_mut(), out, |state, out| self.master.on_msg(me, state, from, event, out));
@@ -351,6 +373,9 @@ impl Actor for ClientHost {
             }
             Event::Wire(Wire::Control(message)) => self.deliver(me, state, Event::Wire(message), &[], out),
             Event::Wire(Wire::Content(Some(attempt), _, _, replica)) => {
+                if replica.is_some() {
+                    self.deliver(me, state, Event::Request(Request::Progress(attempt)), &[], out);
+                }
                 let fetched = Event::Request(Request::Transferred(attempt, replica.is_some()));
                 self.deliver(me, state, fetched, &replica.unwrap_or_default().cells, out);
             }

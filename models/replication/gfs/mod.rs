@@ -71,6 +71,9 @@ systems! {
     /// the disk of a replica is full, no server can take its place, and the client gets that error
     disk_full: verified(90, ending(at_server(1, &[ServerInput::Fill], Setup::patient(2).system(ONE)))
         .sometimes("an append fails").history(|history| history.errors.contains(&Error::Full)));
+    /// a replica reports a full disk to a master that has restarted and does not know it yet; safety only
+    disk_full_during_master_restart: verified(199,
+        at_master(&[MasterInput::Restart], at_server(1, &[ServerInput::Fill], Setup::new(2).system(ONE))));
     /// a push over a slow link takes longer than the client's timeout, but advances
     slow_link: verified(26, without_retries(live(1, Setup { push_units: 3, ..Setup::patient(2) }.system(ONE))));
     /// the clock of the primary, and then that of one master of three, is far ahead

@@ -1,7 +1,8 @@
 //! The soak systems of GFS. Only chunk server 1 loses replicas, so that every chunk keeps one.
 
 use super::disk::ServerInput::{self, Clock, Damage, Fail, Fill, Free, Heartbeat};
-use super::hosts::{LAST_FILE, MasterInput, UNIT};
+use super::hosts::MasterInput::{LargeError, LateReading, Tick};
+use super::hosts::{LAST_FILE, UNIT};
 use super::properties::{self, FRESH, History, current, disks, ending, safe};
 use super::{APPEND, Gfs, LARGE, Process, Setup, among, steps, suspect};
 use synod::replication::gfs::client::{Operation, Timer};
@@ -42,13 +43,13 @@ pub(super) fn short_lived_files() -> Gfs {
             .map(|query| vec![Operation::Query(query)]);
         [create, writes.clone(), writes, delete].into_iter().cycle().take(15).collect()
     };
-    system(untimed(), operations, 40)
+    system(untimed(), operations, 56)
         .sometimes("two chunks are copied at once")
         .processes(|all| properties::master(&all).is_some_and(|master| master.targets.len() == 2))
 }
 
 fn appending(processes: Vec<Process>) -> Gfs {
-    system(processes, operations, 10).sometimes("ten records are acknowledged").history(|it| it.records.len() >= 10)
+    system(processes, operations, 14).sometimes("ten records are acknowledged").history(|it| it.records.len() >= 10)
 }
 
 fn home(client: usize, name: &str) -> Path {
@@ -85,13 +86,14 @@ fn add_foreign_file(processes: &mut [Process]) {
     }
 }
 
-fn system(mut processes: Vec<Process>, operations: fn(usize) -> Vec<Vec<Operation>>, suspicions: usize) -> Gfs {
+fn system(mut processes: Vec<Process>, operations: fn(usize) -> Vec<Vec<Operation>>, master_faults: usize) -> Gfs {
     add_foreign_file(&mut processes);
     let has_timeouts = matches!(&processes[0], Role::First(master) if master.timeouts);
     let script = |id| match id {
         0 => Script::choosing(vec![
-            [MasterInput::Tick, suspect(1), suspect(2), suspect(3), suspect(4)].map(First);
-            suspicions
+            [Tick, LargeError, LateReading, suspect(1), suspect(2), suspect(3), suspect(4)]
+                .map(First);
+            master_faults
         ]),
         1..=SERVERS => Script::choosing(faults(id).into_iter().map(|all| all.into_iter().map(First).map(Second))),
         _ => Script::choosing(operations(id).into_iter().map(|all| all.into_iter().map(Second).map(Second)))

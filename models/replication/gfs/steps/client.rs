@@ -58,6 +58,12 @@ pub(super) fn check(step: &Step<'_>, before: &ClientState, after: &ClientState, 
         }
         _ => assert!(!earlier.is_master_silent || later.is_master_silent, "only a reply may end the master's silence"),
     }
+    if let Some((_, Wire::Content(Some(attempt), ..))) = step.message() {
+        assert!(!sends(step, &|message| matches!(message, Message::Renew(..))), "a read must not renew a lease");
+        let is_current = earlier.get(attempt.ticket).is_some_and(|open| open.attempt == attempt.number as usize);
+        let postpones = step.timer_set(&timer(Timer::Retry(attempt.ticket))).is_some();
+        assert!(is_current || !postpones, "the progress of an earlier attempt must not postpone a retry");
+    }
     if step.timeout() == Some(&Second(Second(None)))
         && let Some(open) = before.transfer.as_ref().and_then(|(attempt, _)| earlier.get(attempt.ticket))
         && open.phase == "Transferring"

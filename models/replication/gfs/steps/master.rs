@@ -1,7 +1,7 @@
 //! The master's namespace, its knowledge of the chunk servers, and its leases.
 
 use super::super::Setup;
-use super::super::hosts::{MasterInput, TERM, UNIT, Wire};
+use super::super::hosts::{MasterInput, TERM, UNIT, Wire, has_large_error};
 use super::{Step, received, sends, sent};
 use synod::replication::gfs::master::{self, Timer};
 use synod::replication::gfs::{Answer, Handle, Heartbeat, Location, Message, Query, Ticket, Version};
@@ -11,6 +11,7 @@ use synod::time::lease::Lease;
 use synod_testkit::view::Field;
 
 pub(super) fn check(step: &Step<'_>, before: &master::State, after: &master::State, setup: Setup, has_timeouts: bool) {
+    assert!(before.now.earliest <= after.now.earliest, "a late reading must not turn the clock back");
     check_files(after);
     check_progress(step, before, after);
     check_responses(step, before, after);
@@ -166,7 +167,9 @@ fn check_grant(message: &Message, before: &master::State, after: &master::State,
         }
         _ => return,
     };
-    assert!(lease.is_valid(after.now), "the master must not send an expired lease");
+    // The primary's clock may be good enough to use a renewal.
+    let is_uncertain = matches!(message, Message::Extend(..)) && has_large_error(after.now);
+    assert!(lease.is_valid(after.now) || is_uncertain, "the master must not send an expired lease");
     assert_eq!(*version, before.saved.chunks[handle].proposed, "a lease must be for the latest version");
     let is_saved = after.saved.chunks[handle].primary().is_some_and(|(_, saved)| *lease <= saved);
     assert!(is_saved, "the master must save a lease before it sends it");

@@ -1,6 +1,7 @@
 //! The master's rounds: it must start one exactly when a chunk needs it, with the right servers.
 
 use super::super::Setup;
+use super::super::hosts::has_large_error;
 use super::super::hosts::{MasterInput, Wire};
 use super::{Step, received, sends, sent};
 use synod::replication::gfs::master::{self, Round, Timer};
@@ -47,6 +48,7 @@ fn candidates(master: &master::State, handle: Handle) -> Vec<Id> {
 fn may_grant(master: &master::State, handle: Handle, members: &[Id], setup: Setup) -> bool {
     let previous = master.saved.chunks[&handle].primary();
     members.len() >= if master.is_settling { setup.replicas } else { setup.min_replicas }
+        && !has_large_error(master.now)
         && previous.is_none_or(|(primary, lease)| members.contains(&primary) || lease.has_expired(master.now))
 }
 

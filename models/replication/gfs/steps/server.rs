@@ -157,7 +157,9 @@ fn check_result(step: &Step<'_>, task: &Task, before: &ServerState, after: &Serv
 }
 
 fn check_damage(step: &Step<'_>, before: &ServerState, after: &ServerState) {
-    let Some(&Second(First(ServerInput::Damage(handle)))) = step.request() else { return };
+    let Some(&Second(First(ServerInput::Damage(handle)))) = step.request() else {
+        return assert_eq!(before.server.epoch, after.server.epoch, "only the loss of a replica may start an epoch");
+    };
     let is_lost = stored(before, handle) > 0 && !session(before, handle).is_copying;
     let reports = sends(step, &|sent| matches!(sent, Message::Heartbeat(_)));
     assert_eq!((after.server.epoch > before.server.epoch, reports), (is_lost, is_lost), "a loss must start an epoch");
