@@ -25,6 +25,8 @@ systems! {
     deposed_leader_rejoins: verified(13_481, a_deposed_leader_rejoins());
     /// a snapshot replaces the uncommitted entry of a deposed leader (candidates: 0, 1)
     deposed_leader_gets_snapshot: verified(4_391, a_deposed_leader_gets_a_snapshot());
+    /// a snapshot replaces the joint configuration of a deposed leader, whose change is withdrawn (candidates: 0, 1)
+    snapshot_overtakes_reconfiguration: verified(10_573, a_snapshot_overtakes_a_change());
     /// synchronous; a leader's messages are delayed for any time, and its command is still applied (candidates: any)
     leader_partitioned: verified(107_221, a_leader_is_partitioned());
     /// synchronous; the leader restarts while a learner's commands and reads are pending (candidates: 0, 0)
@@ -113,6 +115,23 @@ fn a_deposed_leader_gets_a_snapshot() -> System<Server> {
         state(p, 0).is_some_and(|deposed| deposed.durable.log.last().term == 1)
             && state(p, 1).is_some_and(|leader| leader.transfers.contains_key(&Id::from(0)))
     })
+}
+
+/// No server receives the first leader's entries, so its change cannot complete.
+fn a_snapshot_overtakes_a_change() -> System<Server, Outcomes> {
+    let servers = servers(3).into_iter().map(|server| server.snapshots(1, 0)).collect();
+    let system = keeping(servers, is_reconfigured).script(0, Script::at_any_time([reconfigure(1, &[0, 1])]));
+    let is_pending = |state: &Known| state.reconfiguration.is_some();
+    following(contested(system.firings(1), IN_TURN), &[&[1], &[], &[1]])
+        .always("an overtaken change is not reported as complete")
+        .history(|outcomes: &Outcomes| outcomes.told.is_empty())
+        .always("an overtaken change is withdrawn")
+        .processes(move |p| state(p, 0).is_none_or(|deposed| deposed.commit == 0 || !is_pending(deposed)))
+        .sometimes("a snapshot is sent to a server with a pending change")
+        .processes(move |p| {
+            state(p, 0).is_some_and(is_pending)
+                && state(p, 1).is_some_and(|leader| leader.transfers.contains_key(&Id::from(0)))
+        })
 }
 
 fn a_leader_is_partitioned() -> System<Server, Answers> {

@@ -38,6 +38,7 @@ fn script(servers: usize, id: usize, administers: bool) -> Script<Request<u8>, I
             // Later sessions evict the first ones, which clients must have time to use.
             match round {
                 0 => vec![Request::Open { number: first }],
+                3 => vec![Request::ProposeAll { number: first, commands: Vec::new() }],
                 1 | 2 | 12.. => vec![Request::Open { number: first }, read(first)],
                 _ => vec![read(first)],
             },

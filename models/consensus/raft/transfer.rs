@@ -3,8 +3,8 @@
 use super::asked::answered_eventually;
 use super::live::{in_step, in_turn};
 use super::outcomes::{Outcomes, keeping};
-use super::{Answers, FIRST, Journal, Server, answered, contested, properties, servers, without_earlier_terms};
-use synod::consensus::raft::{Body, Configuration, Indication, Raft, Refusal, Request};
+use super::{Answers, FIRST, Journal, Known, Server, answered, contested, properties, servers, without_earlier_terms};
+use synod::consensus::raft::{Body, Configuration, Indication, Raft, Refusal, Request, Role};
 use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
 use synod::system::{Script, System, history};
@@ -17,6 +17,8 @@ systems! {
     leader_transfer_with_command: verified(34_948, transfer_with_a_command());
     /// synchronous; the leader receives leadership transfers, some of which it must reject (candidates: 0, 1)
     rejected_leader_transfers: verified(16_008, transfers_refused(two_and_a_learner()));
+    /// a transfer times out, and its target becomes a learner before `TimeoutNow` arrives (candidates: 0)
+    leader_transfer_target_demoted: verified(186, target_demoted());
 }
 
 /// The only server that campaigns on its own transfers leadership to another.
@@ -47,6 +49,29 @@ fn transfer_with_a_command() -> System<Server, Answers> {
         let waits = first.is_some_and(|state| state.handover.is_some() && !state.proposals.is_empty());
         waits && p.get(Id::from(1)).state().is_some_and(|state| state.is_leader())
     })
+}
+
+fn target_demoted() -> System<Server, Outcomes> {
+    let target = Id::from(1);
+    let configuration = Configuration::with_learners(ProcessSet::all(1), [target].into_iter().collect());
+    let configuration = configuration.expect("the learner does not vote");
+    let requests = [Request::Transfer { number: 1, to: target }, Request::Reconfigure { number: 2, configuration }];
+    let system = keeping(servers(2), |_| false).script(0, Script::in_turn(requests, Request::is_answered_by));
+    let is_learner = move |state: &Known| !state.configurations.current().voters().contains(target);
+    contested(system, FIRST)
+        .explore_while("the first leader stays in its term")
+        .processes(|p| p.get(Id::from(0)).state().is_none_or(|state| state.term() <= 1))
+        .always("a learner does not campaign")
+        .processes(move |p| {
+            p.get(target)
+                .state()
+                .is_none_or(|state| !is_learner(state) || !matches!(state.role, Role::Candidate { .. }))
+        })
+        .sometimes("TimeoutNow is in flight to a learner")
+        .everything(move |view| {
+            view.processes.get(target).state().is_some_and(is_learner)
+                && view.messages.iter().any(|sent| sent.message.body == Body::TimeoutNow)
+        })
 }
 
 /// Two voters, of which the first leads, and a learner.

@@ -67,6 +67,8 @@ systems! {
     crash_liveness: verified(140, eventually_identical(runs::crashing(three_replicas(&["a"])), |copy| copy));
     /// one process deletes the first character of a text that is just too long for one run of a snapshot
     long_run: verified(5, lossy(long_run()));
+    /// two processes type at the start of a text of 60 characters that were typed backward
+    typing_backward: verified(45, lossy(typing_backward()));
     /// two processes edit a text whose positions are abbreviated twice; its snapshot may be split after any run
     snapshot_in_many_parts: verified(149, lossy(split_anywhere()));
     /// three replicas make random edits and exchange full states, with all faults
@@ -106,8 +108,12 @@ fn nested(depth: usize) -> Text {
 fn nested_with(pair: &str, depth: usize) -> Text {
     let insertions = (0..=depth).map(|index| Splice::insert(index, pair));
     let deletions = [Splice::delete(depth + 2, depth), Splice::delete(0, depth)];
+    edited(insertions.chain(deletions))
+}
+
+fn edited(splices: impl Iterator<Item = Splice>) -> Text {
     let mut text = Text::default();
-    for (author, splice) in insertions.chain(deletions).enumerate() {
+    for (author, splice) in splices.enumerate() {
         // Every version includes the edits with number 0.
         let dot = Dot { author: author.into(), number: 0 };
         text.apply(dot, text.prepare(dot, splice).expect("the edit is within the text"));
@@ -144,6 +150,16 @@ fn long_run() -> System<Merged<Text>, Copies> {
         .processes(|all| {
             all.states().all(|(_, copy)| copy.value.parts().concat().iter().all(|run| run.text.len() <= 1024))
         })
+}
+
+fn typing_backward() -> System<Merged<Text>, Copies> {
+    let first = edited(('\u{100}'..).take(60).map(|letter| Splice::insert(0, letter)));
+    let depths = |text: &Text| Vec::from_iter(text.parts().concat().into_iter().map(|run| run.first.stem.len()));
+    merging(first, typing(1, &["a", "x"]))
+        .always("typing backward needs at most two levels")
+        .processes(move |all| all.states().all(|(_, copy)| depths(&copy.value).iter().all(|depth| *depth < 2)))
+        .sometimes("a character is on the second level")
+        .processes(move |all| all.states().any(|(_, copy)| depths(&copy.value).contains(&1)))
 }
 
 fn split_anywhere() -> System<Merged<Text>, Copies> {

@@ -8,7 +8,7 @@ pub mod spec;
 use self::properties::Links;
 use super::happens as link;
 use super::{Traffic, sending};
-use synod::link::perfect::{Incoming, PerfectLinks};
+use synod::link::perfect::{Frame, Incoming, PerfectLinks};
 use synod::system::{Faults, Limit, Network, System, history, processes};
 use synod_testkit::Algorithm;
 use synod_testkit::live::{any_links, over_fair_links};
@@ -104,6 +104,8 @@ systems! {
     restarts_liveness: verified(709, eventually(sending(recovering(pair(1), 1, 1.into()), 0, [(1, 1), (1, 2)]), 2));
     /// four messages, and a probe that holds two of them
     two_message_probe: verified(1_031, probe_of_two());
+    /// four messages and a window of two: after a probe, no more than the window is sent again
+    probe_in_small_window: verified(304, probe_in_small_window());
     /// one process sends to both others, one receives from both others, and any one may restart
     three_processes_one_restarts: verified(4_464, two_peers_recover(vec![links(1); 3]));
     /// links may lose every retransmission: expects a violation of reliable delivery
@@ -213,6 +215,19 @@ fn probe_of_two() -> System<Links, Traffic> {
             let mut outgoing = p.states().flat_map(|(_, state)| state.outgoing.values());
             outgoing.all(|sent| sent.unacknowledged.range(..sent.next).count() >= sent.unacknowledged.len().min(2))
         })
+}
+
+/// The byte window holds all messages, and the probe is one.
+fn probe_in_small_window() -> System<Links, Traffic> {
+    let actors = vec![links(2).max_inflight_bytes(4 * 33); 2];
+    let system = sending(guarantees(actors, 2).network(any_links()), 0, [(1, 1), (1, 2), (1, 3), (1, 4)]);
+    happens::held_back(link::everything_arrives(system, 4)).assert_steps(|step| {
+        let Some((from, Frame::Acknowledgement { .. })) = step.message() else { return };
+        let [before, after] = [step.before(), Some(step.after())].map(|state| state?.outgoing.get(&from));
+        let (Some(before), Some(after)) = (before, after) else { return };
+        let end = after.unacknowledged.keys().next().map_or(0, |base| base + 2);
+        assert!(after.next <= before.next.max(end), "an acknowledgment must admit no message beyond the window");
+    })
 }
 
 fn eventually(system: System<Links, Traffic>, messages: u8) -> System<Links, Traffic> {

@@ -18,6 +18,7 @@ pub(super) fn check(step: &Step<'_>) {
         Request::Transfer { to, .. } => {
             before.is_leader() && before.handover.is_none() && before.configurations.current().voters().contains(*to)
         }
+        Request::ProposeAll { commands, .. } if commands.is_empty() => true,
         _ => before.leader.is_some(),
     };
     let is_refused = step.local.indications().any(is_refusal);
