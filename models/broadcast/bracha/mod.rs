@@ -11,6 +11,7 @@ use synod::quorum::Byzantine;
 use synod::system::{Faults, Observation, Script, System, View};
 use synod_models_common::restricted::{Links, Restricted};
 use synod_testkit::live::any_network;
+use synod_testkit::view::Field;
 use synod_testkit::{Algorithm, soak};
 
 /// Returns the registry entry for Bracha's broadcast.
@@ -134,5 +135,15 @@ fn live(system: Model) -> Model {
 
 fn soaked(n: usize, faulty: usize) -> Model {
     let system = live(byzantine(system(n, faulty), 0, |_, _| true)).network(soak::duplicating());
+    let system = system.assert_steps(|step| {
+        let (Some(before), after) = (step.before(), step.after()) else { return };
+        if step.indications().next().is_some() {
+            let [earlier, later] =
+                [before, after].map(|it| Field::read(it, |state| state.get("pending").items().len()));
+            assert_eq!(later + 1, earlier, "the votes for a delivered message must be discarded");
+        }
+        let sends_ready = step.sent().any(|(_, sent)| matches!(sent, Message::Ready(_)));
+        assert!(!sends_ready || before != after, "a duplicate must cause no second `Ready`");
+    });
     (1..=3).fold(system, |system, id| system.script(id, Script::at_any_time([Broadcast(1), Broadcast(2)])))
 }

@@ -4,13 +4,19 @@ use super::Actor;
 use crate::Payload;
 use crate::primary_log::{Private, SLOW_SENDER, check_responses, check_transfer};
 use synod::broadcast::zab::{Body, State, Timer};
+use synod::quorum::majority;
 use synod::system::LocalStep;
 use synod_models_common::restricted::Restricted;
+use synod_testkit::view::Field;
 
 pub fn check(step: &LocalStep<'_, Restricted<Actor>>, processes: usize) {
     let are_pending = step.is_timer_pending(&Timer::Heartbeat) && step.is_timer_pending(&Timer::Election);
     assert!(are_pending, "the heartbeat and election timers must always run");
-    let (Some(old), new) = (step.before(), step.after()) else { return };
+    let (Some(old), new) = (step.before(), step.after()) else {
+        let incarnation = step.stored().map_or(0, |stored| stored.incarnation + 1);
+        let used = Field::read(step.after(), |state| state.get("client.incarnation").number());
+        return assert_eq!(used, Some(incarnation as usize), "each start must number its broadcasts anew");
+    };
     let current = step.message().filter(|(_, message)| message.epoch == new.durable.promised);
     let (before, after) = (Private::of(old, "role"), Private::of(new, "role"));
     let step = Step { local: step, processes, old, new, before, after, body: current.map(|(_, it)| &it.body) };
@@ -70,7 +76,7 @@ impl Step<'_> {
 
     fn check_epochs(&self) {
         assert!(self.has_accepted() || !self.after.has_leader, "a leader must belong to the current epoch");
-        let Some((_, message)) = self.local.message() else { return };
+        let Some((from, message)) = self.local.message() else { return };
         let (promised, reports_epoch) = (self.old.durable.promised, self.sends(&|body| *body == Body::CurrentEpoch));
         match message.body {
             Body::Elect => {
@@ -79,6 +85,16 @@ impl Step<'_> {
             }
             Body::CurrentEpoch if self.before.role == "Leading" => {
                 assert_eq!(self.is_new_epoch(), message.epoch > promised, "only a later epoch may depose a leader");
+            }
+            Body::CurrentEpoch if self.before.role == "Electing" => {
+                let (count, is_counted, highest) = Field::read(self.old, |state| {
+                    let supporters = state.get("role.supporters").items();
+                    let is_counted = supporters.iter().any(|it| it.number() == Some(from.into()));
+                    (supporters.len(), is_counted, state.get("role.highest").number().unwrap_or_default() as u64)
+                });
+                let has_won = count + usize::from(!is_counted) >= majority(self.processes);
+                let expected = if has_won { highest.max(message.epoch) + 1 } else { promised };
+                assert_eq!(self.new.durable.promised, expected, "a new epoch must exceed those of a majority");
             }
             Body::CurrentEpoch => {}
             _ if message.epoch >= promised => {
@@ -113,6 +129,11 @@ impl Step<'_> {
 
     fn check_replication(&self) {
         let last = self.new.durable.history.last().index;
+        assert_eq!(
+            self.local.saved().is_some(),
+            self.old.durable != self.new.durable,
+            "exactly a change must be saved"
+        );
         let delivers = self.local.indications().next().is_some();
         assert!(self.has_accepted() || !delivers, "only an accepted history may be delivered");
         let is_synchronized = self.after.role == "Following" && self.after.transfer.is_none();
@@ -137,7 +158,8 @@ impl Step<'_> {
         let (last, is_new_leader) = (new.durable.history.last(), before.role != after.role);
         let announces = self.sends_to_all(&|body| *body == Body::NewLeader(last));
         assert!(announces || !is_new_leader, "a leader must announce itself");
-        let pings = announces || self.sends_to_all(&|body| matches!(body, Body::Ping { .. }));
+        let pings =
+            if before.has_leader { self.sends_to_all(&|body| matches!(body, Body::Ping { .. })) } else { announces };
         assert!(pings || local.timeout() != Some(&Timer::Heartbeat), "a leader must send heartbeats");
         let proposes = self.sends_to_all(&|body| matches!(body, Body::Propose { .. }));
         assert_eq!(proposes, !is_new_leader && old.durable.history.last() < last, "new entries must be proposed");

@@ -83,5 +83,11 @@ fn checked(group: Vec<EventuallyPerfect>, longest: u32) -> System<EventuallyPerf
 
 fn soaked() -> System<EventuallyPerfect, Suspicions> {
     let system = checked(group(4, 4), 4).timing(Timing::PartialTicks { unit: DELAY });
-    accurate_in_the_end(soak::restarting(system).crash_stop(2))
+    accurate_in_the_end(soak::restarting(system).crash_stop(2)).assert_steps(|step| {
+        let expected = step.before().map_or(DELAY, |before| {
+            let was_mistaken = !before.suspected.difference(step.after().suspected).is_empty();
+            if was_mistaken { (before.round + DELAY).min(4 * DELAY) } else { before.round }
+        });
+        assert_eq!(step.after().round, expected, "a round must grow exactly after a false suspicion");
+    })
 }

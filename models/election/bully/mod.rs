@@ -1,8 +1,8 @@
 //! The systems of [`synod::election::bully`].
 
 use super::{Reigns, in_ticks, one_at_a_time, orderly, succeeded, tracked};
-use synod::election::bully::{Bully, Role};
-use synod::system::{System, Timing};
+use synod::election::bully::{Bully, Message, Role};
+use synod::system::{LocalStep, System, Timing};
 use synod_models_common::detector::DELAY;
 use synod_testkit::Algorithm;
 
@@ -37,8 +37,27 @@ systems! {
 
 fn checked(n: usize) -> System<Bully, Reigns> {
     tracked(in_ticks(vec![Bully::new(n, DELAY); n]), |state| state.leader)
+        .assert_steps(move |step| check_step(step, n))
         .always("a process has the leader role iff it names itself")
         .processes(|all| all.states().all(|(id, state)| (state.role == Role::Leading) == (state.leader == Some(id))))
         .eventually_always("elections terminate")
         .processes(|all| all.states().all(|(_, state)| matches!(state.role, Role::Following | Role::Leading)))
+}
+
+fn check_step(step: &LocalStep<'_, Bully>, n: usize) {
+    let role = step.after().role;
+    assert!(usize::from(step.process()) + 1 < n || role == Role::Leading, "the highest process must lead at once");
+    match (step.message(), step.before().map(|before| before.role)) {
+        (Some((from, Message::Election)), Some(before)) => {
+            let response = if before == Role::Leading { Message::Leader } else { Message::Answer };
+            assert_eq!(step.sent().next(), Some((from, &response)), "a challenger must get a response");
+            let expected = if before == Role::Following { Role::Asking } else { before };
+            assert_eq!(role, expected, "a challenge must start an election exactly at a follower");
+        }
+        (Some((_, Message::Answer)), Some(before)) => {
+            let expected = if before == Role::Asking { Role::Waiting } else { before };
+            assert_eq!(role, expected, "an answer must affect only a challenger");
+        }
+        _ => {}
+    }
 }

@@ -57,7 +57,12 @@ fn betrayed(n: usize, round: Duration, traitor: usize) -> System<OralMessages<u8
 /// Seven generals with two traitors would exceed the number of messages that may be in flight at a tick.
 fn soaked() -> System<OralMessages<u8>, Campaign> {
     let general = OralMessages::new(6, 1, ROUND).expect("less than a third");
-    system(vec![general; 6]).byzantine(1, |traitor| {
+    let system = system(vec![general; 6]).assert_steps(|step| {
+        assert!(step.sent().all(|(_, report)| report.path.len() <= 1), "only the commander's order must be relayed");
+        let mut paths = step.after().iter().flat_map(|state| state.heard.keys());
+        assert!(paths.all(|path| path.len() <= 2), "a path beyond the last round must be ignored");
+    });
+    system.byzantine(1, |traitor| {
         let paths = [vec![], vec![commander()], vec![traitor], vec![commander(), 1.into()], vec![9.into()]];
         let mut lies = Vec::new();
         for to in others(6, traitor) {

@@ -8,7 +8,7 @@ use synod::event::{others, processes};
 use synod::generals::commander;
 use synod::generals::signed_messages::{Chain, SignedMessages};
 use synod::signature::{Ideal, Signatures};
-use synod::system::{Faults, System};
+use synod::system::{Faults, LocalStep, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 
@@ -66,6 +66,7 @@ fn betrayed(
         chains.into_iter().map(move |signatures| Chain { order, signatures })
     };
     system(processes(n).map(|id| SignedMessages::new(n, ready, ROUND, Ideal(id))).collect())
+        .assert_steps(move |step| check_step(step, n, ready))
         .byzantine(traitors, move |traitor| {
             let lies = orders.iter().flat_map(|order| chains(traitor, *order));
             lies.flat_map(|lie| others(n, traitor).map(move |to| (to, lie.clone()))).collect()
@@ -75,4 +76,16 @@ fn betrayed(
             signatures
                 .all(|(_, (signer, order))| campaign.traitors.contains(*signer) || campaign.ordered == Some(*order))
         })
+}
+
+fn check_step(step: &LocalStep<'_, SignedMessages<u8, Ideal>>, n: usize, ready: usize) {
+    let Some(Some(before)) = step.before().filter(|_| step.process() != commander()) else { return };
+    if step.timeout().is_some() {
+        assert_eq!(step.after().is_none(), before.round == ready + 1, "a lieutenant must obey after the last round");
+    }
+    let (Some(after), Some((_, chain))) = (step.after(), step.message()) else { return };
+    assert!(after.orders.len() <= 2, "two orders prove that the commander is a traitor");
+    let relays = after.orders != before.orders && chain.signatures.len() <= ready;
+    let receivers = if relays { n - 1 - chain.signatures.len() } else { 0 };
+    assert_eq!(step.sent().count(), receivers, "a new order must be relayed until the last round");
 }

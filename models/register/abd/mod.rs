@@ -9,6 +9,7 @@ mod linked;
 pub mod properties;
 mod retransmitting;
 pub mod spec;
+mod steps;
 mod workloads;
 
 pub use self::workloads::*;

@@ -61,7 +61,7 @@ fn stubborn() -> System<Stubborn<Value, Majority>, Atomic> {
 
 fn soaked(process: Abd<Value, Majority>, n: usize) -> System<Stubborn<Value, Majority>, Atomic> {
     let system = runs::soak_restarts(atomic(vec![Stubborn::new(process); n]), 3).crash_stop(n as u8 / 2);
-    checked(timer_is_armed(soak::responsive(system)))
+    checked(timer_is_armed(soak::responsive(system))).assert_steps(move |step| super::steps::check(step, n))
 }
 
 #[cfg(test)]
