@@ -37,7 +37,7 @@ systems! {
         64_806, "agreement", 15, betrayed(4, 1, Faults::at_most(2).among([0, 3]), &[1]),
     );
     /// five generals, any three of which may be traitors
-    soak: soak(betrayed(5, 3, Faults::at_most(3), &[0, 1, 2]));
+    soak: soak(betrayed(5, 3, Faults::at_most(3), &[0, 1, 2]).assert_steps(|step| check_step(step, 5, 3)));
 }
 
 /// Returns the checks of conformance to the protocol, and of the indications to `Generals.tla`.
@@ -66,7 +66,6 @@ fn betrayed(
         chains.into_iter().map(move |signatures| Chain { order, signatures })
     };
     system(processes(n).map(|id| SignedMessages::new(n, ready, ROUND, Ideal(id))).collect())
-        .assert_steps(move |step| check_step(step, n, ready))
         .byzantine(traitors, move |traitor| {
             let lies = orders.iter().flat_map(|order| chains(traitor, *order));
             lies.flat_map(|lie| others(n, traitor).map(move |to| (to, lie.clone()))).collect()

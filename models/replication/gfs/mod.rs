@@ -3,13 +3,13 @@
 //! The master is one process here. [`assembled`] replicates it, and is simulated.
 
 use disk::{ServerHost, ServerInput};
-use hosts::{ClientHost, MasterHost, MasterInput, TERM, UNIT, after};
+use hosts::{ClientHost, MasterHost, MasterInput, TERM, UNIT, Wire, after};
 use properties::{DURABLE, FRESH, History, agreeing, current, ending, every_replica, restoring, safe};
 use properties::{succeeding, without_retries};
 use synod::by_hand;
 use synod::replication::gfs::chunk_server::Request;
 use synod::replication::gfs::client::{Operation, Timer};
-use synod::replication::gfs::{Access, Answer, ChunkServer, Client, Error, Failure, Master, Query, Settings};
+use synod::replication::gfs::{Access, Answer, ChunkServer, Client, Error, Failure, Master, Message, Query, Settings};
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Parameter, Script, System, Timing};
@@ -72,8 +72,7 @@ systems! {
     disk_full: verified(90, ending(at_server(1, &[ServerInput::Fill], Setup::patient(2).system(ONE)))
         .sometimes("an append fails").history(|history| history.errors.contains(&Error::Full)));
     /// a replica reports a full disk to a master that has restarted and does not know it yet; safety only
-    disk_full_during_master_restart: verified(199,
-        at_master(&[MasterInput::Restart], at_server(1, &[ServerInput::Fill], Setup::new(2).system(ONE))));
+    disk_full_during_master_restart: verified(199, full_during_restart());
     /// a push over a slow link takes longer than the client's timeout, but advances
     slow_link: verified(26, without_retries(live(1, Setup { push_units: 3, ..Setup::patient(2) }.system(ONE))));
     /// the clock of the primary, and then that of one master of three, is far ahead
@@ -282,6 +281,15 @@ fn at_server(id: usize, inputs: &[ServerInput], system: Gfs) -> Gfs {
 
 fn failing(failure: Failure, system: Gfs) -> Gfs {
     at_server(1, &[ServerInput::Fail(failure)], system)
+}
+
+fn full_during_restart() -> Gfs {
+    at_master(&[MasterInput::Restart], at_server(1, &[ServerInput::Fill], Setup::new(2).system(ONE)))
+        .sometimes("an unknown server reports a full disk")
+        .everything(|view| {
+            properties::master(&view.processes).is_some_and(|master| master.servers.is_empty())
+                && view.messages.iter().any(|sent| matches!(sent.message, Wire::Control(Message::Full(..))))
+        })
 }
 
 fn damaged(system: Gfs) -> Gfs {

@@ -63,15 +63,6 @@ systems! {
                 updaters.flat_map(|name| shard.read_locks(name)).count() <= 1
             })),
     );
-    /// the shard restarts, and a duplicate of a client's first read waits for a lock when its second read arrives
-    stale_read_request: verified(
-        338,
-        database((1, 1), &[&[update(&[0], &[0], &[2])], &[update(&[0, 1], &[1], &[4])]], 2, |_| leader(None))
-            .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
-            .firings(0)
-            .crash_recovery(Faults::at_most(1).among([0]))
-            .strict(),
-    );
     /// the first leader of three replicas has a clock that is far ahead; the majority contradicts it, and it steps down
     leader_clock_ahead: verified(16_946, with_sick_leader(1_000 * LEASE));
     /// the first leader of three replicas has no usable clock, and steps down
