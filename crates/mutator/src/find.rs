@@ -5,6 +5,7 @@
 //! loop never ends.
 
 use crate::declarations::Declarations;
+use crate::effects::may_have_effects;
 use crate::modules::{Source, has_tests_alone, one_line};
 use crate::signatures::Signatures;
 use crate::substitute::{Substitution, substitutions};
@@ -27,7 +28,7 @@ pub struct Found {
     pub shape: Shape,
     /// The replacement code.
     pub with: String,
-    /// Whether the original and the replacement are Boolean, and the replacement has no side effects. The mutation then
+    /// Whether the original and the replacement are Boolean, and neither has side effects. The mutation then
     /// changes nothing wherever the two evaluate to the same value.
     pub is_question: bool,
     /// A description of the change: "replace a < b with a <= b".
@@ -122,13 +123,17 @@ impl<'a> Finder<'a> {
         self.add_if_new(node, Shape::Expression, with.to_string(), change, is_question);
     }
 
-    /// Replaces a condition with a constant.
+    fn replace_with_constant(&mut self, condition: &Expr, constant: &str) {
+        self.replace(condition, constant, !may_have_effects(condition, self.signatures));
+    }
+
+    /// Replaces a condition with each constant.
     fn condition(&mut self, condition: &Expr) {
         match condition {
             Expr::Paren(inner) => self.condition(&inner.expr),
             Expr::Lit(_) => {}
             _ if binds(condition) => self.never(condition),
-            _ => ["true", "false"].iter().for_each(|constant| self.replace(condition, constant, true)),
+            _ => ["true", "false"].iter().for_each(|constant| self.replace_with_constant(condition, constant)),
         }
     }
 
@@ -137,7 +142,7 @@ impl<'a> Finder<'a> {
             let change = format!("replace {} with false", one_line(self.text(condition)));
             self.add(condition, Shape::Chain, String::new(), change);
         } else if !matches!(condition, Expr::Lit(_)) {
-            self.replace(condition, "false", true);
+            self.replace_with_constant(condition, "false");
         }
     }
 
@@ -145,7 +150,7 @@ impl<'a> Finder<'a> {
     fn operand(&mut self, operand: &Expr, neutral: &str) {
         let is_part = |op: &BinOp| matches!((op, neutral), (BinOp::And(_), "true") | (BinOp::Or(_), "false"));
         if !binds(operand) && !matches!(operand, Expr::Binary(inner) if is_part(&inner.op)) {
-            self.replace(operand, neutral, true);
+            self.replace_with_constant(operand, neutral);
         }
     }
 
@@ -490,6 +495,23 @@ mod tests {
             "if let Some(x) = y && x.ready() {}",
             vec!["replace let Some(x) = y && x.ready() with false", "replace x.ready() with true"],
         );
+    }
+
+    /// Such a mutant would be skipped wherever the condition is true, although it also removes the effect.
+    #[test]
+    fn a_condition_with_side_effects_is_not_compared_with_its_constant() {
+        let is_compared = |condition: &str| {
+            let text = format!("fn admit(&mut self) {{}} fn count(to: &mut u8) {{}} fn f() {{ if {condition} {{}} }}");
+            let source = Source::parse(PathBuf::new(), &text).expect("it is Rust");
+            let found = errors(&source, &Signatures::of(std::slice::from_ref(&source)), &Declarations::default());
+            found.iter().find(|it| it.change == format!("replace {condition} with true")).unwrap().is_question
+        };
+        for pure in ["seen.contains(&x)", "a == b && is_ready(c)"] {
+            assert!(is_compared(pure), "{pure}");
+        }
+        for impure in ["seen.insert(x)", "a && b.get_or_insert(1) == c", "self.admit()", "count(n)", "g(&mut a)"] {
+            assert!(!is_compared(impure), "{impure}");
+        }
     }
 
     #[test]

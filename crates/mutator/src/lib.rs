@@ -10,6 +10,7 @@
 
 mod compile;
 mod declarations;
+mod effects;
 mod find;
 mod manifest;
 mod mirror;

@@ -1,7 +1,7 @@
-//! Finds the function arguments that can be swapped because they have the same type.
+//! What the signatures of functions show: which arguments have the same type, and which calls can change a value.
 
 use crate::modules::{Source, has_tests_alone, one_line};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
 use syn::{FnArg, ImplItemFn, ItemFn, ItemMod, Signature};
@@ -11,6 +11,7 @@ use syn::{FnArg, ImplItemFn, ItemFn, ItemMod, Signature};
 pub struct Signatures {
     /// `None` if two functions of the same name differ, because the name does not identify the callee.
     types: BTreeMap<String, Option<Vec<String>>>,
+    mutating: BTreeSet<String>,
 }
 
 impl Signatures {
@@ -21,6 +22,11 @@ impl Signatures {
             Reader { text: &source.text, signatures: &mut signatures }.visit_file(&source.syntax);
         }
         signatures
+    }
+
+    /// Returns whether a function with this name takes a mutable reference.
+    pub fn borrows_mutably(&self, function: &str) -> bool {
+        self.mutating.contains(function)
     }
 
     /// Returns the pairs of arguments with the same type, if a function with this name and argument count is known.
@@ -42,6 +48,9 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     fn read(&mut self, signature: &Signature) {
+        if signature.inputs.iter().any(|argument| self.text[argument.span().byte_range()].contains("&mut ")) {
+            self.signatures.mutating.insert(signature.ident.to_string());
+        }
         let typed = signature.inputs.iter().filter_map(|argument| match argument {
             FnArg::Typed(typed) => Some(one_line(&self.text[typed.ty.span().byte_range()])),
             FnArg::Receiver(_) => None,
