@@ -1,6 +1,8 @@
 //! Faults, workloads and properties for [soak systems](System::soak).
 
 use crate::view::Field;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use std::fmt::Debug;
 use synod::event::{Data, Module};
 use synod::patch::Patch;
@@ -85,4 +87,38 @@ pub fn patching_part<A: Module, H: Data, S: Patch + PartialEq + 'static>(
         followed.follow(now, again);
         assert!(applied == *now && followed == *now, "a change must reproduce the saved value");
     })
+}
+
+/// Asserts that each save has a [change](Patch), and that a store can read back what it writes: the encoded change, or
+/// the value without its pieces and then each piece.
+pub fn storing<A, H>(system: System<A, H>) -> System<A, H>
+where
+    A: Module<Storage: Patch + Serialize + DeserializeOwned>,
+    H: Data,
+{
+    patching(system).assert_steps(|step| {
+        let Some((before, now)) = step.stored().zip(step.saved()) else { return };
+        let (mut patched, mut assembled) = (before.clone(), read_back(&now.without_pieces()));
+        patched.apply(read_back(&now.change_since(before).expect("a save must not rewrite the whole value")));
+        assert!(pieces(&assembled).is_empty(), "pieces must not be written twice");
+        let written = pieces(now);
+        for piece in &written {
+            assembled.add_piece(&mut postcard::Deserializer::from_bytes(piece)).expect("a piece must be readable");
+        }
+        assert!(patched == *now && assembled == *now, "a store must read back the saved value");
+        assert!(assembled.has_pieces_of(now), "a value that is read back must have the same pieces");
+        assert!(!now.has_pieces_of(before) || written == pieces(before), "new pieces must be written");
+    })
+}
+
+fn pieces(value: &impl Patch) -> Vec<Vec<u8>> {
+    (0..).map_while(|number| value.piece(number).map(|piece| encode(&piece))).collect()
+}
+
+fn encode(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_stdvec(value).expect("a saved value must be serializable")
+}
+
+fn read_back<T: Serialize + DeserializeOwned>(value: &T) -> T {
+    postcard::from_bytes(&encode(value)).expect("a saved value must be readable")
 }

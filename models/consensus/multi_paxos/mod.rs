@@ -124,7 +124,7 @@ systems! {
     /// three servers with different limits read and write at random, with snapshots and all faults
     soak: soak(soak::register());
     /// five servers get every kind of request, many at a time, with snapshots and all faults
-    soak_all_requests: soak(synod_testkit::soak::patching(soak::all_requests(5)));
+    soak_all_requests: soak(soak::all_requests(5));
     /// as `soak_all_requests`, on four servers with a write quorum of two and a read quorum of three
     soak_flexible_quorums: soak(soak::all_requests(4));
 }

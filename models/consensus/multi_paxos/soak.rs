@@ -31,7 +31,7 @@ pub(super) fn all_requests(count: usize) -> System<MultiPaxos<Journal, ReadWrite
     let light = server(5, 2, 0).max_message_weight(2).max_forwarded_proposals(1);
     let pipelining = server(2, 1, 2).max_message_bytes(70);
     let servers = [server(3, 0, 0), light, narrow.max_stalled_heartbeats(2), pipelining, server(12, 4, 0)];
-    soak::patching(responses::system(servers[..count].to_vec(), count == 5, |state| {
+    soak::storing(responses::system(servers[..count].to_vec(), count == 5, |state| {
         (&state.machine, state.proposals.len() + state.reads.len())
     }))
     .assert_steps(move |step| check_reads(step, quorums))

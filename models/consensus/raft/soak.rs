@@ -37,7 +37,7 @@ fn compacting(count: usize) -> Vec<Settings> {
 fn system(settings: Vec<Settings>, administers: bool) -> System<Server, Responses> {
     let servers = settings.iter().map(Settings::server).collect();
     let any = |is_so: fn(&Known) -> bool| move |p: Processes<'_, Server>| p.states().any(|(_, state)| is_so(state));
-    soak::patching(properties::safe(responses::system(servers, administers, |state| (&state.machine, pending(state)))))
+    soak::storing(properties::safe(responses::system(servers, administers, |state| (&state.machine, pending(state)))))
         .sending_early(Server::may_precede_save)
         .assert_steps(move |step| steps::check(step, &settings[usize::from(step.process())]))
         .eventually_always("all members catch up, and respond to their requests")
