@@ -33,7 +33,7 @@ pub(crate) fn run(
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
     if let Some(job) = Job::of_this_process() {
-        job.run(algorithms.iter().find(|it| it.name == job.algorithm).map_or(&[], |it| &it.systems));
+        job.run_among(algorithms);
         return Ok(Exit::Fine);
     }
     let mut exit = Exit::Fine;
@@ -116,8 +116,10 @@ fn survey(
             let full_name = format!("{}/{}", algorithm.name, case.name);
             let label = if target.algorithms.len() == 1 { case.name } else { &full_name };
             let (algorithm, system) = (algorithm.name.to_string(), case.name.to_string());
-            let job = Job { algorithm, system, threads, max_states, baseline: None };
-            let why = match runner.survey(label, job).map_err(Refusal)? {
+            let job = Job { algorithm, system, threads, max_states, ..Job::default() };
+            let finding =
+                if case.system.is_soak() { runner.survey_soak(label, job) } else { runner.survey(label, job) };
+            let why = match finding.map_err(Refusal)? {
                 Finding::Expected(_) => continue,
                 Finding::Incomplete if case.states().is_none() => {
                     out.remark(format_args!("{full_name} is skipped, because its search reaches a limit"));

@@ -1,7 +1,7 @@
 //! Runs the mutated program on each mutant, and determines what detects it.
 
 use super::process::{self, Ended, Limits};
-use super::search::{self, Finding, GRACE, JOB, Job};
+use super::search::{self, Finding, GRACE, JOB, Job, SOAK_EVENTS};
 use crate::interrupt::Interrupt;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -41,10 +41,12 @@ pub struct Seen {
     pub why: String,
 }
 
-/// A system that has been searched without a mutant.
+/// A system, or a batch of runs of a soak system, that has been searched without a mutant.
 struct Surveyed {
     label: String,
     job: Job,
+    /// The number of states by which it is ordered among the others.
+    rank: u64,
     /// The mutants that would change its behavior.
     reached: BTreeSet<u32>,
 }
@@ -78,12 +80,31 @@ impl<'a> Runner<'a> {
 
     /// Searches a system without a mutant. If the result is as expected, mutants are later compared with it.
     pub fn survey(&mut self, label: &str, job: Job) -> Result<Finding, String> {
+        self.survey_after(label, job, 0)
+    }
+
+    /// Like [`survey`](Self::survey), for a soak system. Its batches follow the unit tests, and alternate with those of
+    /// the other soak systems.
+    pub fn survey_soak(&mut self, label: &str, job: Job) -> Result<Finding, String> {
+        let (mut runs, mut events) = (0, 0);
+        loop {
+            match self.survey_after(label, Job { skipped_runs: Some(runs), ..job.clone() }, SMALL + events)? {
+                Finding::Expected(batch) if events + batch.states < SOAK_EVENTS => {
+                    (runs, events) = (runs + batch.runs, events + batch.states);
+                }
+                finding => return Ok(finding),
+            }
+        }
+    }
+
+    /// Surveys a job, and ranks it as if it had `offset` more states.
+    fn survey_after(&mut self, label: &str, job: Job, offset: u64) -> Result<Finding, String> {
         let (finding, output) = self.search(0, &job, Limits::default())?;
         if let Finding::Expected(baseline) = finding {
-            let reached = reached(&output);
+            let (rank, reached) = (offset + baseline.states, reached(&output));
             let job = Job { threads: Some(NonZeroUsize::MIN), baseline: Some(baseline), ..job };
-            self.systems.push(Surveyed { label: label.to_string(), job, reached });
-            self.systems.sort_by_key(|system| system.job.baseline.map(|baseline| baseline.states));
+            self.systems.push(Surveyed { label: label.to_string(), job, rank, reached });
+            self.systems.sort_by_key(|system| system.rank);
         }
         Ok(finding)
     }
@@ -141,7 +162,7 @@ impl<'a> Runner<'a> {
     /// Tries the checks that a mutant affects until one detects it: small systems, unit tests, and large systems.
     fn run(&self, number: u32) -> Result<Outcome, String> {
         let systems = self.systems.iter().filter(|system| system.reached.contains(&number));
-        let (small, large) = systems.partition(|system| system.job.baseline.is_some_and(|it| it.states <= self.small));
+        let (small, large) = systems.partition(|system| system.rank <= self.small);
         let outcome = self.search_all(number, small, Outcome::Unmet)?;
         if let Outcome::Caught(_) = outcome {
             return Ok(outcome);

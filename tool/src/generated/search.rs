@@ -6,7 +6,7 @@ use std::num::NonZeroUsize;
 use std::time::{Duration, Instant};
 use synod::check::{Options, Report, Verdict};
 use synod::system::Kind;
-use synod_testkit::{Case, Expectation};
+use synod_testkit::{Algorithm, Case, Expectation};
 
 /// The environment variable that holds a [`Job`], as JSON.
 pub const JOB: &str = "SYNOD_MUTANT_JOB";
@@ -20,10 +20,11 @@ const EXTRA_STATES: u64 = 1_000;
 const SLOWDOWN: u32 = 20;
 pub const GRACE: Duration = Duration::from_secs(10);
 
-/// The number of states by which a soak system is ranked among the others, and its memory is limited.
-const SOAK_STATES: u64 = 50_000;
 /// The number of events for which a soak system is simulated.
-const SOAK_EVENTS: u64 = 30_000;
+pub const SOAK_EVENTS: u64 = 30_000;
+/// A soak system's runs are divided into batches of at least this many events. A mutant skips the batches that it
+/// cannot affect.
+const BATCH_EVENTS: u64 = 1_500;
 
 /// A request to search one system.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
@@ -32,6 +33,8 @@ pub struct Job {
     pub(super) system: String,
     pub(super) threads: Option<NonZeroUsize>,
     pub(super) max_states: Option<u64>,
+    /// For one batch of a soak system, the number of runs before it.
+    pub(super) skipped_runs: Option<u64>,
     /// The search without a mutant, if it has run.
     pub(super) baseline: Option<Baseline>,
 }
@@ -39,7 +42,10 @@ pub struct Job {
 /// The size and cost of a search.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Baseline {
+    /// The number of states, or of events in the runs of a soak system.
     pub states: u64,
+    /// The number of runs of a soak system.
+    pub runs: u64,
     /// The length of the expected counterexample.
     steps: Option<usize>,
     bytes: u64,
@@ -93,10 +99,15 @@ impl Job {
         Job { system, ..Job::default() }
     }
 
+    /// Like [`run`](Self::run), for a job whose system belongs to one of `algorithms`.
+    pub fn run_among(&self, algorithms: &[Algorithm]) {
+        self.run(algorithms.iter().find(|it| it.name == self.algorithm).map_or(&[], |it| &it.systems));
+    }
+
     /// Searches the job's system, which is one of `cases`, and prints the finding.
     pub fn run(&self, cases: &[Case]) {
         let finding = match cases.iter().find(|case| case.name == self.system) {
-            Some(case) if case.system.is_soak() => soak(case),
+            Some(case) if case.system.is_soak() => self.soak(case).unwrap_or_else(Finding::Caught),
             Some(case) => self.search(case),
             None => Finding::Caught("the rebuilt program, with default and required features, lacks it".to_string()),
         };
@@ -124,6 +135,22 @@ impl Job {
         }
     }
 
+    /// Repeats the runs of the baseline. Without one, it simulates whole runs until there are enough events.
+    fn soak(&self, case: &Case) -> Result<Finding, String> {
+        let (simulation, started) = (case.system.simulation().map_err(|why| why.to_string())?, Instant::now());
+        let wanted = if self.skipped_runs.is_some() { BATCH_EVENTS } else { SOAK_EVENTS };
+        let (mut runs, mut events) = (0, 0);
+        while self.baseline.map_or(events < wanted, |baseline| runs < baseline.runs) {
+            let (first, count) = (1 + self.skipped_runs.unwrap_or(0) + runs, self.baseline.map_or(1, |it| it.runs));
+            let summary = simulation.search_seeds(first..first + count, SOAK_EVENTS);
+            events += summary.map_err(|failure| format!("{} is violated", failure.property))?.events;
+            runs += count;
+        }
+        // A mutant may prolong a run up to the limit on events.
+        let time = started.elapsed().mul_f64(SOAK_EVENTS as f64 / events as f64);
+        Ok(Finding::Expected(Baseline { states: events, runs, time, ..Baseline::default() }))
+    }
+
     fn classify(&self, case: &Case, report: &Report, states: u64) -> Finding {
         let expected = match case.expects {
             Expectation::Verified => None,
@@ -134,7 +161,8 @@ impl Job {
         if case.is_met_by(report) && report.unique == states {
             let steps = expected.and_then(|(property, _)| report.property(property).steps);
             let bytes = (report.bytes_per_state * states as f64) as u64;
-            return Finding::Expected(Baseline { states, steps, bytes, time: report.time * report.threads as u32 });
+            let time = report.time * report.threads as u32;
+            return Finding::Expected(Baseline { states, runs: 0, steps, bytes, time });
         }
         let disappeared = || Finding::Caught("the expected violation did not occur".to_string());
         let counted = || Finding::Counted(format!("{} states, expected {states}", report.unique));
@@ -150,17 +178,6 @@ impl Job {
                 Finding::Caught(format!("{} is not verified", unverified.map_or("the system", |it| it.name)))
             }
         }
-    }
-}
-
-fn soak(case: &Case) -> Finding {
-    let started = Instant::now();
-    match case.system.simulation().map(|simulation| simulation.search(1, SOAK_EVENTS)) {
-        Ok(Ok(_)) => {
-            Finding::Expected(Baseline { states: SOAK_STATES, time: started.elapsed(), ..Baseline::default() })
-        }
-        Ok(Err(failure)) => Finding::Caught(format!("{} is violated", failure.property)),
-        Err(why) => Finding::Caught(why.to_string()),
     }
 }
 
