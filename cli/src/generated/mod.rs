@@ -20,31 +20,31 @@ const RUNNER: &str = "synod-mutator-runner";
 /// The variable that gives the runner's build the path of its root file.
 const ROOT: &str = "SYNOD_MUTATED";
 
-/// Shared code: its directory, its name, and the algorithm whose systems check it.
-const SHARED: [(&str, &str, &str); 5] = [
-    ("crates/core/src/util", "quorum", "paxos"),
-    ("crates/core/src/actor", "stack", "stack"),
-    ("src/broadcast", "primary_log", "viewstamped"),
-    ("src/consensus", "replicated_log", "raft"),
-    ("src/shared_memory", "multiple_writer", "lazy_release"),
+/// Shared code: its directory, its name, and the algorithms whose systems check it, which must be of one family.
+const SHARED: [(&str, &str, &[&str]); 5] = [
+    ("crates/core/src/util", "quorum", &["abd", "signed", "masking"]),
+    ("crates/core/src/actor", "stack", &["stack"]),
+    ("src/broadcast", "primary_log", &["viewstamped", "zab"]),
+    ("src/consensus", "replicated_log", &["raft"]),
+    ("src/shared_memory", "multiple_writer", &["lazy_release", "eager_release"]),
 ];
 
 static STACK: LazyLock<Algorithm> = LazyLock::new(synod_models::link::stack::algorithm);
 
-/// A module's directory, its name, and the algorithm whose systems check it.
-type Module<'a> = (String, &'a str, &'a Algorithm);
+/// A module's directory, its name, and the algorithms whose systems check it.
+type Module<'a> = (String, &'a str, Vec<&'a Algorithm>);
 
 /// Returns the modules with these names, or all.
 pub fn targets<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<generated::Target<'a>>, Refusal> {
     let modules = chosen(algorithms, names)?;
     let project = complete::checkout("generate mutants")?;
     let generated = complete::built_in().unwrap_or_else(|| project.join("target")).join("generated");
-    let target = |(parent, name, algorithm): Module<'a>| {
-        let target = Target::new(algorithm.family, algorithm.name, &format!("{parent}/{name}"));
+    let target = |module: Module<'a>| {
+        let (target, (_, name, algorithms)) = (target_of(&module), module);
         let sources = Source::read_module(&project, &target.mutated.parent, name).map_err(Refusal)?;
         Ok(generated::Target {
             name: name.to_string(),
-            algorithms: vec![algorithm],
+            algorithms,
             harmless: project.join("models/mutants").join(name).join("harmless.txt"),
             other_files: Vec::new(),
             host: Box::new(Runner { project: project.clone(), directory: generated.join(name), target, sources }),
@@ -53,10 +53,16 @@ pub fn targets<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<
     modules.into_iter().map(target).collect()
 }
 
+fn target_of((parent, name, algorithms): &Module<'_>) -> Target {
+    let users = Vec::from_iter(algorithms.iter().map(|it| it.name));
+    Target::new(algorithms[0].family, &users, &format!("{parent}/{name}"))
+}
+
 fn chosen<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Module<'a>>, Refusal> {
-    let own = algorithms.iter().map(|it| (format!("src/{}", it.family), it.name, it));
-    let shared = SHARED.into_iter().filter_map(|(parent, name, user)| {
-        Some((parent.into(), name, algorithms.iter().chain([&*STACK]).find(|it| it.name == user)?))
+    let own = algorithms.iter().map(|it| (format!("src/{}", it.family), it.name, vec![it]));
+    let find = |user: &&str| algorithms.iter().chain([&*STACK]).find(|it| it.name == *user);
+    let shared = SHARED.into_iter().filter_map(|(parent, name, users)| {
+        Some((parent.into(), name, users.iter().map(find).collect::<Option<_>>()?))
     });
     let mut all: Vec<_> = own.chain(shared).collect();
     let own_name = |name: &String| Algorithm::find(algorithms, name).map_or(name.clone(), |it| it.name.to_string());
@@ -123,9 +129,11 @@ impl Host for Runner {
     }
 
     fn prepare(&self) -> Result<(), String> {
-        let Target { family, algorithm, mutated, copied } = &self.target;
+        let Target { family, mutated, copied, .. } = &self.target;
         let (altered, systems) = (self.altered(), self.directory.join("systems"));
-        self.copy(&Path::new("models").join(family), algorithm, &systems, transplant::systems)?;
+        for module in self.target.systems() {
+            self.copy(&Path::new("models").join(family), module, &systems, transplant::systems)?;
+        }
         remove_others(&altered.join(&mutated.name), &self.sources.iter().map(|it| self.destination(it)).collect());
         for module in copied.iter().filter(|module| *module != mutated) {
             self.copy(&module.parent, &module.name, &altered, transplant::algorithm)?;
@@ -170,8 +178,8 @@ mod tests {
     #[test]
     fn no_mutated_module_uses_the_tests_of_another() {
         let (algorithms, project) = (synod_models::algorithms(), Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
-        for (parent, name, algorithm) in chosen(&algorithms, &[]).unwrap() {
-            let target = Target::new(algorithm.family, algorithm.name, &format!("{parent}/{name}"));
+        for module in chosen(&algorithms, &[]).unwrap() {
+            let (target, name) = (target_of(&module), module.1);
             let is_foreign = |line: &&str| {
                 line.starts_with("use crate::") && line.contains("::tests::") && !line.contains(&format!("::{name}::"))
             };
@@ -185,9 +193,9 @@ mod tests {
     fn whole_algorithms_and_shared_modules_are_mutated() {
         let algorithms = synod_models::algorithms();
         let users = |name: &str| {
-            chosen(&algorithms, &[name.to_string()]).map(|all| Vec::from_iter(all.iter().map(|(_, _, it)| it.name)))
+            chosen(&algorithms, &[name.to_string()]).map(|all| Vec::from_iter(all[0].2.iter().map(|it| it.name)))
         };
-        assert_eq!([users("2pc"), users("quorum")], [Ok(vec!["two_phase"]), Ok(vec!["paxos"])]);
+        assert_eq!([users("2pc"), users("quorum")], [Ok(vec!["two_phase"]), Ok(vec!["abd", "signed", "masking"])]);
         let why = "unknown algorithm \"uniform/five\"; did you mean uniform?";
         assert_eq!(users("uniform/five"), Err(Refusal(why.to_string())));
     }

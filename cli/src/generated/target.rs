@@ -1,4 +1,4 @@
-//! What is mutated, and the algorithm whose systems check it.
+//! What is mutated, and the algorithms whose systems check it.
 
 use std::path::{Path, PathBuf};
 
@@ -32,23 +32,35 @@ impl Module {
 /// The subject of one build.
 pub struct Target {
     pub family: String,
-    pub algorithm: String,
-    /// The algorithm itself, or shared code that it uses.
+    pub algorithms: Vec<String>,
+    /// The only algorithm, or shared code that all of them use.
     pub mutated: Module,
     /// The modules that are compiled outside of the library, `mutated` among them.
     pub copied: Vec<Module>,
 }
 
 impl Target {
-    pub fn new(family: &str, algorithm: &str, mutated: &str) -> Self {
+    pub fn new(family: &str, algorithms: &[&str], mutated: &str) -> Self {
         let mutated = Module::at(mutated);
-        let mut copied =
-            Vec::from_iter((algorithm != "stack").then(|| Module::at(&format!("src/{family}/{algorithm}"))));
-        copied.extend((algorithm == "raft").then(|| Module::at(LOG)));
+        let in_library = algorithms.iter().filter(|name| **name != "stack");
+        let mut copied = Vec::from_iter(in_library.map(|name| Module::at(&format!("src/{family}/{name}"))));
+        copied.extend(algorithms.contains(&"raft").then(|| Module::at(LOG)));
         if !copied.contains(&mutated) {
             copied.push(mutated.clone());
         }
-        Target { family: family.to_string(), algorithm: algorithm.to_string(), mutated, copied }
+        Target {
+            family: family.to_string(),
+            algorithms: algorithms.iter().map(|it| it.to_string()).collect(),
+            mutated,
+            copied,
+        }
+    }
+
+    /// Returns the modules of the family's systems that are compiled again.
+    pub fn systems(&self) -> impl Iterator<Item = &str> {
+        // The Byzantine registers share these forged messages, which have the types of `abd`.
+        let lies = (self.mutated.name == "quorum").then_some("lies");
+        self.algorithms.iter().map(String::as_str).chain(lies)
     }
 
     /// Redirects the paths into copied modules that begin with `root`.

@@ -21,8 +21,9 @@ pub fn systems(text: &str, target: &Target) -> String {
 
 /// Returns the root of both, whose files are in these two directories.
 pub fn root(target: &Target, altered: &Path, systems: &Path) -> String {
-    let Target { family, algorithm: name, copied, .. } = target;
-    let module = |file: &str, name: &str| format!("#[path = {:?}] pub mod {name};", altered.join(file).join("mod.rs"));
+    let Target { family, algorithms, copied, .. } = target;
+    let module_at = |directory: &Path, name: &str| format!("#[path = {:?}] pub mod {name};", directory.join("mod.rs"));
+    let module = |file: &str, name: &str| module_at(&altered.join(file), name);
     let declare = |name: &str| match name {
         // The library's `stack` is that of the core, plus `linked`.
         "stack" => {
@@ -39,15 +40,14 @@ pub mod altered {{
     {modules}
 }}
 
-#[path = {systems:?}]
-pub mod {name};
-
-fn systems() -> Vec<::synod_testkit::Case> {{
-    {name}::algorithm().systems
+{systems}
+fn algorithms() -> Vec<::synod_testkit::Algorithm> {{
+    vec![{entries}]
 }}
 ",
         modules = copied.iter().map(|module| declare(&module.name)).collect::<String>(),
-        systems = systems.join(name).join("mod.rs"),
+        systems = target.systems().map(|name| module_at(&systems.join(name), name) + "\n").collect::<String>(),
+        entries = algorithms.iter().map(|name| format!("{name}::algorithm(),")).collect::<String>(),
     )
 }
 
@@ -57,6 +57,6 @@ mod tests {
     fn systems_use_the_mutated_algorithm_and_omit_the_specification() {
         let text = "use synod::link::flood::Flood;\n        .conformance(\"Flood.tla\", suite)\n        .cases(all)\n";
         let expected = "use erring::altered::flood::Flood;\n        .cases(all)\n";
-        assert_eq!(super::systems(text, &super::Target::new("link", "flood", "src/link/flood")), expected);
+        assert_eq!(super::systems(text, &super::Target::new("link", &["flood"], "src/link/flood")), expected);
     }
 }

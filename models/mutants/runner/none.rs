@@ -1,7 +1,5 @@
 // No algorithm: what is compiled where `SYNOD_MUTATED` names none.
 
-use ::synod_models::Case;
-
-fn systems() -> Vec<Case> {
+fn algorithms() -> Vec<::synod_testkit::Algorithm> {
     Vec::new()
 }
