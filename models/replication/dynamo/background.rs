@@ -47,7 +47,7 @@ fn hints(state: &State, replica: Id) -> usize {
 }
 
 /// All `nodes` nodes must be founders.
-pub(super) fn check(step: &Step<'_>, nodes: usize) {
+pub(super) fn check(step: &Step<'_>, nodes: usize, is_sloppy: bool) {
     let Some(old) = step.before() else { return };
     let both = || (Field::read(&old.node, private), Field::read(&step.after().node, private));
     let own = usize::from(step.process());
@@ -56,7 +56,16 @@ pub(super) fn check(step: &Step<'_>, nodes: usize) {
         (Some(Timer::Gossip), _) => {
             let (before, after) = both();
             assert_eq!(Some(after.gossip_peer), next(before.gossip_peer), "gossip must visit the peers in turn");
-            check_probes(step, &before, &after);
+            check_probes(step, &before, &after, if is_sloppy { 3 } else { 8 });
+            let has_left = |node: &usize| !old.node.storage().membership.get((*node).into()).is_multiple_of(2);
+            let is_new = |node: &usize| is_probed(&after, *node) && !is_probed(&before, *node);
+            let (left, others) = ((0..nodes).filter(has_left), (0..nodes).filter(|node| *node != own));
+            if is_sloppy {
+                assert_eq!(others.clone().find(is_new), None, "only a read must start to probe a replica");
+            } else if nodes - left.count() >= 3 {
+                let mut former = others.filter(has_left);
+                assert!(former.all(|node| is_probed(&after, node)), "strict reads must know which former members run");
+            }
         }
         (Some(Timer::AntiEntropy), _) => {
             let ((before, after), compared) = (both(), receivers(step, |it| matches!(it, Message::Compare(..))));
@@ -86,6 +95,7 @@ pub(super) fn check(step: &Step<'_>, nodes: usize) {
         (Some(Timer::Adopt(former)), _) => {
             let [before, after] = [old, step.after()].map(|state| hints(state, *former));
             assert!(after < before || after == 0, "a node must adopt the hints for a former member");
+            assert!(after == 0 || step.is_timer_pending(&Timer::Adopt(*former)), "the next hints must follow");
         }
         (_, Some((from, Message::Gossip(_)))) => {
             assert_eq!(
@@ -111,15 +121,16 @@ pub(super) fn check(step: &Step<'_>, nodes: usize) {
     }
 }
 
-/// Each round of gossip also probes the silent nodes, for a limited number of rounds.
-fn check_probes(step: &Step<'_>, before: &Private, after: &Private) {
+fn is_probed(state: &Private, node: usize) -> bool {
+    state.silence.iter().any(|(probed, _)| *probed == format!("{:?}", Id::from(node)))
+}
+
+/// Each round of gossip also probes the silent nodes, for `timeout` rounds.
+fn check_probes(step: &Step<'_>, before: &Private, after: &Private, timeout: usize) {
     let mut expected = vec![after.gossip_peer];
     for (node, rounds) in &after.silence {
         let earlier = before.silence.iter().find(|it| it.0 == *node).map_or(0, |it| it.1);
-        assert!(
-            (earlier..=8.min(earlier + 1)).contains(rounds) && *rounds > 0,
-            "each round of silence must count once"
-        );
+        assert_eq!(*rounds, timeout.min(earlier + 1), "each round of silence must count once");
         let node = (0..8).find(|id| format!("{:?}", Id::from(*id)) == *node);
         expected.extend(node.filter(|node| earlier < *rounds && *node != after.gossip_peer));
     }
@@ -151,5 +162,5 @@ fn check_handoff(step: &Step<'_>, from: Id, message: &Message<u8, Cart>, (before
     let sends = !receivers(step, |it| matches!(it, Message::Handoff(_))).is_empty();
     assert_eq!(sends, has_room && hints(step.after(), from) > 0, "the next hints must go out as soon as there is room");
     assert!(!sends || after.handing_off.contains(&from.into()), "a batch in flight must be recorded");
-    assert!(after.silence.iter().all(|(node, _)| *node != format!("{from:?}")), "a response must end the probes");
+    assert!(!is_probed(&after, from.into()), "a response must end the probes");
 }

@@ -136,7 +136,7 @@ fn system(node: Dynamo<u8, Cart>, is_sloppy: bool, changes: &[Operation]) -> Clu
     soak::scripted(system, |id| if id < 4 { script(id, changes) } else { Script::silent() })
         .assert_steps(steps::check)
         .assert_steps(move |step| requests::check(step, is_sloppy))
-        .assert_steps(move |step| background::check(step, count))
+        .assert_steps(move |step| background::check(step, count, is_sloppy))
         .with_siblings()
         .always("a refused write has no effect")
         .everything(|view| !has_refused_write(view))

@@ -4,7 +4,7 @@ use super::client::Operation::{Join, Leave, Put};
 use super::client::{Cart, LARGE, Node};
 use stateright::actor::Id;
 use std::sync::Arc;
-use synod::replication::dynamo::{Error, Indication, Message, Storage, Versions};
+use synod::replication::dynamo::{Context, Error, Indication, Message, Storage, Versions};
 use synod::size;
 use synod::system::LocalStep;
 use synod_testkit::view::Field;
@@ -42,6 +42,7 @@ pub(super) fn value_bytes(node: usize) -> u64 {
 pub(super) fn check(step: &Step<'_>) {
     let after = step.after().node.storage();
     check_save(step);
+    check_compactness(step);
     assert!(usize::from(step.after().background) <= REQUESTS, "open requests must stay within the limit");
     if let Some(((from, message), before)) = step.message().zip(step.before()) {
         assert!(is_handled(step, from, message, before.node.storage()), "{message:?} must take effect");
@@ -97,6 +98,14 @@ pub(super) fn check_save(step: &Step<'_>) {
     }
 }
 
+fn check_compactness(step: &Step<'_>) {
+    let Some((disk, _)) = step.saved() else { return };
+    for runs in disk.data.values().map(|versions| versions.clock().runs()) {
+        assert!(runs.is_sorted_by(|a, b| (a.0, a.2 + 1) < (b.0, b.1)), "a clock must merge adjacent runs");
+    }
+    assert!(disk.counters.values().all(|counter| *counter > 0), "a node must count only the keys that it has written");
+}
+
 fn is_handled(step: &Step<'_>, from: Id, message: &Message<u8, Cart>, before: &Disk) -> bool {
     let after = step.after().node.storage();
     let response = step.sent().find(|(to, _)| *to == from).map(|(_, response)| response);
@@ -131,7 +140,9 @@ fn is_needed(step: &Step<'_>, message: &Message<u8, Cart>, response: &Message<u8
     let disk = step.after().node.storage();
     match (message, response) {
         (Message::Fetched(_, known), Message::Repair(_, versions)) => !known.covers(versions),
-        (Message::Fetch(_, key), Message::Alive(_)) => disk.data.get(key).is_none_or(|it| it.siblings().is_empty()),
+        (Message::Fetch(_, key), Message::Alive(_)) => {
+            disk.membership.events() > 0 && disk.data.get(key).is_none_or(|it| it.siblings().is_empty())
+        }
         _ => true,
     }
 }
@@ -143,7 +154,9 @@ fn is_valid(step: &Step<'_>, to: Id, message: &Message<u8, Cart>, disk: &Disk) -
     match message {
         Message::Handoff(hints) => {
             let are_held = hints.iter().all(|(key, hint)| disk.hints.get(&(to, Some(*key))) == Some(hint));
-            !hints.is_empty() && fits(hints) && are_held
+            let is_full = hints.iter().map(size::of).sum::<u64>() > message_bytes(step.process().into());
+            let is_all = hints.len() == disk.hints.keys().filter(|(replica, _)| *replica == to).count();
+            !hints.is_empty() && fits(hints) && are_held && (is_full || is_all)
         }
         Message::Pulled(entries, _) => fits(entries),
         Message::Compare(_, summaries) => !summaries.is_empty(),
@@ -164,15 +177,21 @@ fn is_true(step: &Step<'_>, response: &Indication<Cart>, disk: &Disk) -> bool {
                 && status.transferring <= status.keys
                 && (is_member(step.process().into()) || status.transferring == status.keys)
         }
+        (_, Indication::Values(_, _, context)) => {
+            let token = context.to_string();
+            token.parse().as_ref() == Ok(context) && token[..token.len() - 1].parse::<Context>().is_err()
+        }
         (Some(Join(node)), Indication::Done(_)) => *node != UNKNOWN_NODE && has_joined(*node),
         (Some(Leave(node)), Indication::Done(_)) => !has_joined(*node),
         (request, Indication::Failed(_, error)) => match error {
             Error::Unavailable { responses, quorum } => responses < quorum,
-            Error::UnknownNode { .. } => request == Some(&Join(UNKNOWN_NODE)),
-            Error::TooFewMembers(_) => {
+            Error::UnknownNode { node: UNKNOWN_NODE, processes: 4 } => request == Some(&Join(UNKNOWN_NODE)),
+            Error::TooFewMembers(3) => {
                 matches!(request, Some(Leave(node)) if has_joined(*node)) && !(0..4).all(has_joined)
             }
-            Error::TooLarge { .. } => is_too_large(step),
+            Error::TooLarge { bytes, limit } => {
+                is_too_large(step) && bytes > limit && *limit == value_bytes(SMALL_NODE)
+            }
             _ => matches!(error, Error::TooManySiblings(SIBLINGS) | Error::Overloaded(REQUESTS)),
         },
         _ => true,

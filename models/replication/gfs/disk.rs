@@ -88,18 +88,21 @@ impl ServerHost {
         out: &mut Out<Self>,
     ) {
         let commands = handle(&mut state.server, |state, out| self.server.on_msg(me, state, from, event, out));
-        self.pass_on(state, commands, out);
+        self.pass_on(me, state, commands, out);
     }
 
     fn request(&self, me: Id, state: &mut ServerState, request: Request, out: &mut Out<Self>) {
         self.deliver(me, state, me, Event::Request(request), out);
     }
 
-    fn pass_on(&self, state: &mut ServerState, commands: Out<ChunkServer>, out: &mut Out<Self>) {
+    fn pass_on(&self, me: Id, state: &mut ServerState, commands: Out<ChunkServer>, out: &mut Out<Self>) {
         for command in commands {
             match command {
                 Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Control(message)),
-                Command::Send(_, Event::Indication(task)) => state.tasks.push_back(task),
+                Command::Send(to, Event::Indication(task)) => {
+                    assert_eq!(to, me, "a server must give tasks only to its own disk");
+                    state.tasks.push_back(task);
+                }
                 Command::Save(epoch) => {
                     state.disk.epoch = epoch;
                     out.save(state.disk.clone());
@@ -187,7 +190,7 @@ impl Actor for ServerHost {
         let found = Request::Found(disk.replicas.iter().map(|(handle, replica)| (*handle, replica.version)).collect());
         let (writes, tasks) = Default::default();
         let mut state = ServerState { server, writes, disk, tasks, is_fetching: false, failure: None, is_full: false };
-        self.pass_on(&mut state, commands, out);
+        self.pass_on(me, &mut state, commands, out);
         self.request(me, &mut state, Request::Clock(after(0)), out);
         let mut first = Out::new();
         self.request(me, &mut state, found, &mut first);
@@ -241,7 +244,7 @@ impl Actor for ServerHost {
             self.finish(me, state, Err(Failure::Refused), out);
         }
         let commands = handle(&mut state.server, |state, out| self.server.on_timeout(me, state, &(), out));
-        self.pass_on(state, commands, out);
+        self.pass_on(me, state, commands, out);
         self.work(me, state, out);
     }
 

@@ -19,6 +19,9 @@ pub const UNIT: Duration = Duration::from_millis(50);
 /// The term of a lease.
 pub const TERM: Duration = Duration::from_secs(1);
 
+pub(super) const TIMEOUT: Duration = UNIT.saturating_mul(2);
+pub(super) const DEADLINE: Duration = TERM.saturating_mul(3);
+
 /// Returns the reading of an exact clock after this many terms.
 pub fn after(terms: u32) -> Reading {
     Reading { earliest: TERM * terms, latest: TERM * terms }
@@ -81,6 +84,8 @@ impl MasterHost {
                 Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Control(message)),
                 Command::Save(namespace) => out.save((namespace, state.now)),
                 Command::SetTimer(timer, duration) if self.timeouts || timer == Timer::Settled => {
+                    let expected = if timer == Timer::Settled { TIMEOUT / 2 } else { TIMEOUT };
+                    assert_eq!(duration, expected..expected, "the master must use the configured timeout");
                     out.set_timer(Some(timer), duration);
                 }
                 _ => {}
@@ -249,6 +254,15 @@ pub(super) fn push_fails(attempt: Attempt) -> bool {
     attempt.ticket.sequence % 5 == 4 && attempt.number == 0
 }
 
+fn is_valid(me: Id, command: &Command<<Client as Actor>::Msg, client::Timer, (), u64>) -> bool {
+    match command {
+        Command::Send(to, Event::Indication(_)) => *to == me,
+        Command::SetTimer(client::Timer::Deadline(_), duration) => *duration == (DEADLINE..DEADLINE),
+        Command::SetTimer(client::Timer::Retry(_), duration) => duration.start.max(duration.end) <= TIMEOUT,
+        _ => true,
+    }
+}
+
 impl ClientHost {
     fn deliver(
         &self,
@@ -265,6 +279,7 @@ impl ClientHost {
     fn pass_on(&self, me: Id, state: &mut ClientState, commands: Out<Client>, read: &[Cell], out: &mut Out<Self>) {
         let (mut pushed, mut responses) = (None, Vec::new());
         for command in commands {
+            assert!(is_valid(me, &command), "a client must address its own application, and use its settings");
             match command {
                 Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Control(message)),
                 Command::Send(_, Event::Indication(Indication::Transfer(_, attempt, location))) => {

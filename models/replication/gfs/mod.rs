@@ -3,7 +3,7 @@
 //! The master is one process here. [`assembled`] replicates it, and is simulated.
 
 use disk::{ServerHost, ServerInput};
-use hosts::{ClientHost, MasterHost, MasterInput, TERM, UNIT, Wire, after};
+use hosts::{ClientHost, DEADLINE, MasterHost, MasterInput, TERM, TIMEOUT, UNIT, Wire, after};
 use properties::{DURABLE, FRESH, History, agreeing, current, ending, every_replica, restoring, safe};
 use properties::{succeeding, without_retries};
 use synod::by_hand;
@@ -231,8 +231,8 @@ impl Setup {
         let mut settings = Settings::default();
         (settings.chunk_bytes, settings.record_bytes, settings.acknowledge_early) = (self.chunk_bytes, 2, self.early);
         (settings.replicas, settings.min_replicas, settings.copies) = (self.replicas, self.min_replicas, self.copies);
-        (settings.lease, settings.heartbeat, settings.timeout) = (TERM, UNIT, 2 * UNIT);
-        (settings.deadline, settings.cache, settings.page_chunks) = (3 * TERM, TERM, self.page_chunks);
+        (settings.lease, settings.heartbeat, settings.timeout) = (TERM, UNIT, TIMEOUT);
+        (settings.deadline, settings.cache, settings.page_chunks) = (DEADLINE, TERM, self.page_chunks);
         let server = ChunkServer::new(Id::from(0), settings).expect(VALID);
         let (_, first) = by_hand::Process::new(server.clone(), 1, 2).request(Request::Found(Vec::new())).sent.remove(0);
         let prologue = (1..=self.servers).map(|id| (Id::from(id), first.clone())).collect();

@@ -24,6 +24,7 @@ pub(super) fn check(step: &Step<'_>, shards: usize, replicas: usize) {
         (First(before), First(after)) => {
             check_admission(step, before, after);
             check_clock_reports(step, before, after, replicas);
+            check_step_down(step, before, after, replicas);
             let (before, after) = (before.log(), after.log());
             if before.steps() != after.steps() {
                 check_shard(before.actor(), after.actor());
@@ -134,6 +135,31 @@ fn check_clock_reports(step: &Step<'_>, before: &Server, after: &Server, replica
     if is_follower {
         let has_clocks = Field::read(after, |fields| !fields.get("clocks.reports").is_empty());
         assert!(!has_clocks, "a former leader must not keep reports, which become stale");
+    }
+}
+
+/// A leader must hand over at its third unusable reading in a row, to a replica that may have the time.
+fn check_step_down(step: &Step<'_>, before: &Server, after: &Server, replicas: usize) {
+    let Some((old, new)) = before.log().log().zip(after.log().log()) else { return };
+    let Some(First(reading)) = step.after().request.as_ref().filter(|_| step.message().is_none()) else { return };
+    if replicas < 3 || !old.is_leader() || old.handover.is_some() {
+        return;
+    }
+    let read = |server| {
+        Field::read(server, |fields| {
+            let reports = fields.get("clocks.reports").items();
+            assert!(reports.len() <= 2 * (replicas - 1), "old reports must be displaced");
+            let newest = reports.first().map(|report| report.item(0).number().filter(|_| !report.item(1).is_empty()));
+            (fields.get("clocks.rejected").number(), newest, fields.get("in_flight").number() == Some(0))
+        })
+    };
+    let ((rejected, newest, is_idle), successor) = (read(before), new.handover.as_ref().map(|it| usize::from(it.to)));
+    if let Some(successor) = successor {
+        assert!(rejected >= Some(2), "a leader must tolerate two unusable readings");
+        assert!(newest.flatten().is_none_or(|it| it == successor), "the successor must have reported a time last");
+        assert_eq!(read(after).1, None, "a leader that hands over must forget its reports");
+    } else if *reading == Reading::UNKNOWN && is_idle && rejected >= Some(2) {
+        assert_eq!(newest, Some(None), "a leader without a clock must hand over, unless the others have none either");
     }
 }
 
