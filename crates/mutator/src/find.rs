@@ -277,22 +277,18 @@ fn decides(expression: &Expr) -> bool {
     }
 }
 
-/// Returns whether an expression can be evaluated again without side effects, as far as its syntax shows.
-fn only_reads(expression: &Expr) -> bool {
-    const CHANGING: [&str; 5] = ["drain", "next", "pop", "remove", "take"];
+/// Returns whether an expression passes no argument and runs no block, either of which could move a value.
+fn is_plain(expression: &Expr) -> bool {
     match expression {
         Expr::Lit(_) | Expr::Path(_) => true,
-        Expr::Binary(binary) => !is_assignment(&binary.op) && only_reads(&binary.left) && only_reads(&binary.right),
-        Expr::Cast(cast) => only_reads(&cast.expr),
-        Expr::Field(field) => only_reads(&field.base),
-        Expr::Index(index) => only_reads(&index.expr) && only_reads(&index.index),
-        Expr::MethodCall(call) => {
-            let name = call.method.to_string();
-            call.args.is_empty() && CHANGING.iter().all(|it| !name.starts_with(it)) && only_reads(&call.receiver)
-        }
-        Expr::Paren(inner) => only_reads(&inner.expr),
-        Expr::Reference(reference) => reference.mutability.is_none() && only_reads(&reference.expr),
-        Expr::Unary(unary) => only_reads(&unary.expr),
+        Expr::Binary(binary) => is_plain(&binary.left) && is_plain(&binary.right),
+        Expr::Cast(cast) => is_plain(&cast.expr),
+        Expr::Field(field) => is_plain(&field.base),
+        Expr::Index(index) => is_plain(&index.expr) && is_plain(&index.index),
+        Expr::MethodCall(call) => call.args.is_empty() && is_plain(&call.receiver),
+        Expr::Paren(inner) => is_plain(&inner.expr),
+        Expr::Reference(reference) => is_plain(&reference.expr),
+        Expr::Unary(unary) => is_plain(&unary.expr),
         _ => false,
     }
 }
@@ -403,7 +399,8 @@ impl<'ast> Visit<'ast> for Finder<'_> {
             op => {
                 if let Some(shifted) = shifted(op) {
                     let sides = operands.map(|side| self.text(side));
-                    let is_question = operands.into_iter().all(only_reads);
+                    // The survey evaluates the operands twice.
+                    let is_question = operands.iter().all(|it| is_plain(it) && !may_have_effects(it, self.signatures));
                     self.replace(binary, &sides.join(&format!(" {shifted} ")), is_question);
                 }
             }
@@ -511,6 +508,20 @@ mod tests {
         }
         for impure in ["seen.insert(x)", "a && b.get_or_insert(1) == c", "self.admit()", "count(n)", "g(&mut a)"] {
             assert!(!is_compared(impure), "{impure}");
+        }
+    }
+
+    #[test]
+    fn a_comparison_with_side_effects_is_not_evaluated_twice() {
+        let is_repeated = |operand: &str| {
+            let text = format!("fn advance(&mut self) -> u8 {{}} fn f() -> bool {{ {operand} < limit }}");
+            let source = Source::parse(PathBuf::new(), &text).expect("it is Rust");
+            let found = errors(&source, &Signatures::of(std::slice::from_ref(&source)), &Declarations::default());
+            found.iter().find(|it| it.change.ends_with("<= limit")).unwrap().is_question
+        };
+        assert!(is_repeated("self.queue.len() + 1"));
+        for impure in ["self.advance()", "queue.pop()", "*&mut a", "weigh(entry)"] {
+            assert!(!is_repeated(impure), "{impure}");
         }
     }
 
