@@ -43,6 +43,15 @@ fn the_report_counts_the_states_outside_and_names_the_invariants_that_fail_there
 }
 
 #[test]
+fn skipping_the_excluded_states_changes_only_their_description() {
+    let system = counter().explore_while("three").that(at_most(3)).always("at most three").that(at_most(3));
+    let (mut full, skipped) = (check(&system).verified(), check(&system).skip_excluded_states().verified());
+    assert!(full.violations_outside_constraint().is_some());
+    full.assumptions.pop();
+    assert_eq!((skipped.unique, skipped.generated, skipped.assumptions), (4, full.generated, full.assumptions));
+}
+
+#[test]
 fn a_state_outside_counts_once_however_many_steps_lead_to_it() {
     // Four steps leave (1, 0) and (0, 1), and two of them lead to (1, 1).
     let toy = || {

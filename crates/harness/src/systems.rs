@@ -8,8 +8,8 @@ use std::num::NonZero;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
-use synod::check::{Options, Report};
-use synod_testkit::{Algorithm, Case};
+use synod::check::Report;
+use synod_testkit::{Algorithm, Case, Expectation};
 
 pub fn check(algorithm: &Algorithm) {
     let cases = Vec::from_iter(algorithm.systems.iter().filter(|case| !case.slow));
@@ -31,7 +31,6 @@ pub fn check(algorithm: &Algorithm) {
 /// Searches one system per core, the largest first. The threads of a single search would wait for each other, and
 /// evaluate the same unoptimized properties.
 fn search(cases: &[&Case]) -> Vec<Report> {
-    let options = Options { threads: NonZero::new(1), ..Options::default() };
     let reports = Vec::from_iter(cases.iter().map(|_| OnceLock::new()));
     let mut queue = Vec::from_iter(cases.iter().zip(&reports));
     queue.sort_by_key(|(case, _)| Reverse(case.unique));
@@ -40,10 +39,19 @@ fn search(cases: &[&Case]) -> Vec<Report> {
         for _ in 0..thread::available_parallelism().map_or(1, NonZero::get) {
             scope.spawn(|| {
                 while let Some((case, report)) = queue.get(next.fetch_add(1, Ordering::Relaxed)) {
-                    report.get_or_init(|| case.check(&options));
+                    report.get_or_init(|| search_one(case));
                 }
             });
         }
     });
     reports.into_iter().map(|report| report.into_inner().expect("every system was searched")).collect()
+}
+
+/// No expectation concerns the states outside a constraint.
+fn search_one(case: &Case) -> Report {
+    let check = synod::check::check(&case.system).threads(1).skip_excluded_states();
+    match case.expects {
+        Expectation::Verified => check.run(),
+        Expectation::Violated { property, .. } => check.trace(property).run(),
+    }
 }

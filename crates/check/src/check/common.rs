@@ -22,6 +22,8 @@ pub(super) struct Common<'a> {
     pub conditions: Conditions,
     pub options: &'a Options,
     pub threads: usize,
+    /// Whether the states just outside the state constraints are left unchecked.
+    pub skips_boundary: bool,
     pub barrier: Barrier,
     /// Whether a thread has found the table full: all threads stop until the table has grown.
     pub is_full: AtomicBool,
@@ -42,6 +44,7 @@ impl<'a> Common<'a> {
             conditions: source.conditions(),
             options,
             threads,
+            skips_boundary: false,
             barrier: Barrier::new(threads),
             is_full: AtomicBool::new(false),
             states: AtomicUsize::new(0),

@@ -64,7 +64,7 @@ impl Check<'_, AnySystem> {
 fn cover(system: Arc<dyn Behaviour>, options: &Options) -> Result<Cover, Refused> {
     let pools = Pools::new(system);
     unless_refused(|| {
-        search_then(&pools, options, |common, explored, report| {
+        search_then(&pools, options, false, |common, explored, report| {
             let stopped = report.property(NO_PANIC).verdict != Verdict::Verified;
             // The last level of a search that stopped may include states of the next one.
             let levels = explored.shares[0].levels.len() - usize::from(stopped);

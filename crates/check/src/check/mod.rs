@@ -113,7 +113,14 @@ use visited::THREADS_MAX;
 
 /// Prepares a check of `subject`. The methods of [`Check`] set options and expectations, and run it.
 pub fn check<S: Subject>(subject: &S) -> Check<'_, S> {
-    Check { subject, options: Options::default(), reads: Vec::new(), unique: None, generated: None }
+    Check {
+        subject,
+        options: Options::default(),
+        reads: Vec::new(),
+        skips_boundary: false,
+        unique: None,
+        generated: None,
+    }
 }
 
 /// A builder for a model-checking run, created by [`check()`].
@@ -123,6 +130,7 @@ pub struct Check<'a, S: Subject> {
     options: Options,
     /// The parts of a state that properties read, as the user has declared them.
     reads: Vec<(String, Reads)>,
+    skips_boundary: bool,
     unique: Option<u64>,
     generated: Option<u64>,
 }
@@ -186,6 +194,13 @@ impl<S: Subject> Check<'_, S> {
         self
     }
 
+    /// Neither counts nor checks the states just outside a [state constraint](crate::system::System::explore_while).
+    /// They do not affect the verdict, but checking them can take a third of a search.
+    /// [`Report::violations_outside_constraint`] then returns `None`.
+    pub fn skip_excluded_states(self) -> Self {
+        Check { skips_boundary: true, ..self }
+    }
+
     /// Expects the system to have exactly this number of states.
     pub fn unique_states(mut self, count: u64) -> Self {
         self.unique = Some(count);
@@ -215,7 +230,7 @@ impl<S: Subject> Check<'_, S> {
     /// Returns an error if the system's settings conflict, a declaration about it (such as a symmetry) is false, or a
     /// handler is not deterministic.
     pub fn try_run(self) -> Result<Report, Refused> {
-        unless_refused(|| explore(&*self.inside().0, &self.options))
+        unless_refused(|| explore(&*self.inside().0, &self.options, self.skips_boundary))
     }
 
     /// Makes random walks and checks each state on them. Use it for systems too large to explore. The verdict is
@@ -349,17 +364,23 @@ fn assert_counts(report: &Report, unique: Option<u64>, generated: Option<u64>) {
     }
 }
 
-fn explore(source: &dyn Source, options: &Options) -> Report {
-    search_then(source, options, |_, _, report| report)
+fn explore(source: &dyn Source, options: &Options, skips_boundary: bool) -> Report {
+    search_then(source, options, skips_boundary, |_, _, report| report)
 }
 
 /// Searches, and passes the states and the report to `then`.
-fn search_then<T>(source: &dyn Source, options: &Options, then: impl FnOnce(&Common<'_>, &Explored, Report) -> T) -> T {
+fn search_then<T>(
+    source: &dyn Source,
+    options: &Options,
+    skips_boundary: bool,
+    then: impl FnOnce(&Common<'_>, &Explored, Report) -> T,
+) -> T {
     refuse_nonsense(source);
     let started = Instant::now();
     let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
     let threads = options.threads.unwrap_or_else(cores).get().min(THREADS_MAX);
-    let common = Common::new(source, options, threads);
+    let mut common = Common::new(source, options, threads);
+    common.skips_boundary = skips_boundary;
     let explored = common.explore();
     then(&common, &explored, report(&common, &explored, started))
 }

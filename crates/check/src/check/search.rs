@@ -114,7 +114,7 @@ impl<'a> Worker<'a> {
     fn new(common: &'a Common<'a>, claims: &'a Claims, visited: &Visited, index: usize) -> Self {
         let begin = visited.begin(index);
         let mut expander = Expander::new(common.source).shuffled(common.options.shuffle);
-        expander.boundary = Some(Boundary::new(&common.conditions));
+        expander.boundary = (!common.skips_boundary).then(|| Boundary::new(&common.conditions));
         Worker {
             common,
             claims,
