@@ -6,8 +6,8 @@ use super::report::{Refusal, Report, changes, listed};
 use super::specification::Specification;
 use super::visited::Visited;
 use super::{Conformance, Transition, crashes_after_saving};
+use ahash::HashMap;
 use stateright::Model;
-use std::collections::HashMap;
 use std::time::Instant;
 use synod::check::Walks;
 use synod::random::Random;
@@ -82,7 +82,7 @@ impl<'c> Comparison<'c> {
         Ok(Comparison {
             conformance,
             judge: Judge::new(specification, conformance.constants(specification)?)?,
-            allowed: HashMap::new(),
+            allowed: HashMap::default(),
             start: Instant::now(),
             states: 0,
             transitions: 0,

@@ -2,9 +2,10 @@
 
 use super::Error;
 use super::specification::{Action, Specification};
+use ahash::{HashMap, HashSet};
 use std::cmp::Reverse;
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -15,8 +16,9 @@ use tla_eval::{Blocked, Evaluator, State, Value};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Kept(usize);
 
-/// For each set of changed variables, the number of steps on which all actions are tried, unless one is enough.
-const TRIED_ON_ALL: u64 = 64;
+/// For each set of changed variables, the number of steps on which every untaken action is tried. On as many steps at
+/// the start of a check, all actions are tried, so that a small check counts exactly.
+const COVERAGE_STEPS: u64 = 64;
 
 /// Which variables a step changes, in their order.
 type Changed = Vec<bool>;
@@ -62,8 +64,10 @@ pub(super) struct Judge<'t> {
     /// By the variables that change in them: how many distinct steps each action was found to allow.
     taken: HashMap<Changed, Vec<u64>>,
     evaluating: Duration,
-    /// On how many steps that change the same variables all actions are tried.
-    tried_on_all: u64,
+    /// Whether each action has allowed a step.
+    is_taken: Vec<bool>,
+    /// On how many steps that change the same variables every untaken action is tried.
+    coverage_steps: u64,
 }
 
 impl<'t> Judge<'t> {
@@ -79,17 +83,18 @@ impl<'t> Judge<'t> {
             evaluator,
             variables: specification.spec.variables().map(str::to_string).collect(),
             states: Vec::new(),
-            places: HashMap::new(),
-            allowed: HashSet::new(),
-            taken: HashMap::new(),
+            places: HashMap::default(),
+            allowed: HashSet::default(),
+            taken: HashMap::default(),
             evaluating: Duration::ZERO,
-            tried_on_all: TRIED_ON_ALL,
+            is_taken: vec![false; specification.actions.len()],
+            coverage_steps: COVERAGE_STEPS,
         })
     }
 
     /// Stops at the first action that allows a step, for callers that do not need action coverage.
     pub(super) fn in_haste(&mut self) {
-        self.tried_on_all = 0;
+        self.coverage_steps = 0;
     }
 
     /// Keeps a state, which must have the variables of the specification.
@@ -113,9 +118,9 @@ impl<'t> Judge<'t> {
         self.evaluator.holds_at("Init", self.state(state)).map_err(|error| self.unevaluable("Init", error))
     }
 
-    /// Returns whether `Next` allows a step, evaluated once per pair of states. For each set of changed variables, all
-    /// actions are tried on the first steps. After that, actions are tried in order of how many steps they have
-    /// allowed, until one allows the step.
+    /// Returns whether `Next` allows a step, evaluated once per pair of states. Actions are tried in order of how many
+    /// steps with the same changed variables they have allowed, until one allows the step. On the first of these steps,
+    /// the untaken actions are tried too, because another action may allow all of their steps.
     pub(super) fn allows(&mut self, from: Kept, to: Kept) -> Result<bool, Error> {
         if self.allowed.contains(&(from, to)) {
             return Ok(true);
@@ -124,12 +129,15 @@ impl<'t> Judge<'t> {
         let mut allowed = false;
         let changed = changed(self.state(from), self.state(to));
         let mut taken = self.taken.remove(&changed).unwrap_or_else(|| vec![0; self.specification.actions.len()]);
-        let is_known = taken.iter().sum::<u64>() >= self.tried_on_all;
+        let seeks_coverage = taken.iter().sum::<u64>() < self.coverage_steps;
+        let is_exact = self.step_count() < self.coverage_steps;
         let mut actions: Vec<_> = (0..taken.len()).collect();
         actions.sort_by_key(|action| Reverse(taken[*action]));
         for action in actions {
-            if !(allowed && is_known) && self.action_allows(action, from, to)? {
+            let is_of_interest = !allowed || seeks_coverage && (is_exact || !self.is_taken[action]);
+            if is_of_interest && self.action_allows(action, from, to)? {
                 taken[action] += 1;
+                self.is_taken[action] = true;
                 allowed = true;
             }
         }
@@ -200,5 +208,43 @@ impl<'t> Judge<'t> {
 
     pub(super) fn evaluating(&self) -> Duration {
         self.evaluating
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::conformance::source::Source;
+
+    const COUNTERS: &str = r"---- MODULE M ----
+EXTENDS Naturals
+VARIABLES x, y
+Init == x = 0 /\ y = 0
+X == x' = x + 1 /\ y' = y
+Y == y' = y + 1 /\ x' = x
+LateY == y >= 3 /\ Y
+Next == X \/ Y \/ LateY
+====
+";
+
+    /// Returns the steps of each action after `x` has been incremented `first` times, and then `y` six times.
+    fn counts(first: i64) -> Vec<u64> {
+        let specification = Specification::read(&Source::Modules(&[("M", COUNTERS)]), "M").unwrap();
+        let mut judge = Judge::new(&specification, BTreeMap::new()).unwrap();
+        let run = (0..first).map(|x| (x, 0)).chain((0..=6).map(|y| (first, y)));
+        let state = |(x, y)| State::from([("x".to_string(), Value::Int(x)), ("y".to_string(), Value::Int(y))]);
+        let states = Vec::from_iter(run.map(|values| judge.keep(state(values)).unwrap()));
+        assert!(states.windows(2).all(|pair| judge.allows(pair[0], pair[1]).unwrap()));
+        judge.taken().into_iter().map(|(_, steps)| steps).collect()
+    }
+
+    #[test]
+    fn a_small_check_counts_a_step_for_every_action_that_allows_it() {
+        assert_eq!(counts(2), [2, 6, 3]);
+    }
+
+    #[test]
+    fn a_large_check_finds_an_action_although_another_allows_all_of_its_steps() {
+        assert_eq!(counts(100), [100, 6, 1]);
     }
 }

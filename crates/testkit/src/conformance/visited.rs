@@ -1,7 +1,7 @@
 //! The states that a search has visited.
 
 use super::judge::Kept;
-use std::collections::HashMap;
+use ahash::HashMap;
 use synod::system::{AnyState, AnyStep};
 
 /// The states visited so far, and how each was reached first.
@@ -14,7 +14,7 @@ pub(super) struct Visited {
 
 impl Visited {
     pub(super) fn new() -> Self {
-        Visited { states: Vec::new(), places: HashMap::new(), origins: Vec::new() }
+        Visited { states: Vec::new(), places: HashMap::default(), origins: Vec::new() }
     }
 
     pub(super) fn add(&mut self, state: AnyState, kept: Kept, origin: Option<(usize, AnyStep)>) {
