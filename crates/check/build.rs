@@ -1,4 +1,4 @@
-//! Sets `cfg(unoptimized)` and `cfg(dev_build)`, so that a slow search can name its cause.
+//! Sets `cfg(unoptimized)` and `cfg(dev_build)`, for the self-checks of a dev build and the remarks on slow searches.
 
 use std::env;
 

@@ -14,8 +14,8 @@ use crate::random::Random;
 use crate::system::{Aged, Duty, Enabled, Global, Rules, Spent};
 use std::ops::Range;
 
-/// With debug assertions, the first states of a thread are expanded by both the general and the direct code, and then
-/// one in this many.
+/// In a dev build, the first states of a thread are expanded by both the general and the direct code, and then one in
+/// this many.
 const COMPARED: u64 = 256;
 const COMPARED_FIRST: u64 = 64;
 
@@ -212,7 +212,9 @@ impl<'a> Expander<'a> {
             return self.expand_generally(mail, &mut note);
         };
         self.expanded += 1;
-        if cfg!(debug_assertions) && (self.expanded <= COMPARED_FIRST || self.expanded.is_multiple_of(COMPARED)) {
+        if cfg!(any(dev_build, debug_assertions))
+            && (self.expanded <= COMPARED_FIRST || self.expanded.is_multiple_of(COMPARED))
+        {
             self.compare_ways(steps);
         }
         self.expand_directly(steps, mail, note)

@@ -45,7 +45,7 @@ impl Pools {
             ledger: Ledger::default(),
         };
         let nothing = pools.seen.number_shared(pools.system.nothing_seen());
-        debug_assert_eq!(nothing, NOTHING_SEEN);
+        assert_eq!(nothing, NOTHING_SEEN);
         pools
     }
 

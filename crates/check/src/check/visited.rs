@@ -169,7 +169,7 @@ impl Visited {
     ///
     /// When the rows of one thread take more than 128 GiB.
     pub fn insert_piece(&self, thread: usize, mail: &Mail, rows: Range<usize>, placed: impl Fn(usize, Place)) {
-        debug_assert!(rows.len() <= PIECE);
+        assert!(rows.len() <= PIECE);
         let mut new = 0;
         self.sift(mail, rows, &placed, |index, hash| {
             let (place, is_new) = self.insert(thread, hash, mail.row(index));

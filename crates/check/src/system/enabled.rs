@@ -38,7 +38,7 @@ impl Rules {
     /// Byzantine messages that their receivers ignore, which are not enabled. Ignored deliveries must be steps.
     #[cfg(feature = "runtime")]
     pub(crate) fn candidates<M: Cells>(&self, cells: &mut M, state: &StateIn<M>, steps: &mut Vec<Enabled<M>>) {
-        debug_assert!(self.live);
+        assert!(self.live);
         self.survey(cells, state, steps, true);
     }
 

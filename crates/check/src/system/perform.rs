@@ -216,7 +216,7 @@ impl Rules {
         } else {
             place_behind(network, |other| other < envelope)
         };
-        debug_assert!(network[place] == *envelope, "a message that is taken is in flight");
+        assert!(network[place] == *envelope, "a message that is taken is in flight");
         state.remove_message(place);
     }
 

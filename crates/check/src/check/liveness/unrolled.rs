@@ -38,7 +38,7 @@ pub(super) fn unrolled(graph: &mut Stored<'_>, lasso: &Lasso<NumberedStep>) -> O
     }
     let way: Vec<_> = lasso.prefix.iter().chain(&lasso.circle).cloned().collect();
     let run = along(graph, &way);
-    debug_assert!(run.starts_with(&prefix), "a way is followed in the same manner each time");
+    assert!(run.starts_with(&prefix), "a way is followed in the same manner each time");
     Some(run)
 }
 

@@ -68,7 +68,7 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
             calls: Calls::default(),
         };
         let nothing = models.seen.number(Vec::new());
-        debug_assert_eq!(nothing, NOTHING_SEEN);
+        assert_eq!(nothing, NOTHING_SEEN);
         models
     }
 
