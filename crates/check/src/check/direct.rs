@@ -2,7 +2,7 @@
 //! [moves](super::moves).
 //!
 //! It applies to unordered networks with asynchronous timing, with any faults. A state with a panic, or with a number
-//! that takes several words, is left to the general code. Steps come in the same order as there. With debug assertions,
+//! that takes several words, is left to the general code. Steps come in the same order as there. In a dev build,
 //! as in all tests, a sample of the states is expanded both ways and the results are compared.
 
 use super::interned::Interned;
