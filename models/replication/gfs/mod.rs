@@ -150,6 +150,8 @@ systems! {
     soak_timeouts: soak(soak::with_timeouts());
     /// three clients create, write and delete files while replicas are copied, with the faults of `soak`
     soak_deletions: soak(soak::short_lived_files());
+    /// three clients append while the disks of several chunk servers fill up and are freed
+    soak_full_disks: soak(soak::full_disks());
     /// a client makes nine invalid requests, three of which it refuses itself
     invalid_requests: verified(pipelined(7), requests::invalid());
     /// a client lists a directory of two pages

@@ -43,13 +43,27 @@ pub(super) fn short_lived_files() -> Gfs {
             .map(|query| vec![Operation::Query(query)]);
         [create, writes.clone(), writes, delete].into_iter().cycle().take(15).collect()
     };
-    system(untimed(), operations, 56)
+    system(untimed(), operations, faults, 56)
         .sometimes("two chunks are copied at once")
         .processes(|all| properties::master(&all).is_some_and(|master| master.targets.len() == 2))
 }
 
+/// The clients append to one file, and every disk is full for a part of each round.
+pub(super) fn full_disks() -> Gfs {
+    let operations = |_| vec![vec![APPEND, LARGE]; 12];
+    let faults = |_| {
+        let round = [Heartbeat, Fill, Heartbeat, Heartbeat, Free, Heartbeat];
+        round.into_iter().map(|input| vec![input]).cycle().take(60).collect()
+    };
+    system(untimed(), operations, faults, 56).sometimes("the master knows of two full disks").processes(|all| {
+        properties::master(&all).is_some_and(|it| it.servers.values().filter(|it| it.is_full).count() > 1)
+    })
+}
+
 fn appending(processes: Vec<Process>) -> Gfs {
-    system(processes, operations, 14).sometimes("ten records are acknowledged").history(|it| it.records.len() >= 10)
+    system(processes, operations, faults, 14)
+        .sometimes("ten records are acknowledged")
+        .history(|it| it.records.len() >= 10)
 }
 
 fn home(client: usize, name: &str) -> Path {
@@ -86,7 +100,12 @@ fn add_foreign_file(processes: &mut [Process]) {
     }
 }
 
-fn system(mut processes: Vec<Process>, operations: fn(usize) -> Vec<Vec<Operation>>, master_faults: usize) -> Gfs {
+fn system(
+    mut processes: Vec<Process>,
+    operations: fn(usize) -> Vec<Vec<Operation>>,
+    faults: fn(usize) -> Vec<Vec<ServerInput>>,
+    master_faults: usize,
+) -> Gfs {
     add_foreign_file(&mut processes);
     let has_timeouts = matches!(&processes[0], Role::First(master) if master.timeouts);
     let script = |id| match id {
