@@ -1,7 +1,8 @@
 //! The builder for properties and state constraints.
 
 use super::System;
-use super::property::{Kind, Messages, Predicate, Processes, Property, View, everything, history, messages, processes};
+use super::property::{Kind, Predicate, Property, everything, history, messages, processes};
+use super::view::{Messages, Processes, View};
 use crate::event::{Data, Module};
 
 /// A property builder, returned by [`System::always`] and similar methods. Supply the condition with the method for the

@@ -72,6 +72,7 @@ mod snapshot;
 pub mod structure;
 mod timing;
 mod trace;
+mod view;
 pub(crate) mod words;
 
 #[cfg(feature = "runtime")]
@@ -93,14 +94,13 @@ pub use observe::{Observation, ObservationOf};
 pub use plain::{Action, State};
 pub use probability::Probability;
 pub use process::{Cell, Envelope, EnvelopeOf, Life, Process};
-pub use property::{
-    Kind, Messages, Predicate, Processes, Property, Reads, View, everything, history, messages, processes,
-};
+pub use property::{Kind, Predicate, Property, Reads, everything, history, messages, processes};
 pub use reduction::Parts;
 pub use script::Script;
 pub use small_map::SmallMap;
 pub use timing::{Due, Timing};
 pub use trace::{InFlight, Trace, TraceStep};
+pub use view::{Messages, Processes, View};
 pub use words::{Mark, readable};
 #[doc(hidden)]
 pub use {any::cursor, diagram::svg_with_roles};

@@ -3,7 +3,8 @@
 use super::format;
 use super::plain::{self, Action, Plain, State};
 use super::process::Life;
-use super::property::{Kind, Messages, Processes, View};
+use super::property::Kind;
+use super::view::{Messages, Processes, View};
 use super::{System, diagram};
 use crate::event::{Data, Module};
 use stateright::{Model, Path};
@@ -88,7 +89,7 @@ impl<A: Module, H: Data> System<A, H> {
         let messages: Vec<_> = state.network.iter().map(|envelope| &**envelope).collect();
         look(View {
             processes: Processes(&processes),
-            messages: Messages(&messages),
+            messages: Messages::typed(&messages),
             history: &state.history,
             spent: &state.spent,
         })

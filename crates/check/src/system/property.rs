@@ -3,12 +3,9 @@
 //! A property declares what it reads, so that a checker can cache its result. One that reads the history is evaluated
 //! once per distinct history, not once per state. Its argument type ensures that it reads nothing else.
 
-use super::dead::note_messages_read;
-use super::fault::Spent;
 use super::probability::Probability;
-use super::process::{EnvelopeOf, Process};
+use super::view::{Messages, Processes, View};
 use crate::event::{Data, Module};
-use stateright::actor::Id;
 use std::fmt;
 use std::sync::Arc;
 
@@ -179,119 +176,3 @@ impl<A: Module, H> Clone for Property<A, H> {
         Property { name: self.name, kind: self.kind, predicate: self.predicate.clone(), premise: self.premise.clone() }
     }
 }
-
-/// The processes of a state, by id.
-pub struct Processes<'a, A: Module>(pub(crate) &'a [&'a Process<A>]);
-
-impl<A: Module> Clone for Processes<'_, A> {
-    fn clone(&self) -> Self {
-        *self
-    }
-}
-impl<A: Module> Copy for Processes<'_, A> {}
-
-impl<'a, A: Module> Processes<'a, A> {
-    /// Returns the number of processes, including crashed ones.
-    pub fn count(&self) -> usize {
-        self.0.len()
-    }
-
-    /// Returns process `id`.
-    ///
-    /// # Panics
-    ///
-    /// Panics if the process does not exist.
-    pub fn get(&self, id: Id) -> &'a Process<A> {
-        self.0[usize::from(id)]
-    }
-
-    /// Returns all processes, in ID order.
-    pub fn iter(&self) -> impl Iterator<Item = (Id, &'a Process<A>)> + use<'a, A> {
-        self.parts(Some)
-    }
-
-    /// Returns the volatile states of the processes that are up.
-    pub fn states(&self) -> impl Iterator<Item = (Id, &'a A::State)> + use<'a, A> {
-        self.parts(|process| process.state())
-    }
-
-    /// Returns the stored states of all processes that have one, up or down.
-    pub fn stored(&self) -> impl Iterator<Item = (Id, &'a A::Storage)> + use<'a, A> {
-        self.parts(|process| process.storage.as_ref())
-    }
-
-    fn parts<T>(&self, part: fn(&'a Process<A>) -> Option<&'a T>) -> Parts<'a, Process<A>, T> {
-        Parts { rest: self.0, next: 0, part }
-    }
-}
-
-/// One part of each process that has it. Properties are often unoptimized, and a chain of iterator adapters then costs
-/// more than the property itself.
-struct Parts<'a, P, T> {
-    rest: &'a [&'a P],
-    next: usize,
-    part: fn(&'a P) -> Option<&'a T>,
-}
-
-impl<'a, P, T> Iterator for Parts<'a, P, T> {
-    type Item = (Id, &'a T);
-
-    #[inline]
-    fn next(&mut self) -> Option<Self::Item> {
-        while let [process, rest @ ..] = self.rest {
-            let id = self.next;
-            (self.rest, self.next) = (rest, id + 1);
-            if let Some(part) = (self.part)(process) {
-                return Some((Id::from(id), part));
-            }
-        }
-        None
-    }
-
-    fn size_hint(&self) -> (usize, Option<usize>) {
-        (0, Some(self.rest.len()))
-    }
-}
-
-/// The messages in flight. Identical messages are adjacent; on a FIFO network, each channel is in send order.
-pub struct Messages<'a, A: Module>(pub(crate) &'a [&'a EnvelopeOf<A>]);
-
-impl<A: Module> Clone for Messages<'_, A> {
-    fn clone(&self) -> Self {
-        *self
-    }
-}
-impl<A: Module> Copy for Messages<'_, A> {}
-
-impl<'a, A: Module> Messages<'a, A> {
-    /// Returns the number of messages.
-    pub fn count(&self) -> usize {
-        note_messages_read();
-        self.0.len()
-    }
-
-    /// Returns an iterator over the messages.
-    pub fn iter(&self) -> impl Iterator<Item = &'a EnvelopeOf<A>> + use<'a, A> {
-        note_messages_read();
-        self.0.iter().copied()
-    }
-}
-
-/// A view of a whole state.
-pub struct View<'a, A: Module, H> {
-    /// The processes.
-    pub processes: Processes<'a, A>,
-    /// The messages in flight.
-    pub messages: Messages<'a, A>,
-    /// The history that the observer has recorded.
-    pub history: &'a H,
-    /// The fault budgets used so far.
-    pub spent: &'a Spent,
-}
-
-impl<A: Module, H> Clone for View<'_, A, H> {
-    fn clone(&self) -> Self {
-        *self
-    }
-}
-impl<A: Module, H> Copy for View<'_, A, H> {}

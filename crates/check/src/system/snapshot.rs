@@ -3,7 +3,8 @@
 use super::System;
 use super::fault::Spent;
 use super::process::{Envelope, Life, Process};
-use super::property::{Kind, Messages, Processes, View};
+use super::property::Kind;
+use super::view::{Messages, Processes, View};
 use crate::event::Module;
 use stateright::actor::Id;
 
@@ -34,9 +35,10 @@ impl<A: Module> System<A> {
             processes.push(Process::<A> { life: Life::Up(state), ..Process::<A>::unborn(None) });
             messages.extend(under_way.into_iter().map(|(from, message)| Envelope { from, to, message }));
         }
+        let messages = Vec::from_iter(&messages);
         let view = View {
             processes: Processes(&processes.iter().collect::<Vec<_>>()),
-            messages: Messages(&messages.iter().collect::<Vec<_>>()),
+            messages: Messages::typed(&messages),
             history: &(),
             spent: &Spent::default(),
         };

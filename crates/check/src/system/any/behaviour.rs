@@ -12,11 +12,14 @@ use crate::system::fault::Spent;
 use crate::system::global::{Global, Standing};
 use crate::system::local::{Cause, Local, Outcome, Sort};
 use crate::system::plain::State;
-use crate::system::property::{Kind, Messages, Processes, Reads, View};
+use crate::system::property::{Kind, Reads};
 use crate::system::rules::Rules;
 use crate::system::timing::Tick;
+use crate::system::view::{Messages, Processes, View};
 use crate::system::words::{EnvelopeInWords, LocalInWords, ProcessInWords};
 use stateright::actor::Id;
+use std::any::Any;
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
 /// A state, of which the parts are [`Value`]s.
@@ -129,18 +132,31 @@ pub(crate) enum Chosen<'a> {
 }
 
 impl<'a> Chosen<'a> {
-    pub(super) fn known<T: 'static>(self) -> Vec<&'a T> {
+    pub fn len(&self) -> usize {
+        let (Chosen::Erased(_, indexes) | Chosen::Typed(_, indexes)) = self;
+        indexes.len()
+    }
+
+    /// Returns the value at `position` with its type, which the caller knows.
+    #[inline]
+    pub fn get<T: 'static>(&self, position: usize) -> Option<&'a T> {
+        let value: &dyn Any = match *self {
+            Chosen::Erased(values, indexes) if position < indexes.len() => {
+                (*values[indexes[position] as usize]).typed()
+            }
+            Chosen::Typed(values, indexes) if position < indexes.len() => &*values[indexes[position] as usize],
+            _ => return None,
+        };
+        let Some(value) = value.downcast_ref() else { mistyped() };
+        Some(value)
+    }
+
+    fn known<T: 'static>(&self) -> Vec<&'a T> {
         // No iterators: this runs for each evaluation of a property, often without optimization.
-        let (Chosen::Erased(_, mut indexes) | Chosen::Typed(_, mut indexes)) = self;
-        let mut all = Vec::with_capacity(indexes.len());
-        while let [index, rest @ ..] = indexes {
-            let value = match self {
-                Chosen::Erased(values, _) => (*values[*index as usize]).typed(),
-                Chosen::Typed(values, _) => &*values[*index as usize],
-            };
-            let Some(value) = value.downcast_ref() else { mistyped() };
+        let (mut all, mut position) = (Vec::with_capacity(self.len()), 0);
+        while let Some(value) = self.get(position) {
             all.push(value);
-            indexes = rest;
+            position += 1;
         }
         all
     }
@@ -174,7 +190,7 @@ impl Seen<'_> {
     pub fn view<A: Module, H: Data, T>(self, look: impl FnOnce(View<'_, A, H>) -> T) -> T {
         look(View {
             processes: Processes(&self.processes.known()),
-            messages: Messages(&self.messages.known()),
+            messages: Messages::erased(&AssertUnwindSafe(self.messages)),
             history: known(self.history),
             spent: self.spent,
         })

@@ -10,8 +10,9 @@ use crate::system::global::Standing;
 use crate::system::local::{self, Cause, Local, Outcome, Sort};
 use crate::system::observe::Observation;
 use crate::system::process::Cell;
-use crate::system::property::{self, Kind, Messages, Predicate, Processes, Property, Reads, View};
+use crate::system::property::{self, Kind, Predicate, Property, Reads};
 use crate::system::timing::Tick;
+use crate::system::view::{Messages, Processes, View};
 use crate::system::words::{self, EnvelopeInWords, LocalInWords, ProcessInWords};
 use crate::system::{Mark, Reduction, Rules, Spent, System, caught, plain};
 use stateright::actor::Id;
@@ -61,9 +62,11 @@ impl Condition {
         match self.reads {
             Reads::History => property::history(move |history: &Value| holds(&[], &[], &**history, &none)),
             Reads::Processes => property::processes(move |all: Processes<'_, AnyActor>| holds(all.0, &[], &(), &none)),
-            Reads::Messages => property::messages(move |all: Messages<'_, AnyActor>| holds(&[], all.0, &(), &none)),
+            Reads::Messages => property::messages(move |all: Messages<'_, AnyActor>| {
+                holds(&[], &Vec::from_iter(all.untracked()), &(), &none)
+            }),
             Reads::Everything => property::everything(move |view: View<'_, AnyActor, Value>| {
-                holds(view.processes.0, view.messages.0, &**view.history, view.spent)
+                holds(view.processes.0, &Vec::from_iter(view.messages.untracked()), &**view.history, view.spent)
             }),
         }
     }
