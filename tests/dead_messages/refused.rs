@@ -63,6 +63,7 @@ fn conditions_must_not_read_the_messages_unless_dead_ones_are_hidden() {
     let system = || two().dead_messages(is_earlier);
     let few = |system: System<Epochs, u8>| system.always("few").everything(|view| view.messages.count() <= 4);
     refused(&few(system()), "\"few\" reads the messages in flight", &[]);
+    refused(&system().always("each").each_message(|_, _| true), "\"each\" reads the messages in flight", &[]);
     let cut = system().explore_while("few").messages(|messages| messages.iter().count() <= 4);
     refused(&cut, "a state constraint or a premise reads the messages in flight", &[]);
     let report = check(&few(system()).hide_dead_messages()).verified();

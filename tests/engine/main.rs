@@ -1,5 +1,6 @@
 //! The engine: counts, verdicts, counterexamples and memoization.
 
+mod conjunctions;
 mod counterexample;
 mod determinism;
 mod economy;

@@ -1,6 +1,6 @@
 //! The conditions evaluated on each state: properties, state constraints and premises, by index.
 
-use crate::system::{Kind, Reads};
+use crate::system::{Each, Kind, Reads};
 use std::ops::Range;
 
 /// The conditions evaluated on each state: properties, then state constraints (cuts), then premises of properties.
@@ -12,6 +12,8 @@ pub(super) struct Conditions {
     pub properties: Vec<Kind>,
     /// The parts of a state that each condition reads.
     pub reads: Vec<Reads>,
+    /// The properties that are conjunctions, each with the parts that it ranges over.
+    pub conjunctions: Vec<(usize, Each)>,
     /// The indices of the state constraints.
     pub cuts: Range<usize>,
     /// The properties that have premises, each with the index of its premise.

@@ -1,6 +1,7 @@
 //! Evaluates conditions on interned states, and caches the results.
 
 use super::conditions::Conditions;
+use super::conjuncts::Conjuncts;
 use super::rows::{Row, Word};
 use super::source::{Copies, Numbers, Source};
 use super::state::write_all;
@@ -14,6 +15,8 @@ pub(super) struct Judge {
     memories: Vec<Memory>,
     /// The verdicts of the conditions that read the processes.
     by_processes: Verdicts,
+    /// For each condition that is a conjunction, the conjuncts that hold.
+    conjuncts: Vec<Option<Conjuncts>>,
     copies: Copies,
 }
 
@@ -40,9 +43,14 @@ impl Judge {
             last: true,
             row: Row::default(),
         };
+        let mut conjuncts = Vec::from_iter(conditions.reads.iter().map(|_| None));
+        for &(index, each) in &conditions.conjunctions {
+            conjuncts[index] = Some(Conjuncts::new(each));
+        }
         Judge {
             memories: conditions.reads.iter().enumerate().map(memory).collect(),
             by_processes: Verdicts::new(processes, conditions.reads.len()),
+            conjuncts,
             copies: Copies::default(),
         }
     }
@@ -70,7 +78,11 @@ impl Judge {
         let (reads, mut remembered) = (memory.reads, true);
         let mut judge = || {
             remembered = false;
-            source.holds_among(condition, reads, state, &mut self.copies)
+            let mut evaluate = || source.holds_among(condition, reads, state, &mut self.copies);
+            match &mut self.conjuncts[condition] {
+                Some(conjuncts) => conjuncts.hold(source, state, evaluate),
+                None => evaluate(),
+            }
         };
         let verdict = match memory.reads {
             Reads::History => memory.by_history(state.history, judge),

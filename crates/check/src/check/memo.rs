@@ -22,6 +22,10 @@ impl<V: Copy + Default> Memo<V> {
         (found != NONE).then_some(value)
     }
 
+    pub fn len(&self) -> usize {
+        self.count
+    }
+
     /// Adds a key that is not there yet. The key must not be 2^64 - 1.
     pub fn insert(&mut self, key: u64, value: V) {
         // A collision costs a mispredicted branch, so tables that fit into the cache are kept emptier.

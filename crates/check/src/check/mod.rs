@@ -54,6 +54,7 @@ mod boundary;
 mod claims;
 mod common;
 mod conditions;
+mod conjuncts;
 mod cover;
 mod determinism;
 mod direct;

@@ -165,8 +165,9 @@ impl Source for Pools {
     fn conditions(&self) -> Conditions {
         let (claims, cuts) = (self.system.claims(), self.system.cuts());
         let mut conditions = Conditions::default();
-        for claimed in &claims {
+        for (index, claimed) in claims.iter().enumerate() {
             conditions.add_property(claimed.name, claimed.kind);
+            conditions.conjunctions.extend(claimed.each.map(|each| (index, each)));
         }
         for _ in &cuts {
             conditions.add_cut();

@@ -1,9 +1,11 @@
 //! The builder for properties and state constraints.
 
 use super::System;
-use super::property::{Kind, Predicate, Property, everything, history, messages, processes};
+use super::process::{EnvelopeOf, Process};
+use super::property::{Each, Kind, Predicate, Property, everything, history, messages, processes};
 use super::view::{Messages, Processes, View};
 use crate::event::{Data, Module};
+use stateright::actor::Id;
 
 /// A property builder, returned by [`System::always`] and similar methods. Supply the condition with the method for the
 /// part of the state that it reads. The less a property reads, the less often it is evaluated.
@@ -72,6 +74,43 @@ impl<A: Module, H: Data> PropertyBuilder<A, H> {
     /// Sets a condition that reads the whole state. It is evaluated in every state.
     pub fn everything(self, test: impl Fn(View<'_, A, H>) -> bool + Send + Sync + 'static) -> System<A, H> {
         self.that(everything(test))
+    }
+
+    /// Sets the condition that `test` holds for each process, up or down.
+    ///
+    /// This is faster than a loop in [`processes`](Self::processes): unless the property has a
+    /// [premise](Self::given), a search skips the states in which every process has passed the test before.
+    pub fn each_process(self, test: impl Fn(Id, &Process<A>) -> bool + Send + Sync + 'static) -> System<A, H> {
+        let mut predicate = processes(move |all: Processes<'_, A>| all.iter().all(|(id, process)| test(id, process)));
+        predicate.each = Some(Each::Process);
+        self.that(predicate)
+    }
+
+    /// Like [`each_process`](Self::each_process), for a test that also reads the history.
+    pub fn each_process_with_history(
+        self,
+        test: impl Fn(Id, &Process<A>, &H) -> bool + Send + Sync + 'static,
+    ) -> System<A, H> {
+        let mut predicate = everything(move |view: View<'_, A, H>| {
+            view.processes.iter().all(|(id, process)| test(id, process, view.history))
+        });
+        predicate.each = Some(Each::ProcessWithHistory);
+        self.that(predicate)
+    }
+
+    /// Sets the condition that `test` holds for each message in flight and its sender, in the sender's current state.
+    ///
+    /// This is faster than a loop in [`everything`](Self::everything): unless the property has a
+    /// [premise](Self::given), a search skips the states in which every such pair has passed the test before.
+    pub fn each_message(
+        self,
+        test: impl Fn(&EnvelopeOf<A>, &Process<A>) -> bool + Send + Sync + 'static,
+    ) -> System<A, H> {
+        let mut predicate = everything(move |view: View<'_, A, H>| {
+            view.messages.iter().all(|sent| test(sent, view.processes.get(sent.from)))
+        });
+        predicate.each = Some(Each::Message);
+        self.that(predicate)
     }
 
     /// Sets an existing predicate as the condition.

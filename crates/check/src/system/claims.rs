@@ -32,8 +32,9 @@ impl<A: Module, H: Data> System<A, H> {
     /// check(&system).verified();
     /// ```
     pub fn durable(self, is_saved: impl Fn(&A::State, Option<&A::Storage>) -> bool + Send + Sync + 'static) -> Self {
-        self.always("the durable state is saved").processes(move |processes| {
-            processes.states().all(|(id, state)| is_saved(state, processes.get(id).storage.as_ref()))
+        self.always("the durable state is saved").each_process(move |_, process| match process.state() {
+            Some(state) => is_saved(state, process.storage.as_ref()),
+            None => true,
         })
     }
 

@@ -122,6 +122,7 @@ pub(crate) use global::{Cells, Duty, Enabled, Outlook, Standing, StateIn};
 pub(crate) use local::{Cause, Outcome, Sort};
 #[cfg(feature = "runtime")]
 pub(crate) use plain::Plain;
+pub(crate) use property::Each;
 pub(crate) use reduction::Reduction;
 pub(crate) use rules::Rules;
 pub(crate) use timing::Tick;

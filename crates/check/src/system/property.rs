@@ -78,15 +78,27 @@ pub enum Reads {
     Everything,
 }
 
+/// The parts over which a predicate is a conjunction. Each conjunct must read only its part.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Each {
+    /// A process and its ID.
+    Process,
+    /// A process, its ID and the history.
+    ProcessWithHistory,
+    /// A message in flight and its sender.
+    Message,
+}
+
 /// A condition on states, together with what it reads; see [`history`], [`processes`], [`messages`], [`everything`].
 pub struct Predicate<A: Module, H> {
     reads: Reads,
+    pub(crate) each: Option<Each>,
     pub(crate) test: Arc<dyn Fn(View<'_, A, H>) -> bool + Send + Sync>,
 }
 
 /// Returns a predicate that reads only the history. This is the cheapest kind.
 pub fn history<A: Module, H>(test: impl Fn(&H) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { reads: Reads::History, test: Arc::new(move |view| test(view.history)) }
+    Predicate { reads: Reads::History, each: None, test: Arc::new(move |view| test(view.history)) }
 }
 
 /// Returns a predicate that reads only the processes.
@@ -94,18 +106,18 @@ pub fn history<A: Module, H>(test: impl Fn(&H) -> bool + Send + Sync + 'static) 
 /// If the closure calls methods of the actor's state, annotate its argument, as in `|p: Processes<'_, Office>|`: the
 /// compiler cannot infer the actor yet. The methods of [`PropertyBuilder`](super::PropertyBuilder) need no annotation.
 pub fn processes<A: Module, H>(test: impl Fn(Processes<'_, A>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { reads: Reads::Processes, test: Arc::new(move |view| test(view.processes)) }
+    Predicate { reads: Reads::Processes, each: None, test: Arc::new(move |view| test(view.processes)) }
 }
 
 /// Returns a predicate that reads only the messages in flight. See [`processes`] on type annotations.
 pub fn messages<A: Module, H>(test: impl Fn(Messages<'_, A>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { reads: Reads::Messages, test: Arc::new(move |view| test(view.messages)) }
+    Predicate { reads: Reads::Messages, each: None, test: Arc::new(move |view| test(view.messages)) }
 }
 
 /// Returns a predicate that reads the whole state, and is evaluated in every state. See [`processes`] on type
 /// annotations.
 pub fn everything<A: Module, H>(test: impl Fn(View<'_, A, H>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { reads: Reads::Everything, test: Arc::new(test) }
+    Predicate { reads: Reads::Everything, each: None, test: Arc::new(test) }
 }
 
 impl<A: Module, H> Predicate<A, H> {
@@ -124,13 +136,14 @@ impl<A: Module, H: Data> Predicate<A, H> {
     fn implies(&self, conclusion: &Self) -> Self {
         let reads = if self.reads == conclusion.reads { self.reads } else { Reads::Everything };
         let (premise, conclusion) = (self.test.clone(), conclusion.test.clone());
-        Predicate { reads, test: Arc::new(move |view| !premise(view) || conclusion(view)) }
+        // An implication can hold although some conjunct of its conclusion does not.
+        Predicate { reads, each: None, test: Arc::new(move |view| !premise(view) || conclusion(view)) }
     }
 }
 
 impl<A: Module, H> Clone for Predicate<A, H> {
     fn clone(&self) -> Self {
-        Predicate { reads: self.reads, test: self.test.clone() }
+        Predicate { reads: self.reads, each: self.each, test: self.test.clone() }
     }
 }
 

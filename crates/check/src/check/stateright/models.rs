@@ -255,6 +255,7 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
             names: properties.iter().map(|property| property.name).collect(),
             properties: properties.iter().map(|property| kind(&property.expectation)).collect(),
             reads: self.reads.iter().copied().chain(boundary).collect(),
+            conjunctions: Vec::new(),
             cuts,
             premises: Vec::new(),
             merely_declared: true,

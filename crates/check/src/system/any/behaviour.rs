@@ -12,7 +12,7 @@ use crate::system::fault::Spent;
 use crate::system::global::{Global, Standing};
 use crate::system::local::{Cause, Local, Outcome, Sort};
 use crate::system::plain::State;
-use crate::system::property::{Kind, Reads};
+use crate::system::property::{Each, Kind, Reads};
 use crate::system::rules::Rules;
 use crate::system::timing::Tick;
 use crate::system::view::{Messages, Processes, View};
@@ -81,6 +81,7 @@ pub(crate) struct Claimed {
     pub name: &'static str,
     pub kind: Kind,
     pub reads: Reads,
+    pub each: Option<Each>,
     /// The parts of a state that its premise reads, if it has one.
     pub premise: Option<Reads>,
 }

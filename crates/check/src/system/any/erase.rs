@@ -74,7 +74,7 @@ impl<A: Module, H: Data> System<A, H> {
 
 fn condition<A: Module, H: Data>(predicate: &Predicate<A, H>) -> Condition {
     let test = predicate.test.clone();
-    Condition::new(predicate.reads(), Box::new(move |state| state.view(&*test)))
+    Condition::new(predicate.reads(), predicate.each, Box::new(move |state| state.view(&*test)))
 }
 
 fn script<R: Data, I: Data>(script: &Script<R, I>) -> Script<Value, Value> {

@@ -10,7 +10,7 @@ use crate::system::global::Standing;
 use crate::system::local::{self, Cause, Local, Outcome, Sort};
 use crate::system::observe::Observation;
 use crate::system::process::Cell;
-use crate::system::property::{self, Kind, Predicate, Property, Reads};
+use crate::system::property::{self, Each, Kind, Predicate, Property, Reads};
 use crate::system::timing::Tick;
 use crate::system::view::{Messages, Processes, View};
 use crate::system::words::{self, EnvelopeInWords, LocalInWords, ProcessInWords};
@@ -24,17 +24,18 @@ type Observations = Vec<Observation<Value, Value>>;
 #[derive(Clone)]
 pub(super) struct Condition {
     reads: Reads,
+    each: Option<Each>,
     holds: Arc<dyn Fn(Seen<'_>) -> bool + Send + Sync>,
 }
 
 impl Condition {
-    pub fn new(reads: Reads, holds: Box<dyn Fn(Seen<'_>) -> bool + Send + Sync>) -> Self {
-        Condition { reads, holds: holds.into() }
+    pub fn new(reads: Reads, each: Option<Each>, holds: Box<dyn Fn(Seen<'_>) -> bool + Send + Sync>) -> Self {
+        Condition { reads, each, holds: holds.into() }
     }
 
     /// Skips the conversion of the parts that the condition does not read. `placeholder` is any history of the system.
     fn narrowed(self, placeholder: Value) -> Self {
-        let Condition { reads, holds } = self;
+        let Condition { reads, each, holds } = self;
         let narrowed = move |state: Seen<'_>| {
             let none = Chosen::Erased(&[], &[]);
             let empty = Seen { processes: none, messages: none, history: &*placeholder, ..state };
@@ -45,7 +46,7 @@ impl Condition {
                 Reads::Everything => state,
             })
         };
-        Condition { reads, holds: Arc::new(narrowed) }
+        Condition { reads, each, holds: Arc::new(narrowed) }
     }
 
     /// Returns it as a predicate of the erased system, for timed simulation. That copies what it reads each time.
@@ -206,13 +207,14 @@ impl Behaviour for Erased {
     }
 
     fn claims(&self) -> Vec<Claimed> {
-        let claimed = |property: &Property<AnyActor, Value>| Claimed {
+        let claimed = |(property, condition): (&Property<AnyActor, Value>, &Condition)| Claimed {
             name: property.name,
             kind: property.kind,
             reads: property.predicate.reads(),
+            each: condition.each,
             premise: property.premise.as_ref().map(Predicate::reads),
         };
-        self.system.properties.iter().map(claimed).collect()
+        self.system.properties.iter().zip(&self.conditions).map(claimed).collect()
     }
 
     fn cuts(&self) -> Vec<Reads> {

@@ -1,0 +1,116 @@
+//! Properties of each process and of each message give the results of the equivalent loops, with fewer evaluations.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use synod::check::{Verdict, check};
+use synod::stateright::actor::Id;
+use synod::system::{EnvelopeOf, NO_PANIC, Observation, Process, PropertyBuilder, System, history};
+use synod_tests::Toy;
+
+type Ring = System<Toy, u8>;
+
+/// Three processes each send a 1 and a 2 to the next, and record what they receive. The history counts the deliveries.
+fn ring() -> Ring {
+    let process = |id: usize| {
+        Toy::sending([1, 2].map(|message| ((id + 1) % 3, message))).on_message(|it, _, message| {
+            it.state.push(message);
+            it.indicate(message);
+        })
+    };
+    System::new([0, 1, 2].map(process))
+        .observing(0, |count, seen| *count += u8::from(matches!(seen, Observation::Indication { .. })))
+}
+
+/// Every state of a process in the ring, and last an unreachable one. `None` is a crashed process.
+const STATES: [Option<&[u8]>; 7] = [None, Some(&[]), Some(&[1]), Some(&[2]), Some(&[1, 2]), Some(&[2, 1]), Some(&[3])];
+
+fn is_in(process: &Process<Toy>, state: Option<&[u8]>) -> bool {
+    process.state().map(Vec::as_slice) == state
+}
+
+/// Compares two forms of a condition in several kinds of property. Returns whether it is an invariant.
+fn compare(
+    conjunction: impl Fn(PropertyBuilder<Toy, u8>) -> Ring,
+    with_loop: impl Fn(PropertyBuilder<Toy, u8>) -> Ring,
+) -> bool {
+    let kinds: [fn(Ring) -> PropertyBuilder<Toy, u8>; 4] = [
+        |system| system.always("p"),
+        |system| system.always("p").given(history(|count| *count == 4)),
+        |system| system.finally("p"),
+        |system| system.eventually_always("p"),
+    ];
+    let result = |system: Ring, threads| {
+        let report = check(&system).threads(threads).run();
+        (report.property("p").verdict, report.property("p").steps)
+    };
+    let verdicts = kinds.map(|kind| {
+        let expected = result(with_loop(kind(ring().crash_stop(1))), 1);
+        for threads in [1, 2] {
+            assert_eq!(result(conjunction(kind(ring().crash_stop(1))), threads), expected);
+        }
+        expected.0
+    });
+    verdicts[0] == Verdict::Verified
+}
+
+#[test]
+fn each_state_of_each_process_is_tested() {
+    for (target, state) in (0..3).flat_map(|id| STATES.map(|state| (Id::from(id), state))) {
+        let test = move |id, process: &Process<Toy>| id != target || !is_in(process, state);
+        let holds = compare(
+            |property| property.each_process(test),
+            |property| property.processes(move |all| all.iter().all(|(id, process)| test(id, process))),
+        );
+        assert_eq!(holds, state == Some(&[3]));
+    }
+}
+
+#[test]
+fn each_process_is_tested_with_each_history() {
+    for (target, deliveries) in (0..3).flat_map(|id| (0..=6).map(move |count| (Id::from(id), count))) {
+        let test = move |id, process: &Process<Toy>, count: &u8| {
+            id != target || *count != deliveries || !is_in(process, Some(&[2]))
+        };
+        let holds = compare(
+            |property| property.each_process_with_history(test),
+            |property| property.everything(move |view| view.processes.iter().all(|(id, p)| test(id, p, view.history))),
+        );
+        // The target has had one delivery, and the others up to four.
+        assert_eq!(holds, !(1..=5).contains(&deliveries));
+    }
+}
+
+#[test]
+fn each_message_is_tested_with_each_state_of_its_sender() {
+    for (target, state) in (0..3).flat_map(|id| STATES.map(|state| (Id::from(id), state))) {
+        let test = move |sent: &EnvelopeOf<Toy>, sender: &Process<Toy>| {
+            (sent.from, sent.message) != (target, 2) || !is_in(sender, state)
+        };
+        let holds = compare(
+            |property| property.each_message(test),
+            |property| {
+                property.everything(move |view| view.messages.iter().all(|m| test(m, view.processes.get(m.from))))
+            },
+        );
+        assert_eq!(holds, state == Some(&[3]));
+    }
+}
+
+#[test]
+fn only_a_state_with_a_new_conjunct_is_evaluated() {
+    let calls = Arc::new(AtomicUsize::new(0));
+    let counter = calls.clone();
+    let system = ring().always("p").each_process(move |_, _| {
+        counter.fetch_add(1, Relaxed);
+        true
+    });
+    check(&system).threads(1).unique_states(5 * 5 * 5).verified();
+    // Three calls in the initial state, and in the first state with each of a process's four other states.
+    assert_eq!(calls.load(Relaxed), 3 * (1 + 3 * 4));
+}
+
+#[test]
+fn a_panic_in_a_conjunct_is_reported() {
+    let system = ring().always("p").each_message(|_, sender| !is_in(sender, Some(&[2, 1])) || panic!("reordered"));
+    check(&system).violates(NO_PANIC, 2);
+}
