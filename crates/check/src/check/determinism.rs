@@ -8,6 +8,7 @@ use super::refused::refuse;
 use super::source::{Part, Source};
 use crate::system::{Cause, Local, Outcome};
 use std::hash::{BuildHasher, BuildHasherDefault, Hash, RandomState};
+use std::io::Write;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -66,7 +67,10 @@ impl Calls {
 /// Returns the key of a new hasher. The standard library adds one for each hasher that a thread creates, and shows the
 /// key only in `Debug` output. If that changes, a test fails, and calls are merely repeated less often.
 fn next_hasher_key() -> Option<u64> {
-    let shown = format!("{:?}", RandomState::new().build_hasher());
+    // The key comes first. Formatting stops with an error when the buffer is full, which saves most of its time.
+    let mut start = [0; 72];
+    let _ = write!(&mut start[..], "{:?}", RandomState::new().build_hasher());
+    let shown = str::from_utf8(&start).ok()?;
     shown.split_once("k0: ")?.1.split_once(',')?.0.parse().ok()
 }
 

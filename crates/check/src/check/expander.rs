@@ -161,9 +161,11 @@ impl<'a> Expander<'a> {
     #[inline(always)]
     pub fn holds(&mut self, index: usize) -> Result<bool, String> {
         let processes = self.rules.processes;
-        if !self.is_decoded
-            && let Some(verdict) = self.judge.recalls(index, &self.here[..processes], self.here[processes])
-        {
+        let cached = match self.is_decoded {
+            true => self.judge.recalls(index, &self.state.processes, self.state.history),
+            false => self.judge.recalls(index, &self.here[..processes], self.here[processes]),
+        };
+        if let Some(verdict) = cached {
             return Ok(verdict);
         }
         self.decode();

@@ -2,7 +2,7 @@
 
 use super::conditions::Conditions;
 use super::conjuncts::Conjuncts;
-use super::rows::{Row, Word};
+use super::rows::Row;
 use super::source::{Copies, Numbers, Source};
 use super::state::write_all;
 use super::validate::Validator;
@@ -58,11 +58,11 @@ impl Judge {
     /// Returns the remembered verdict on the states with these processes and this history, if the condition reads only
     /// one of the two, and that needs no validation.
     #[inline(always)]
-    pub fn recalls(&mut self, condition: usize, processes: &[Word], history: Word) -> Option<bool> {
+    pub fn recalls<N: Copy + Into<u32>>(&mut self, condition: usize, processes: &[N], history: N) -> Option<bool> {
         let memory = &self.memories[condition];
         match memory.reads {
             _ if memory.validator.is_some() => None,
-            Reads::History => *memory.histories.get(usize::from(history))?,
+            Reads::History => *memory.histories.get(history.into() as usize)?,
             Reads::Processes => self.by_processes.get(processes, condition),
             Reads::Messages | Reads::Everything => None,
         }

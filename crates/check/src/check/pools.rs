@@ -133,7 +133,7 @@ impl Source for Pools {
         };
         let numbered = |Outcome { process, sent, seen, death, ignored }| Outcome {
             sent: sent.into_iter().map(|envelope| self.envelopes.number_shared(envelope)).collect(),
-            process: self.processes.number_shared(process),
+            process: if ignored { before } else { self.processes.number_shared(process) },
             seen: self.seen.number_shared(seen),
             death,
             ignored,

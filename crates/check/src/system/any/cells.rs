@@ -86,7 +86,7 @@ impl Cells for AnyCells<'_> {
             let outcomes = self.system.react(*id, &process.value, cause.map(|cause| &cause.value));
             let nothing = self.system.nothing_seen();
             let digested = |outcome: Outcome<Value, Value, Value>| Outcome {
-                process: self.lately.share(outcome.process),
+                process: if outcome.ignored { process.clone() } else { self.lately.share(outcome.process) },
                 sent: outcome.sent.into_iter().map(|sent| self.lately.share(sent)).collect(),
                 seen: (*outcome.seen != *nothing).then(|| self.lately.share(outcome.seen)),
                 death: outcome.death,
