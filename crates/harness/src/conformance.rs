@@ -4,12 +4,15 @@
 //! run. The report of a failure names the seed that repeats its walk: `SYNOD_SEED=17 cargo test --test models uniform`.
 
 use std::hash::{BuildHasher, RandomState};
+use std::sync::LazyLock;
 use synod_testkit::conformance::{Instance, Manifest, Report, Suite, Walks};
 
 /// The specifications that many algorithms share: with constants of their own, so that no run of TLC is about one of
 /// them.
 pub const PROBLEMS: &[&str] =
     &["Delivery", "Histories", "Commit", "Generals", "Consensus", "Convergence", "Transactions"];
+
+static MANIFEST: LazyLock<Manifest> = LazyLock::new(Manifest::read);
 
 /// How long a walk is.
 const STEPS: usize = 40;
@@ -27,17 +30,16 @@ pub fn sample(suite: Suite, divisor: u64) {
 
 /// Explores the instances of an algorithm, and holds what is found against what is pinned.
 pub fn explore(instances: &[Instance]) {
-    let manifest = Manifest::read();
     let reports: Vec<Report> = instances.iter().map(|instance| instance.conformance.explore()).collect();
     reports.iter().for_each(|report| println!("{report}"));
     Report::conform(&reports);
     for (report, instance) in reports.iter().zip(instances) {
         if !PROBLEMS.contains(&report.spec) {
-            let pinned = manifest.run(report.config).mapped_states;
+            let pinned = MANIFEST.run(report.config).mapped_states;
             assert_eq!(pinned, Some(report.mapped), "mapped_states of {} (found: right)", report.config);
         }
         let actions: Vec<_> = report.actions.iter().map(|(action, _)| action.as_str()).collect();
-        assert_eq!(manifest.actions(report.spec), actions, "actions of {} (found: right)", report.spec);
+        assert_eq!(MANIFEST.actions(report.spec), actions, "actions of {} (found: right)", report.spec);
         assert_eq!(report.pairs, instance.steps, "distinct steps of {} (found: left)", report.config);
         assert_eq!(
             report.unchanged > 0,

@@ -57,8 +57,12 @@ impl Manifest {
     }
 
     fn of(source: &Source) -> Result<Self, Error> {
+        Manifest::parse(source.files("manifest.toml")?)
+    }
+
+    fn parse(files: Vec<File>) -> Result<Self, Error> {
         let mut manifest = Manifest { runs: Vec::new(), actions: BTreeMap::new() };
-        for File { place, text } in source.files("manifest.toml")? {
+        for File { place, text } in files {
             let tables: BTreeMap<String, SpecificationTable> = toml::from_str(&text).map_err(|error| {
                 let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
                 Error::new(format!("{place}:{}: {}", before.matches('\n').count() + 1, error.message()))
@@ -70,8 +74,14 @@ impl Manifest {
 
     /// Reads the run named `config` from the manifests of `source`.
     pub(super) fn find(source: &Source, config: &str) -> Result<Run, Error> {
-        let run = Manifest::of(source)?.runs.into_iter().find(|run| run.config == config);
-        run.ok_or_else(|| Error::new(format!("no manifest has a run {config} in {}", source.place())))
+        // Parsing all manifests takes longer than most checks do.
+        let (likely, others) = source.files("manifest.toml")?.into_iter().partition(|file| file.text.contains(config));
+        for files in [likely, others] {
+            if let Some(run) = Manifest::parse(files)?.runs.into_iter().find(|run| run.config == config) {
+                return Ok(run);
+            }
+        }
+        Err(Error::new(format!("no manifest has a run {config} in {}", source.place())))
     }
 
     fn add(&mut self, spec: &str, table: SpecificationTable) {

@@ -1,12 +1,17 @@
 //! Converts Rust values to TLA+ values.
 //!
-//! Generic functions only collect their arguments, and leave the rest to functions that are compiled once, in this
-//! package. The sort that builds a set or a map would otherwise be compiled for each call site, without optimization.
+//! Generic functions only pass on their arguments to functions that are compiled once, in this package. The code that
+//! builds a collection would otherwise be compiled for each call site, without optimization.
 
 use stateright::actor::Id;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::iter::from_fn;
+use std::mem;
 use synod::system::Envelope;
 use tla_eval::{State, Value};
+
+/// An iterator's `next`. A `dyn Iterator` would compile its other methods too.
+type Next<'a> = &'a mut dyn FnMut() -> Option<Value>;
 
 /// Returns an integer.
 ///
@@ -39,22 +44,31 @@ pub fn letters(number: u8) -> Value {
 
 /// Returns a set.
 pub fn set(members: impl IntoIterator<Item = Value>) -> Value {
-    set_of(members.into_iter().collect())
+    let mut members = members.into_iter();
+    set_of(&mut || members.next())
 }
 
 #[inline(never)]
-fn set_of(members: Vec<Value>) -> Value {
-    Value::set(members)
+fn set_of(members: Next<'_>) -> Value {
+    let mut set = BTreeSet::new();
+    set.extend(from_fn(members));
+    Value::Set(set)
 }
 
 /// Returns a tuple, which in TLA+ is a sequence.
 pub fn tuple(items: impl IntoIterator<Item = Value>) -> Value {
-    Value::Seq(items.into_iter().collect())
+    let mut items = items.into_iter();
+    tuple_of(&mut || items.next())
+}
+
+#[inline(never)]
+fn tuple_of(items: Next<'_>) -> Value {
+    Value::Seq(from_fn(items).collect())
 }
 
 /// Returns a record.
 pub fn record<const N: usize>(fields: [(&str, Value); N]) -> Value {
-    Value::Record(named(Vec::from(fields)))
+    Value::Record(variables(fields))
 }
 
 /// Returns a message: a record with the fields `type`, `from` and `to`, and the given ones.
@@ -64,17 +78,24 @@ pub fn addressed<M>(
     fields: impl IntoIterator<Item = (&'static str, Value)>,
 ) -> Value {
     let ends = [("type", string(kind)), ("from", process(envelope.from)), ("to", process(envelope.to))];
-    Value::Record(named(ends.into_iter().chain(fields).collect()))
+    let mut message = variables(ends);
+    for (name, value) in fields {
+        message.insert(name.to_string(), value);
+    }
+    Value::Record(message)
 }
 
 /// Returns a function whose domain is the processes `0 .. N-1`.
 pub fn by_process(values: impl IntoIterator<Item = Value>) -> Value {
-    sequence_by_process(values.into_iter().collect())
+    let mut values = values.into_iter();
+    sequence_by_process(&mut || values.next())
 }
 
 #[inline(never)]
-fn sequence_by_process(values: Vec<Value>) -> Value {
-    Value::function(values.into_iter().enumerate().map(|(process, value)| (number(process), value)).collect())
+fn sequence_by_process(values: Next<'_>) -> Value {
+    let mut function = BTreeMap::new();
+    function.extend((0..).map(Value::Int).zip(from_fn(values)));
+    Value::function(function)
 }
 
 /// Returns the set of minimal majorities of `processes` processes.
@@ -86,11 +107,15 @@ pub fn majorities(processes: usize) -> Value {
 }
 
 /// Returns a state, given the value of each variable.
-pub fn variables<const N: usize>(variables: [(&str, Value); N]) -> State {
-    named(Vec::from(variables))
+pub fn variables<const N: usize>(mut variables: [(&str, Value); N]) -> State {
+    named(&mut variables)
 }
 
 #[inline(never)]
-fn named(values: Vec<(&str, Value)>) -> BTreeMap<String, Value> {
-    values.into_iter().map(|(name, value)| (name.to_string(), value)).collect()
+fn named(values: &mut [(&str, Value)]) -> BTreeMap<String, Value> {
+    let mut named = BTreeMap::new();
+    for (name, value) in values {
+        named.insert(name.to_string(), mem::replace(value, Value::Bool(false)));
+    }
+    named
 }
