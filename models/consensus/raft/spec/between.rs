@@ -5,9 +5,13 @@
 //! persisting the step, or after sending some of its messages early, is treated as crashing after all of these.
 
 use super::*;
+use std::borrow::Cow::{self, Borrowed, Owned};
 use synod::system::AnySystem;
 use synod_testkit::conformance::Transition;
 use tla_eval::State as Spec;
+
+/// A state with the last part of a step undone. It borrows the next state if the step has no such part, as is usual.
+type Stage<'s> = Cow<'s, Spec>;
 
 /// Returns the intermediate states in order. `remembering` is `system` with snapshots disabled.
 pub fn states(transition: &Transition<'_>, system: &AnySystem, remembering: Option<&AnySystem>) -> Vec<Spec> {
@@ -16,31 +20,32 @@ pub fn states(transition: &Transition<'_>, system: &AnySystem, remembering: Opti
         return Vec::new();
     }
     let end = if before["crashes"] == after["crashes"] {
-        after.clone()
+        Borrowed(after)
     } else if let Some(end) = before_the_crash(transition, system) {
         end
     } else {
         return Vec::new();
     };
-    let unasked = without_read_requests(before, end.clone());
-    let unserved = without_read_responses(before, unasked.clone());
-    let leading = leading_still(before, unserved.clone());
-    let silent = silent(before, leading.clone());
+    let unasked = without_read_requests(before, Borrowed(&end));
+    let unserved = without_read_responses(before, Borrowed(&unasked));
+    let leading = leading_still(before, Borrowed(&unserved));
+    let silent = silent(before, Borrowed(&leading));
     let remembering = remembering.filter(|_| before["snapshot"] != end["snapshot"]);
-    let remembered = remembering.map(|system| settled(before, self::silent(before, transition.survived_in(system))));
-    let settled = settled(before, silent.clone());
-    let mut way: Vec<_> = remembered.into_iter().chain([settled, silent, leading, unserved, unasked, end]).collect();
+    let remembered =
+        remembering.map(|system| settled(before, self::silent(before, Owned(transition.survived_in(system)))));
+    let settled = settled(before, Borrowed(&silent));
+    let stages = remembered.iter().chain([&settled, &silent, &leading, &unserved, &unasked, &end]);
+    let mut way: Vec<&Spec> = stages.filter(|stage| matches!(stage, Owned(_))).map(|stage| &**stage).collect();
     way.dedup();
-    way.retain(|state| state != before && state != after);
-    way
+    way.into_iter().filter(|state| *state != before && *state != after).cloned().collect()
 }
 
 /// Returns the state in which a server crashes during a step, unless the step has no effect.
-fn before_the_crash(transition: &Transition<'_>, system: &AnySystem) -> Option<Spec> {
+fn before_the_crash(transition: &Transition<'_>, system: &AnySystem) -> Option<Stage<'static>> {
     let (before, after) = (transition.before(), transition.after());
     let sent_early = || (before["msgs"] != after["msgs"]).then(|| transition.survived_in(system));
-    let mut end = transition.survived().or_else(sent_early)?;
-    end.insert("msgs".to_string(), after["msgs"].clone());
+    let mut end = Stage::Owned(transition.survived().or_else(sent_early)?);
+    end.to_mut().insert("msgs".to_string(), after["msgs"].clone());
     // A step may have at most three intermediate states. The reads that a commit releases are checked in the same step
     // without the crash.
     if before["commit"] != end["commit"] {
@@ -50,7 +55,7 @@ fn before_the_crash(transition: &Transition<'_>, system: &AnySystem) -> Option<S
 }
 
 /// No follower has asked for a read index, and no leader has begun a round.
-fn without_read_requests(before: &Spec, mut end: Spec) -> Spec {
+fn without_read_requests<'s>(before: &Spec, mut end: Stage<'s>) -> Stage<'s> {
     unsay(before, &mut end, &["read", "confirm"]);
     for id in leaders(&end) {
         let last = field(of(before, "round", &id), "number");
@@ -62,17 +67,23 @@ fn without_read_requests(before: &Spec, mut end: Spec) -> Spec {
 }
 
 /// No server has served a read, and no leader has ended a round.
-fn without_read_responses(before: &Spec, mut end: Spec) -> Spec {
+fn without_read_responses<'s>(before: &Spec, mut end: Stage<'s>) -> Stage<'s> {
     unsay(before, &mut end, &["mayread"]);
     unserve(before, &mut end);
     for id in leaders(&end) {
-        *of_mut(&mut end, "round", &id) = of(before, "round", &id).clone();
+        let round = of(before, "round", &id);
+        if of(&end, "round", &id) != round {
+            *of_mut(&mut end, "round", &id) = round.clone();
+        }
     }
     end
 }
 
-fn unserve(before: &Spec, end: &mut Spec) {
-    let Some(Value::Func(servers)) = end.get_mut("reading") else { panic!("every process has its reads") };
+fn unserve(before: &Spec, end: &mut Stage<'_>) {
+    if before["reading"] == end["reading"] {
+        return;
+    }
+    let Some(Value::Func(servers)) = end.to_mut().get_mut("reading") else { panic!("every process has its reads") };
     for (id, reading) in servers {
         let Value::Record(reading) = reading else { panic!("a server's reads are a record") };
         reading.insert("served".to_string(), field(of(before, "reading", id), "served"));
@@ -84,7 +95,7 @@ fn field(record: &Value, name: &str) -> Value {
 }
 
 /// A leader that steps down because it is removed still leads, and has not sent `TimeoutNow`.
-fn leading_still(before: &Spec, mut end: Spec) -> Spec {
+fn leading_still<'s>(before: &Spec, mut end: Stage<'s>) -> Stage<'s> {
     if before["timeouts"] != end["timeouts"] {
         return end;
     }
@@ -99,19 +110,18 @@ fn leading_still(before: &Spec, mut end: Spec) -> Spec {
 }
 
 /// Leaders have sent no new entries, commit indexes or snapshots.
-fn silent(before: &Spec, mut end: Spec) -> Spec {
+fn silent<'s>(before: &Spec, mut end: Stage<'s>) -> Stage<'s> {
     unsay(before, &mut end, &["entry", "commit", "snapshot"]);
     end
 }
 
 /// Leaders have not added a configuration to their logs.
-fn settled(before: &Spec, mut end: Spec) -> Spec {
+fn settled<'s>(before: &Spec, mut end: Stage<'s>) -> Stage<'s> {
     for id in leaders(before) {
         let known = length(of(before, "log", &id));
-        let Value::Seq(log) = of_mut(&mut end, "log", &id) else { continue };
-        let names_voters = |entry: &mut Value| entry.apply(&string("voters")) != Some(string("None"));
-        if log.len() > known {
-            log.pop_if(names_voters);
+        let Value::Seq(log) = of(&end, "log", &id) else { continue };
+        if log.len() > known && field(&log[log.len() - 1], "voters") != string("None") {
+            *of_mut(&mut end, "log", &id) = Value::Seq(log[..log.len() - 1].to_vec());
         }
     }
     end
@@ -128,8 +138,8 @@ fn of<'s>(state: &'s Spec, variable: &str, id: &Value) -> &'s Value {
     &values[id]
 }
 
-fn of_mut<'s>(state: &'s mut Spec, variable: &str, id: &Value) -> &'s mut Value {
-    let Some(Value::Func(values)) = state.get_mut(variable) else { panic!("{variable} is of processes") };
+fn of_mut<'s>(state: &'s mut Stage<'_>, variable: &str, id: &Value) -> &'s mut Value {
+    let Some(Value::Func(values)) = state.to_mut().get_mut(variable) else { panic!("{variable} is of processes") };
     values.get_mut(id).expect("the processes are the same")
 }
 
@@ -138,11 +148,18 @@ fn length(log: &Value) -> usize {
 }
 
 /// Resets the messages of these types to those in `before`.
-fn unsay(before: &Spec, end: &mut Spec, types: &[&str]) {
-    let (Some(Value::Record(old)), Some(Value::Record(said))) = (before.get("msgs"), end.get_mut("msgs")) else {
-        panic!("messages are sorted by their types");
-    };
+fn unsay(before: &Spec, end: &mut Stage<'_>, types: &[&str]) {
     for kind in types {
-        said.insert(kind.to_string(), old[*kind].clone());
+        if messages(before, kind) != messages(end, kind) {
+            let Some(Value::Record(by_type)) = end.to_mut().get_mut("msgs") else {
+                unreachable!("they were just read")
+            };
+            by_type.insert(kind.to_string(), messages(before, kind).clone());
+        }
     }
+}
+
+fn messages<'s>(state: &'s Spec, kind: &str) -> &'s Value {
+    let Value::Record(by_type) = &state["msgs"] else { panic!("messages are grouped by type") };
+    &by_type[kind]
 }

@@ -6,7 +6,6 @@
 
 use super::reads::{read, reading, round};
 use super::*;
-use std::collections::BTreeSet;
 use synod::consensus::raft::snapshot::{Header, Part};
 use synod::consensus::raft::{Body, Entry, Operation, Payload, Piece, PieceOf, Position, SnapshotOf};
 use synod::consensus::replicated_log::limits::is_probe;
@@ -246,11 +245,11 @@ impl<'m> Said<'m> {
         let snapshots = whole.map(|((sender, header), parts)| {
             said_by(sender, "snapshot", [("snapshot", standing_for(header, parts.values().map(|part| &*part.part)))])
         });
-        let mut by_type = TYPES.map(|kind| (kind.to_string(), BTreeSet::new())).into_iter().collect::<BTreeMap<_, _>>();
+        let mut by_type = TYPES.map(|kind| (kind, Vec::new()));
         for (kind, message) in self.messages.into_iter().chain(committed).chain(matched).chain(snapshots) {
-            by_type.get_mut(kind).expect("all types are known").insert(message);
+            by_type.iter_mut().find(|(known, _)| *known == kind).expect("all types are known").1.push(message);
         }
-        Value::record(by_type.into_iter().map(|(kind, messages)| (kind, Value::Set(messages))))
+        record(by_type.map(|(kind, messages)| (kind, set(messages))))
     }
 }
 
@@ -264,6 +263,9 @@ fn said_by(
     kind: &'static str,
     says: impl IntoIterator<Item = (&'static str, Value)>,
 ) -> (&'static str, Value) {
-    let head = [("type", string(kind)), ("from", process(from)), ("term", number(term))];
-    (kind, Value::record(head.into_iter().chain(says).map(|(name, value)| (name.to_string(), value))))
+    let mut fields = variables([("type", string(kind)), ("from", process(from)), ("term", number(term))]);
+    for (name, value) in says {
+        fields.insert(name.to_string(), value);
+    }
+    (kind, Value::Record(fields))
 }
