@@ -11,7 +11,7 @@ use synod::consensus::replicated_log::operations::carry_out;
 use synod::consensus::replicated_log::{Clients, Payload, Sessions};
 use synod::consistency::{HistoryChecker, Operation};
 use synod::quorum::{Configuration, ProcessSet, Quorums};
-use synod::system::{EnvelopeOf, Processes, System};
+use synod::system::{EnvelopeOf, Process, Processes, System};
 use synod_models_common::register::journal::Journal;
 use synod_models_common::register::runs::Scripts;
 use synod_models_common::register::{Atomic, Value};
@@ -33,14 +33,12 @@ pub(super) fn invariants(system: System<Server, Atomic>, servers: &[Server]) -> 
         .always("state machine safety, and no duplicate commands")
         .processes(machines_agree)
         .always("no message's ballot exceeds its sender's saved promise")
-        .everything(|view| {
-            view.messages.iter().all(|sent| saved(view.processes, sent.from).promised() >= sent.message.ballot)
-        })
+        .each_message(|sent, sender| saved(sender).promised() >= sent.message.ballot)
         .always("every read quorum has the decided values")
         .processes(with_quorums(is_recoverable))
         .durable(|state, saved| saved.is_some_and(|saved| is_saved(state, saved)))
         .always("an acceptor's votes match its log")
-        .processes(|p| p.states().all(|(_, state)| is_well_formed(&state.acceptor)))
+        .each_process(|_, server| server.state().is_none_or(|state| is_well_formed(&state.acceptor)))
         .always("a ballot has one value for each slot")
         .processes(ballots_have_one_value)
         .always("later ballots keep a chosen value")
@@ -52,13 +50,13 @@ pub(super) fn invariants(system: System<Server, Atomic>, servers: &[Server]) -> 
         .always("a leader's view of its followers is accurate")
         .processes(|p| p.states().all(|(_, state)| beliefs_are_true(p, state)))
         .always("a message is consistent with its sender's state")
-        .everything(|view| view.messages.iter().all(|sent| is_true(sent, view.processes)))
+        .each_message(is_true)
         .always("a message is within the batch limit")
-        .messages(move |messages| messages.iter().all(|sent| commands_in(sent) <= batch))
+        .each_message(move |sent, _| commands_in(sent) <= batch)
         .always("the state machine equals a replay of the log")
-        .processes(|p| p.states().all(|(_, state)| is_replay(state)))
+        .each_process(|_, server| server.state().is_none_or(is_replay))
         .always("a request is pending only until it can be answered")
-        .processes(|p| p.states().all(|(id, state)| pending_requests_must_wait(id, state)))
+        .each_process(|id, server| server.state().is_none_or(|state| pending_requests_must_wait(id, state)))
         .always("a request without a response is pending")
         .everything(|view| {
             let is_idle = |state: &State<Journal>| state.proposals.is_empty() && state.reads.is_empty();
@@ -79,13 +77,13 @@ pub(super) fn in_order(system: System<Server, Atomic>, scripts: Scripts) -> Syst
         .processes(move |p| p.states().all(|(_, state)| scripts.iter().all(|script| follows(&state.machine.0, script))))
 }
 
-fn saved(servers: Servers<'_>, id: Id) -> &Disk {
-    servers.get(id).storage.as_ref().expect("a server saves its incarnation when it starts")
+fn saved(server: &Process<Server>) -> &Disk {
+    server.storage.as_ref().expect("a server saves its incarnation when it starts")
 }
 
 /// Returns each server's acceptor, with the decisions that it has not saved yet.
 fn acceptors(servers: Servers<'_>) -> Vec<&Disk> {
-    servers.iter().map(|(id, server)| server.state().map_or_else(|| saved(servers, id), |up| &up.acceptor)).collect()
+    servers.iter().map(|(_, server)| server.state().map_or_else(|| saved(server), |up| &up.acceptor)).collect()
 }
 
 /// Returns the ballot of the vote for a slot, which is `u64::MAX` for a decided slot.
@@ -129,7 +127,7 @@ fn is_recoverable(servers: Servers<'_>, quorums: &Configuration) -> bool {
     sets.filter(|set| quorums.is_read_quorum(*set)).all(|quorum| {
         servers.states().all(|(_, state)| {
             (1..=state.decided()).all(|slot| {
-                let members = quorum.iter().map(|id| saved(servers, id));
+                let members = quorum.iter().map(|id| saved(servers.get(id)));
                 let votes = members.filter_map(|disk| Some((ballot_at(&disk.votes, slot)?, disk)));
                 votes.max_by_key(|(ballot, _)| *ballot).is_some_and(|(_, disk)| agree(disk, &state.acceptor, slot))
             })
@@ -220,12 +218,12 @@ fn beliefs_are_true(servers: Servers<'_>, state: &State<Journal>) -> bool {
     match &state.role {
         Role::Follower => true,
         Role::Candidate(promises) | Role::Recovering(promises) => {
-            promises.iter().all(|(id, votes)| is_promise_of(saved(servers, *id), ballot, votes))
+            promises.iter().all(|(id, votes)| is_promise_of(saved(servers.get(*id)), ballot, votes))
         }
         Role::Leader(leader) => {
             let mut followers = servers.stored().zip(&leader.followers);
             followers.all(|((_, disk), it)| has_reached(disk, ballot, it.voted) && it.voted.max(it.sent) <= reached)
-                && leader.rounds.confirmed().iter().all(|id| saved(servers, id).promised() >= ballot)
+                && leader.rounds.confirmed().iter().all(|id| saved(servers.get(id)).promised() >= ballot)
                 && leader.recovered <= reached
                 && reached == state.acceptor.durable.log.last().index
         }
@@ -241,13 +239,13 @@ fn is_promise_of(disk: &Disk, ballot: u64, reported: &Votes) -> bool {
     disk.promised() >= ballot && (1..=disk.durable.log.last().index + 1).all(is_reported)
 }
 
-fn is_true(sent: &EnvelopeOf<Server>, servers: Servers<'_>) -> bool {
-    let (ballot, disk) = (sent.message.ballot, saved(servers, sent.from));
+fn is_true(sent: &EnvelopeOf<Server>, sender: &Process<Server>) -> bool {
+    let (ballot, disk) = (sent.message.ballot, saved(sender));
     match &sent.message.body {
         Body::Promise(votes) => is_promise_of(disk, ballot, votes),
         Body::Accepted(reached) | Body::Gap(reached) => has_reached(disk, ballot, *reached),
         Body::Accept { after, entries, decided } => {
-            let leader = servers.get(sent.from).state().filter(|state| state.leader == Some(sent.from));
+            let leader = sender.state().filter(|state| state.leader == Some(sent.from));
             let leader = leader.filter(|_| disk.promised() == ballot);
             let is_own_vote = |(slot, entry)| {
                 ballot_at(&disk.votes, slot) != Some(ballot) || disk.durable.log.get(slot) == Some(entry)

@@ -44,7 +44,7 @@ pub(super) fn durable<A: HasPaxos>(system: System<A, Decisions>) -> System<A, De
 pub(super) fn of_states<A: HasPaxos>(system: System<A, Decisions>, quorums: impl Quorums) -> System<A, Decisions> {
     durable(system)
         .always("no vote exceeds the promised ballot")
-        .processes(|p| acceptors(p).all(|(_, acceptor)| voted(acceptor) <= acceptor.promised))
+        .each_process(|_, p| p.storage.as_ref().and_then(A::acceptor).is_none_or(|it| voted(it) <= it.promised))
         .always("a proposer's view of the acceptors is accurate")
         .processes(|p| {
             p.states().all(|(id, state)| A::paxos(state).proposal.as_ref().is_none_or(|it| is_true(p, id, it)))

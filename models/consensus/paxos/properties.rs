@@ -40,6 +40,20 @@ struct Ballots {
     promised: Vec<Option<Ballot>>,
 }
 
+impl Ballots {
+    /// Skips duplicates: a ballot is named by a message to each process, and the invariant compares all pairs.
+    fn add(&mut self, ballot: Ballot, value: Option<Value>) {
+        let mut known = &*self.values;
+        while let [earlier @ .., last] = known {
+            if last.0 == ballot && last.1 == value {
+                return;
+            }
+            known = earlier;
+        }
+        self.values.push((ballot, value));
+    }
+}
+
 fn holds_key_invariant<A: Synod>(view: View<'_, A, Decisions>, quorums: &impl Quorums) -> bool {
     let ballots = ballots(view);
     let with_value = ballots.values.iter().filter_map(|(ballot, value)| Some((*ballot, (*value)?)));
@@ -71,25 +85,23 @@ fn ballots<A: Synod>(view: View<'_, A, Decisions>) -> Ballots {
         ballots.promised.push(acceptor.and_then(|acceptor| acceptor.promised));
         if let Some(vote) = acceptor.and_then(|acceptor| acceptor.vote.as_ref()) {
             ballots.votes.push((id.into(), vote.ballot));
-            ballots.values.push((vote.ballot, Some(vote.value)));
+            ballots.add(vote.ballot, Some(vote.value));
         }
-        let proposal = process.state().and_then(|state| state.proposal.as_ref());
-        ballots.values.extend(proposal.map(|proposal| match proposal.phase {
-            Phase::Preparing { .. } => (proposal.ballot, None),
-            Phase::Voting { value, .. } => (proposal.ballot, Some(value)),
-        }));
+        if let Some(State { proposal: Some(proposal), .. }) = process.state() {
+            match proposal.phase {
+                Phase::Preparing { .. } => ballots.add(proposal.ballot, None),
+                Phase::Voting { value, .. } => ballots.add(proposal.ballot, Some(value)),
+            }
+        }
     }
     for envelope in view.messages.iter() {
         match envelope.message {
-            Message::Prepare { ballot } => ballots.values.push((ballot, None)),
-            Message::Accept { ballot, value } => ballots.values.push((ballot, Some(value))),
+            Message::Prepare { ballot } => ballots.add(ballot, None),
+            Message::Accept { ballot, value } => ballots.add(ballot, Some(value)),
             Message::Accepted { ballot } => ballots.votes.push((envelope.from.into(), ballot)),
             Message::Promise { .. } | Message::Decided { .. } => {}
         }
     }
-    // A ballot is named by a message to each process, and the invariant compares all pairs.
-    ballots.values.sort_unstable();
-    ballots.values.dedup();
     ballots
 }
 

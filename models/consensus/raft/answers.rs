@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use synod::consensus::raft::Indication;
 use synod::rename::Rename;
 use synod::stateright::actor::Id;
-use synod::system::{Observation, ObservationOf, System, View};
+use synod::system::{Observation, ObservationOf, Process, System};
 
 /// The history of responses that the properties check.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
@@ -54,26 +54,25 @@ pub fn answered(servers: Vec<Server>) -> System<Server, Answers> {
         .always("responses agree on the command at each index")
         .history(|answers: &Answers| !answers.contradiction)
         .always("acknowledged commands are applied, in order")
-        .everything(are_true)
+        .each_process_with_history(are_true)
 }
 
-/// Returns `true` if the responses match the servers' state.
+/// Returns `true` if the responses match a server's state.
 ///
-/// Every server that has committed up to the last reported index must have applied each reported command at the
+/// A server that has committed up to the last reported index must have applied each reported command at the
 /// reported position, in log order. A server that reported a command as applied without a result must have applied it.
-fn are_true(view: View<'_, Server, Answers>) -> bool {
-    let Answers { at, covered, .. } = view.history;
+fn are_true(id: Id, process: &Process<Server>, answers: &Answers) -> bool {
+    let Answers { at, covered, .. } = answers;
     let is_at = |state: &Known, (command, place): &(u64, usize)| {
         let applied = place.checked_sub(1).and_then(|before| state.machine.0.get(before));
         applied.is_some_and(|applied| u64::from(*applied) == *command)
     };
     let last = at.last_key_value().map_or(0, |(index, _)| *index);
-    let mut knowing = view.processes.states().filter(|(_, state)| state.commit >= last);
-    let has_applied = |(process, command): &(Id, u64)| {
-        let told = view.processes.get(*process).state();
-        told.is_none_or(|state| state.machine.0.iter().any(|applied| u64::from(*applied) == *command))
-    };
+    let has_applied =
+        |state: &Known, command: u64| state.machine.0.iter().any(|applied| u64::from(*applied) == command);
     at.values().is_sorted_by_key(|(_, place)| place)
-        && knowing.all(|(_, state)| at.values().all(|answer| is_at(state, answer)))
-        && covered.iter().all(has_applied)
+        && process.state().is_none_or(|state| {
+            (state.commit < last || at.values().all(|answer| is_at(state, answer)))
+                && covered.iter().all(|(notified, command)| *notified != id || has_applied(state, *command))
+        })
 }

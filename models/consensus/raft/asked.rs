@@ -7,7 +7,7 @@ use synod::consensus::raft::Request;
 use synod::event::Data;
 use synod::rename::Rename;
 use synod::stateright::actor::Id;
-use synod::system::{Observation, ObservationOf, System, View, history};
+use synod::system::{Observation, ObservationOf, System, history};
 
 /// The requests that applications are waiting on. Correct servers track the same information, so this history adds no
 /// states to a system.
@@ -76,9 +76,8 @@ pub fn answered_once<H: Asking>(system: System<Server, H>) -> System<Server, H> 
         .always("each request gets at most one response")
         .history(|history: &H| !history.asked().twice)
         .always("unanswered requests stay pending")
-        .everything(|view: View<'_, Server, H>| {
-            let asked = view.history.asked();
-            view.processes.states().all(|(id, state)| asked.by(id) == known_to_wait(state))
+        .each_process_with_history(|id, process, history| {
+            process.state().is_none_or(|state| history.asked().by(id) == known_to_wait(state))
         })
 }
 

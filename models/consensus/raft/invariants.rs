@@ -15,21 +15,22 @@ use synod::system::{Process, Processes, System, View};
 
 /// Adds the invariants that hold on every network.
 pub fn consistent<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    let each =
-        |holds: fn(Id, &Known) -> bool| move |p: Processes<'_, Server>| p.states().all(|(id, state)| holds(id, state));
+    let if_up = |holds: fn(Id, &Known) -> bool| {
+        move |id, process: &Process<Server>| process.state().is_none_or(|state| holds(id, state))
+    };
     let each_among = |holds: fn(Id, &Known, Processes<'_, Server>) -> bool| {
         move |p: Processes<'_, Server>| p.states().all(|(id, state)| holds(id, state, p))
     };
     system
         .durable(|state, saved| saved == Some(&state.durable))
         .always("snapshots match the applied commands")
-        .processes(each(snapshot_is_applied))
+        .each_process(if_up(snapshot_is_applied))
         .always("the volatile state follows from the log")
-        .processes(each(follows_from_the_log))
+        .each_process(if_up(follows_from_the_log))
         .always("a server's state matches its role")
-        .processes(each(fits_its_role))
+        .each_process(if_up(fits_its_role))
         .always("only the required timers are armed")
-        .processes(|p| p.iter().all(|(_, process)| has_its_timers(process)))
+        .each_process(|_, process| has_its_timers(process))
         .always("votes are counted only if they were granted")
         .processes(each_among(votes_are_true))
         .always("votes go only to up-to-date logs")
@@ -37,7 +38,7 @@ pub fn consistent<H: Data>(system: System<Server, H>) -> System<Server, H> {
         .always("a leader's view of its followers is accurate")
         .processes(each_among(followers_are_known))
         .always("a ReadIndex round ends only with a quorum")
-        .processes(each(round_had_a_quorum))
+        .each_process(if_up(round_had_a_quorum))
 }
 
 /// Adds an invariant that requires a network in which every message of the current term stays.

@@ -11,7 +11,7 @@ use synod::consensus::raft::{Body, Clients, Configuration, DurableOf, Log, Paylo
 use synod::event::Data;
 use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
-use synod::system::{Processes, System, View, processes};
+use synod::system::{EnvelopeOf, Process, Processes, System, View, processes};
 
 /// Adds all of Raft's safety properties, and the invariants of a server's internal state. Every system has them.
 pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
@@ -21,7 +21,7 @@ pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
         .always("one vote per term")
         .everything(has_one_vote_per_term)
         .always("leader append-only")
-        .everything(leaders_append_only)
+        .each_message(leaders_append_only)
         .always("log matching")
         .given(processes(|p: Processes<'_, Server>| p.stored().any(|(_, durable)| durable.log.last().index > 0)))
         .processes(logs_match);
@@ -33,7 +33,7 @@ pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
     invariants::consistent(
         system
             .always("no command is applied twice")
-            .processes(|p| p.states().all(|(_, state)| !repeats_itself(&state.machine))),
+            .each_process(|_, process| process.state().is_none_or(|state| !repeats_itself(&state.machine))),
     )
 }
 
@@ -107,18 +107,15 @@ fn has_one_vote_per_term<H>(view: View<'_, Server, H>) -> bool {
 }
 
 /// Every entry that a leader has sent in its term is still at the same index of its log, unless a snapshot covers it.
-fn leaders_append_only<H>(view: View<'_, Server, H>) -> bool {
-    view.messages.iter().all(|envelope| {
-        let Body::AppendEntries { previous, entries, .. } = &envelope.message.body else { return true };
-        let sender = view.processes.get(envelope.from).state();
-        let Some(leader) = sender.filter(|state| state.is_leader() && state.term() == envelope.message.term) else {
-            return true;
-        };
-        let log = &leader.durable.log;
-        (previous.index + 1..)
-            .zip(entries.iter())
-            .all(|(index, entry)| index <= log.base().index || log.get(index) == Some(entry))
-    })
+fn leaders_append_only(envelope: &EnvelopeOf<Server>, sender: &Process<Server>) -> bool {
+    let Body::AppendEntries { previous, entries, .. } = &envelope.message.body else { return true };
+    let Some(leader) = sender.state().filter(|state| state.is_leader() && state.term() == envelope.message.term) else {
+        return true;
+    };
+    let log = &leader.durable.log;
+    (previous.index + 1..)
+        .zip(entries.iter())
+        .all(|(index, entry)| index <= log.base().index || log.get(index) == Some(entry))
 }
 
 /// Two logs that have an entry of the same term at the same index agree up to there.
@@ -136,6 +133,9 @@ fn last_same_term<T>(one: &Log<T>, other: &Log<T>) -> u64 {
 /// Returns `true` if both logs reach `index` and agree up to there. Compacted entries are not compared, but a log that
 /// ends before `index` fails.
 pub fn both_have<T: PartialEq>(one: &Log<T>, other: &Log<T>, index: u64) -> bool {
+    if index == 0 || std::ptr::eq(one, other) {
+        return one.last().index >= index;
+    }
     let (base, longer) = if one.base().index < other.base().index { (other.base(), one) } else { (one.base(), other) };
     let agree = || longer.position_at(base.index) == Some(base) && one.agrees_up_to(other) >= index;
     one.last().index.min(other.last().index) >= index && (index < base.index || agree())
