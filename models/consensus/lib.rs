@@ -13,10 +13,10 @@ pub mod multi_paxos;
 pub mod paxos;
 pub mod pbft;
 mod pictures;
-pub mod raft;
 pub mod runs;
 pub mod spec;
 
+pub use synod_models_raft::raft;
 pub use synod_problems::consensus::{ConsensusActor as Deciding, Decisions, Value, system};
 
 /// Returns the algorithms of this family.

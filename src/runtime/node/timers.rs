@@ -83,7 +83,7 @@ impl<T: Clone + Ord> Timers<T> {
         let deadline = now + lasts.min(LONGEST);
         if let Some(earlier) = self.deadlines.insert(timer.clone(), deadline) {
             let forgotten = self.order.remove(&(earlier, timer.clone()));
-            debug_assert!(forgotten, "an armed timer has its place in the order");
+            assert!(forgotten, "an armed timer has its place in the order");
         }
         self.order.insert((deadline, timer));
     }

@@ -1,0 +1,8 @@
+//! Raft's models are a package of their own so that tests can optimize them, without the rest of their family.
+
+#[macro_use]
+extern crate synod_testkit;
+
+// Mutants copy `mod.rs` as a module, so it cannot be the crate root.
+#[path = "mod.rs"]
+pub mod raft;
