@@ -4,7 +4,7 @@
 //! conjuncts. A system has far fewer distinct processes and messages than states, so few states need an evaluation.
 
 use super::memo::Memo;
-use super::source::{Numbers, Source};
+use super::source::Numbers;
 use crate::system::Each;
 
 /// The cache starts anew beyond this many conjuncts, which take 4 MiB.
@@ -27,8 +27,8 @@ impl Conjuncts {
     /// Returns whether the property holds in `state`. Calls `evaluate` unless all conjuncts are known to hold.
     pub fn hold(
         &mut self,
-        source: &dyn Source,
         state: &Numbers,
+        update_ends: impl FnOnce(&mut Vec<(u8, u8)>),
         evaluate: impl FnOnce() -> Result<bool, String>,
     ) -> Result<bool, String> {
         let count = match self.each {
@@ -37,7 +37,7 @@ impl Conjuncts {
             Each::Process | Each::ProcessWithHistory => state.processes.len(),
             Each::Message => {
                 if state.network.iter().any(|message| *message as usize >= self.ends.len()) {
-                    source.ends(&mut self.ends);
+                    update_ends(&mut self.ends);
                 }
                 state.network.len()
             }
@@ -64,5 +64,29 @@ impl Conjuncts {
             }
         }
         Ok(true)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn hold(conjuncts: &mut Conjuncts, process: u32, history: u32, evaluation: bool) -> bool {
+        let state = Numbers { processes: vec![process], history, ..Numbers::blank() };
+        conjuncts.hold(&state, |_| {}, || Ok(evaluation)).unwrap()
+    }
+
+    #[test]
+    fn a_full_cache_evaluates_old_conjuncts_again() {
+        let (mut conjuncts, last) = (Conjuncts::new(Each::Process), CONJUNCTS_MAX as u32 + 1);
+        assert!((0..=last).all(|process| hold(&mut conjuncts, process, 0, true)));
+        assert_eq!([0, last].map(|process| hold(&mut conjuncts, process, 0, false)), [false, true]);
+    }
+
+    #[test]
+    fn histories_that_share_their_low_bits_are_distinct() {
+        let mut conjuncts = Conjuncts::new(Each::ProcessWithHistory);
+        assert!(hold(&mut conjuncts, 0, 1, true));
+        assert_eq!([1, 1 << 24 | 1].map(|history| hold(&mut conjuncts, 0, history, false)), [true, false]);
     }
 }

@@ -80,7 +80,7 @@ impl Judge {
             remembered = false;
             let mut evaluate = || source.holds_among(condition, reads, state, &mut self.copies);
             match &mut self.conjuncts[condition] {
-                Some(conjuncts) => conjuncts.hold(source, state, evaluate),
+                Some(conjuncts) => conjuncts.hold(state, |ends| source.ends(ends), evaluate),
                 None => evaluate(),
             }
         };

@@ -79,7 +79,8 @@ impl<A: Module, H: Data> PropertyBuilder<A, H> {
     /// Sets the condition that `test` holds for each process, up or down.
     ///
     /// This is faster than a loop in [`processes`](Self::processes): unless the property has a
-    /// [premise](Self::given), a search skips the states in which every process has passed the test before.
+    /// [premise](Self::given), a search skips the states in which every process has passed the test before. A state
+    /// constraint gains nothing.
     pub fn each_process(self, test: impl Fn(Id, &Process<A>) -> bool + Send + Sync + 'static) -> System<A, H> {
         let mut predicate = processes(move |all: Processes<'_, A>| all.iter().all(|(id, process)| test(id, process)));
         predicate.each = Some(Each::Process);
@@ -101,7 +102,8 @@ impl<A: Module, H: Data> PropertyBuilder<A, H> {
     /// Sets the condition that `test` holds for each message in flight and its sender, in the sender's current state.
     ///
     /// This is faster than a loop in [`everything`](Self::everything): unless the property has a
-    /// [premise](Self::given), a search skips the states in which every such pair has passed the test before.
+    /// [premise](Self::given), a search skips the states in which every such pair has passed the test before. A state
+    /// constraint gains nothing.
     pub fn each_message(
         self,
         test: impl Fn(&EnvelopeOf<A>, &Process<A>) -> bool + Send + Sync + 'static,
