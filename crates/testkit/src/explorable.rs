@@ -65,6 +65,7 @@ impl Explorable for AnySystem {
         self.without_reduction().try_check(options)
     }
 
+    #[inline]
     fn count_with_stateright(&self, checker: StaterightChecker) -> (u64, u64) {
         self.count_with(checker)
     }

@@ -12,6 +12,7 @@ use super::source::{NumberedStep, Reduction, Source, Values};
 use super::visited::Place;
 use super::{Check, Options, search_then};
 use crate::event::{Data, Module};
+use crate::sort::sort_by;
 use crate::system::structure::Value;
 use crate::system::{AnySystem, Behaviour, CrashKind, Death, Local, NO_PANIC, Step, System, Trace, step_kind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -91,7 +92,7 @@ impl Finder<'_> {
     fn runs(&mut self) -> (Vec<(Trace, Vec<String>)>, bool) {
         let mut wanted: Vec<_> = self.nearest().into_iter().collect();
         // A long run takes many kinds of step on its way.
-        wanted.sort_by_key(|(_, (level, _))| std::cmp::Reverse(*level));
+        sort_by(&mut wanted, |(_, (level, _)), (_, (other, _))| other.cmp(level));
         let (mut runs, mut covered) = (Vec::new(), BTreeSet::new());
         for (kind, nearest) in &wanted {
             if covered.contains(kind) || self.is_interrupted() {

@@ -194,10 +194,12 @@ impl<'a> Expander<'a> {
 
     /// Performs each step of the current state. Passes the step and the row of its successor to `found`, unless the
     /// successor is the current state. Returns the number of steps, and whether the state is quiescent.
-    pub fn expand(&mut self, mut found: impl FnMut(&NumberedStep, &Row)) -> (u64, bool) {
+    pub fn expand(&mut self, found: &mut dyn FnMut(&NumberedStep, &Row)) -> (u64, bool) {
         let (mut mail, mut steps) = self.spare.take().unwrap_or_default();
-        let result =
-            self.expand_into(&mut mail, |step, fate| steps.extend((fate == Fate::Written).then(|| step.clone())));
+        // `expand_into` is large, and compiled for each type of closure.
+        let note: &mut dyn FnMut(&NumberedStep, Fate) =
+            &mut |step, fate| steps.extend((fate == Fate::Written).then(|| step.clone()));
+        let result = self.expand_into(&mut mail, note);
         for (index, step) in steps.drain(..).enumerate() {
             self.row.read(mail.row(index).iter().copied());
             found(&step, &self.row);

@@ -71,7 +71,7 @@ impl Walk<'_> {
     /// Passes the steps of the current state, and the places of their successors, to `found`.
     fn expand(&mut self, mut found: impl FnMut(&NumberedStep, Place)) {
         let visited = &self.explored.visited;
-        self.expander.expand(|step, row| {
+        self.expander.expand(&mut |step, row| {
             // A state without a place was left out by a limit.
             if let Some(place) = visited.find(row) {
                 found(step, place);

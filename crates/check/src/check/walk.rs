@@ -17,6 +17,7 @@ use super::share::{Explored, Share};
 use super::source::NumberedStep;
 use super::visited::{Place, Visited};
 use crate::random::Random;
+use crate::sort::sort_by;
 use std::ops::Range;
 
 /// The number of steps between two checks of the limits.
@@ -91,12 +92,12 @@ impl Walker<'_> {
         let (place, is_new) = self.seen.add(&self.next);
         let mut ways = std::mem::take(&mut self.ways);
         ways.clear();
-        let (_, quiescent) = self.expander.expand(|step, row| ways.push((step.clone(), row.clone())));
+        let (_, quiescent) = self.expander.expand(&mut |step, row| ways.push((step.clone(), row.clone())));
         if is_new {
             self.judge(place, quiescent);
         }
         if !ways.is_empty() {
-            ways.sort_by(|(one, _), (other, _)| self.common.source.compare(one, other));
+            sort_by(&mut ways, |(one, _), (other, _)| self.common.source.compare(one, other));
             let (step, row) = &ways[random.below(ways.len())];
             self.next.copy(row);
             self.expander.take(step);
@@ -145,7 +146,7 @@ impl Walker<'_> {
         while let Some(place) = visited.next(rows.start, rows.end) {
             self.expander.load(visited, place);
             let seen = &self.seen;
-            let (_, quiescent) = self.expander.expand(|_, row| {
+            let (_, quiescent) = self.expander.expand(&mut |_, row| {
                 if seen.find(row).is_some() {
                     visited.add(row);
                 }

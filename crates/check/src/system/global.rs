@@ -8,6 +8,7 @@ use super::aged::{Aged, MESSAGES_MAX, TOO_MANY};
 use super::fault::{CrashKind, Death, Spent};
 use super::local::{Cause, Sort};
 use super::timing::Tick;
+use crate::sort::sort_by;
 use stateright::actor::Id;
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -252,7 +253,7 @@ impl<P, E, H> Global<P, E, H> {
     pub(crate) fn sort_messages(&mut self, compare: impl Fn(&E, &E) -> Ordering) {
         let messages = std::mem::take(&mut self.network).into_iter().enumerate();
         let mut messages: Vec<(E, bool)> = messages.map(|(place, message)| (message, self.aged.has(place))).collect();
-        messages.sort_by(|(one, is_aged), (other, is_other)| compare(one, other).then(is_other.cmp(is_aged)));
+        sort_by(&mut messages, |(one, is_aged), (other, is_other)| compare(one, other).then(is_other.cmp(is_aged)));
         let bit = |(place, (_, is_aged)): (u32, &(E, bool))| u64::from(*is_aged).checked_shl(place).unwrap_or(0);
         self.aged = Aged((0..).zip(&messages).map(bit).sum());
         self.network = messages.into_iter().map(|(message, _)| message).collect();

@@ -8,6 +8,7 @@ use super::process::{Cell, Envelope, EnvelopeOf, Life, Process};
 use super::small_map::SmallMap;
 use super::timing::{Due, Tick};
 use crate::event::{Data, Module, others};
+use crate::sort::sort_by;
 use crate::step::{self, Change, Effects, Input};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -235,7 +236,7 @@ impl<A: Module, H: Data> System<A, H> {
                 }
                 Change::Choose(key, mut values) => {
                     // The set of values counts, not their order, which may depend on the names of processes.
-                    values.sort_unstable();
+                    sort_by(&mut values, Ord::cmp);
                     next.choices.insert(key, values);
                 }
             }

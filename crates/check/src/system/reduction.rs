@@ -6,6 +6,7 @@ use super::process::{EnvelopeOf, Life, Process};
 use super::script::Script;
 use crate::event::{Data, Module};
 use crate::rename::{Rename, Renaming};
+use crate::sort::sort_by;
 use stateright::actor::Id;
 use std::sync::Arc;
 
@@ -180,8 +181,8 @@ impl<R: Ord, I> Script<R, I> {
         let same = |(mut one, other): (Vec<R>, &Vec<R>)| {
             let mut other: Vec<&R> = other.iter().collect();
             if self.answers.is_none() {
-                one.sort_unstable();
-                other.sort_unstable();
+                sort_by(&mut one, Ord::cmp);
+                sort_by(&mut other, Ord::cmp);
             }
             one.iter().eq(other)
         };

@@ -11,6 +11,7 @@ use crate::check::refused::refuse;
 use crate::check::source::{Numbers, Source, Values};
 use crate::check::state::panicked;
 use crate::random::Random;
+use crate::sort::sort_by;
 use crate::system::{Kind, Spent};
 use std::sync::Arc;
 
@@ -204,7 +205,7 @@ fn futures_in_form(forms: &mut NormalForms<'_>, ground: &mut Ground<'_, '_>, sta
 }
 
 fn sort(states: &mut [Option<Numbers>]) {
-    states.sort_by(|one, other| one.as_ref().map(order).cmp(&other.as_ref().map(order)));
+    sort_by(states, |one, other| one.as_ref().map(order).cmp(&other.as_ref().map(order)));
 }
 
 /// Returns a difference between two [ordered](sort) lists of successors: a state that only one of them has.

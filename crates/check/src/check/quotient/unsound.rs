@@ -11,6 +11,7 @@ use crate::check::judge::Judge;
 use crate::check::ledger::Breach;
 use crate::check::refused::{refuse, refuse_after};
 use crate::check::source::{Drops, Item, NumberedStep, Numbers, Part, Reduction, Source};
+use crate::sort::sort_by;
 use crate::system::{Cells, DeadMessages, Kind, Standing, Step};
 use std::collections::VecDeque;
 
@@ -116,7 +117,7 @@ impl<'a> Search<'a> {
             }
             let mut steps = Vec::new();
             rules.enabled(&mut self.cells, &state, &mut steps);
-            steps.sort_by(|one, other| source.compare(&one.step, &other.step));
+            sort_by(&mut steps, |one, other| source.compare(&one.step, &other.step));
             for enabled in steps {
                 let mut next = state.clone();
                 rules.perform_enabled(&mut self.cells, &mut next, &enabled);

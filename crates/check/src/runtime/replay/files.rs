@@ -2,6 +2,7 @@
 
 use super::error::{Error, Place};
 use crate::runtime::record::form::{FORMAT, Head, Line};
+use crate::sort::sort_by;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -119,6 +120,8 @@ struct Reading {
 
 impl Lines<'_> {
     /// Returns the next line and its location, or `None` after the last.
+    // Inline, so that only a program that replays compiles the parser.
+    #[inline]
     pub fn next(&mut self) -> Result<Option<(Place, Raw)>, Error> {
         loop {
             let Some(reading) = &mut self.reading else {
@@ -188,7 +191,7 @@ fn files(path: &Path) -> Result<Vec<PathBuf>, Error> {
             files.push(file);
         }
     }
-    files.sort();
+    sort_by(&mut files, Ord::cmp);
     Ok(files)
 }
 

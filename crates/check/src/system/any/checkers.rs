@@ -15,6 +15,8 @@ pub enum StaterightChecker {
 
 impl AnySystem {
     /// Explores the system with one of stateright's checkers. Returns the numbers of unique and generated states.
+    // Inline, so that only a caller compiles these checkers.
+    #[inline]
     pub fn count_with(&self, checker: StaterightChecker) -> (u64, u64) {
         let all = self.clone().exhaustive().checker();
         match checker {

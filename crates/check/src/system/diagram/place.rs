@@ -331,7 +331,10 @@ fn origins(trace: &Trace) -> BTreeSet<Origin> {
         _ => None,
     });
     let in_flight = trace.in_flight.iter().map(|message| (message.sent_in, message.from));
-    ended.chain(in_flight).collect()
+    // `collect` would compile a sort.
+    let mut origins = BTreeSet::new();
+    origins.extend(ended.chain(in_flight));
+    origins
 }
 
 impl Layout {

@@ -104,7 +104,7 @@ impl Export<'_> {
         let network: Vec<Json> = kept.network.iter().map(|envelope| self.envelope(&words.envelope(envelope))).collect();
         let (sent, indications) = cause.map(|(_, step)| self.outputs(step)).unwrap_or_default();
         let mut picks = cause.map(|(step, _)| self.picks(step)).unwrap_or_default();
-        let picks: Map<_, _> = PICKS.iter().map(|name| (name.to_string(), option(picks.remove(*name)))).collect();
+        let picks = object(PICKS.iter().map(|name| (*name, option(picks.remove(*name)))));
         json!({
             "#meta": { "index": index },
             "processes": { "#map": processes },
@@ -174,7 +174,7 @@ impl Export<'_> {
             Some(Local::Recover) | None => {}
         }
         picks.extend(step.death().map(|death| ("crash", crash(death))));
-        picks.into_iter().map(|(name, value)| (name.to_string(), value)).collect()
+        object(picks)
     }
 
     /// Looks at other states of the system until each `{}` of the run is known to be a set or a map.
@@ -217,4 +217,11 @@ fn crash(death: Death) -> Json {
         Death::AfterSave(_, indications) => variant("AfterSave", integer(indications)),
     };
     json!({ "when": when, "permanent": death.kind() == CrashKind::Stop })
+}
+
+/// Collects the fields of an object. `collect` would compile a sort for each caller.
+fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Json)>) -> Map<String, Json> {
+    let mut object = Map::new();
+    object.extend(fields.into_iter().map(|(name, value)| (name.to_string(), value)));
+    object
 }
