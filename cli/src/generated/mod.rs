@@ -6,7 +6,6 @@
 mod target;
 mod transplant;
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -91,7 +90,7 @@ impl Runner {
     /// Copies a module of the project into the directory `to`.
     fn copy(&self, parent: &Path, name: &str, to: &Path, adapt: fn(&str, &Target) -> String) -> Result<(), String> {
         let sources = Source::read_module(&self.project, parent, name)?;
-        remove_others(&to.join(name), &sources.iter().map(|it| to.join(nested(it))).collect());
+        remove_others(&to.join(name), &Vec::from_iter(sources.iter().map(|it| to.join(nested(it)))));
         sources.iter().try_for_each(|it| write_if_changed(&to.join(nested(it)), &adapt(it.text(), &self.target)))
     }
 
@@ -109,7 +108,7 @@ fn nested(source: &Source) -> PathBuf {
 }
 
 /// Removes the copies of files that were moved or deleted: a stale `tests.rs` would conflict with `tests/mod.rs`.
-fn remove_others(directory: &Path, kept: &BTreeSet<PathBuf>) {
+fn remove_others(directory: &Path, kept: &[PathBuf]) {
     for path in fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path()) {
         if path.is_dir() {
             remove_others(&path, kept);
@@ -134,7 +133,8 @@ impl Host for Runner {
         for module in self.target.systems() {
             self.copy(&Path::new("models").join(family), module, &systems, transplant::systems)?;
         }
-        remove_others(&altered.join(&mutated.name), &self.sources.iter().map(|it| self.destination(it)).collect());
+        let kept = Vec::from_iter(self.sources.iter().map(|it| self.destination(it)));
+        remove_others(&altered.join(&mutated.name), &kept);
         for module in copied.iter().filter(|module| *module != mutated) {
             self.copy(&module.parent, &module.name, &altered, transplant::algorithm)?;
         }
@@ -170,7 +170,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let files = ["mod.rs", "tests.rs", "tests/mod.rs", "tests/old.rs"].map(|file| directory.path().join(file));
         files.iter().for_each(|file| write_if_changed(file, "").unwrap());
-        remove_others(directory.path(), &[files[0].clone(), files[2].clone()].into());
+        remove_others(directory.path(), &[files[0].clone(), files[2].clone()]);
         assert_eq!(files.map(|file| file.exists()), [true, false, true, false]);
     }
 

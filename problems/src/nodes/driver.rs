@@ -5,7 +5,7 @@ use std::fmt;
 use std::time::{Duration, Instant};
 use synod::event::Data;
 use synod::runtime::replay::Observed;
-use synod::runtime::{Handle, node};
+use synod::runtime::{Handle, node, tokio};
 use synod_testkit::replay::Entry;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::task::JoinHandle;

@@ -24,12 +24,21 @@
 //! ```
 
 mod clients;
+// For rustfmt, which does not look into macros.
+#[cfg(false)]
 mod driver;
+#[cfg(false)]
 mod in_memory;
 
 pub use clients::{Clients, Operation, Status};
-pub use driver::{Driver, Error};
-pub use in_memory::InMemory;
+
+synod::if_nodes! {
+    mod driver;
+    mod in_memory;
+
+    pub use driver::{Driver, Error};
+    pub use in_memory::InMemory;
+}
 
 /// The applications of all nodes, for actors with requests `R` and indications `I`.
 ///

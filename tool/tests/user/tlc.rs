@@ -1,4 +1,4 @@
-//! These tests need Python and Java: `cargo test --test user -- --ignored`.
+//! These tests need Python and Java: `cargo test -p synod-tool --test user -- --ignored`.
 
 use crate::conformance::SENDERS;
 use crate::run;

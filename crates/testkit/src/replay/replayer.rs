@@ -8,12 +8,12 @@ use crate::conformance::Conformance;
 use std::path::Path;
 use std::sync::Arc;
 use synod::event::Module;
+use synod::patch::Patch;
 use synod::runtime::Runnable;
 use synod::runtime::record::Saving;
 use synod::runtime::replay::{
     Comparison, Error, History, Merged, Record, Records, Replayed, Unmerged, history_with, merge, replay_with,
 };
-use synod::runtime::store::Patch;
 use synod::system::System;
 
 /// With more processes, there are too many quorums to enumerate.

@@ -1,0 +1,12 @@
+//! Deterministic simulation, and replay of recordings. The feature `runtime` adds the nodes.
+
+#[doc(inline)]
+pub use synod_check::runtime::{replay, simulation};
+#[doc(inline)]
+pub use synod_core::runtime::{Batch, Core, Departure, DepartureOf, Runnable, batch, core, round_trip};
+
+/// The format of node recordings.
+pub mod record {
+    #[doc(inline)]
+    pub use synod_core::runtime::record::{Saving, form};
+}
