@@ -18,12 +18,13 @@ pub use versions::first_version;
 
 use super::members::{Change, Members};
 use readers::Readers;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
 use std::sync::Arc;
 use std::time::Duration;
 use synod::consensus::raft::Configuration;
-use synod::event::Module;
+use synod::event::Data;
 use synod::patch::Patch;
 use synod::quorum::ProcessSet;
 use synod::runtime::transport::Counters;
@@ -93,7 +94,11 @@ pub trait Backend: Send + Sync + 'static {
     const NODES_MAX: usize;
 
     /// The actor that the node runs.
-    type Actor: Runnable<Storage: Patch>;
+    type Actor: Runnable<Storage: Patch, Request = Self::Request, Indication = Self::Indication>;
+
+    // Rust 1.90 cannot infer these two from the actor.
+    type Request: Data + Serialize + DeserializeOwned;
+    type Indication: Data + Serialize + DeserializeOwned;
 
     /// Returns the actor for a cluster with `founders` initial members. It retains `history` bytes of changes.
     fn actor(founders: usize, history: u64) -> Self::Actor;
@@ -151,7 +156,7 @@ pub trait Backend: Send + Sync + 'static {
 }
 
 /// The node of a backend.
-pub type NodeOf<K> = Handle<<<K as Backend>::Actor as Module>::Request, <<K as Backend>::Actor as Module>::Indication>;
+pub type NodeOf<K> = Handle<<K as Backend>::Request, <K as Backend>::Indication>;
 
 /// The result of a membership change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

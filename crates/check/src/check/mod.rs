@@ -494,12 +494,13 @@ impl Findings<'_> {
             .map(|(index, (name, kind))| {
                 let live = self.live(index);
                 let steps = self.level(index).or(live.and_then(Finding::steps));
+                let live_verdict = live.map_or(Verdict::Incomplete, |finding| finding.verdict);
                 let verdict = match (kind, steps) {
-                    _ if kind.is_liveness() => live.map_or(Verdict::Incomplete, |finding| finding.verdict),
+                    _ if kind.is_liveness() => live_verdict,
                     (Kind::Sometimes, Some(_)) => Verdict::Verified,
                     (_, Some(_)) => Verdict::Violated,
                     _ if !complete => Verdict::Incomplete,
-                    (Kind::Finally, None) if let Some(finding) = live => finding.verdict,
+                    (Kind::Finally, None) if live.is_some() => live_verdict,
                     (Kind::Sometimes, None) => Verdict::Violated,
                     (Kind::Finally, None) if !quiescent => Verdict::Violated,
                     (Kind::Always, None) if self.is_vacuous(index) => Verdict::Violated,

@@ -40,11 +40,9 @@ pub(super) fn between<S>(
     comparison: Comparison<S>,
 ) -> Option<(String, String, String)> {
     let text = |value: &RawValue| value.get().to_string();
-    let changes = [&recorded.changed, &came.changed].map(|change| change.as_deref().map(text));
-    if let [recorded, came] = changes
-        && recorded != came
-    {
-        return Some(("changed".to_string(), or_nothing(recorded), or_nothing(came)));
+    let [recorded_change, change] = [&recorded.changed, &came.changed].map(|change| change.as_deref().map(text));
+    if recorded_change != change {
+        return Some(("changed".to_string(), or_nothing(recorded_change), or_nothing(change)));
     }
     let saved = recorded.saved.as_deref().map(text);
     if saved != came.saved {
