@@ -8,6 +8,9 @@ use std::hash::{Hash, Hasher};
 /// time, other collections in time linear in their length. Integers count with their full width, so the estimate is
 /// usually above the encoded size. It is too low for a type whose [`Hash`] leaves out part of its data.
 ///
+/// Lengths, enum tags and `usize` count as eight bytes on every target. The exception is a slice, array or `Vec` of
+/// `usize` or `isize`, which the standard library hashes as raw memory.
+///
 /// ```
 /// let command = ("key".to_string(), vec![0_u8; 1000]);
 /// assert!((1003..1020).contains(&synod::size::of(&command)));
@@ -25,6 +28,11 @@ impl Hasher for Counter {
     #[inline]
     fn write(&mut self, bytes: &[u8]) {
         self.0 = self.0.saturating_add(bytes.len() as u64);
+    }
+
+    #[inline]
+    fn write_usize(&mut self, word: usize) {
+        self.write_u64(word as u64);
     }
 
     fn finish(&self) -> u64 {

@@ -57,7 +57,8 @@ use std::hash::{Hash, Hasher};
 /// The number of children of a node, and the most entries in a leaf or in a description.
 const FANOUT: usize = 16;
 
-/// Returns a 64-bit digest of what `value` feeds to a [`Hasher`]. It is the same in every run and for every word size.
+/// Returns a 64-bit digest of what `value` feeds to a [`Hasher`]. It is the same in every run and for every word size,
+/// except for a slice, array or `Vec` of `usize` or `isize`, which the standard library hashes as raw memory.
 ///
 /// The standard library does not promise that its `Hash` implementations are the same across versions and byte orders.
 /// If those of two replicas differ, the exchange reports equal entries as different, but misses no difference.
@@ -85,6 +86,11 @@ impl Hasher for Mixer {
 
     fn write_usize(&mut self, word: usize) {
         self.write_u64(word as u64);
+    }
+
+    /// The default would not extend the sign of a 32-bit word.
+    fn write_isize(&mut self, word: isize) {
+        self.write_u64(word as i64 as u64);
     }
 
     fn finish(&self) -> u64 {
