@@ -45,7 +45,8 @@ pub enum Replay {
 
 impl Replay {
     pub fn run(&self, _: &mut Output<'_>) -> Result<Exit, Refusal> {
-        complete::run_in(&["--package=synod-cli"], "replay", "synod-cli")
+        let options = ["--package=synod-quick", "--features=replay", "--bin=synod-replay"];
+        complete::run_in(&options, "replay", "synod-cli")
     }
 }
 

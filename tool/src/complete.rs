@@ -40,7 +40,8 @@ pub fn project() -> Option<PathBuf> {
 fn checkout_around(directory: &Path) -> Option<PathBuf> {
     let name = "name = \"synod-cli\"";
     let is_root = |root: &&Path| fs::read_to_string(root.join("cli/Cargo.toml")).is_ok_and(|text| text.contains(name));
-    directory.ancestors().find(is_root)?.canonicalize().ok()
+    // On Windows, a canonical path starts with `\\?\`, so it is not the path under which cargo built this program.
+    directory.ancestors().find(is_root).map(Path::to_path_buf)
 }
 
 /// Returns a cargo command for the [checkout](project), which must exist.
