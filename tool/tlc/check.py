@@ -42,6 +42,7 @@ import subprocess
 import tempfile
 import time
 import tomllib
+import unicodedata
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -78,13 +79,18 @@ def refuse(message):
     raise Stop(message, 2)
 
 
+def is_utf16(path: Path) -> bool:
+    return path.read_bytes().startswith((b"\xff\xfe", b"\xfe\xff"))
+
+
 def read(path):
-    return path.read_text(encoding="utf-8-sig", errors="replace")
+    return path.read_text(encoding="utf-16" if is_utf16(path) else "utf-8-sig", errors="replace")
 
 
 def below(directory, pattern):
     """Returns the matching files in the directory and in its subdirectories."""
-    return sorted([*directory.glob(pattern), *directory.glob(f"*/{pattern}")])
+    found = [*directory.glob(pattern), *directory.glob(f"*/{pattern}")]
+    return sorted(path for path in found if not path.name.startswith("._"))  # macOS keeps file attributes in those
 
 
 def table(value, place):
@@ -93,12 +99,19 @@ def table(value, place):
     return value
 
 
+def unusual_character(text: str, error: str) -> str:
+    """Names the character at the place of a TOML error if it is not ASCII, since it may be invisible."""
+    place = re.search(r"at line (\d+), column (\d+)", error)
+    found = text.split("\n")[int(place[1]) - 1][int(place[2]) - 1 :][:1] if place else ""
+    return "" if found.isascii() else f"; found U+{ord(found):04X} ({unicodedata.name(found, 'unnamed').lower()})"
+
+
 def read_manifest(manifest):
     """Yields the runs of a manifest, each with what it inherits from its specification."""
     try:
         specs = tomllib.loads(read(manifest))
     except tomllib.TOMLDecodeError as error:
-        refuse(f"{manifest}: {error}")
+        refuse(f"{manifest}: {error}{unusual_character(read(manifest), str(error))}")
     for spec, shared in specs.items():
         runs = table(shared, f"{manifest}: {spec}").pop("run", {})
         for name, own in table(runs, f"{manifest}: {spec}.run").items():
@@ -219,8 +232,12 @@ def actions(run):
 
 def write_model(run, directory):
     """Writes what TLC reads: a module that gives values to the constants of the specification, and its configuration."""
+    # TLC cannot read UTF-16, and prefers the modules in its working directory.
+    modules = {path.name: path for library in reversed(run["library"]) for path in library.glob("*.tla") if path.is_file()}
+    for name, path in modules.items():
+        if is_utf16(path) or path.stem == run["name"]:
+            (directory / name).write_text(read(path), encoding="utf-8")
     if "config" in run:
-        shutil.copy(run["directory"] / f"{run['spec']}.tla", directory)
         (directory / f"{run['name']}.cfg").write_text(run["config"], encoding="utf-8")
         return
     module = [f"---- MODULE {run['name']} ----", f"EXTENDS {run['spec']}, TLC"]
@@ -352,6 +369,14 @@ def differences_of(run, found, output):
     return [f"{key} is {found.get(key)}, pinned is {expected[key]}" for key in keys if found.get(key) != expected[key]]
 
 
+def smallest(runs: list[dict]) -> list[dict]:
+    """Returns one run of each specification: the complete search with the fewest pinned states, if it has one."""
+    by_spec: dict[str, dict] = {}
+    for run in sorted(runs, key=lambda run: ("violates" in run, run.get("distinct", sys.maxsize))):
+        by_spec.setdefault(run["spec"], run)
+    return list(by_spec.values())
+
+
 def share_of(runs, share):
     """Returns shard K of N of the runs, assigned round-robin."""
     number, shares = map(int, share.split("/"))
@@ -413,6 +438,7 @@ def main(argv, program):
     parser.add_argument("--jar", type=Path, metavar="PATH", help="use this tla2tools.jar, which is only read")
     parser.add_argument("--strict", action="store_true", help="require pinned numbers, and a run of every module")
     parser.add_argument("--share", type=a_share, default="1/1", metavar="K/N", help="do only shard K of N of the runs")
+    parser.add_argument("--smallest", action="store_true", help="do only the run of each specification with the fewest states")
     parser.add_argument("--distributed", action="store_true", help="use TLC's distributed mode with two local workers")
     parser.add_argument("--listen", type=an_address, metavar="HOST:PORT", help="with --distributed: wait for workers on this address")
     parser.add_argument("--join", type=an_address, metavar="HOST:PORT", help="run as a worker until that server's run ends")
@@ -426,7 +452,7 @@ def main(argv, program):
         if name not in known and not arguments.join:
             refuse(f"unknown NAME {name}; known are {', '.join(known)}")
     chosen = [run for run in runs if not arguments.names or names_of[run["name"]] & set(arguments.names)]
-    chosen = share_of(chosen, arguments.share)
+    chosen = share_of(smallest(chosen) if arguments.smallest else chosen, arguments.share)
     if arguments.distributed:
         chosen = [run for run in chosen if can_be_distributed(run)]
     if refusal := refusal_of(arguments, chosen):
