@@ -1,4 +1,4 @@
-//! Durable, replicated counters. Run it once for each ID: `counter ID 127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002`
+//! Durable, replicated counters. Run it once for each ID: `counter ID 127.0.0.1:7400 127.0.0.1:7401 127.0.0.1:7402`
 
 use std::collections::HashMap;
 use synod::runtime::replica::{MemoryStateMachine, Options, Replicated};

@@ -31,7 +31,7 @@ pub struct Init {
 Examples:
   synod members --endpoint 10.0.0.1:8000                         list the members
   synod members --endpoint 10.0.0.1:8000 remove 2                remove node 2
-  synod members --endpoint 10.0.0.1:8000 move 1 10.0.0.9:7000    change node 1's address
+  synod members --endpoint 10.0.0.1:8000 move 1 10.0.0.9:7400    change node 1's address
 
 Any node accepts these requests, and the cluster keeps serving meanwhile. IDs are never reused.
 
@@ -133,14 +133,14 @@ Each node has its own configuration file, with its own id:
 
   cluster = \"orders\"
   id = 0
-  addresses = [\"10.0.0.1:7000\", \"10.0.0.2:7000\", \"10.0.0.3:7000\"]
+  addresses = [\"10.0.0.1:7400\", \"10.0.0.2:7400\", \"10.0.0.3:7400\"]
   data = \"/var/lib/orders\"
 
   # Everything below is optional except http. The values shown are the defaults, except that seed,
   # listen, record.directory and transport.tls are unset by default.
   seed = 7                          # random seed; if unset, a new one at each start
   batch = 256                       # maximum steps per disk sync
-  listen = \"0.0.0.0:7000\"           # peer listen address, if not the node's entry in addresses
+  listen = \"0.0.0.0:7400\"           # peer listen address, if not the node's entry in addresses
   queues = { messages = 1024, requests = 1024, indications = 1024 }
   timers = { scale = 1.0 }          # 2.0 doubles every protocol timeout
 

@@ -16,10 +16,22 @@ use std::time::Duration;
 use synod::quorum::ProcessSet;
 use synod::runtime::Config;
 use synod::runtime::transport::tcp::Tcp;
+use synod_platform::files::{is_system_entry, open_limit};
 use tokio::net::TcpListener;
 
 /// How long to wait for the nodes to connect before the example command is printed anyway.
 const MEET_MAX: Duration = Duration::from_secs(5);
+
+/// The open files of the process itself: its standard streams, its event loop and its signal handlers.
+const SHARED_FILES: usize = 16;
+
+/// One connection, and one overflow connection.
+const CLIENT_FILES_MIN: usize = 2;
+
+/// Returns the open files that each node needs for its listeners, its storage and its peers.
+fn own_files(nodes: usize) -> usize {
+    8 + 2 * nodes
+}
 
 /// Runs the nodes until a shutdown signal arrives.
 pub fn run(args: &Cluster, out: &mut Output<'_>) -> Result<Exit, Refusal> {
@@ -28,6 +40,13 @@ pub fn run(args: &Cluster, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let nodes = args.nodes.get();
     if nodes > ProcessSet::LIMIT {
         return Err(Refusal(format!("--nodes {nodes}: a cluster can have at most {} nodes", ProcessSet::LIMIT)));
+    }
+    let needed = SHARED_FILES + nodes * (own_files(nodes) + CLIENT_FILES_MIN);
+    if let Some(limit) = open_limit().filter(|limit| *limit < needed) {
+        return Err(Refusal(format!(
+            "--nodes {nodes} needs {needed} open files, but the limit is {limit}; raise it with ulimit -n, or run \
+             fewer nodes"
+        )));
     }
     // Removed on drop, after the nodes have stopped.
     let temporary = if args.data.is_none() { Some(tempfile::tempdir().map_err(refusal)?) } else { None };
@@ -52,7 +71,11 @@ async fn serve<K: Backend>(args: &Cluster, data: &Path, is_new: bool, out: &mut 
     let mut members = Vec::new();
     for (id, (peers, web)) in ports.into_iter().enumerate() {
         let node = Config::new(id, addresses.clone());
-        let settings = Settings::new(node, directory(data, id), String::new(), K::ENGINE)?;
+        let mut settings = Settings::new(node, directory(data, id), String::new(), K::ENGINE)?;
+        if let Some(limit) = open_limit() {
+            let share = limit.saturating_sub(SHARED_FILES) / addresses.len();
+            settings.limits = settings.limits.for_clients(share.saturating_sub(own_files(addresses.len())));
+        }
         let (directory, owner) = (&settings.data, settings.owner());
         let store = if is_new { Store::<K>::create(directory, &owner) } else { Store::<K>::open(directory, &owner) };
         let store = store.map_err(unopened::<K>)?;
@@ -108,13 +131,12 @@ async fn open_ports(args: &Cluster, id: usize) -> Result<(Tcp, TcpListener), Ref
 fn is_new(data: &Path, nodes: usize) -> Result<bool, Refusal> {
     let wrong = |what: String| Err(Refusal(format!("{}: {what}", data.display())));
     let there = |id: &usize| directory(data, *id).exists();
-    let is_lost_and_found =
-        |entry: &io::Result<DirEntry>| entry.as_ref().is_ok_and(|it| it.file_name() == "lost+found");
+    let is_ignored = |entry: &io::Result<DirEntry>| entry.as_ref().is_ok_and(|it| is_system_entry(&it.file_name()));
     if there(&nodes) {
         return wrong(format!("contains more than the {nodes} nodes of --nodes; pass the cluster's original size"));
     }
     match (0..nodes).filter(there).count() {
-        0 if fs::read_dir(data).is_ok_and(|mut entries| entries.any(|entry| !is_lost_and_found(&entry))) => {
+        0 if fs::read_dir(data).is_ok_and(|mut entries| entries.any(|entry| !is_ignored(&entry))) => {
             wrong("the directory is not empty and contains no cluster; choose another --data".to_string())
         }
         0 => Ok(true),

@@ -3,7 +3,7 @@
 mod paths;
 
 use super::backend::{Engine, KEY_MAX, VALUE_MAX};
-use super::{memory, refusal};
+use super::refusal;
 use crate::exit::Refusal;
 use paths::Paths;
 use serde::Deserialize;
@@ -17,6 +17,7 @@ use synod::runtime::node::ConfigError;
 use synod::runtime::store::Owner;
 use synod::service::key_value::keyspace::HISTORY;
 use synod::stateright::actor::Id;
+use synod_platform::memory;
 
 /// The settings of a node of the service.
 #[derive(Clone, Debug)]
@@ -40,11 +41,16 @@ pub struct Settings {
     pub warnings: Vec<String>,
 }
 
+/// The overflow connections of a node that may open enough files.
+const OVERFLOW: usize = 64;
+
 /// The limits on clients.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
     /// The maximum number of connections.
     pub connections: NonZeroUsize,
+    /// The number of further connections, which are accepted only to answer health checks or to explain a rejection.
+    pub overflow: usize,
     /// The timeout for each of these: sending the request headers, sending the body, and reading more of the response.
     pub client_timeout: Duration,
     /// The request timeout.
@@ -104,6 +110,14 @@ impl Application {
         let is_origin = |origin: &str| origin.split_once("://").is_some_and(|(_, host)| !host.contains(['/', '*']));
         if let Some(origin) = self.origins.iter().find(|origin| !is_origin(origin)) {
             return Err(format!("application.origins: {origin:?} must have the form https://HOST[:PORT]"));
+        }
+        for (key, path) in [
+            ("token_file", self.token_file.as_ref()),
+            ("admin_token_file", self.admin_token_file.as_ref()),
+            ("tls.certificate", self.tls.as_ref().map(|tls| &tls.certificate)),
+            ("tls.key", self.tls.as_ref().map(|tls| &tls.key)),
+        ] {
+            path.map_or(Ok(()), |path| paths.check(path)).map_err(|reason| format!("application.{key}: {reason}"))?;
         }
         let mut path = |path: &PathBuf| paths.input(path);
         Ok(Security {
@@ -210,7 +224,8 @@ impl Settings {
         if buffer_bytes < BUFFERS_MIN {
             return Err(wrong(format!("application.buffer_bytes: must be at least {BUFFERS_MIN}, not {buffer_bytes}")));
         }
-        let limits = Limits { connections: application.connections, client_timeout, timeout, buffer_bytes };
+        let limits =
+            Limits { connections: application.connections, overflow: OVERFLOW, client_timeout, timeout, buffer_bytes };
         let defaults = Settings::new(node, data, application.http, application.engine)?;
         Ok(Settings { limits, quota, history, security, warnings: paths.warnings, ..defaults })
     }
@@ -220,7 +235,13 @@ impl Settings {
         Majority::try_from(node.addresses.len()).map_err(refusal)?;
         let [client_timeout, timeout] = [client_timeout(), timeout()].map(Duration::from_secs_f64);
         let memory = memory::limit() / node.addresses.len() as u64;
-        let limits = Limits { connections: connections(), client_timeout, timeout, buffer_bytes: buffers(memory) };
+        let limits = Limits {
+            connections: connections(),
+            overflow: OVERFLOW,
+            client_timeout,
+            timeout,
+            buffer_bytes: buffers(memory),
+        };
         let (quota, history, security) = (quota(memory, engine), history(memory), Security::default());
         Ok(Settings { node, data, http, limits, engine, quota, history, security, warnings: Vec::new() })
     }

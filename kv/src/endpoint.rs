@@ -74,8 +74,13 @@ fn connector(authorities: &Path) -> Result<TlsConnector, String> {
 
 /// Reads the certificates of a PEM file, which must have at least one.
 pub fn certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
-    match CertificateDer::pem_file_iter(file).and_then(Iterator::collect::<Result<Vec<_>, _>>) {
+    match CertificateDer::pem_slice_iter(read_pem(file)?.as_bytes()).collect::<Result<Vec<_>, _>>() {
         Ok(certificates) if certificates.is_empty() => Err(format!("{}: no PEM certificate found", file.display())),
         read => read.map_err(|error| format!("{}: {error}", file.display())),
     }
+}
+
+/// Returns the text of a PEM file.
+pub fn read_pem(file: &Path) -> Result<String, String> {
+    synod_platform::text::read_lossy(file).map_err(|error| format!("{}: {error}", file.display()))
 }

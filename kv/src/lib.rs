@@ -22,7 +22,6 @@ mod init;
 mod log;
 mod members;
 mod membership;
-mod memory;
 mod node;
 mod origin;
 mod resources;
@@ -67,7 +66,10 @@ pub enum Command {
 
 impl Command {
     /// Runs the command. `serve` and `cluster` block until the process gets SIGINT or SIGTERM.
+    ///
+    /// It first raises the process's soft limit on open files.
     pub fn run(&self, out: &mut Output<'_>) -> Result<Exit, Refusal> {
+        synod_platform::files::raise_open_limit();
         let result = match self {
             Command::Init(args) => init::run(args, out),
             Command::Serve(args) => serve::run(args, out),

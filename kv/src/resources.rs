@@ -1,27 +1,15 @@
-//! Resource metrics of a node: memory, open files and disk space. Process metrics come from `/proc` where it exists,
-//! and use the standard Prometheus names.
+//! Resource metrics of a node: memory, open files and disk space. Process metrics have the standard Prometheus names.
 
 use metrics::{describe_gauge, gauge};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use synod_platform::{files, memory};
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
 /// The sampling interval.
 const PAUSE: Duration = Duration::from_secs(5);
-
-/// Returns the process's limit on open files. Each connection counts as one.
-pub fn files_max() -> Option<usize> {
-    // The first number is the soft limit, which may be "unlimited".
-    told("/proc/self/limits", "Max open files")
-}
-
-/// Returns the number that follows `words` in a system file.
-fn told(file: &str, words: &str) -> Option<usize> {
-    let text = fs::read_to_string(file).ok()?;
-    text.lines().find_map(|line| line.strip_prefix(words))?.split_whitespace().next()?.parse().ok()
-}
 
 /// Updates the metrics while the node runs. `directory` is its data directory.
 pub async fn measure((cluster, node): (String, usize), directory: PathBuf) {
@@ -43,9 +31,12 @@ pub async fn measure((cluster, node): (String, usize), directory: PathBuf) {
 
 fn of_program() -> [(&'static str, Option<usize>); 3] {
     [
-        ("process_resident_memory_bytes", told("/proc/self/status", "VmRSS:").map(|kibibytes| kibibytes << 10)),
-        ("process_open_fds", fs::read_dir("/proc/self/fd").ok().map(Iterator::count)),
-        ("process_max_fds", files_max()),
+        ("process_resident_memory_bytes", memory::resident().map(|bytes| bytes as usize)),
+        (
+            "process_open_fds",
+            fs::read_dir("/proc/self/fd").or_else(|_| fs::read_dir("/dev/fd")).ok().map(Iterator::count),
+        ),
+        ("process_max_fds", files::open_limit()),
     ]
 }
 

@@ -5,7 +5,7 @@ use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
 use super::members::{self, Members};
 use super::node::{Member, Store, unopened};
-use super::{block_on, log, refusal, resources, signals, staging};
+use super::{block_on, log, refusal, signals, staging};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use synod::runtime::host::knowing_peer;
@@ -59,7 +59,7 @@ async fn run_until_told<K: Backend>(
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
     let end = signals::listen()?;
-    if let Some(files) = resources::files_max() {
+    if let Some(files) = synod_platform::files::open_limit() {
         let wanted = settings.limits.connections;
         settings.limits = settings.limits.within(files);
         if settings.limits.connections < wanted {

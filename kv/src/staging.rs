@@ -10,6 +10,7 @@ use std::fs::{self, DirBuilder, File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
 use synod::runtime::store::disk::sync_directory;
+use synod_platform::files::is_system_entry;
 
 const STAGING: &str = "synod.staging";
 
@@ -17,9 +18,6 @@ const STORE: &str = "synod.store";
 
 /// The beginning of the name of every file of a node.
 const PREFIX: &str = "synod.";
-
-/// The only entry of a freshly formatted volume.
-const LOST_AND_FOUND: &str = "lost+found";
 
 /// A data directory under construction. Unless it is committed, dropping it removes what it has created.
 pub struct Staging {
@@ -39,7 +37,7 @@ impl Staging {
             let _lock = lock(data)?;
             discard(data)?;
             // The store is named before any other file, because it explains most.
-            let found = names(data)?.into_iter().filter(|name| name != LOST_AND_FOUND).min_by_key(|name| name != STORE);
+            let found = names(data)?.into_iter().filter(|name| !is_system_entry(name)).min_by_key(|name| name != STORE);
             match found {
                 None => Ok(Staging { data: data.into(), existed, _lock }),
                 Some(found) => Err(io::Error::other(format!(

@@ -35,6 +35,7 @@ fn read(path: &Path) -> String {
 fn files_below(directory: &Path) -> Vec<PathBuf> {
     let Ok(entries) = fs::read_dir(project().join(directory)) else { return Vec::new() };
     let mut paths: Vec<_> = entries.map(|entry| directory.join(entry.expect("an entry").file_name())).collect();
+    paths.retain(|path| !path.ends_with(".DS_Store"));
     paths.sort();
     let files = |path: PathBuf| if project().join(&path).is_dir() { files_below(&path) } else { vec![path] };
     paths.into_iter().flat_map(files).collect()

@@ -189,7 +189,7 @@ fn go_through<J: HistoryChecker<Operation = Operation<u8>, Answer = Answer<u8>>>
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn linearizability_matches_the_definition_and_stateright() {
     let start = || (History::default(), Linearizable::new(Register(None)));
     let compare = |history: &History, satisfied| {

@@ -15,6 +15,9 @@ pub fn restore(name: &str, directory: &Path) {
     fs::create_dir_all(directory).unwrap();
     for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/earlier").join(name)).unwrap() {
         let path = entry.unwrap().path();
+        if path.file_name().is_some_and(synod_platform::files::is_system_entry) {
+            continue;
+        }
         let stem = path.file_stem().unwrap().to_str().unwrap();
         match fs::read_to_string(&path) {
             Ok(dump) => fs::write(directory.join(stem), od::bytes(&dump)).unwrap(),

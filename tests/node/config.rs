@@ -4,12 +4,12 @@ use std::path::Path;
 use std::time::Duration;
 use synod::runtime::Config;
 
-const LEAST: &str = "cluster = \"orders\"\nid = 1\naddresses = [\"10.0.0.1:7000\", \"[::1]:7000\"]\n";
+const LEAST: &str = "cluster = \"orders\"\nid = 1\naddresses = [\"10.0.0.1:7400\", \"[::1]:7400\"]\n";
 
 #[test]
 fn omitted_keys_get_their_defaults() {
     let config = Config::from_toml(LEAST).unwrap();
-    let mut expected = Config::new(1, ["10.0.0.1:7000", "[::1]:7000"]);
+    let mut expected = Config::new(1, ["10.0.0.1:7400", "[::1]:7400"]);
     expected.cluster = "orders".to_string();
     assert_eq!(config, expected);
 }
@@ -154,11 +154,11 @@ fn implausible_addresses_names_and_paths_are_refused() {
              give each its own"
         )
     };
-    let bare = "; put an IPv6 address in brackets, as in [::1]:7000";
+    let bare = "; put an IPv6 address in brackets, as in [::1]:7400";
     let wrong = [
         ("\"http://a:1\"", form("http://a:1", "; remove http://")),
-        ("\"a:1\", \"::1:7000\"", form("::1:7000", bare)),
-        ("\"[::1:7000\"", form("[::1:7000", bare)),
+        ("\"a:1\", \"::1:7400\"", form("::1:7400", bare)),
+        ("\"[::1:7400\"", form("[::1:7400", bare)),
         ("\"a:1/\"", form("a:1/", "")),
         ("\"a b:1\"", form("a b:1", "")),
         ("\"a:65536\"", form("a:65536", "")),
@@ -183,8 +183,8 @@ fn implausible_addresses_names_and_paths_are_refused() {
     for fine in ["./~/data", "/home/~", "~data", "data"] {
         assert!(of("c", "\"a:1\"", &format!("data = \"{fine}\"\n")).is_ok(), "{fine}");
     }
-    let listen = of("c", "\"a:1\"", "listen = \":7000\"\n").unwrap_err().to_string();
-    assert_eq!(listen, "configuration, line 4, listen: \":7000\" is not of the form host:port");
+    let listen = of("c", "\"a:1\"", "listen = \":7400\"\n").unwrap_err().to_string();
+    assert_eq!(listen, "configuration, line 4, listen: \":7400\" is not of the form host:port");
 }
 
 /// Editors differ in encoding, byte order mark and line endings.
@@ -213,9 +213,10 @@ fn utf8_and_utf16_files_are_accepted() {
         assert!(error == format!("cannot read {}: {what}", file.display()), "{error}");
     };
     let unmarked = wide(u16::to_le_bytes).split_off(2);
-    for bytes in [&unmarked[..], b"cluster = \"caf\xe9\"", &[0xFF, 0xFE, b'c']] {
+    for bytes in [&unmarked[..], b"cluster = \"caf\xe9\""] {
         says(bytes, "the file is not UTF-8; save it as UTF-8");
     }
+    says(&[0xFF, 0xFE, b'c'], "the UTF-16 text is truncated");
     says(&vec![b'\n'; (1 << 20) + 1], "the file exceeds the limit of 1048576 bytes; check the path");
 }
 
@@ -240,10 +241,27 @@ fn the_documented_example_parses_and_shows_the_defaults() {
     let config = Config::from_toml(&text).unwrap();
     let mut expected = Config::new(0, config.addresses.clone());
     (expected.cluster, expected.data, expected.seed) = ("orders".to_string(), Some("/var/lib/orders".into()), Some(7));
-    expected.listen = Some("0.0.0.0:7000".to_string());
+    expected.listen = Some("0.0.0.0:7400".to_string());
     expected.record.folder = Some("/var/log/orders".into());
     expected.transport.tls.clone_from(&config.transport.tls);
     let tls = config.transport.tls.as_ref().expect("it is shown");
     assert_eq!(tls.authorities, Path::new("/etc/orders/ca.pem"));
     assert_eq!(config, expected);
+}
+
+#[test]
+fn errors_explain_backslashes_and_pasted_characters() {
+    for (line, cause) in [
+        (r#"data = "data\node0""#, "a backslash starts an escape"),
+        (r#"data = "C:\Users\me""#, "a backslash starts an escape"),
+        (r#"record.directory = "D:\records""#, "a backslash starts an escape"),
+        ("batch\u{a0}= 1", "no-break space"),
+        ("batch =\u{a0}1", "no-break space"),
+        ("\u{a0}", "no-break space"),
+        ("data = “node”", "typographic quote"),
+    ] {
+        let error = Config::from_toml(&format!("{LEAST}{line}\n")).unwrap_err().to_string();
+        assert!(error.contains("line 4") && error.contains(cause) && error.lines().count() == 1, "{line}: {error}");
+    }
+    assert_eq!(Config::from_toml(&format!(r"{LEAST}data = 'data\node0'")).unwrap().data, Some(r"data\node0".into()));
 }

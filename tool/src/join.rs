@@ -11,8 +11,9 @@ use crate::{args, check, simulate};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
-use std::io::{self, Read};
+use std::io;
 use std::path::PathBuf;
+use synod_platform::text;
 
 /// A line of a file.
 struct Line {
@@ -48,13 +49,10 @@ fn read(args: &args::Join) -> Result<Vec<Line>, Refusal> {
     let mut lines = Vec::new();
     let standard_input = [PathBuf::from("-")];
     for file in if args.files.is_empty() { &standard_input } else { args.files.as_slice() } {
-        let (name, bytes) = if file.as_os_str() == "-" {
-            let mut bytes = Vec::new();
-            ("standard input".to_string(), io::stdin().read_to_end(&mut bytes).map(|_| bytes))
-        } else {
-            (file.display().to_string(), std::fs::read(file))
-        };
-        lines_of(&name, bytes, &mut lines)?;
+        match file.as_os_str() == "-" {
+            true => lines_of("standard input", text::decode(&mut io::stdin()), &mut lines)?,
+            false => lines_of(&file.display().to_string(), text::read(file), &mut lines)?,
+        }
     }
     Ok(lines)
 }
@@ -75,12 +73,9 @@ fn join(lines: &[Line], out: &mut Output<'_>) -> Result<Exit, Refusal> {
     }
 }
 
-fn lines_of(name: &str, bytes: io::Result<Vec<u8>>, lines: &mut Vec<Line>) -> Result<(), Refusal> {
-    let bytes = bytes.map_err(|error| Refusal(format!("cannot read {name}: {error}")))?;
-    let text = String::from_utf8(bytes).map_err(|_| Refusal(format!("{name} is not valid UTF-8")))?;
-    for (number, text) in (1..).zip(text.lines()) {
-        // Where files were concatenated, each may begin with a byte order mark.
-        let text = text.trim_start_matches('\u{feff}').trim();
+fn lines_of(name: &str, text: io::Result<String>, lines: &mut Vec<Line>) -> Result<(), Refusal> {
+    let text = text.map_err(|error| Refusal(format!("cannot read {name}: {error}")))?;
+    for (number, text) in (1..).zip(text.lines().map(str::trim)) {
         if !text.is_empty() {
             lines.push(Line { place: format!("{name}, line {number}"), text: text.to_string() });
         }

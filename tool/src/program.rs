@@ -238,6 +238,7 @@ impl Tool {
 
     /// Runs the command in the process's arguments, and returns the exit code.
     pub fn run(self) -> ExitCode {
+        synod_platform::files::raise_open_limit();
         self.install();
         usage::execute(self.definition().try_get_matches(), |matches, out| self.dispatch(&matches, out))
     }

@@ -33,6 +33,11 @@ fn a_search_that_reaches_a_limit_exits_with_3() {
         );
         assert_eq!(ended.stderr, line);
     }
+}
+
+#[cfg(feature = "mutants")]
+#[test]
+fn a_mutant_is_not_caught_by_a_search_that_is_cut_short() {
     let ended = run("mutants paxos/half_is_a_quorum --max-depth 1 --json");
     assert_eq!((ended.code, &ended.json()[0]["caught"]), (Some(3), &false.into()), "{}", ended.stderr);
 }
@@ -69,6 +74,7 @@ fn a_closed_pipe_does_not_panic() {
         ("trace paxos/proposer_crash_blocks", 0),
         // The remaining results could not be reported, so they are not checked.
         ("check paxos/one_process paxos/four_ballots", 3),
+        #[cfg(feature = "mutants")]
         ("mutants", 3),
     ] {
         let (reader, writer) = pipe().expect("a pipe");

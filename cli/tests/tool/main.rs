@@ -8,6 +8,7 @@ mod judge;
 mod lessons;
 mod pages;
 mod refusals;
+#[cfg(feature = "replay")]
 mod replay;
 mod results;
 mod shards;
@@ -54,4 +55,9 @@ fn assert_fields(object: &Value, fields: &[&str]) {
     // Only renamed items have this field.
     found.remove("former_names");
     assert_eq!(found, fields.iter().copied().collect(), "{object}");
+}
+
+/// Encodes a file as Windows PowerShell's `>` does.
+fn utf16(text: &str) -> Vec<u8> {
+    format!("\u{feff}{text}").replace('\n', "\r\n").encode_utf16().flat_map(u16::to_le_bytes).collect()
 }

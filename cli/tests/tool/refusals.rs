@@ -20,10 +20,12 @@ fn unknown_names_get_suggestions() {
         ("check paxos paxos/two_balots", "did you mean paxos/two_ballots?"),
         ("check three_ballots", "did you mean paxos/three_ballots?"),
         ("check one_process", "did you mean lamport_broadcast/one_process, raft_broadcast/one_process or zab/"),
+        #[cfg(feature = "mutants")]
         ("mutants paxos/half_is_a_quorun", "did you mean paxos/half_is_a_quorum?"),
         ("explore Paxoss", "did you mean paxos?"),
         ("list total-ordr", "did you mean total-order"),
         ("trace paxos/one_process --property agrement", "did you mean agreement?"),
+        #[cfg(feature = "mutants")]
         ("trace paxos/two_ballots --mutant promise_not_safed", "did you mean promise_not_saved"),
         ("chekc", "'check'"),
         ("check --sow", "'--slow'"),
@@ -65,6 +67,7 @@ fn missing_or_conflicting_arguments_are_rejected() {
     assert!(refusal("trace").contains("<NAME/SYSTEM>"));
     assert!(refusal("trace paxos").contains("choose one of its systems: paxos/"));
     assert!(refusal("trace paxos/two_ballots --property agreement --mutant vote_not_saved").contains("--mutant"));
+    #[cfg(feature = "mutants")]
     assert!(refusal("trace paxos/one_process --mutant promise_not_saved").contains("applies to paxos/two_ballots"));
     assert!(refusal("explore --stateright").contains("<NAME[/SYSTEM]>"));
 }

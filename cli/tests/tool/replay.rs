@@ -150,3 +150,14 @@ fn a_recording_without_its_start_exits_with_3() {
     assert_eq!(ended.code, Some(3), "{}{}", ended.stdout, ended.stderr);
     assert!(ended.stdout.contains("1 more not judged"), "{}", ended.stdout);
 }
+
+#[test]
+fn recordings_may_have_passed_through_windows_and_macos() {
+    let directory = recorded();
+    for file in fs::read_dir(directory.path()).unwrap().map(|entry| entry.unwrap().path()) {
+        fs::write(&file, crate::utf16(&fs::read_to_string(&file).unwrap())).unwrap();
+    }
+    fs::write(directory.path().join("._node-0.ndjson"), "attributes").unwrap();
+    let ended = replay(directory.path(), "");
+    assert!(ended.stdout.ends_with(": allowed\n"), "{}{}", ended.stdout, ended.stderr);
+}

@@ -167,6 +167,11 @@ fn former_names_select_and_are_listed() {
     let row = &run("check call/eventually --json").json()[0];
     assert_eq!(row["name"], "rpc/liveness");
     assert_eq!(row["former_names"], serde_json::json!(["call/eventually"]));
+}
+
+#[cfg(feature = "mutants")]
+#[test]
+fn former_names_of_mutants_select_and_are_listed() {
     let row = &run("mutants paxos/quorum_of_half --json").json()[0];
     assert_eq!(row["mutant"], "half_is_a_quorum");
     assert_eq!(row["former_names"], serde_json::json!(["quorum_of_half"]));
@@ -186,6 +191,7 @@ fn slow_systems_are_counted_where_they_are_skipped() {
     assert!(ended.stdout.contains(&format!("\n{system} ")) && !ended.stdout.contains("skipped"), "{}", ended.stdout);
 }
 
+#[cfg(feature = "mutants")]
 #[test]
 fn mutants_has_a_line_of_json_for_each_mutant() {
     let ended = run("mutants paxos/half_is_a_quorum --json");
@@ -197,6 +203,7 @@ fn mutants_has_a_line_of_json_for_each_mutant() {
     assert!(row["system"].as_str().is_some_and(|system| system.starts_with("paxos/")));
 }
 
+#[cfg(feature = "mutants")]
 #[test]
 fn mutants_describes_each_mutant_in_text() {
     let ended = run("mutants paxos/half_is_a_quorum");
@@ -216,7 +223,11 @@ fn trace_prints_numbered_steps() {
 
 #[test]
 fn trace_has_one_line_of_json() {
-    for choice in ["paxos/proposer_crash_blocks", "paxos/two_ballots --mutant promise_not_saved"] {
+    for choice in [
+        "paxos/proposer_crash_blocks",
+        #[cfg(feature = "mutants")]
+        "paxos/two_ballots --mutant promise_not_saved",
+    ] {
         let ended = run(&format!("trace {choice} --json"));
         assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""));
         let [row] = &ended.json()[..] else { panic!("one run was asked for: {}", ended.stdout) };

@@ -65,3 +65,12 @@ fn invalid_shard_and_join_arguments_are_rejected_with_the_reason() {
         assert!(ended.stderr.contains(why) && ended.stderr.lines().count() == 1, "{arguments}: {}", ended.stderr);
     }
 }
+
+#[test]
+fn shards_may_be_saved_as_utf16() {
+    let (shards, file) =
+        (shares("simulate paxos/two_ballots --runs 2 --seed 1", 2), tempfile::NamedTempFile::new().unwrap());
+    std::fs::write(&file, crate::utf16(&shards)).unwrap();
+    let joined = ended(synod("join").arg(file.path()).output().unwrap());
+    assert_eq!((joined.stdout.lines().count(), &joined.stdout), (1, &join(&shards).stdout), "{}", joined.stderr);
+}

@@ -80,6 +80,7 @@ fn files(directory: &Path) -> Vec<PathBuf> {
             found.extend(files(&entry.path()).iter().map(|file| name.join(file)));
         }
     }
+    found.retain(|file| !file.ends_with(".DS_Store"));
     found.sort();
     found
 }

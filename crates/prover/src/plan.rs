@@ -63,11 +63,13 @@ pub struct Instance {
 impl Plan {
     pub fn read(module: &Path) -> Result<Self> {
         let path = module.with_extension("toml");
-        let text =
-            std::fs::read_to_string(&path).map_err(|e| Error::new(e.to_string()).at(|| path.display().to_string()))?;
+        let text = synod_platform::text::read(&path)
+            .map_err(|e| Error::new(e.to_string()).at(|| path.display().to_string()))?;
         let plan: Self = toml::from_str(&text).map_err(|error| {
-            let line = text[..error.span().map_or(0, |span| span.start)].matches('\n').count() + 1;
-            Error::new(error.message()).at(|| format!("{}:{line}", path.display()))
+            let offset = error.span().map_or(0, |span| span.start);
+            let line = text[..offset].matches('\n').count() + 1;
+            Error::new(synod_platform::toml::explain(&text, offset, error.message()))
+                .at(|| format!("{}:{line}", path.display()))
         })?;
         let plan = Self { module: module.into(), ..plan };
         if plan.theorems.is_empty() { plan.fail("`theorems` must name at least one formula") } else { Ok(plan) }

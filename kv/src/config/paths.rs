@@ -18,6 +18,11 @@ impl<'a> Paths<'a> {
         Paths { file, warnings: Vec::new() }
     }
 
+    /// Refuses a path in which TOML took a backslash for an escape.
+    pub fn check(&self, path: &Path) -> Result<(), String> {
+        synod_platform::toml::check_path(path, Some(self.file))
+    }
+
     /// Resolves a file that the node reads.
     pub fn input(&mut self, path: &Path) -> PathBuf {
         self.resolve(path, Path::exists)

@@ -5,15 +5,15 @@ use super::quota::{Quota, RegisterSize};
 use super::watchers::Watchers;
 use crate::backend::{Backend, Standing};
 use crate::config::{ClientTls, Limits, Security, Settings};
-use crate::endpoint::certificates;
+use crate::endpoint::{certificates, read_pem};
 use crate::exit::Refusal;
-use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 use synod::consensus::raft::StateMachine;
 use synod::runtime::Config;
 use synod::runtime::transport::tcp::tls::{Reloading, export_expiry};
 use synod::stateright::actor::Actor;
+use synod_platform::text;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
@@ -90,7 +90,7 @@ impl Observer {
 fn tokens(setting: &str, file: Option<&Path>) -> Result<Vec<String>, Refusal> {
     let Some(file) = file else { return Ok(Vec::new()) };
     let wrong = |why: &str| Refusal(format!("application.{setting}: {}: {why}", file.display()));
-    let text = fs::read_to_string(file).map_err(|error| wrong(&error.to_string()))?;
+    let text = text::read(file).map_err(|error| wrong(&error.to_string()))?;
     let tokens: Vec<_> = text.lines().map(str::trim).filter(|line| !line.is_empty()).map(String::from).collect();
     if tokens.is_empty() || !tokens.iter().all(|token| token.bytes().all(|byte| byte.is_ascii_graphic())) {
         return Err(wrong("must contain one token per line, in printable ASCII without spaces"));
@@ -100,7 +100,8 @@ fn tokens(setting: &str, file: Option<&Path>) -> Result<Vec<String>, Refusal> {
 
 fn acceptor(tls: &ClientTls, cluster: &str, node: usize) -> Result<TlsAcceptor, String> {
     let chain = certificates(&tls.certificate)?;
-    let key = PrivateKeyDer::from_pem_file(&tls.key).map_err(|error| format!("{}: {error}", tls.key.display()))?;
+    let key = PrivateKeyDer::from_pem_slice(read_pem(&tls.key)?.as_bytes())
+        .map_err(|error| format!("{}: {error}", tls.key.display()))?;
     let config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
         .with_safe_default_protocol_versions()
         .and_then(|config| config.with_no_client_auth().with_single_cert(chain.clone(), key))

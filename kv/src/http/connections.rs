@@ -7,7 +7,7 @@
 use super::acceptor::Acceptor;
 use super::access::Access;
 use super::buffers::Buffers;
-use super::places::{GRACE, Places, ROOM, Seat};
+use super::places::{GRACE, Places, Seat};
 use super::stream::Stream;
 use super::turn::Turn;
 use super::watch::{accepts_events, retry_if_transient};
@@ -48,9 +48,14 @@ const OWN_FILES: usize = 192;
 impl Limits {
     /// Lowers the connection limit to fit a process that may open `files` files.
     pub fn within(self, files: usize) -> Self {
-        let left = files.saturating_sub(ROOM + OWN_FILES.min(files / 2));
-        let connections = self.connections.min(NonZeroUsize::new(left).unwrap_or(NonZeroUsize::MIN));
-        Limits { connections, ..self }
+        self.for_clients(files - OWN_FILES.min(files / 2))
+    }
+
+    /// Lowers the connection limit so that clients take at most `files` file descriptors.
+    pub fn for_clients(self, files: usize) -> Self {
+        let overflow = self.overflow.min(files / 2);
+        let connections = self.connections.min(NonZeroUsize::new(files - overflow).unwrap_or(NonZeroUsize::MIN));
+        Limits { connections, overflow, ..self }
     }
 }
 
@@ -70,7 +75,7 @@ pub async fn serve(web: TcpListener, server: Server, end: impl Future<Output = (
     let server = Arc::new(server);
     let (ending, ends) = watch::channel(false);
     let mut connections = JoinSet::new();
-    let (acceptor, places) = (Acceptor::new(web), Places::new(server.limits.connections));
+    let (acceptor, places) = (Acceptor::new(web), Places::new(server.limits.connections, server.limits.overflow));
     let mut accept = async || {
         let room = places.room().await;
         let stream = acceptor.next().await;

@@ -14,9 +14,6 @@ use std::time::{Duration, Instant};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::timeout;
 
-/// The number of overflow connections, which have no slot.
-pub const ROOM: usize = 64;
-
 /// How long a connection stays open without a slot, so that a request in transit is not lost. The period is shorter
 /// while many connections have no slot.
 pub const GRACE: Duration = Duration::from_millis(800);
@@ -27,6 +24,8 @@ const HASTE: Duration = Duration::from_millis(200);
 pub struct Places {
     free: Arc<Semaphore>,
     room: Arc<Semaphore>,
+    /// The number of overflow connections, which have no slot.
+    overflow: usize,
     connections: Arc<Mutex<Connections>>,
 }
 
@@ -69,10 +68,10 @@ pub struct Seat {
 }
 
 impl Places {
-    pub fn new(places: NonZeroUsize) -> Self {
-        let places = places.get().min(Semaphore::MAX_PERMITS - ROOM);
-        let [free, room] = [places, places + ROOM].map(|count| Arc::new(Semaphore::new(count)));
-        Places { free, room, connections: Arc::default() }
+    pub fn new(places: NonZeroUsize, overflow: usize) -> Self {
+        let places = places.get().min(Semaphore::MAX_PERMITS - overflow);
+        let [free, room] = [places, places + overflow].map(|count| Arc::new(Semaphore::new(count)));
+        Places { free, room, overflow, connections: Arc::default() }
     }
 
     /// Waits until another connection may be accepted.
@@ -98,7 +97,7 @@ impl Places {
 
     /// Returns how long a connection may stay open without a slot.
     fn grace(&self) -> Duration {
-        if self.room.available_permits() < ROOM / 2 { HASTE } else { GRACE }
+        if self.room.available_permits() < self.overflow / 2 { HASTE } else { GRACE }
     }
 }
 
@@ -173,9 +172,11 @@ impl Drop for Seat {
 mod tests {
     use super::*;
 
+    const ROOM: usize = 64;
+
     #[tokio::test]
     async fn a_request_takes_the_longest_idle_slot() {
-        let places = Places::new(NonZeroUsize::new(3).expect("a positive number"));
+        let places = Places::new(NonZeroUsize::new(3).expect("a positive number"), ROOM);
         let enter = async || places.enter(places.room().await);
         let [watching, idle, busy] = [enter().await, enter().await, enter().await];
         assert!(watching.take_place() && busy.take_place());
@@ -200,7 +201,7 @@ mod tests {
 
     #[tokio::test]
     async fn overflow_connections_are_bounded_and_released() {
-        let places = Places::new(NonZeroUsize::MIN);
+        let places = Places::new(NonZeroUsize::MIN, ROOM);
         let mut seats = Vec::new();
         for _ in 0..=ROOM {
             seats.push(places.enter(places.room().await));

@@ -31,7 +31,7 @@ fn a_foreign_web_page_changes_nothing() {
 fn members_and_backups_need_the_admin_token() {
     let directory = tempfile::tempdir().expect("a directory");
     let [client, admin, backup] = ["client", "admin", "backup"].map(|name| directory.path().join(name));
-    fs::write(&client, "c\n").and_then(|()| fs::write(&admin, "a\n")).expect("two files");
+    fs::write(&client, utf16("c\r\n")).and_then(|()| fs::write(&admin, "\u{feff}a\n")).expect("two files");
     let settings = format!("token_file = {client:?}\nadmin_token_file = {admin:?}\n");
     let mut nodes = Nodes::configured(Engine::Raft, 1, |_| settings.clone());
     let address = nodes.addresses()[0];
@@ -58,8 +58,8 @@ fn issue(directory: &Path, ca: &Path) {
     let issuer = CertifiedIssuer::self_signed(params, KeyPair::generate().expect("a key")).expect("a CA");
     let key = KeyPair::generate().expect("a key");
     let signed = CertificateParams::new(["127.0.0.1".to_string()]).and_then(|params| params.signed_by(&key, &issuer));
-    fs::write(ca, issuer.pem()).expect("a file");
-    fs::write(directory.join("key"), key.serialize_pem()).expect("a file");
+    fs::write(ca, format!("\u{feff}{}", issuer.pem())).expect("a file");
+    fs::write(directory.join("key"), utf16(&key.serialize_pem())).expect("a file");
     fs::write(directory.join("certificate"), signed.expect("a certificate").pem()).expect("a file");
 }
 
@@ -81,4 +81,9 @@ fn commands_reach_a_node_over_tls_and_its_certificate_is_renewed() {
     members.env("SYNOD_CA_FILE", &second);
     until("the new certificate is used", || members.output().ok().filter(|output| output.status.success()));
     assert!(refused(members.env("SYNOD_CA_FILE", &first)).contains("certificate"));
+}
+
+/// Encodes a file as Windows PowerShell's `>` does.
+pub fn utf16(text: &str) -> Vec<u8> {
+    format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect()
 }

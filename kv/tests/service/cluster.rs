@@ -77,3 +77,40 @@ fn a_cluster_of_which_nodes_are_missing_is_refused() {
     assert!(refused("3").contains("2 nodes"));
     assert!(!data.join("node-1").exists(), "nobody starts afresh");
 }
+
+#[test]
+fn the_nodes_share_the_open_file_limit() {
+    let limited = |nodes| {
+        let mut command = Command::new("sh");
+        command.args(["-c", r#"ulimit -n 128; exec "$0" cluster --nodes "$1""#, crate::PROGRAM, nodes]);
+        command
+    };
+    assert!(refused(&mut limited("9")).contains("open files, but the limit is 128"));
+
+    let log = tempfile::NamedTempFile::new().unwrap();
+    let mut cluster = Running::start(&mut limited("3"), log.path());
+    let addresses = [(); 3].map(|()| cluster.address().unwrap());
+    let mut idle = Vec::new();
+    for address in addresses.repeat(50) {
+        let mut client = Client::connect(address).unwrap();
+        assert_eq!(client.get("/status").unwrap().status, 200);
+        idle.push(client);
+    }
+    crate::until("a write succeeds", || crate::members::write(addresses[0], "a", "1").then_some(()));
+    cluster.signal(Signal::INT);
+    assert_eq!((cluster.ended().code(), tail(log.path())), (Some(0), String::new()));
+}
+
+#[test]
+fn a_directory_that_the_finder_has_emptied_counts_as_empty() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = |name| directory.path().join(name);
+    for data in [path("data"), path("node")] {
+        fs::create_dir(&data).and_then(|()| fs::write(data.join(".DS_Store"), "")).unwrap();
+    }
+    start(directory.path(), 1, &[]);
+    let config = "cluster = 'a'\nid = 0\naddresses = ['127.0.0.1:0']\ndata = 'node'\napplication.http = '127.0.0.1:0'";
+    fs::write(path("node.toml"), config).unwrap();
+    crate::nodes::done(synod(["init", "--config"]).arg(path("node.toml")));
+    assert!(path("node/synod.store").exists());
+}

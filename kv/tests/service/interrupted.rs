@@ -1,4 +1,4 @@
-//! `init` and `restore`, killed at each system call that writes. The gate runs the tests that need `strace`.
+//! `init` and `restore`, killed at each system call that writes. `.ci/long` runs the tests that need `strace`.
 
 use crate::nodes::{Engine, Nodes, done, refused, synod};
 use crate::restores::{backup_with, blank, create, single};

@@ -25,13 +25,13 @@ const FOUNDERS: usize = 3;
 const OPERATIONS: usize = 100;
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn raft_stays_linearizable_under_mixed_faults() {
     run(Engine::Raft);
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn paxos_stays_linearizable_under_mixed_faults() {
     run(Engine::Paxos);
 }

@@ -79,6 +79,7 @@ fn a_configuration_error_names_the_key() {
         (format!("{good}history_bytes = 64\n"), "history_bytes: must be at least"),
         (format!("{good}hosts = [\"kv.example:8000\"]\n"), "application.hosts"),
         (format!("{good}origins = [\"https://shop.example/\"]\n"), "application.origins"),
+        (format!("{good}token_file = \"secrets\\token\"\n"), "a backslash starts an escape"),
         (format!("{good}tiemout = 1.0\n"), "tiemout"),
         (good.replace("cluster", "clutser"), "clutser"),
     ];

@@ -31,7 +31,7 @@ impl Authority {
         let certificate = params.signed_by(&key, &self.0).expect("it signs").pem();
         let file = |kind: &str, content: &str| {
             let path = directory.join(format!("{node}.{kind}"));
-            fs::write(&path, content).expect("a file");
+            fs::write(&path, crate::access::utf16(content)).expect("a file");
             path
         };
         let (authorities, certificate) = (file("authorities", &trusted.0.pem()), file("certificate", &certificate));

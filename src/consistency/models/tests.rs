@@ -186,7 +186,7 @@ fn is_satisfied_by_definition(history: &[Recorded<Memory>], model: Model) -> boo
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn verdicts_match_the_definitions_on_small_histories() {
     for model in Model::ALL {
         let mut satisfied = 0;
@@ -221,7 +221,7 @@ fn known_until(history: &[Recorded<Memory>], places: &[usize], end: u64, model: 
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn stronger_models_allow_less() {
     let stronger = [
         (Model::Linearizable, Model::Sequential),

@@ -162,7 +162,7 @@ async fn writes_cross_chunks_leave_holes_and_survive_a_restart_of_all_servers() 
 }
 
 #[tokio::test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 async fn records_survive_the_loss_of_a_server_and_of_the_leader_and_damage_is_repaired() {
     let mut fixture = Fixture::start(3, 0, 3).await;
     let (file, mut appended) = (fixture.client().create("/log").await.unwrap(), BTreeSet::new());

@@ -18,6 +18,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
+use synod_platform::files::is_system_entry;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
@@ -74,7 +75,7 @@ impl Exporter {
         if !group.contains(&lost) || !group.contains(&status.id) {
             return Err(refused(&format!("it is not a replica in the group of node {}", status.id)));
         }
-        if directory.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
+        if directory.read_dir().into_iter().flatten().flatten().any(|entry| !is_system_entry(&entry.file_name())) {
             return Err(refused(&format!("{} is not empty", directory.display())));
         }
         let is_connected = || node.status().traffic.peers.get(&(lost as u64)).is_some_and(|peer| peer.connected);

@@ -3,14 +3,14 @@
 //! ```toml
 //! cluster = "orders"              # nodes of different clusters refuse each other's connections
 //! id = 0                          # this node's index in `addresses`
-//! addresses = ["10.0.0.1:7000", "10.0.0.2:7000", "orders-3.example:7000"]
+//! addresses = ["10.0.0.1:7400", "10.0.0.2:7400", "orders-3.example:7400"]
 //!
 //! # Everything below is optional. The values shown are the defaults, except for
 //! # `data`, `seed`, `listen`, `record.directory` and `transport.tls`.
 //! data = "/var/lib/orders"        # directory of the node storage; default: none
 //! seed = 7                        # for random choices and timer durations; default: new at each start
 //! batch = 256                     # maximum steps that are made durable together
-//! listen = "0.0.0.0:7000"         # address to bind; default: this node's entry in `addresses`
+//! listen = "0.0.0.0:7400"         # address to bind; default: this node's entry in `addresses`
 //!
 //! [queues]                        # capacities
 //! messages = 1024                 # received messages
@@ -199,14 +199,18 @@ impl Config {
             file: file.map(Path::to_path_buf),
             line: error.span().map(|span| line(text, span.start)),
             key,
-            reason: in_words(&error.message().lines().collect::<Vec<_>>().join(", ")),
+            reason: synod_platform::toml::explain(
+                text,
+                error.span().map_or(0, |span| span.start),
+                &in_words(&error.message().lines().collect::<Vec<_>>().join(", ")),
+            ),
         };
         let document = toml::Deserializer::parse(text).map_err(|error| invalid(None, &error))?;
         let config: Config = serde_path_to_error::deserialize(document).map_err(|error| {
             let path = error.path().to_string();
             invalid((path != ".").then_some(path), error.inner())
         })?;
-        config.consistent().and_then(|()| validate::none(&config)).map_err(|error| match error {
+        config.consistent().and_then(|()| validate::none(&config, file)).map_err(|error| match error {
             ConfigError::Invalid { key, reason, .. } => {
                 let key = key.map(|key| as_written(text, key));
                 let line = key.as_deref().and_then(|key| line_of(text, key));
@@ -360,7 +364,7 @@ pub fn no_address(text: &str) -> Option<String> {
     }
     let hint = match text.split_once("://") {
         Some((scheme, _)) => format!("; remove {scheme}://"),
-        None if text.matches(':').count() > 1 => "; put an IPv6 address in brackets, as in [::1]:7000".to_string(),
+        None if text.matches(':').count() > 1 => "; put an IPv6 address in brackets, as in [::1]:7400".to_string(),
         None => String::new(),
     };
     Some(format!("\"{text}\" is not of the form host:port{hint}"))

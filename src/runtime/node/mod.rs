@@ -18,7 +18,7 @@
 //! # #[tokio::main(flavor = "current_thread")]
 //! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! # #[cfg(any())] // The test uses free ports instead.
-//! let addresses = ["127.0.0.1:7000", "127.0.0.1:7001", "127.0.0.1:7002"];
+//! let addresses = ["127.0.0.1:7400", "127.0.0.1:7401", "127.0.0.1:7402"];
 //! # let free: Vec<_> = (0..3).map(|_| std::net::TcpListener::bind("127.0.0.1:0").unwrap()).collect();
 //! # let addresses: Vec<_> = free.iter().map(|port| port.local_addr().unwrap().to_string()).collect();
 //! # drop(free);

@@ -180,7 +180,7 @@ mod tests {
 
     proptest! {
         #[test]
-        #[ignore = "slow; the gate runs it"]
+        #[ignore = "slow; .ci/long runs it"]
         fn parts_of_any_size_survive_chunks_of_any_size(sent: Vec<String>, size in 1..200_usize) {
             let cut: Vec<_> = chunks(sent.iter().cloned().map(Ok), size).map(Result::unwrap).collect();
             prop_assert!(cut.iter().all(|chunk| chunk.bytes().len() <= size));

@@ -10,7 +10,6 @@
 //! lines. A justification that begins with `Open:` marks a mutant that is harmful, and says what would detect it.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
@@ -31,7 +30,7 @@ impl Harmless {
     pub fn read(path: &Path) -> Result<Self, String> {
         let here = std::env::current_dir().unwrap_or_default();
         let file = path.strip_prefix(here).unwrap_or(path).to_path_buf();
-        let text = match fs::read_to_string(path) {
+        let text = match synod_platform::text::read(path) {
             Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
             text => text.map_err(|error| format!("cannot read {}: {error}", file.display()))?,
         };
@@ -48,7 +47,7 @@ fn read(text: &str) -> Result<BTreeMap<String, String>, (usize, &'static str)> {
     let without_reason = |last: &Option<(usize, String)>, reasons: &BTreeMap<String, String>| {
         last.as_ref().filter(|(_, name)| reasons[name].is_empty()).map(|(line, _)| (*line, NO_REASON))
     };
-    for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
+    for (number, line) in (1..).zip(text.lines()) {
         let words = line.trim();
         if words.is_empty() || words.starts_with('#') {
             continue;
@@ -80,7 +79,7 @@ mod tests {
 
     #[test]
     fn names_and_reasons_are_read_however_the_file_was_saved() {
-        let text = "\u{feff}# A remark.\r\n\r\na.rs: f: leave out g()\r\n    It does\r\n\tnothing.\r\n\r\n\
+        let text = "# A remark.\r\n\r\na.rs: f: leave out g()\r\n    It does\r\n\tnothing.\r\n\r\n\
                     b.rs: f: other\r\n  Nor this.\r\n";
         let reasons = read(text).expect("it can be read");
         let expected = [("a.rs: f: leave out g()", "It does nothing."), ("b.rs: f: other", "Nor this.")];

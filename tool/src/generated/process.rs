@@ -6,6 +6,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
+use synod_platform::memory::resident_of;
 
 const POLL: Duration = Duration::from_millis(20);
 /// Only the end of a longer output is kept.
@@ -15,7 +16,7 @@ const MAX_OUTPUT: usize = 1 << 20;
 #[derive(Clone, Copy, Default)]
 pub struct Limits {
     pub time: Option<Duration>,
-    /// The size of its address space in bytes. Only Linux enforces it.
+    /// In bytes: the size of its address space on Linux, and its resident memory elsewhere.
     pub memory: Option<u64>,
 }
 
@@ -40,6 +41,9 @@ fn wait(mut child: Child, limits: Limits, interrupt: &Interrupt) -> io::Result<O
     let (sender, receiver) = mpsc::channel();
     thread::spawn(move || sender.send(read_tail(stdout)));
     loop {
+        if cfg!(not(target_os = "linux")) && limits.memory.is_some_and(|limit| resident_of(child.id()) > Some(limit)) {
+            child.kill()?;
+        }
         match receiver.recv_timeout(POLL) {
             Ok(output) => return Ok(Some(Ended { success: child.wait()?.success(), output: output? })),
             Err(RecvTimeoutError::Timeout)

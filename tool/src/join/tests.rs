@@ -34,7 +34,7 @@ fn walked(names: &[&str], walks: u64, sharding: Sharding) -> (Exit, String) {
 
 fn joined(text: &str) -> Result<(Exit, String, String), String> {
     let mut lines = Vec::new();
-    lines_of("shares", Ok(text.as_bytes().to_vec()), &mut lines).map_err(|refusal| refusal.0)?;
+    lines_of("shares", synod_platform::text::decode(&mut text.as_bytes()), &mut lines).map_err(|refusal| refusal.0)?;
     let (exit, text, remarks) = Output::of(|out| join(&lines, out));
     exit.map(|exit| (exit, text, remarks)).map_err(|refusal| refusal.0)
 }

@@ -1,9 +1,10 @@
 //! Splits a file into events: the maps of EDN or JSON, or the rows of `history.txt` or `jepsen.log`.
 
 use super::super::value::Value;
-use super::encoding::{decoded, with_line_feeds};
+use super::encoding::with_line_feeds;
 use super::syntax::{END, MAX_EVENT_BYTES, Reader, parse, too_large};
 use std::io::{BufRead, BufReader, Cursor, Read};
+use synod_platform::text::Decoder;
 
 /// The number of bytes from which the format is detected.
 const SAMPLE: u64 = 64 << 10;
@@ -54,7 +55,7 @@ pub fn for_each(
     format: Option<Format>,
     sink: &mut dyn FnMut(usize, Entry) -> Result<(), String>,
 ) -> Result<(), String> {
-    let mut input = decoded(input).map_err(|error| error.to_string())?;
+    let mut input = Box::new(Decoder::new(input).map_err(|error| error.to_string())?);
     let mut sample = Vec::new();
     input.by_ref().take(SAMPLE).read_to_end(&mut sample).map_err(|error| error.to_string())?;
     let input = with_line_feeds(&mut sample, input);

@@ -256,7 +256,7 @@ fn text(bytes: &[u8]) -> std::borrow::Cow<'_, str> {
 }
 
 /// Appends a UTF-16 code unit, which may complete a surrogate pair.
-pub fn push_utf16(string: &mut String, unit: u32) {
+fn push_utf16(string: &mut String, unit: u32) {
     let high = string.chars().next_back().and_then(|last| u32::from(last).checked_sub(SURROGATES));
     let code = match (high, unit) {
         (Some(high @ ..0x400), 0xDC00..0xE000) => {

@@ -41,6 +41,11 @@ pub fn run(
         library.push(
             std::env::join_paths(modules.iter().rev().filter_map(|m| m.parent())).map_err(std::io::Error::other)?,
         );
+        // TLC cannot read UTF-16, and prefers the modules in its working directory.
+        for file in &model.translator.source.files {
+            let text = synod_platform::text::read_lossy(&file.path)?;
+            std::fs::write(directory.path().join(file.path.file_name().unwrap_or_default()), text)?;
+        }
         std::fs::write(directory.path().join(format!("{MODULE}.tla")), module)?;
         std::fs::write(directory.path().join(format!("{MODULE}.cfg")), configuration)?;
         let output = Command::new("java")

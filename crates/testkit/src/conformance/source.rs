@@ -1,9 +1,10 @@
 //! Finds and reads specifications and manifests.
 
 use super::Error;
+use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
-use std::{env, fs};
+use synod_platform::text::read_lossy;
 
 /// Texts in memory, each after its name.
 pub(super) type Texts = &'static [(&'static str, &'static str)];
@@ -67,12 +68,8 @@ impl File {
 
     fn read(path: &Path) -> Result<Self, Error> {
         let place = path.display().to_string();
-        let bytes = fs::read(path).map_err(|error| Error::new(format!("cannot read {place}: {error}")))?;
-        if bytes.starts_with(b"\xff\xfe") || bytes.starts_with(b"\xfe\xff") {
-            return Err(Error::new(format!("cannot read {place}: it is encoded as UTF-16; save it as UTF-8")));
-        }
-        // TLC accepts comments in other encodings.
-        Ok(File::new(&place, &String::from_utf8_lossy(&bytes)))
+        let text = read_lossy(path).map_err(|error| Error::new(format!("cannot read {place}: {error}")))?;
+        Ok(File::new(&place, &text))
     }
 }
 

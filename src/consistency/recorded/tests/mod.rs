@@ -117,7 +117,7 @@ fn compare_many(clients: Clients, seeds: u64) -> [u64; 2] {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn verdicts_match_the_definition_on_simulated_histories() {
     for values in [Some(2), Some(3), None] {
         for lost in [0, 300] {
@@ -169,7 +169,7 @@ fn make_up(random: &mut Random) -> Records {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn verdicts_match_the_definition_on_arbitrary_histories() {
     let mut random = Random::new(5);
     let mut counts = [0, 0];
@@ -262,7 +262,7 @@ fn is_linearizable_for_stateright(records: &Records) -> bool {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn verdicts_match_stateright() {
     let mut counts = [0, 0];
     for seed in 0..3_000 {
@@ -286,7 +286,7 @@ fn kinds() -> impl Iterator<Item = Clients> {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn long_histories_of_an_atomic_store_are_linearizable() {
     for clients in kinds() {
         assert_eq!(judge(&simulate(clients, 1)), Judgement::Linearizable, "{clients:?}");

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use std::path::{Component, Path};
 
 /// Checks every setting.
-pub fn none(config: &Config) -> Result<(), ConfigError> {
+pub fn none(config: &Config, file: Option<&Path>) -> Result<(), ConfigError> {
     if config.cluster.trim().is_empty() {
         let reason = format!("{:?} must not be blank; choose a name that no other cluster uses", config.cluster);
         return Err(wrong("cluster", reason));
@@ -21,7 +21,7 @@ pub fn none(config: &Config) -> Result<(), ConfigError> {
         ("transport.tls.certificate", tls.map(|files| &files.certificate)),
         ("transport.tls.key", tls.map(|files| &files.key)),
     ];
-    paths.into_iter().filter_map(|(key, path)| Some((key, path?))).try_for_each(|(key, path)| literal(key, path))
+    paths.into_iter().filter_map(|(key, path)| Some((key, path?))).try_for_each(|(key, path)| literal(key, path, file))
 }
 
 /// Checks that each process has an address of its own. Removed processes have none, and port 0 is any that is free.
@@ -46,7 +46,8 @@ fn place(address: &str) -> Option<(String, u16)> {
 }
 
 /// Checks that a path can be meant literally.
-fn literal(key: &str, path: &Path) -> Result<(), ConfigError> {
+fn literal(key: &str, path: &Path, file: Option<&Path>) -> Result<(), ConfigError> {
+    synod_platform::toml::check_path(path, file).map_err(|reason| wrong(key, reason))?;
     let Some(Component::Normal(first)) = path.components().next() else { return Ok(()) };
     let first = first.to_string_lossy();
     if first != "~" && !first.starts_with('$') {

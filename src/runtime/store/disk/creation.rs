@@ -7,12 +7,10 @@ use super::{FILE, Fault, Owner, head, journal, locked};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use synod_platform::files::is_system_entry;
 
 /// The name of the file while it is being written. The store exists from the moment when the file gets its final name.
 pub(super) const UNFINISHED: &str = "synod.store.unfinished";
-
-/// The only entry of a freshly formatted volume.
-const LOST_AND_FOUND: &str = "lost+found";
 
 /// Creates and opens a store. The file is locked from the start, so no other process can open it, complete or not.
 pub(super) fn create<T>(
@@ -29,7 +27,7 @@ pub(super) fn create<T>(
     }
     for entry in fs::read_dir(directory)? {
         let name = entry?.file_name();
-        if name != LOST_AND_FOUND && name != UNFINISHED {
+        if !is_system_entry(&name) && name != UNFINISHED {
             return Err(Fault::NotEmpty { found: name.into() });
         }
     }

@@ -186,7 +186,7 @@ pub struct Disk<S, F = Whole> {
 
 impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Creates and opens storage for a node that has never run. The directory is created if missing. It must be empty,
-    /// except for a volume's `lost+found` and what an interrupted call has left.
+    /// except for system files such as `lost+found` or `.DS_Store`, and what an interrupted call has left.
     ///
     /// # Errors
     ///

@@ -131,7 +131,7 @@ impl UnwindSafe for Tcp {}
 impl RefUnwindSafe for Tcp {}
 
 impl Tcp {
-    /// Binds `address`, which is `host:port` with a host name or an IPv4 or IPv6 address (`[::1]:7000`). Port 0 selects
+    /// Binds `address`, which is `host:port` with a host name or an IPv4 or IPv6 address (`[::1]:7400`). Port 0 selects
     /// any free port. Incoming connections wait until the transport is started.
     ///
     /// # Errors

@@ -23,6 +23,7 @@ use stateright::actor::Id;
 use std::fmt::{self, Debug, Formatter};
 use std::path::Path;
 use std::sync::Arc;
+use synod_platform::text;
 use tokio::net::TcpStream;
 use tokio_rustls::rustls::client::{Resumption, verify_server_name};
 use tokio_rustls::rustls::pki_types::pem::{self, PemObject};
@@ -64,20 +65,8 @@ impl Tls {
     ///
     /// Returns [`Error::Pem`] if a file cannot be read or parsed.
     pub fn load(authorities: &Path, chain: &Path, key: &Path) -> Result<Self, Error> {
-        let failed = |path: &Path| {
-            let what = path.display().to_string();
-            move |source| Error::Pem { what, source }
-        };
-        let certificates = |path: &Path| {
-            let all = CertificateDer::pem_file_iter(path).and_then(all).map_err(failed(path))?;
-            Ok::<_, Error>(all)
-        };
-        Ok(Tls {
-            authorities: certificates(authorities)?,
-            chain: certificates(chain)?,
-            key: PrivateKeyDer::from_pem_file(key).map_err(failed(key))?,
-            names: [authorities, chain, key].map(|path| path.display().to_string()),
-        })
+        let paths = [authorities, chain, key];
+        Self::parse(paths.map(text::read_lossy), paths.map(|path| path.display().to_string()))
     }
 
     /// Parses the contents of the three files that [`Tls::load`] reads.
@@ -87,14 +76,20 @@ impl Tls {
     /// Returns [`Error::Pem`] if one of them cannot be parsed.
     pub fn from_pem(authorities: &[u8], chain: &[u8], key: &[u8]) -> Result<Self, Error> {
         let names = ["the CA certificates", "the certificate", "the key"].map(str::to_owned);
+        Self::parse([authorities, chain, key].map(|mut bytes| text::decode_lossy(&mut bytes)), names)
+    }
+
+    fn parse(texts: [std::io::Result<String>; 3], names: [String; 3]) -> Result<Self, Error> {
+        let [authorities, chain, key] = texts.map(|text| text.map_err(pem::Error::Io));
+        let certificates = |text: String| all(CertificateDer::pem_slice_iter(text.as_bytes()));
         let failed = |what: &String| {
             let what = what.clone();
             move |source| Error::Pem { what, source }
         };
         Ok(Tls {
-            authorities: all(CertificateDer::pem_slice_iter(authorities)).map_err(failed(&names[0]))?,
-            chain: all(CertificateDer::pem_slice_iter(chain)).map_err(failed(&names[1]))?,
-            key: PrivateKeyDer::from_pem_slice(key).map_err(failed(&names[2]))?,
+            authorities: authorities.and_then(certificates).map_err(failed(&names[0]))?,
+            chain: chain.and_then(certificates).map_err(failed(&names[1]))?,
+            key: key.and_then(|text| PrivateKeyDer::from_pem_slice(text.as_bytes())).map_err(failed(&names[2]))?,
             names,
         })
     }

@@ -8,6 +8,8 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
+use synod_platform::files::is_system_entry;
+use synod_platform::text::Decoder;
 
 /// A line whose values are not deserialized yet.
 pub(super) type Raw = Line<Box<RawValue>, Box<RawValue>, Box<RawValue>, Box<RawValue>>;
@@ -114,7 +116,7 @@ pub(super) struct Lines<'l> {
 
 /// A part that is being read.
 struct Reading {
-    text: BufReader<File>,
+    text: BufReader<Decoder<File>>,
     place: Place,
 }
 
@@ -163,7 +165,7 @@ impl Lines<'_> {
 
 impl Reading {
     fn open(file: &Path) -> Result<Self, Error> {
-        let opened = File::open(file).map_err(|error| unreadable(file, &error))?;
+        let opened = File::open(file).and_then(Decoder::new).map_err(|error| unreadable(file, &error))?;
         Ok(Reading { text: BufReader::new(opened), place: Place { file: file.to_path_buf(), line: 0 } })
     }
 
@@ -187,7 +189,9 @@ fn files(path: &Path) -> Result<Vec<PathBuf>, Error> {
     let mut files = Vec::new();
     for entry in entries {
         let file = entry.map_err(|error| unreadable(path, &error))?.path();
-        if file.extension().is_some_and(|extension| extension == "ndjson") {
+        if file.extension().is_some_and(|extension| extension == "ndjson")
+            && !file.file_name().is_some_and(is_system_entry)
+        {
             files.push(file);
         }
     }

@@ -66,19 +66,19 @@ fn check<F: Form<Map>>(seed: u64) {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn whole_values_survive_a_crash_at_any_moment() {
     check::<Whole>(1);
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn changes_survive_a_crash_at_any_moment() {
     check::<Changes>(2);
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_crash_during_recovery_loses_nothing_and_repeats_no_incarnation() {
     let mut random = Random::new(3);
     let (running, _) = changes::<Changes>();
@@ -99,7 +99,7 @@ fn a_crash_during_recovery_loses_nothing_and_repeats_no_incarnation() {
 
 /// An entry of several records.
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_long_entry_is_written_atomically() {
     let of = |step| Map::from([(0, vec![step; 600_000])]);
     let mut random = Random::new(4);
@@ -127,7 +127,7 @@ fn a_long_entry_is_written_atomically() {
 
 /// Small saves, which are checkpointed in bulk, a part of the log at a time.
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn entries_not_yet_checkpointed_survive_a_crash_at_any_moment() {
     let of = |step: u8| -> Map {
         (0..30).map(|key| (key, vec![step.saturating_sub((step + 30 - key) % 30); 4000])).collect()
@@ -171,7 +171,7 @@ fn entries_not_yet_checkpointed_survive_a_crash_at_any_moment() {
 
 /// The store of an earlier version has no log yet, and gets one of the full length.
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_crash_during_log_creation_loses_nothing() {
     let mut random = Random::new(6);
     let medium = new_medium();

@@ -48,7 +48,7 @@ fn restarted<F: Form<Map>>(medium: &Simulated) -> Simulated {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_full_disk_loses_nothing() {
     let mut acknowledged = 0;
     for room in (0..1_200_000).step_by(4096 * 3 + 100) {
@@ -89,7 +89,7 @@ fn check_with_room_made<F: Form<Map>>(room: usize) -> usize {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_store_resumes_when_disk_space_is_freed() {
     let mut failures = 0;
     for room in (0..200_000).step_by(4096 * 3 + 100) {

@@ -147,7 +147,7 @@ fn a_large_value_survives_a_reopen() {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_large_value_survives_a_crash_at_any_moment() {
     let mut random = Random::new(5);
     let before = || {
@@ -182,7 +182,7 @@ fn a_large_value_survives_a_crash_at_any_moment() {
 
 /// There are four long pages, which are written one at a time, and then a save that needs them.
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_save_does_not_wait_for_announced_pieces() {
     let medium = new_medium();
     let mut store = open_books(&medium).expect("it opens");

@@ -137,6 +137,7 @@ fn a_store_is_created_only_in_an_empty_directory() {
 fn a_fresh_volume_counts_as_empty() {
     let volume = tempdir().expect("a directory for the test");
     fs::create_dir(volume.path().join("lost+found")).expect("it can be created");
+    fs::write(volume.path().join(".DS_Store"), "").expect("it can be created");
     Maps::create(volume.path(), &owner()).expect("the directory holds no data");
 }
 

@@ -52,7 +52,7 @@ fn places(image: &[u8], random: &mut Random) -> Vec<usize> {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_flipped_bit_is_an_error_or_harmless() {
     for (name, store, file, image) in files() {
         let mut random = Random::new(1);
@@ -71,7 +71,7 @@ fn a_flipped_bit_is_an_error_or_harmless() {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_corrupt_redb_god_byte_is_an_error_or_harmless() {
     // This byte selects the latest of redb's two commits. The other one is intact too.
     let god_byte = head::LENGTH as usize + 9;
@@ -85,7 +85,7 @@ fn a_corrupt_redb_god_byte_is_an_error_or_harmless() {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_lost_page_is_an_error_or_harmless() {
     for (name, store, file, image) in files() {
         for page in 0..image.len() / 4096 {
@@ -97,7 +97,7 @@ fn a_lost_page_is_an_error_or_harmless() {
 }
 
 #[test]
-#[ignore = "slow; the gate runs it"]
+#[ignore = "slow; .ci/long runs it"]
 fn a_truncated_store_is_rejected() {
     for (name, store, file, image) in files() {
         for length in (0..image.len()).step_by(4096).chain([1, 19, 1000, 4095, 4097, 5000]) {

@@ -1,0 +1,72 @@
+//! The memory limits of Linux's control groups, version 1 or 2.
+//!
+//! sysinfo reads only the root group, so it would miss the limit of a systemd service.
+
+use std::fs;
+use std::path::Path;
+
+/// The memory of a group that has a limit, in bytes.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Group {
+    pub limit: u64,
+    pub available: u64,
+}
+
+/// Returns the groups that limit this process.
+pub fn enclosing() -> Vec<Group> {
+    listed(&fs::read_to_string("/proc/self/cgroup").unwrap_or_default(), Path::new("/sys/fs/cgroup"))
+}
+
+/// A limit also applies to nested groups, so ancestors count. In a container, the list may name directories that are
+/// not visible, and `mount` itself is the container's group.
+fn listed(list: &str, mount: &Path) -> Vec<Group> {
+    let mut groups = Vec::new();
+    for line in list.lines() {
+        let (root, group) = match line.splitn(3, ':').collect::<Vec<_>>()[..] {
+            [_, "", group] => (mount.to_path_buf(), group),
+            [_, controllers, group] if controllers.split(',').any(|it| it == "memory") => (mount.join("memory"), group),
+            _ => continue,
+        };
+        groups.extend(Path::new(group.trim_matches('/')).ancestors().filter_map(|group| read(&root.join(group))));
+    }
+    groups
+}
+
+/// The page cache counts as used, except for inactive files, which can be reclaimed.
+fn read(directory: &Path) -> Option<Group> {
+    let number = |file: &str, label: &str| -> Option<u64> {
+        let text = fs::read_to_string(directory.join(file)).ok()?;
+        text.lines().find_map(|line| line.strip_prefix(label)?.parse().ok())
+    };
+    let limit = number("memory.max", "").or_else(|| number("memory.limit_in_bytes", ""))?;
+    let used = number("memory.current", "").or_else(|| number("memory.usage_in_bytes", "")).unwrap_or(0);
+    let inactive = number("memory.stat", "total_inactive_file ").or_else(|| number("memory.stat", "inactive_file "));
+    Some(Group { limit, available: limit.saturating_sub(used.saturating_sub(inactive.unwrap_or(0))) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_enclosing_group_with_a_limit_is_found() {
+        let mount = tempfile::tempdir().unwrap();
+        let list = "5:devices:/other\n4:cpu,memory:/docker/a:b\n0::/slice/service\nnonsense\n";
+        for (file, text, expected) in [
+            ("other/memory.max", "1\n", &[][..]),
+            ("slice/service/memory.max", "max\n", &[]),
+            ("slice/memory.max", "1000\n", &[(1000, 1000)]),
+            ("slice/memory.current", "500\n", &[(1000, 500)]),
+            ("slice/memory.stat", "anon 400\ninactive_file_other 7\ninactive_file 100\n", &[(1000, 600)]),
+            ("slice/memory.current", "2000\n", &[(1000, 0)]),
+            ("memory/memory.limit_in_bytes", "800\n", &[(800, 800), (1000, 0)]),
+            ("memory/memory.usage_in_bytes", "300\n", &[(800, 500), (1000, 0)]),
+            ("memory/memory.stat", "inactive_file 1\ntotal_inactive_file 50\n", &[(800, 550), (1000, 0)]),
+        ] {
+            let path = mount.path().join(file);
+            fs::create_dir_all(path.parent().unwrap()).and_then(|()| fs::write(&path, text)).unwrap();
+            let expected = Vec::from_iter(expected.iter().map(|&(limit, available)| Group { limit, available }));
+            assert_eq!(listed(list, mount.path()), expected, "{file}");
+        }
+    }
+}

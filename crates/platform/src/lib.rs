@@ -1,0 +1,9 @@
+//! What differs between operating systems: memory, open files and text encodings.
+//!
+//! This is an internal package of Synod, and its interface is not stable.
+
+mod cgroup;
+pub mod files;
+pub mod memory;
+pub mod text;
+pub mod toml;

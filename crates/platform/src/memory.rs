@@ -1,0 +1,116 @@
+//! The memory of the machine and of its processes, in bytes.
+
+use crate::cgroup;
+use sysinfo::{MemoryRefreshKind, Pid, ProcessRefreshKind, ProcessesToUpdate, System};
+
+/// The memory that a machine is assumed to have if its operating system reports none.
+const ASSUMED: u64 = 8 << 30;
+
+/// Returns the most memory that this process may ever use: the least of the machine's memory, the limits of its
+/// cgroups, and its resource limits.
+pub fn limit() -> u64 {
+    let groups = cgroup::enclosing().into_iter().map(|group| group.limit);
+    groups.chain(resource_limit()).fold(total(&machine()), u64::min)
+}
+
+/// Returns the memory that is available to this process now, on the machine and in its cgroups. If the operating
+/// system does not report that, half of the machine's memory counts as available.
+pub fn available() -> u64 {
+    let machine = machine();
+    // macOS also counts the active pages of other programs as available.
+    let available = match cfg!(target_os = "macos") {
+        true => machine.total_memory().saturating_sub(machine.used_memory()),
+        false => machine.available_memory(),
+    };
+    let available = reported(available).unwrap_or_else(|| total(&machine) / 2);
+    cgroup::enclosing().into_iter().map(|group| group.available).fold(available, u64::min)
+}
+
+/// Returns the resident memory of this process, if the operating system reports it. On Linux without `/proc`, this is
+/// the peak so far.
+pub fn resident() -> Option<u64> {
+    memory_stats::memory_stats().map(|stats| stats.physical_mem as u64).or_else(without_proc::peak_resident)
+}
+
+/// Returns the resident memory of the process with this ID, if it exists and the operating system reports it.
+pub fn resident_of(process: u32) -> Option<u64> {
+    let (mut system, process) = (System::new(), Pid::from_u32(process));
+    let memory = ProcessRefreshKind::nothing().with_memory();
+    system.refresh_processes_specifics(ProcessesToUpdate::Some(&[process]), false, memory);
+    reported(system.process(process)?.memory())
+}
+
+fn machine() -> System {
+    let mut system = System::new();
+    system.refresh_memory_specifics(MemoryRefreshKind::nothing().with_ram());
+    system
+}
+
+fn total(machine: &System) -> u64 {
+    reported(machine.total_memory()).or_else(without_proc::total).unwrap_or(ASSUMED)
+}
+
+/// sysinfo returns zero for what it cannot read.
+fn reported(bytes: u64) -> Option<u64> {
+    (bytes > 0).then_some(bytes)
+}
+
+#[cfg(target_os = "linux")]
+fn resource_limit() -> Option<u64> {
+    use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit};
+    let limits = [Resource::RLIMIT_DATA, Resource::RLIMIT_AS].into_iter().flat_map(getrlimit);
+    limits.map(|(soft, _)| soft).filter(|soft| *soft != RLIM_INFINITY).min().map(|soft| soft as _)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn resource_limit() -> Option<u64> {
+    None
+}
+
+/// On Linux, both libraries read `/proc`, which a chroot or systemd's `ProcSubset` may hide.
+#[cfg(target_os = "linux")]
+mod without_proc {
+    use nix::sys::resource::{UsageWho, getrusage};
+    use nix::unistd::{SysconfVar, sysconf};
+
+    pub fn total() -> Option<u64> {
+        let number = |name| u64::try_from(sysconf(name).ok()??).ok();
+        number(SysconfVar::_PHYS_PAGES)?.checked_mul(number(SysconfVar::PAGE_SIZE)?)
+    }
+
+    pub fn peak_resident() -> Option<u64> {
+        u64::try_from(getrusage(UsageWho::RUSAGE_SELF).ok()?.max_rss()).ok()?.checked_mul(1024)
+    }
+}
+
+#[cfg(not(target_os = "linux"))]
+mod without_proc {
+    pub fn total() -> Option<u64> {
+        None
+    }
+
+    pub fn peak_resident() -> Option<u64> {
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ALLOCATED: u64 = 64 << 20;
+
+    #[test]
+    fn all_amounts_are_in_bytes() {
+        let _held = std::hint::black_box(vec![1_u8; ALLOCATED as usize]);
+        let total = reported(machine().total_memory()).expect("the machine reports its memory");
+        let mut amounts = vec![resident(), resident_of(std::process::id()), Some(available()), Some(limit())];
+        if cfg!(target_os = "linux") {
+            amounts.push(without_proc::peak_resident());
+            // A container may show less in `/proc` than its host has.
+            assert!((total / 2..total * 1000).contains(&without_proc::total().unwrap()));
+        }
+        let is_plausible = |bytes: &Option<u64>| bytes.is_some_and(|bytes| (ALLOCATED / 2..=total).contains(&bytes));
+        assert!(amounts.iter().all(is_plausible), "{amounts:?} of {total}");
+    }
+}
