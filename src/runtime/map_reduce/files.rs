@@ -7,6 +7,7 @@ use crate::runtime::store::disk::sync_directory;
 use std::fs::{self, File};
 use std::io::{self, BufWriter};
 use std::path::{Path, PathBuf};
+use synod_platform::files::is_system_entry;
 
 pub(super) const TEMPORARY: &str = "_temporary";
 pub(super) const SUCCESS: &str = "_SUCCESS";
@@ -26,9 +27,9 @@ pub(super) fn list(input: &Path) -> io::Result<Vec<PathBuf>> {
     }
     let mut files = Vec::new();
     for entry in fs::read_dir(input)? {
-        let entry = entry?;
-        if !matches!(entry.file_name().as_encoded_bytes().first(), Some(b'_' | b'.')) {
-            files.push(entry.path());
+        let name = entry?.file_name();
+        if !matches!(name.as_encoded_bytes().first(), Some(b'_' | b'.')) && !is_system_entry(&name) {
+            files.push(input.join(name));
         }
     }
     files.sort();
@@ -45,7 +46,10 @@ impl Output {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {}
                 listing => {
                     for entry in listing.map_err(at(&directory))? {
-                        entries.push(format!("{prefix}{}", entry.map_err(at(&directory))?.file_name().display()));
+                        let name = entry.map_err(at(&directory))?.file_name();
+                        if !is_system_entry(&name) {
+                            entries.push(format!("{prefix}{}", name.display()));
+                        }
                     }
                 }
             }

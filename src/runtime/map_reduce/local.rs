@@ -13,10 +13,14 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
+use synod_platform::files::open_limit;
 use tokio::task::JoinSet;
 
 /// A worker in this process cannot crash alone, and a backup would only compete with its task.
 const NEVER: Duration = Duration::from_secs(365 * 24 * 3_600);
+
+/// A worker has up to four files open, and the application keeps as many for itself.
+const FILES_PER_WORKER: usize = 8;
 
 /// A directory that is removed on drop.
 struct Scratch(PathBuf);
@@ -29,7 +33,8 @@ impl Drop for Scratch {
 
 impl Job {
     /// Runs the job with `program` in this process, on one worker for each core, and returns the files of its
-    /// partitions. Map output goes to the [temporary directory](std::env::temp_dir).
+    /// partitions. Map output goes to the [temporary directory](std::env::temp_dir). There is at most one worker for
+    /// every eight files that the process may open.
     ///
     /// # Errors
     ///
@@ -43,7 +48,8 @@ impl Job {
         let directory = std::env::temp_dir().join(format!("synod-job-{:x}", RandomState::new().hash_one(0)));
         create_private_directory(&directory).map_err(at(&directory))?;
         let (scratch, hub, mut executors) = (Scratch(directory), Hub::default(), JoinSet::new());
-        let workers = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
+        let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
+        let workers = open_limit().map_or(cores, |limit| (limit / FILES_PER_WORKER).clamp(1, cores));
         let heartbeat = Duration::from_millis(100);
         let options = Options { heartbeat, timeout: NEVER, backup_after: NEVER, ..Options::default() };
         let start = |id| {

@@ -11,10 +11,11 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::collections::binary_heap::PeekMut;
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Take, Write};
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-/// The largest number of runs that are merged at once. It bounds open files and read buffers.
+/// The largest number of runs that are merged at once. It bounds the read buffers.
 const FAN_IN: usize = 64;
 const BUFFER_BYTES: usize = 1 << 16;
 const INDEX_ENTRY_BYTES: usize = 20;
@@ -140,9 +141,28 @@ impl Head {
     }
 }
 
+/// A byte range of a file that is open only during a read, so that a merge needs one file descriptor for all its runs.
+struct Section {
+    path: PathBuf,
+    unread: Range<u64>,
+}
+
+impl Read for Section {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.unread.is_empty() {
+            return Ok(0);
+        }
+        let mut file = File::open(&self.path)?;
+        file.seek(SeekFrom::Start(self.unread.start))?;
+        let length = file.take(self.unread.end - self.unread.start).read(buffer)?;
+        self.unread.start += length as u64;
+        Ok(length)
+    }
+}
+
 /// The pairs of one bucket of several runs, in key order.
 pub(super) struct Merge {
-    readers: Vec<BufReader<Take<File>>>,
+    readers: Vec<BufReader<Section>>,
     heads: BinaryHeap<Reverse<Head>>,
 }
 
@@ -150,9 +170,9 @@ impl Merge {
     pub fn open(runs: &[Run], bucket: usize) -> io::Result<Self> {
         let mut merge = Merge { readers: Vec::new(), heads: BinaryHeap::new() };
         for Run { path, buckets } in runs {
-            let mut file = File::open(path).map_err(at(path))?;
-            file.seek(SeekFrom::Start(buckets[bucket].start)).map_err(at(path))?;
-            let mut reader = BufReader::with_capacity(BUFFER_BYTES, file.take(buckets[bucket].bytes));
+            let Bucket { start, bytes, .. } = buckets[bucket];
+            let section = Section { path: path.clone(), unread: start..start + bytes };
+            let mut reader = BufReader::with_capacity(BUFFER_BYTES, section);
             let mut head = Head { run: merge.readers.len(), ..Head::default() };
             if head.advance(&mut reader).map_err(at(path))? {
                 merge.heads.push(Reverse(head));

@@ -506,3 +506,25 @@ async fn the_directories_of_28eb5bf0_open_and_a_worker_may_lose_its_own() {
         fs::remove_dir_all(path.join("store-1")).unwrap();
     }
 }
+
+/// Each reduce merges the output of a hundred maps.
+#[tokio::test]
+async fn a_local_job_ignores_system_files() {
+    let directory = tempfile::tempdir().unwrap();
+    let [input, output] = ["input", "output"].map(|name| directory.path().join(name));
+    for (directory, name) in [(&input, "Thumbs.db"), (&output, ".DS_Store")] {
+        fs::create_dir(directory).and_then(|()| fs::write(directory.join(name), "poison")).unwrap();
+    }
+    fs::write(input.join("text"), "a b\n".repeat(100)).unwrap();
+    let job = Job::new("count", [input], output).partitions(2).split_bytes(4);
+    assert_eq!(lines(&job.run_local(WordCount).await.unwrap()), ["a 100", "b 100"]);
+}
+
+#[cfg(unix)]
+#[test]
+fn a_local_job_runs_within_32_open_files() {
+    let mut limited = std::process::Command::new("sh");
+    limited.args(["-c", r#"ulimit -n 32; exec "$0" a_local_job_ignores_system_files"#]);
+    let output = limited.arg(std::env::current_exe().unwrap()).output().unwrap();
+    assert!(String::from_utf8_lossy(&output.stdout).contains(" 1 passed"), "{output:?}");
+}
