@@ -25,6 +25,7 @@ use std::thread;
 use std::time::Duration;
 use subject::Subject;
 use synod::system::Trace;
+use synod_platform::memory;
 use synod_testkit::Algorithm;
 use synod_testkit::run::Run;
 use tokio::runtime::Builder;
@@ -80,6 +81,18 @@ fn serve_stateright(chosen: Chosen<'_>, address: SocketAddr, out: &mut Output<'_
             break;
         }
         thread::sleep(Duration::from_millis(10));
+    }
+    // stateright's search has no limit and cannot be interrupted, so only ending the process frees its memory.
+    let limit = memory::available() / 4 * 3;
+    while !server.is_finished() {
+        if memory::resident() > Some(limit) {
+            let limit = crate::text::memory(limit);
+            out.remark(format_args!(
+                "stateright's Explorer reached the memory limit of {limit}; choose a smaller system"
+            ));
+            return Ok(Exit::Incomplete);
+        }
+        thread::sleep(Duration::from_millis(100));
     }
     server.join().map_err(|_| Refusal(format!("the server on {address} failed: stateright's Explorer panicked")))?;
     Ok(Exit::Fine)

@@ -1,18 +1,23 @@
 //! The Explorer's searches and their results.
 //!
 //! Each system has at most one search at a time. A report contains the trace of its first violation only; traces for
-//! other properties are searched for on demand.
+//! other properties are searched for on demand. A page polls the search that it shows, so a search that gets no
+//! requests is interrupted.
 
 use crate::judge;
 use std::collections::{BTreeMap, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 use synod::check::{Limit, Options, Progress, PropertyReport, Report, available_memory};
 use synod::system::{AnySystem, Kind, NO_PANIC};
 use synod_testkit::{Case, run};
+
+/// How often a search checks that its results were requested since the last check. A page polls twice a second.
+const WATCH_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Returns a system's properties in the order of reports: the declared ones, then "no panic".
 pub fn properties(system: &AnySystem) -> Vec<(&'static str, Kind)> {
@@ -47,6 +52,16 @@ pub struct Search {
     /// The progress of the search.
     pub progress: Arc<Progress>,
     interrupt: Arc<AtomicBool>,
+    is_watched: Arc<AtomicBool>,
+}
+
+impl Search {
+    /// Interrupts the search, unless its results were requested since the last call.
+    fn stop_unless_watched(&self) {
+        if !self.is_watched.swap(false, Ordering::Relaxed) {
+            self.interrupt.store(true, Ordering::Relaxed);
+        }
+    }
 }
 
 /// The results for all systems, by their full names.
@@ -57,9 +72,13 @@ pub struct Searches {
 }
 
 impl Searches {
-    /// The results for a system.
+    /// Returns the results for a system, and keeps its search running.
     pub fn known(&self, name: &str) -> Known {
-        self.lock().get(name).cloned().unwrap_or_default()
+        let known = self.lock().get(name).cloned().unwrap_or_default();
+        if let Some(search) = &known.search {
+            search.is_watched.store(true, Ordering::Relaxed);
+        }
+        known
     }
 
     /// Starts a search of a system, or for a run that decides the `wanted` property. Does nothing while another search
@@ -74,7 +93,14 @@ impl Searches {
         known.search = Some(search.clone());
         let (report, searches, name) = (known.report.clone(), self.clone(), name.to_string());
         let case = Case { system: case.system.clone(), ..*case };
+        let ((running, ended), watched) = (mpsc::channel::<()>(), search.clone());
         thread::spawn(move || {
+            while ended.recv_timeout(WATCH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                watched.stop_unless_watched();
+            }
+        });
+        thread::spawn(move || {
+            let _running = running;
             let look = || Look { case: &case, search: &search, report: report.as_deref() }.look(wanted);
             let found = catch_unwind(AssertUnwindSafe(look));
             let found = found.unwrap_or_else(|_| Found::refused("the checker panicked, which is a bug".to_string()));
@@ -265,5 +291,25 @@ mod tests {
         searches.start("refused", &refused[0].systems[1], None);
         searches.wait("refused", LONG);
         assert!(searches.known("refused").refused.is_some_and(|why| !why.is_empty()));
+    }
+
+    #[test]
+    fn a_search_runs_only_while_its_results_are_requested() {
+        let (searches, search) = (Searches::default(), Search::default());
+        searches.lock().insert("watched".into(), Known { search: Some(search.clone()), ..Known::default() });
+        for (requested, is_stopped) in [("watched", false), ("watched", false), ("another", true)] {
+            searches.known(requested);
+            search.stop_unless_watched();
+            assert_eq!(search.interrupt.load(Ordering::Relaxed), is_stopped);
+        }
+    }
+
+    #[test]
+    fn an_endless_search_without_a_page_is_interrupted() {
+        let raft = synod_models::algorithms().into_iter().find(|algorithm| algorithm.name == "raft").unwrap();
+        let searches = Arc::new(Searches::default());
+        searches.start("soak", raft.systems.iter().find(|case| case.name == "soak").unwrap(), None);
+        searches.wait("soak", 10 * LONG);
+        assert_eq!(searches.known("soak").report.unwrap().limit, Some(Limit::Interrupt));
     }
 }

@@ -57,6 +57,7 @@ fn cost(case: &Case) -> String {
     match case.states() {
         Some(states) => text::counted(states, "state"),
         None if !case.endless => "an unknown number of states".to_string(),
-        None => "too many states to finish: it runs until you stop it or it reaches the memory limit".to_string(),
+        None => "too many states to finish: it runs until you stop it, leave this page or reach the memory limit"
+            .to_string(),
     }
 }
