@@ -28,7 +28,8 @@ struct Selection {
     features: Option<&'static [&'static str]>,
 }
 
-const PACKAGES: &[&str] = &["synod", "synod-tool", "synod-testkit", "synod-problems", "synod-mutator", "synod-kv"];
+const PACKAGES: &[&str] =
+    &["synod", "synod-tool", "synod-testkit", "synod-problems", "synod-mutator", "synod-history", "synod-kv"];
 
 const SELECTIONS: [Selection; 5] = [
     Selection { name: "no-features", packages: &["synod"], features: Some(&[]) },
