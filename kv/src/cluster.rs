@@ -28,9 +28,9 @@ const SHARED_FILES: usize = 16;
 /// One connection, and one overflow connection.
 const CLIENT_FILES_MIN: usize = 2;
 
-/// Returns the open files that each node needs for its listeners, its storage and its peers.
+/// Returns the open files that each node needs for its listeners, its storage and a connection to each peer.
 fn own_files(nodes: usize) -> usize {
-    8 + 2 * nodes
+    8 + nodes
 }
 
 /// Runs the nodes until a shutdown signal arrives.
