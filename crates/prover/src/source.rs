@@ -102,7 +102,7 @@ impl Source {
 
     fn add(&mut self, path: &Path, instance: Option<&Instance>, seen: &mut Vec<String>, edit: Edit) -> Result<()> {
         let in_file = |message: String| Error::new(message).at(|| path.display().to_string());
-        let text = edit(path, synod_platform::text::read_lossy(path).map_err(|error| in_file(error.to_string()))?);
+        let text = edit(path, synod_platform::text::read(path).map_err(|error| in_file(error.to_string()))?);
         let syntax = |error: tla_syntax::Error| {
             Error::new(format!("syntax error: {}", error.message)).at(|| format!("{}:{}", path.display(), error.line))
         };

@@ -43,7 +43,7 @@ pub fn run(
         );
         // TLC cannot read UTF-16, and prefers the modules in its working directory.
         for file in &model.translator.source.files {
-            let text = synod_platform::text::read_lossy(&file.path)?;
+            let text = synod_platform::text::read(&file.path)?;
             std::fs::write(directory.path().join(file.path.file_name().unwrap_or_default()), text)?;
         }
         std::fs::write(directory.path().join(format!("{MODULE}.tla")), module)?;
