@@ -55,7 +55,12 @@ fn zero_and_absurd_numbers_are_refused() {
         "--max-memory 99999999GiB",
     ] {
         let option = arguments.split(' ').next().expect("an option");
-        for command in ["check paxos/one_process", "mutants paxos/half_is_a_quorum", "trace paxos/one_process"] {
+        for command in [
+            "check paxos/one_process",
+            #[cfg(feature = "mutants")]
+            "mutants paxos/half_is_a_quorum",
+            "trace paxos/one_process",
+        ] {
             let line = refusal(&format!("{command} {arguments}"));
             assert!(line.contains(option), "{command} {arguments}: {line}");
         }
