@@ -42,7 +42,7 @@
 
 use crate::broadcast::{self, Broadcast, Deliver};
 use crate::crash_stop;
-use crate::event::{Data, Emit, Event, processes};
+use crate::event::{Data, Emit, Event, loopback, processes};
 use crate::quorum::{Byzantine, ProcessSet, Quorums};
 use crate::received::Received;
 use serde::{Deserialize, Serialize};
@@ -145,6 +145,18 @@ impl<P: Data> Actor for Bracha<P> {
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<State<P>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        self.handle(id, state, from, event, out);
+        // A process counts its own echo and readiness immediately, under any driver.
+        loopback(id, out, |event, out| self.handle(id, state, id, event, out));
+    }
+
+    fn name(&self) -> String {
+        "Bracha's reliable broadcast".to_string()
+    }
+}
+
+impl<P: Data> Bracha<P> {
+    fn handle(&self, id: Id, state: &mut Cow<State<P>>, from: Id, event: <Self as Actor>::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
         match event {
             Event::Request(Broadcast(payload)) => {
@@ -157,12 +169,6 @@ impl<P: Data> Actor for Bracha<P> {
         }
     }
 
-    fn name(&self) -> String {
-        "Bracha's reliable broadcast".to_string()
-    }
-}
-
-impl<P: Data> Bracha<P> {
     fn receive(&self, id: Id, state: &mut State<P>, from: Id, message: &Message<P>, out: &mut Out<Self>) {
         let (Message::Initial(content) | Message::Echo(content) | Message::Ready(content)) = message;
         let broadcast::Message { sender, sequence, ref payload } = *content;
@@ -195,6 +201,8 @@ impl<P: Data> Bracha<P> {
 mod tests {
     use super::*;
     use crate::by_hand::transcript::Transcript;
+    use crate::by_hand::without_loopback;
+    use crate::step::Input;
 
     #[test]
     fn each_vote_is_sent_once_and_a_delivered_payload_is_released() {
@@ -220,5 +228,12 @@ mod tests {
         cluster.receive(3, 1, echo(0, 8));
         cluster.receive(3, 1, echo(99, 8));
         assert_eq!(cluster.processes[1].state, before);
+    }
+
+    #[test]
+    fn a_process_handles_its_own_messages() {
+        let actor = Bracha::new(Byzantine::new(1, 0).unwrap());
+        let inputs = [Input::Request(Broadcast(7))];
+        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Deliver { payload: 7, .. }]));
     }
 }

@@ -29,7 +29,7 @@
 
 use crate::consensus::{Decide, Propose};
 use crate::crash_stop;
-use crate::event::{Emit, Event, others};
+use crate::event::{Emit, Event, loopback, others};
 use crate::quorum::majority;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -82,7 +82,33 @@ impl Actor for BenOr {
         Some(State::default())
     }
 
-    fn on_msg(&self, id: Id, undecided: &mut Cow<Option<State>>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
+    fn on_msg(&self, id: Id, undecided: &mut Cow<Option<State>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        self.handle(id, undecided, from, event, out);
+        // A process that has decided must not enter the next round.
+        loopback(id, out, |event, out| self.handle(id, undecided, id, event, out));
+    }
+
+    fn on_random(&self, id: Id, undecided: &mut Cow<Option<State>>, coin: &bool, out: &mut Out<Self>) {
+        if let Some(state) = undecided.to_mut() {
+            self.vote(id, state, Some(*coin), out);
+        }
+        loopback(id, out, |event, out| self.handle(id, undecided, id, event, out));
+    }
+
+    fn name(&self) -> String {
+        "Ben-Or".to_string()
+    }
+}
+
+impl BenOr {
+    fn handle(
+        &self,
+        id: Id,
+        undecided: &mut Cow<Option<State>>,
+        _from: Id,
+        event: <Self as Actor>::Msg,
+        out: &mut Out<Self>,
+    ) {
         let Some(state) = undecided.to_mut() else { return };
         match event {
             Event::Request(Propose(value)) if (state.phase, state.own) == (0, None) => {
@@ -103,18 +129,6 @@ impl Actor for BenOr {
         }
     }
 
-    fn on_random(&self, id: Id, undecided: &mut Cow<Option<State>>, coin: &bool, out: &mut Out<Self>) {
-        if let Some(state) = undecided.to_mut() {
-            self.vote(id, state, Some(*coin), out);
-        }
-    }
-
-    fn name(&self) -> String {
-        "Ben-Or".to_string()
-    }
-}
-
-impl BenOr {
     fn vote(&self, id: Id, state: &mut State, vote: Option<bool>, out: &mut Out<Self>) {
         state.own = Some(vote);
         out.wire_all(others(self.processes, id), &Message::Vote(state.phase, vote));
@@ -146,4 +160,22 @@ impl BenOr {
 pub fn tally(votes: &[Option<bool>]) -> (Option<bool>, Option<bool>) {
     let any = votes.iter().find_map(|vote| *vote);
     (any.filter(|_| votes.iter().all(|vote| *vote == any)), any)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::without_loopback;
+    use crate::step::Input;
+
+    #[test]
+    fn a_process_handles_its_own_messages() {
+        let actor = BenOr::new(1);
+        let inputs = [Input::Request(Propose(true))];
+        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Decide(true)]));
+        let vote = |(phase, vote)| Input::Wire { from: 1.into(), message: Message::Vote(phase, vote) };
+        let votes = [(0, Some(false)), (1, None), (2, Some(true)), (3, Some(true))].map(vote);
+        let inputs = [&inputs[..], &votes, &[Input::Random(true)]].concat();
+        assert_eq!(without_loopback(&BenOr::new(3), 3, &inputs), [Decide(true)]);
+    }
 }

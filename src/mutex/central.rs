@@ -24,7 +24,7 @@
 #![doc(alias("lock server", "centralized mutual exclusion"))]
 
 use crate::crash_stop;
-use crate::event::{Emit, Event};
+use crate::event::{Emit, Event, loopback};
 use crate::mutex::{Indication, LockClient, Request};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
@@ -113,6 +113,18 @@ impl Actor for Central {
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        self.handle(id, state, from, event, out);
+        // The server's own request must not be overtaken.
+        loopback(id, out, |event, out| self.handle(id, state, id, event, out));
+    }
+
+    fn name(&self) -> String {
+        "Mutual exclusion by a server".to_string()
+    }
+}
+
+impl Central {
+    fn handle(&self, id: Id, state: &mut Cow<State>, from: Id, event: <Self as Actor>::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
         // Without this: mutant accepts_invalid_requests.
         if let Event::Request(request) = event
@@ -144,10 +156,6 @@ impl Actor for Central {
             Event::Indication(_) => {}
         }
     }
-
-    fn name(&self) -> String {
-        "Mutual exclusion by a server".to_string()
-    }
 }
 
 impl State {
@@ -157,5 +165,19 @@ impl State {
             out.wire(*first, Message::Admit { number: self.entries });
             self.entries += 1;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::without_loopback;
+    use crate::step::Input;
+
+    #[test]
+    fn a_process_handles_its_own_messages() {
+        let actor = Central::new();
+        let inputs = [Input::Request(Request::Enter)];
+        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Entered { .. }]));
     }
 }

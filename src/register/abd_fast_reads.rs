@@ -18,7 +18,7 @@
 
 #![doc(alias("fast reads"))]
 
-use crate::event::{Data, Emit, Event, processes};
+use crate::event::{Data, Emit, Event, loopback, processes};
 use crate::quorum::Quorums;
 use crate::register::abd::{self, Abd, Operation, Phase, Replica, Timestamp};
 use crate::register::{Indication, Request};
@@ -85,6 +85,18 @@ impl<V: Data, Q: Quorums> Actor for Announcing<V, Q> {
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        self.handle(id, state, from, event, out);
+        // As in ABD, a writer must store its own version before it chooses another timestamp.
+        loopback(id, out, |event, out| self.handle(id, state, id, event, out));
+    }
+
+    fn name(&self) -> String {
+        "ABD with announced writes".to_string()
+    }
+}
+
+impl<V: Data, Q: Quorums> Announcing<V, Q> {
+    fn handle(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: <Self as Actor>::Msg, out: &mut Out<Self>) {
         let State { register, complete } = state.to_mut();
         let event = match event {
             Event::Request(request) => Event::Request(request),
@@ -99,7 +111,7 @@ impl<V: Data, Q: Quorums> Actor for Announcing<V, Q> {
             Some(Operation { phase: Phase::Storing { version, .. }, .. }) => Some(version.timestamp),
             _ => None,
         };
-        let commands = inner::handle(register, |register, out| self.register.on_msg(id, register, from, event, out));
+        let commands = inner::handle(register, |register, out| self.register.handle(id, register, from, event, out));
         match (was_storing, &register.operation) {
             // Without this: mutant stale_announcement_accepted.
             (None, Some(Operation { request, phase: Phase::Storing { version, .. } }))
@@ -115,17 +127,15 @@ impl<V: Data, Q: Quorums> Actor for Announcing<V, Q> {
         }
         inner::forward(id, commands, out, Message::Register, identity);
     }
-
-    fn name(&self) -> String {
-        "ABD with announced writes".to_string()
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::by_hand::Cluster;
+    use crate::by_hand::without_loopback;
     use crate::quorum::Majority;
+    use crate::step::Input;
 
     #[test]
     fn a_read_skips_the_write_back_of_the_latest_announced_version() {
@@ -147,5 +157,12 @@ mod tests {
         cluster.request(1, Request::Read { number: 3 });
         assert_eq!(cluster.settle(), 2 * 4, "one query to each other process, and its reply");
         assert_eq!(cluster.told[1], [Indication::Value { number: 3, value: Some(2) }]);
+    }
+
+    #[test]
+    fn a_process_handles_its_own_messages() {
+        let actor = Announcing::one_writer(crate::quorum::Majority::new(1), 0.into());
+        let inputs = [Input::Request(Request::Write { number: 1, value: 7 })];
+        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Written { number: 1 }]));
     }
 }

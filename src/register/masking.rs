@@ -23,7 +23,7 @@
 
 #![doc(alias("Byzantine masking quorum"))]
 
-use crate::event::{Data, Event};
+use crate::event::{Data, Event, loopback};
 use crate::quorum::{Byzantine, QuorumError};
 use crate::register::abd::{self, Abd, Message, Operation, Phase, Replica, Version};
 use crate::register::{Indication, Request};
@@ -84,7 +84,26 @@ impl<V: Data> Actor for Masking<V> {
         State { register, told: Vec::new() }
     }
 
-    fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, mut event: Self::Msg, out: &mut Out<Self>) {
+    fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        self.handle(id, state, from, event, out);
+        // As in ABD, a writer must store its own version before it chooses another timestamp.
+        loopback(id, out, |event, out| self.handle(id, state, id, event, out));
+    }
+
+    fn name(&self) -> String {
+        "Masking register".to_string()
+    }
+}
+
+impl<V: Data> Masking<V> {
+    fn handle(
+        &self,
+        id: Id,
+        state: &mut Cow<State<V>>,
+        from: Id,
+        mut event: <Self as Actor>::Msg,
+        out: &mut Out<Self>,
+    ) {
         let State { register, told } = state.to_mut();
         match (&mut event, &register.operation) {
             // Without this: mutant accepts_store_from_non_writer.
@@ -103,7 +122,7 @@ impl<V: Data> Actor for Masking<V> {
             }
             _ => {}
         }
-        let commands = inner::handle(register, |register, out| self.register.on_msg(id, register, from, event, out));
+        let commands = inner::handle(register, |register, out| self.register.handle(id, register, from, event, out));
         inner::forward(id, commands, out, identity, |indication| match indication {
             Indication::Value { number, .. } => {
                 Indication::Value { number, value: vouched(told, self.liars).map(|version| version.value.clone()) }
@@ -114,8 +133,18 @@ impl<V: Data> Actor for Masking<V> {
             told.clear();
         }
     }
+}
 
-    fn name(&self) -> String {
-        "Masking register".to_string()
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::without_loopback;
+    use crate::step::Input;
+
+    #[test]
+    fn a_process_handles_its_own_messages() {
+        let actor = Masking::new(1, 0, 0.into()).unwrap();
+        let inputs = [Input::Request(Request::Write { number: 1, value: 7 })];
+        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Written { number: 1 }]));
     }
 }

@@ -28,7 +28,7 @@
 
 #![doc(alias("Byzantine quorum register"))]
 
-use crate::event::{Data, Event};
+use crate::event::{Data, Event, loopback};
 use crate::quorum::{Byzantine, QuorumError};
 use crate::register::abd::{Abd, Message, Replica, State, Timestamp, Version};
 use crate::register::{Indication, Request};
@@ -87,6 +87,25 @@ impl<V: Data, K: Signatures<Version<V>>> Actor for Signed<V, K> {
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        self.handle(id, state, from, event, out);
+        // As in ABD, a writer must store its own version before it chooses another timestamp.
+        loopback(id, out, |event, out| self.handle(id, state, id, event, out));
+    }
+
+    fn name(&self) -> String {
+        "Signed register".to_string()
+    }
+}
+
+impl<V: Data, K: Signatures<Version<V>>> Signed<V, K> {
+    fn handle(
+        &self,
+        id: Id,
+        state: &mut Cow<<Self as Actor>::State>,
+        from: Id,
+        event: <Self as Actor>::Msg,
+        out: &mut Out<Self>,
+    ) {
         let event = match event {
             Event::Request(Request::Read { number }) => Event::Request(Request::Read { number }),
             Event::Request(Request::Write { number, value }) => {
@@ -99,12 +118,8 @@ impl<V: Data, K: Signatures<Version<V>>> Actor for Signed<V, K> {
             Event::Wire(_) | Event::Indication(_) => return,
         };
         let mut commands = Out::new();
-        self.register.on_msg(id, state, from, event, &mut commands);
+        self.register.handle(id, state, from, event, &mut commands);
         inner::forward(id, commands, out, identity, without_signature);
-    }
-
-    fn name(&self) -> String {
-        "Signed register".to_string()
     }
 }
 
@@ -113,5 +128,19 @@ fn without_signature<V, S>(indication: Indication<(V, S)>) -> Indication<V> {
         Indication::Value { number, value } => Indication::Value { number, value: value.map(|(value, _)| value) },
         Indication::Written { number } => Indication::Written { number },
         Indication::Refused { number, reason } => Indication::Refused { number, reason },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::without_loopback;
+    use crate::step::Input;
+
+    #[test]
+    fn a_process_handles_its_own_messages() {
+        let actor = Signed::new(1, 0, 0.into(), crate::signature::Ideal(0.into())).unwrap();
+        let inputs = [Input::Request(Request::Write { number: 1, value: 7 })];
+        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Written { number: 1 }]));
     }
 }

@@ -92,3 +92,13 @@ fn an_endless_step_is_refused_even_if_its_state_or_its_queue_grows() {
         assert!(matches!(outcome, Err(Misuse::EndlessStep { .. })));
     }
 }
+
+#[test]
+fn a_stack_handles_any_finite_number_of_messages_to_itself() {
+    let sender = || Toy::new().on_request(|it, _| (0..BACKLOG).for_each(|_| it.send(0, 1)));
+    let stacked = |toy| Process::new(Stack::new(ToyLayer::transparent(), toy), 0, 1).request(1).indications.len();
+    assert_eq!(stacked(sender().on_message(|it, _, message| it.indicate(message))), BACKLOG);
+    let endless = sender().on_message(|it, _, message| it.send(0, message));
+    let panic = catch_unwind(AssertUnwindSafe(|| stacked(endless))).unwrap_err();
+    assert!(panic.downcast_ref::<String>().unwrap().contains("messages to itself in one step"));
+}

@@ -63,7 +63,7 @@ pub use state::{Durable, State, Timer};
 
 use crate::broadcast::primary_log::Settings;
 use crate::broadcast::{Broadcast, Deliver};
-use crate::event::{Data, Event};
+use crate::event::{Data, Event, loopback};
 use crate::quorum::Majority;
 use process::Process;
 use stateright::actor::{Actor, Id, Out};
@@ -121,12 +121,9 @@ impl<P: Data> Actor for Zab<P> {
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<State<P>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
-        let mut process = Process { config: self, id, state: state.to_mut(), out };
-        match event {
-            Event::Request(Broadcast(payload)) => process.on_broadcast(payload),
-            Event::Wire(message) => process.on_message(from, message),
-            Event::Indication(_) => {}
-        }
+        self.handle(id, state, from, event, out);
+        // A leader counts its own acknowledgment immediately, under any driver.
+        loopback(id, out, |event, out| self.handle(id, state, id, event, out));
     }
 
     fn on_timeout(&self, id: Id, state: &mut Cow<State<P>>, timer: &Timer, out: &mut Out<Self>) {
@@ -136,9 +133,21 @@ impl<P: Data> Actor for Zab<P> {
             Timer::Election => process.on_election_timeout(),
             Timer::Transfer => process.continue_transfer(),
         }
+        loopback(id, out, |event, out| self.handle(id, state, id, event, out));
     }
 
     fn name(&self) -> String {
         "Zab".to_string()
+    }
+}
+
+impl<P: Data> Zab<P> {
+    fn handle(&self, id: Id, state: &mut Cow<State<P>>, from: Id, event: <Self as Actor>::Msg, out: &mut Out<Self>) {
+        let mut process = Process { config: self, id, state: state.to_mut(), out };
+        match event {
+            Event::Request(Broadcast(payload)) => process.on_broadcast(payload),
+            Event::Wire(message) => process.on_message(from, message),
+            Event::Indication(_) => {}
+        }
     }
 }

@@ -2,7 +2,9 @@
 
 use super::*;
 use crate::by_hand::transcript::Transcript;
+use crate::by_hand::without_loopback;
 use crate::patch::Patch;
+use crate::step::Input;
 
 /// Returns a cluster that process 0 leads.
 fn cluster(n: usize) -> Transcript<Zab<u8>> {
@@ -147,4 +149,11 @@ fn a_change_of_another_value_does_not_panic() {
     let mut later = saved(&["0 Election", "0 request 1"]);
     later.apply(change);
     assert_eq!(later.history.len(), 1);
+}
+
+#[test]
+fn a_process_handles_its_own_messages() {
+    let actor = Zab::new(1);
+    let inputs = [Input::Timeout(Timer::Election), Input::Request(Broadcast(7))];
+    assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Deliver { payload: 7, .. }]));
 }

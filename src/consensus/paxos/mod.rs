@@ -35,7 +35,7 @@ pub use ballot::{Ballot, Vote};
 pub use proposal::{Phase, Proposal, choose};
 
 use crate::consensus::{Decide, Propose};
-use crate::event::{Data, Emit, Event, processes};
+use crate::event::{Data, Emit, Event, loopback, processes};
 use crate::quorum::Quorums;
 use crate::rename::Rename;
 use crate::stack::Instance;
@@ -115,6 +115,20 @@ impl<V: Data, Q: Quorums> Actor for Paxos<V, Q> {
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        self.handle(id, state, from, event, out);
+        // A proposer that had not yet promised its own ballot could use it again for another value.
+        loopback(id, out, |event, out| self.handle(id, state, id, event, out));
+    }
+
+    fn name(&self) -> String {
+        "Paxos".to_string()
+    }
+}
+
+impl<V: Data, Q: Quorums> Instance for Paxos<V, Q> {}
+
+impl<V: Data, Q: Quorums> Paxos<V, Q> {
+    fn handle(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: <Self as Actor>::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
         match event {
             Event::Request(Propose(value)) => self.start_ballot(id, state, value, out),
@@ -131,14 +145,6 @@ impl<V: Data, Q: Quorums> Actor for Paxos<V, Q> {
         }
     }
 
-    fn name(&self) -> String {
-        "Paxos".to_string()
-    }
-}
-
-impl<V: Data, Q: Quorums> Instance for Paxos<V, Q> {}
-
-impl<V: Data, Q: Quorums> Paxos<V, Q> {
     fn everyone(&self) -> impl Iterator<Item = Id> + use<V, Q> {
         processes(self.quorums.processes())
     }
@@ -217,5 +223,19 @@ impl<V: Data, Q: Quorums> Paxos<V, Q> {
             state.decided = Some(value.clone());
             out.indicate(id, Decide(value));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::without_loopback;
+    use crate::step::Input;
+
+    #[test]
+    fn a_process_handles_its_own_messages() {
+        let actor = Paxos::new(crate::quorum::Majority::new(1));
+        let inputs = [Input::Request(Propose(7))];
+        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Decide(7)]));
     }
 }

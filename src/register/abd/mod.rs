@@ -68,7 +68,7 @@ pub use replica::Replica;
 pub use stubborn::Stubborn;
 pub use version::{Timestamp, Version, timestamp};
 
-use crate::event::{Data, Emit, Event, processes};
+use crate::event::{Data, Emit, Event, loopback, processes};
 use crate::quorum::{ProcessSet, Quorums};
 use crate::register::{Indication, Refusal, Request};
 use crate::rename::Rename;
@@ -204,6 +204,27 @@ impl<V: Data, Q: Quorums> Actor for Abd<V, Q> {
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        self.handle(id, state, from, event, out);
+        // A writer that had not yet stored its own version could use the timestamp again for another value.
+        loopback(id, out, |event, out| self.handle(id, state, id, event, out));
+    }
+
+    fn name(&self) -> String {
+        "ABD".to_string()
+    }
+}
+
+impl<V: Data, Q: Quorums> Abd<V, Q> {
+    /// Handles one event. The registers that extend ABD call this, because they must see its messages to itself.
+    #[doc(hidden)]
+    pub fn handle(
+        &self,
+        id: Id,
+        state: &mut Cow<State<V>>,
+        from: Id,
+        event: <Self as Actor>::Msg,
+        out: &mut Out<Self>,
+    ) {
         let state = state.to_mut();
         match event {
             Event::Request(request) => self.begin(id, state, request, out),
@@ -215,12 +236,6 @@ impl<V: Data, Q: Quorums> Actor for Abd<V, Q> {
         }
     }
 
-    fn name(&self) -> String {
-        "ABD".to_string()
-    }
-}
-
-impl<V: Data, Q: Quorums> Abd<V, Q> {
     fn everyone(&self) -> impl Iterator<Item = Id> + use<V, Q> {
         processes(self.quorums.processes())
     }

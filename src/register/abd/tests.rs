@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::by_hand;
+use crate::by_hand::without_loopback;
 use crate::quorum::Majority;
 use crate::step::{Input, react, start};
 
@@ -107,4 +108,11 @@ fn a_read_writes_back_only_if_the_replies_differ_and_only_to_replicas_that_may_l
     assert_eq!(write_back(atomic, &[0, 2]), (vec![1, 3, 4], false));
     assert_eq!(write_back(repairing.clone(), &[0, 1, 2]), (vec![], true));
     assert_eq!(write_back(repairing, &[0, 2]), (vec![1, 3, 4], true));
+}
+
+#[test]
+fn a_process_handles_its_own_messages() {
+    let actor = Abd::many_writers(crate::quorum::Majority::new(1));
+    let inputs = [Input::Request(Request::Write { number: 1, value: 7 })];
+    assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Written { number: 1 }]));
 }

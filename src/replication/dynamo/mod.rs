@@ -53,6 +53,10 @@
 //! Any replica may coordinate. The ring has 64 bits, not 128. Gossip visits the peers in turn, not at random, and each
 //! node detects failures by its own timeouts.
 //!
+//! **Other drivers.** If a driver delays a node's messages to itself, as a plain `ActorModel` does, the node can
+//! suspect itself. With sloppy quorums, a read may then miss a completed write that it would otherwise see.
+//! [`Adapter`](crate::adapter::Adapter) prevents this.
+//!
 //! **Checked by** systems of two to four nodes, with crashes, recoveries, losses, duplicates, partitions, joins and
 //! leaves; conformance to `tla/replication/Dynamo.tla`; the harnesses `proofs/replication/dynamo.rs` and
 //! `proofs/merkle.rs`; and mutation testing. `docs/learn/runs/dynamo.md` has counterexamples for the properties that it

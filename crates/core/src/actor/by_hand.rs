@@ -146,3 +146,15 @@ impl<A: Module> Cluster<A> {
         self.told[id].extend(effects.indications);
     }
 }
+
+/// Returns the indications of process 0 of `n` for these inputs, if its messages to itself are never delivered.
+#[doc(hidden)]
+pub fn without_loopback<A: Module>(actor: &A, n: usize, inputs: &[InputOf<A>]) -> Vec<A::Indication> {
+    let (id, mut room) = (Id::from(0), step::Room::new(true));
+    let (state, mut effects) = step::start_in(room.clone(), actor, id, n, &None).expect("a valid start");
+    let mut state = std::borrow::Cow::Owned(state);
+    for input in inputs {
+        step::advance(actor, id, n, &mut state, input.clone(), &mut effects, &mut room).expect("a valid step");
+    }
+    effects.indications
+}

@@ -4,6 +4,8 @@
 //! processes. An algorithm's actor has `type Msg = Event<Request, Indication, Wire>` and no other connection to its
 //! environment, so the same actor can be model-checked, explored and run.
 
+pub use super::loopback::loopback;
+
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::fmt::Debug;
@@ -18,7 +20,8 @@ pub enum Event<Request, Indication, Wire> {
     Request(Request),
     /// An indication from a process to its application. The actor sends it to its own ID.
     Indication(Indication),
-    /// A message between processes. A message that a process sends to itself is handled in the same step.
+    /// A message between processes. Synod's drivers handle a process's message to itself in the same step. Other
+    /// drivers may delay it: see [`loopback`].
     Wire(Wire),
 }
 

@@ -3,5 +3,6 @@
 pub mod by_hand;
 pub mod crash_stop;
 pub mod event;
+mod loopback;
 pub mod stack;
 pub mod step;

@@ -6,7 +6,7 @@ use super::outputs::Output;
 use super::{Layer, Outputs, Part, Saved, State};
 use crate::event::{Emit, Event, Module};
 use crate::size;
-use crate::step::{Misuse, events_allowed};
+use crate::step::{Misuse, SELF_MESSAGES_MAX, events_allowed};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::collections::VecDeque;
@@ -24,10 +24,13 @@ pub const EVENTS_MAX: usize = 10_000;
 /// made. Their storage, timers and random choices are kept apart. A save of one part is stored together with the last
 /// save of the other.
 ///
+/// The module's messages to its own process are then handled in the same step too. So under any driver, a layer may
+/// rely on receiving its own broadcast before its next input.
+///
 /// # Panics
 ///
 /// A handler panics if the layer and the module exchange events endlessly (see [`EVENTS_MAX`]), or if the module
-/// addresses an indication to another process.
+/// sends itself messages endlessly or addresses an indication to another process.
 #[derive(Clone, Debug)]
 pub struct Stack<L, A> {
     layer: L,
@@ -71,9 +74,7 @@ impl<L: Layer, A: Module<Request = L::RequestBelow, Indication = L::IndicationBe
             Event::Request(request) => step.layer(state, |layer, out| {
                 self.layer.on_request(me, layer, request, out);
             }),
-            Event::Wire(message) => step.below(state, |below, out| {
-                self.below.on_msg(me, below, from, Event::Wire(message), out);
-            }),
+            Event::Wire(message) => step.receive(state, from, message),
             Event::Indication(_) => {}
         }
         step.finish(state, out);
@@ -119,6 +120,8 @@ struct Step<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::I
     me: Id,
     /// The events between the parts that have not been handled yet.
     between: VecDeque<Between<L::RequestBelow, L::IndicationBelow>>,
+    /// The module's messages to its own process that have not been handled yet.
+    to_self: VecDeque<A::Wire>,
     /// The values that the parts have saved, in this step or before.
     saved: SavedOf<L, A>,
     has_saved: bool,
@@ -128,7 +131,15 @@ struct Step<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::I
 
 impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::IndicationBelow>> Step<'a, L, A> {
     fn new(stack: &'a Stack<L, A>, me: Id, saved: &SavedOf<L, A>) -> Self {
-        Step { stack, me, between: VecDeque::new(), saved: saved.clone(), has_saved: false, out: Out::new() }
+        Step {
+            stack,
+            me,
+            between: VecDeque::new(),
+            to_self: VecDeque::new(),
+            saved: saved.clone(),
+            has_saved: false,
+            out: Out::new(),
+        }
     }
 
     /// Lets the layer handle an event.
@@ -152,6 +163,11 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
         self.take_from_below(handle_part(state, (|stack| &stack.below, |stack| &mut stack.below), handler));
     }
 
+    fn receive(&mut self, state: &mut Cow<StateOf<L, A>>, from: Id, message: A::Wire) {
+        let (stack, me) = (self.stack, self.me);
+        self.below(state, |below, out| stack.below.on_msg(me, below, from, Event::Wire(message), out));
+    }
+
     fn take_from_layer(&mut self, outputs: Outputs<L>) {
         for output in outputs.list {
             match output {
@@ -173,6 +189,7 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
     fn take_from_below(&mut self, out: Out<A>) {
         for command in out {
             match command {
+                Command::Send(to, Event::Wire(message)) if to == self.me => self.to_self.push_back(message),
                 Command::Send(to, Event::Wire(message)) => self.out.wire(to, message),
                 Command::Send(to, Event::Indication(indication)) => {
                     own_indication(self.me, to);
@@ -192,8 +209,8 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
         }
     }
 
-    /// Handles the events between the parts until none is left, and emits the outputs that leave the process.
-    fn finish(mut self, state: &mut Cow<StateOf<L, A>>, out: &mut Out<Stack<L, A>>) {
+    /// Handles the events between the parts until none is left.
+    fn exchange(&mut self, state: &mut Cow<StateOf<L, A>>) {
         let (stack, me) = (self.stack, self.me);
         let (mut handled, mut allowed) = (0, EVENTS_MAX);
         while let Some(event) = self.between.pop_front() {
@@ -211,6 +228,24 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
                     stack.layer.on_indication(me, layer, indication, out);
                 }),
             }
+        }
+    }
+
+    /// Handles all events that stay within the process, and emits the outputs that leave it.
+    fn finish(mut self, state: &mut Cow<StateOf<L, A>>, out: &mut Out<Stack<L, A>>) {
+        let me = self.me;
+        let (mut handled, mut allowed) = (0, SELF_MESSAGES_MAX);
+        self.exchange(state);
+        while let Some(message) = self.to_self.pop_front() {
+            if handled == SELF_MESSAGES_MAX {
+                allowed = events_allowed(handled, self.to_self.len(), size::of(&(&**state, &message, &self.to_self)));
+            }
+            if handled == allowed {
+                refuse(Misuse::EndlessStep { process: me });
+            }
+            handled += 1;
+            self.receive(state, me, message);
+            self.exchange(state);
         }
         if self.has_saved {
             // Saved before anything is sent, for environments that carry out commands in their order.
