@@ -50,7 +50,7 @@ const ROWS: [Row; 5] = [
     Row {
         name: "two-phase commit, 8 managers",
         stateright: "2pc-8 bfs",
-        engine: &["2pc-8 plain", "2pc-8 plain two-threads"],
+        engine: &["2pc-8 check_model", "2pc-8 plain", "2pc-8 plain two-threads"],
         quick: true,
         recorded: None,
         conflated: false,
@@ -157,6 +157,7 @@ fn counts(words: &[String]) -> (u64, u64) {
         "paxos" => examples::paxos::explore(3, explorer),
         "abd" => examples::linearizable_register::explore(2, 3, false, explorer),
         "raft" => examples::raft::explore(DEPTH, explorer),
+        "2pc-8" if is_said("check_model") => examples::two_phase_commit::check_model(8),
         "2pc-8" => two_phase(8, explorer),
         "2pc-9" => two_phase(9, explorer),
         unknown => panic!("there is no system {unknown}"),

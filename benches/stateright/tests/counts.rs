@@ -75,5 +75,7 @@ fn two_phase_commit_has_the_states_of_its_specification() {
         let found = explore(&two_phase_commit::system(managers), 1);
         assert_eq!((found.unique, found.report.expect("the engine's").verdict), (unique, Verdict::Verified));
     }
-    assert_eq!(examples::two_phase_commit::explore(5, Explorer::Bfs).unique, 8_832);
+    for found in [examples::two_phase_commit::explore(5, Explorer::Bfs), examples::two_phase_commit::check_model(5)] {
+        assert_eq!((found.unique, found.generated), (8_832, 58_146));
+    }
 }

@@ -116,19 +116,9 @@ impl<'a> Common<'a> {
     }
 
     fn compare_with_limits(&self, used: u64) {
-        let options = self.options;
         let states = self.states.load(Ordering::Relaxed) as u64;
-        if options.max_memory.is_some_and(|most| used > most) {
-            self.reach_limit(Limit::Memory);
-        }
-        if options.max_states.is_some_and(|most| states > most) {
-            self.reach_limit(Limit::States);
-        }
-        if options.max_time.is_some_and(|most| self.started.elapsed() > most) {
-            self.reach_limit(Limit::Time);
-        }
-        if options.interrupt.as_ref().is_some_and(|flag| flag.load(Ordering::Relaxed)) {
-            self.reach_limit(Limit::Interrupt);
+        if let Some(limit) = self.options.exceeded_limit(states, used, self.started) {
+            self.reach_limit(limit);
         }
     }
 }

@@ -20,7 +20,7 @@
 //! [`Report::assumptions`] lists the assumptions that make the system finite.
 //!
 //! stateright's [`ActorModel`](::stateright::actor::ActorModel)s can be checked unchanged: replace
-//! `model.checker().spawn_bfs()` with `check(&model)`. See [`Check::reads`].
+//! `model.checker().spawn_bfs()` with `check(&model)`. See [`Check::reads`]. [`check_model`] takes any other model.
 //!
 //! # Large state spaces
 //!
@@ -68,6 +68,7 @@ mod livelock;
 mod liveness;
 mod memo;
 mod memory;
+mod model;
 mod moves;
 mod options;
 mod paths;
@@ -93,6 +94,9 @@ mod walk;
 
 pub use cover::Cover;
 pub use memory::{available as available_memory, resident as resident_memory};
+#[doc(hidden)]
+pub use model::{ActionText, Replay, Visit};
+pub use model::{AnyModel, check_model};
 pub use options::{Options, Progress};
 pub use refused::Refused;
 pub use report::{Limit, PropertyReport, Report, Undecided, Verdict, Walked, Walks};
@@ -110,23 +114,16 @@ use share::{Explored, Share};
 use source::{NumberedStep, Source};
 use std::num::NonZeroUsize;
 use std::time::Instant;
-use visited::THREADS_MAX;
+use subject::Form;
 
 /// Prepares a check of `subject`. The methods of [`Check`] set options and expectations, and run it.
 pub fn check<S: Subject>(subject: &S) -> Check<'_, S> {
-    Check {
-        subject,
-        options: Options::default(),
-        reads: Vec::new(),
-        skips_boundary: false,
-        unique: None,
-        generated: None,
-    }
+    Check::new(subject)
 }
 
 /// A builder for a model-checking run, created by [`check()`].
 #[must_use = "a check does nothing until it is run"]
-pub struct Check<'a, S: Subject> {
+pub struct Check<'a, S: Subject + ?Sized> {
     subject: &'a S,
     options: Options,
     /// The parts of a state that properties read, as the user has declared them.
@@ -136,7 +133,7 @@ pub struct Check<'a, S: Subject> {
     generated: Option<u64>,
 }
 
-impl<S: Subject> Check<'_, S> {
+impl<S: Subject + ?Sized> Check<'_, S> {
     /// Sets all options at once.
     pub fn options(self, options: Options) -> Self {
         Check { options, ..self }
@@ -231,7 +228,10 @@ impl<S: Subject> Check<'_, S> {
     /// Returns an error if the system's settings conflict, a declaration about it (such as a symmetry) is false, or a
     /// handler is not deterministic.
     pub fn try_run(self) -> Result<Report, Refused> {
-        unless_refused(|| explore(&*self.inside().0, &self.options, self.skips_boundary))
+        unless_refused(|| match self.inside() {
+            Form::Actors(source) => Ok(explore(&*source, &self.options, self.skips_boundary)),
+            Form::Model(model) => model.search(&self.options).map(|(report, _)| report),
+        })?
     }
 
     /// Makes random walks and checks each state on them. Use it for systems too large to explore. The verdict is
@@ -271,7 +271,10 @@ impl<S: Subject> Check<'_, S> {
     ///
     /// Panics if the system has more states than expected.
     pub fn try_walk(self, walks: Walks) -> Result<Report, Refused> {
-        let mut report = unless_refused(|| explore_at_random(&*self.inside().0, &self.options, walks))?;
+        let mut report = unless_refused(|| match self.inside() {
+            Form::Actors(source) => explore_at_random(&*source, &self.options, walks),
+            Form::Model(_) => refuse("`check_model` makes no random walks: bound its search with `max_steps`", ""),
+        })?;
         if let Some(total) = self.unique {
             assert!(report.unique <= total, "expected {total} states in all, but {report}");
             let walked = report.walked.as_mut().expect("it is the report of walks");
@@ -330,14 +333,19 @@ impl<S: Subject> Check<'_, S> {
     }
 }
 
-impl<'a, S: Subject> Check<'a, S> {
+impl<'a, S: Subject + ?Sized> Check<'a, S> {
+    fn new(subject: &'a S) -> Self {
+        let (options, reads) = Default::default();
+        Check { subject, options, reads, skips_boundary: false, unique: None, generated: None }
+    }
+
     /// Returns the subject as the engine sees it, with the user's declarations.
-    fn inside(&self) -> Inside<'a> {
-        let mut inside = self.subject.inside();
-        for (property, reads) in &self.reads {
-            inside.0.declare(property, *reads);
+    fn inside(&self) -> Form<'a> {
+        let Inside(mut form) = self.subject.inside();
+        if let Form::Actors(source) = &mut form {
+            self.reads.iter().for_each(|(property, reads)| source.declare(property, *reads));
         }
-        inside
+        form
     }
 }
 
@@ -378,9 +386,7 @@ fn search_then<T>(
 ) -> T {
     refuse_nonsense(source);
     let started = Instant::now();
-    let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
-    let threads = options.threads.unwrap_or_else(cores).get().min(THREADS_MAX);
-    let mut common = Common::new(source, options, threads);
+    let mut common = Common::new(source, options, options.thread_count());
     common.skips_boundary = skips_boundary;
     let explored = common.explore();
     then(&common, &explored, report(&common, &explored, started))
@@ -406,7 +412,9 @@ fn report(common: &Common<'_>, explored: &Explored, started: Instant) -> Report 
     let Explored { visited, shares } = explored;
     let unique = visited.count();
     if unique == 0 && common.limit().is_none() {
-        refuse("a state constraint excludes the initial state: relax `explore_while` or the boundary", "");
+        let is_model = source.assumptions().iter().any(|line| line == stateright::BOUNDARY);
+        let method = if is_model { "within_boundary" } else { "explore_while" };
+        refuse(format!("a state constraint excludes the initial state: relax `{method}`"), "");
     }
     let mut findings = Findings { source: *source, explored, limit: common.limit(), live: Vec::new() };
     let (quiescent, mut assumptions) = (shares.iter().any(|share| share.quiescent), source.assumptions());

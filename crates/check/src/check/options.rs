@@ -1,9 +1,11 @@
 //! The options and the progress of a check.
 
+use super::Limit;
+use super::visited::THREADS_MAX;
 use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// The options of a check.
 #[derive(Clone, Debug, Default)]
@@ -34,6 +36,22 @@ impl Options {
     /// with 6.
     pub fn max_steps(self, steps: usize) -> Self {
         Options { max_depth: Some(steps.saturating_add(1)), ..self }
+    }
+
+    pub(super) fn thread_count(&self) -> usize {
+        let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+        self.threads.unwrap_or_else(cores).get().min(THREADS_MAX)
+    }
+
+    /// Returns the limit that ends a search with this number of states and this memory usage, if there is one.
+    pub(super) fn exceeded_limit(&self, states: u64, bytes: u64, started: Instant) -> Option<Limit> {
+        let limits = [
+            (Limit::Memory, self.max_memory.is_some_and(|most| bytes > most)),
+            (Limit::States, self.max_states.is_some_and(|most| states > most)),
+            (Limit::Time, self.max_time.is_some_and(|most| started.elapsed() > most)),
+            (Limit::Interrupt, self.interrupt.as_ref().is_some_and(|flag| flag.load(Ordering::Relaxed))),
+        ];
+        limits.into_iter().find_map(|(limit, is_exceeded)| is_exceeded.then_some(limit))
     }
 }
 

@@ -79,6 +79,16 @@ impl Reporter {
         }
     }
 
+    /// Prints the progress of a stateright model's search, if it is due. That search is compiled with the model, so the
+    /// hints on this crate's build settings do not apply.
+    pub fn report_model(&self, elapsed: Duration, states: u64, depth: usize) {
+        if self.is_due(elapsed.as_secs()) {
+            say(&status(elapsed.as_secs(), states, depth));
+            say("  if the model is infinite, limit it with `within_boundary`, or the search with `.max_steps(…)`\n");
+            say(if cfg!(dev_build) { "  this is a dev build; --release is faster\n" } else { "" });
+        }
+    }
+
     /// Returns whether a progress report is due, and schedules the next one.
     fn is_due(&self, seconds: u64) -> bool {
         let due = self.due.load(Ordering::Relaxed);
@@ -87,7 +97,7 @@ impl Reporter {
     }
 
     fn remark(&self, source: &dyn Source, seconds: u64, states: usize, depth: usize) -> String {
-        let mut text = format!("synod: still searching after {seconds} s: {states} states found, depth {depth}\n");
+        let mut text = status(seconds, states as u64, depth);
         if !self.ignores_growth.load(Ordering::Relaxed)
             && let Some(what) = self.growing(source)
         {
@@ -126,6 +136,10 @@ impl Reporter {
     }
 }
 
+fn status(seconds: u64, states: u64, depth: usize) -> String {
+    format!("synod: still searching after {seconds} s: {states} states found, depth {depth}\n")
+}
+
 /// Returns the advice for a search that has run for `seconds`, if another build would be faster.
 fn build_hint(is_unoptimized: bool, is_dev_build: bool, seconds: u64) -> Option<&'static str> {
     if is_unoptimized {
@@ -143,8 +157,8 @@ fn say(text: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::check::Subject;
     use crate::check::common::Common;
+    use crate::check::pools::Pools;
     use crate::event::{Emit, Event};
     use crate::system::{Network, System};
     use stateright::actor::{Actor, Id, Out};
@@ -182,10 +196,10 @@ mod tests {
 
     fn remark(system: &System<Ticking>) -> String {
         let options = Options::default().max_steps(200);
-        let inside = system.inside();
-        let common = Common::new(&*inside.0, &options, 1);
+        let source = Pools::new(system.erased());
+        let common = Common::new(&source, &options, 1);
         common.explore();
-        common.reporter.remark(&*inside.0, 10, 201, 201)
+        common.reporter.remark(&source, 10, 201, 201)
     }
 
     #[test]
@@ -203,11 +217,11 @@ mod tests {
     #[test]
     fn random_walks_do_not_warn_of_growth() {
         let (system, options) = (System::new([Ticking { counts: true }]).firings(200), Options::default());
-        let inside = system.inside();
-        let common = Common::new(&*inside.0, &options, 1);
+        let source = Pools::new(system.erased());
+        let common = Common::new(&source, &options, 1);
         crate::check::walk::walk(&common, crate::check::Walks { seed: 0, count: 1, steps: 1000 });
-        assert!(common.reporter.growing(&*inside.0).is_some(), "the counter grows along the walk");
-        assert_eq!(common.reporter.remark(&*inside.0, 10, 201, 201).lines().count(), 1);
+        assert!(common.reporter.growing(&source).is_some(), "the counter grows along the walk");
+        assert_eq!(common.reporter.remark(&source, 10, 201, 201).lines().count(), 1);
     }
 
     #[test]

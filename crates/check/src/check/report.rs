@@ -201,6 +201,16 @@ impl Report {
         Some(format!("this proves nothing: {ended}"))
     }
 
+    /// Returns why a property is undecided, with advice for the kind of model that was checked.
+    #[doc(hidden)]
+    pub fn explain(&self, why: Undecided) -> String {
+        if why == Undecided::Cut && self.assumptions.iter().any(|line| line == super::stateright::BOUNDARY) {
+            let advice = "replace `within_boundary` with a limit on the actions that lead there";
+            return format!("some runs leave the boundary first, so the rest of each is unknown: {advice}");
+        }
+        why.to_string()
+    }
+
     /// Returns the report on a property.
     ///
     /// # Panics
@@ -261,7 +271,7 @@ impl fmt::Display for Report {
                 (_, verdict) => verdict.name(),
             };
             let word = property.vacuity().map_or(word.to_string(), |vacuity| vacuity.to_string());
-            let why = property.undecided.map_or(String::new(), |why| format!(", because {why}"));
+            let why = property.undecided.map_or(String::new(), |why| format!(", because {}", self.explain(why)));
             let found = property.probability.map_or(String::new(), |found| format!(", the minimum is {found}"));
             writeln!(f, "  {:<9} {}: {word}{steps}{found}{why}", property.kind, property.name)?;
         }

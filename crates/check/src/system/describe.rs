@@ -30,6 +30,9 @@ impl Rules {
     /// number of requests there.
     fn describe(&self, requests: &[usize]) -> Vec<String> {
         let mut lines = vec![counted(self.processes, "process"), self.describe_network()];
+        if self.delays_self_messages {
+            lines.push("a process's messages to itself cross the network, and only invariants are checked".to_string());
+        }
         lines.extend(self.describe_partitions());
         lines.extend(describe_faults("crash-stop", &self.stops));
         lines.extend(describe_faults("crash-recovery", &self.recoveries));

@@ -73,6 +73,11 @@ impl Effects {
         mark("ignored", "the message has no effect")
     }
 
+    /// Returns the marks for a change of a state that has no processes.
+    pub fn of_state(before: &str, after: &str) -> Vec<Mark> {
+        listed("state", &changes(before, after))
+    }
+
     /// Returns the marks for a step of process `id`. `fired` is the timer that caused the step, if any.
     pub fn of(&mut self, id: usize, before: &ProcessInWords, after: &ProcessInWords, fired: Option<&str>) -> Vec<Mark> {
         if after.standing != "up" {

@@ -9,7 +9,7 @@ use super::small_map::SmallMap;
 use super::timing::{Due, Tick};
 use crate::event::{Data, Module, others};
 use crate::sort::sort_by;
-use crate::step::{self, Change, Effects, Input};
+use crate::step::{self, Change, Effects, Input, Room};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 
@@ -197,9 +197,10 @@ impl<A: Module, H: Data> System<A, H> {
     ) -> Result<(Option<A::State>, Effects<A>), String> {
         let n = self.actors.len();
         let actor: &A = &self.actors[usize::from(me)];
+        let room = Room::new(self.rules.delays_self_messages);
         let input = match cause {
             Cause::Start | Cause::Local(Local::Recover) => {
-                return step::start(actor, me, n, &process.storage)
+                return step::start_in(room, actor, me, n, &process.storage)
                     .map(|(state, effects)| (Some(state), effects))
                     .map_err(|misuse| misuse.to_string());
             }
@@ -210,7 +211,7 @@ impl<A: Module, H: Data> System<A, H> {
             Cause::Crash(_) | Cause::Corrupt => unreachable!("no handler runs in a crash"),
         };
         let state = process.state().expect("only a process that is up handles events");
-        step::react(actor, me, n, state, input).map_err(|misuse| misuse.to_string())
+        step::react_in(room, actor, me, n, state, input).map_err(|misuse| misuse.to_string())
     }
 
     pub(crate) fn apply(

@@ -8,10 +8,15 @@ use super::view::{Messages, Processes, View};
 use super::{System, diagram};
 use crate::event::{Data, Module};
 use stateright::{Model, Path};
+use std::collections::BTreeSet;
 use std::fmt;
+use std::sync::{Mutex, PoisonError};
 
 /// The name of the built-in property that no handler, observer or property panics.
 pub const NO_PANIC: &str = "no panic";
+
+/// Precedes the name of a liveness property, in the message with which `assert_properties` fails.
+pub(super) const UNCHECKED: &str = "NOT CHECKED by stateright (use synod::check::check, or System::without_property)";
 
 /// The largest number of properties that stateright can have: it takes function pointers, and each property needs one
 /// of its own.
@@ -26,7 +31,8 @@ macro_rules! conditions {
 }
 pub(super) use conditions;
 
-/// Returns the properties of a system in the form that stateright takes.
+/// Returns the properties of a system in the form that stateright takes. A liveness property becomes a `sometimes`
+/// without an example, which stateright never reports as a success, and its name starts with `unchecked`.
 ///
 /// # Panics
 ///
@@ -34,17 +40,29 @@ pub(super) use conditions;
 pub(super) fn told<M: Model>(
     claims: &[(&'static str, Kind)],
     conditions: &[fn(&M, &M::State) -> bool; PROPERTIES_MAX],
+    unchecked: &str,
 ) -> Vec<stateright::Property<M>> {
     assert!(
         claims.len() <= PROPERTIES_MAX,
         "stateright's checkers support at most {PROPERTIES_MAX} properties per system"
     );
-    let stated = claims.iter().zip(conditions).filter(|((_, kind), _)| !kind.is_liveness());
     let property = |((name, kind), condition): (&(&'static str, Kind), &fn(&M, &M::State) -> bool)| match kind {
+        _ if kind.is_liveness() => {
+            stateright::Property::sometimes(interned(format!("{unchecked}: {kind} {name}")), |_, _| false)
+        }
         Kind::Sometimes => stateright::Property::sometimes(name, *condition),
         _ => stateright::Property::always(name, *condition),
     };
-    stated.map(property).collect()
+    claims.iter().zip(conditions).map(property).collect()
+}
+
+/// stateright needs static names, and requests the properties repeatedly during a search.
+fn interned(name: String) -> &'static str {
+    static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
+    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+    let name = names.get(name.as_str()).copied().unwrap_or_else(|| name.leak());
+    names.insert(name);
+    name
 }
 
 /// The verdicts of the properties on a state, shown as a line each.
@@ -145,16 +163,16 @@ impl<A: Module, H: Data> Model for System<A, H> {
 
     /// Returns the properties in declaration order, followed by [`NO_PANIC`].
     ///
-    /// Liveness properties are omitted, because stateright cannot check them on cyclic runs. `finally` becomes an
-    /// `always` over quiescent states. stateright checks states one at a time, so unlike Synod's checker it does not
-    /// detect a livelock, that no state is quiescent, or that a premise never holds.
+    /// stateright cannot check liveness on cyclic runs. Each such property is listed as "NOT CHECKED", and makes
+    /// `assert_properties` fail. `finally` becomes an `always` over quiescent states. stateright checks states one at a
+    /// time, so it does not detect a livelock, that no state is quiescent, or that a premise never holds.
     ///
     /// # Panics
     ///
     /// Panics if there are more than 32 properties.
     fn properties(&self) -> Vec<stateright::Property<Self>> {
         let claims: Vec<_> = self.properties.iter().map(|property| (property.name, property.kind)).collect();
-        let mut properties = told(&claims, &conditions!(System::as_stated));
+        let mut properties = told(&claims, &conditions!(System::as_stated), UNCHECKED);
         properties.push(stateright::Property::always(NO_PANIC, |_, state| !Self::panicked(state)));
         properties
     }
@@ -176,6 +194,6 @@ impl<A: Module, H: Data> Model for System<A, H> {
     fn as_svg(&self, path: Path<Self::State, Self::Action>) -> Option<String> {
         let steps: Vec<_> = path.clone().into_actions();
         let verdicts = self.verdicts(path.last_state());
-        Some(diagram::with_verdicts(&self.trace(&steps), &verdicts))
+        Some(diagram::with_verdicts(&diagram::svg(&self.trace(&steps)), &verdicts))
     }
 }

@@ -41,6 +41,8 @@ pub(crate) struct Rules {
     pub dead: Option<DeadMessages>,
     /// Whether a simulation makes soak runs by default.
     pub soak: bool,
+    /// Whether a process's messages to itself cross the network.
+    pub delays_self_messages: bool,
     pub assertions: Assertions,
 }
 
@@ -63,6 +65,7 @@ impl Rules {
             letters_wait: false,
             dead: None,
             soak: false,
+            delays_self_messages: false,
             assertions: Assertions::default(),
         }
     }

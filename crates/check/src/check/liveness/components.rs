@@ -9,6 +9,22 @@ use super::graph::{Graph, State};
 /// The order of a state whose component is known.
 const DONE: u32 = u32::MAX;
 
+/// The part of a graph that the search for components needs.
+pub(super) trait Edges {
+    fn targets(&self, state: State) -> &[State];
+    fn is_interrupted(&self) -> bool;
+}
+
+impl<G: Graph> Edges for G {
+    fn targets(&self, state: State) -> &[State] {
+        self.successors(state)
+    }
+
+    fn is_interrupted(&self) -> bool {
+        self.is_given_up()
+    }
+}
+
 /// The memory of the searches.
 pub(super) struct Components {
     /// The order in which the search visited the states, from 1 on; zero for states that it has not visited.
@@ -37,17 +53,17 @@ impl Components {
 
     /// Passes each component of the part of the graph that is `inside` to `found`. A component comes after those that
     /// it reaches.
-    pub fn each<G: Graph>(&mut self, graph: &mut G, inside: &Bits, mut found: impl FnMut(&mut G, &[State])) {
+    pub fn each<G: Edges>(&mut self, graph: &mut G, inside: &Bits, mut found: impl FnMut(&mut G, &[State])) {
         self.forget();
         for root in inside.iter() {
-            if self.order[root as usize] == 0 && !graph.is_given_up() {
+            if self.order[root as usize] == 0 && !graph.is_interrupted() {
                 self.search(graph, inside, root, &mut found);
             }
         }
     }
 
     /// Returns the component of a state in the part of the graph that is `inside`.
-    pub fn of<G: Graph>(&mut self, graph: &mut G, inside: &Bits, state: State) -> Vec<State> {
+    pub fn of<G: Edges>(&mut self, graph: &mut G, inside: &Bits, state: State) -> Vec<State> {
         self.forget();
         let mut last = Vec::new();
         // A search finds the component of its first state last.
@@ -63,7 +79,7 @@ impl Components {
         self.came_to = 0;
     }
 
-    fn search<G: Graph>(
+    fn search<G: Edges>(
         &mut self,
         graph: &mut G,
         inside: &Bits,
@@ -72,7 +88,7 @@ impl Components {
     ) {
         self.enter(root);
         while let Some(visit) = self.path.last_mut() {
-            match graph.successors(visit.state).get(visit.looked_at as usize) {
+            match graph.targets(visit.state).get(visit.looked_at as usize) {
                 Some(next) => {
                     visit.looked_at += 1;
                     match self.order[*next as usize] {
@@ -94,7 +110,7 @@ impl Components {
         self.open.push(state);
     }
 
-    fn leave<G: Graph>(&mut self, graph: &mut G, found: &mut impl FnMut(&mut G, &[State])) {
+    fn leave<G: Edges>(&mut self, graph: &mut G, found: &mut impl FnMut(&mut G, &[State])) {
         let Visit { state, low, place, .. } = self.path.pop().expect("the path is left where it ends");
         if let Some(before) = self.path.last_mut() {
             before.low = before.low.min(low);

@@ -41,10 +41,13 @@ mod question;
 mod route;
 mod steps;
 mod stored;
+mod unfair;
 mod unrolled;
 
 #[cfg(test)]
 mod tests;
+
+pub(super) use unfair::{Goal, RunGraph};
 
 use super::common::Common;
 use super::report::{Undecided, Verdict};

@@ -67,7 +67,7 @@ mod rebuilt;
 mod trace;
 
 use super::Inside;
-use super::subject::Subject;
+use super::subject::{Form, Subject};
 use models::Models;
 use stateright::actor::{Actor, ActorModel};
 use std::fmt::Debug;
@@ -75,6 +75,10 @@ use std::hash::Hash;
 
 #[cfg(doc)]
 use super::Check;
+
+/// The assumptions that the reports on all of stateright's models share.
+pub(super) const BOUNDARY: &str = "explored only within the model's boundary";
+pub(super) const PROGRESS: &str = "a run continues while any step is enabled";
 
 /// An actor whose models can be explored by several threads. Implemented for every type that qualifies.
 pub trait Shareable:
@@ -107,6 +111,6 @@ impl<H: Clone + Debug + Hash + PartialEq + Send + Sync> History for H {}
 
 impl<A: Shareable, C: Clone + Sync, H: History> Subject for ActorModel<A, C, H> {
     fn inside(&self) -> Inside<'_> {
-        Inside(Box::new(Models::new(self)))
+        Inside(Form::Actors(Box::new(Models::new(self))))
     }
 }

@@ -303,10 +303,10 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
         };
         let mut lines = vec![counted(model.actors.len(), "actor"), format!("{network}, {loss}"), crashes];
         if self.hooks.within_boundary {
-            lines.push("explored only within the model's boundary".to_string());
+            lines.push(super::BOUNDARY.to_string());
         }
         if model.properties.iter().any(|property| property.expectation == Expectation::Eventually) {
-            lines.push("a run continues while any step is enabled".to_string());
+            lines.push(super::PROGRESS.to_string());
         }
         for (property, reads) in model.properties.iter().zip(&self.reads) {
             let part = match reads {

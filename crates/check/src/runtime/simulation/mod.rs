@@ -366,7 +366,7 @@ impl Rules {
     /// Returns whether virtual time can express the system's faults and timing.
     fn has_timed_runs(&self) -> bool {
         let has_virtual_time = self.timing == Timing::Asynchronous || self.timing.is_in_ticks();
-        has_virtual_time && !self.byzantine.possible() && !self.omissions.possible()
+        has_virtual_time && !self.byzantine.possible() && !self.omissions.possible() && !self.delays_self_messages
     }
 }
 

@@ -30,6 +30,7 @@ pub(crate) trait Behaviour: Send + Sync {
     fn rules(&self) -> &Rules;
     fn assumptions(&self) -> Vec<String>;
     fn without_reduction(&self) -> Arc<dyn Behaviour>;
+    fn with_delayed_self_messages(&self) -> Arc<dyn Behaviour>;
     #[cfg(feature = "runtime")]
     fn of_any_actors(&self) -> System<AnyActor, Value>;
 

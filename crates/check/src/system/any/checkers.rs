@@ -1,8 +1,7 @@
-//! stateright's own checkers and its Explorer, on the type-erased system.
+//! stateright's own checkers, on the type-erased system.
 
 use super::AnySystem;
 use stateright::{Checker, Model};
-use std::net::SocketAddr;
 
 /// One of stateright's own checkers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,22 +22,6 @@ impl AnySystem {
             StaterightChecker::Bfs => counts(&all.spawn_bfs().join()),
             StaterightChecker::Dfs => counts(&all.spawn_dfs().join()),
         }
-    }
-
-    /// Serves stateright's Explorer until the process exits. It cannot check liveness properties, and lists them as
-    /// "NOT CHECKED".
-    ///
-    /// # Panics
-    ///
-    /// Panics if the address cannot be bound.
-    // Inline, so that the caller compiles stateright's server: this crate's build is on the critical path.
-    #[inline]
-    pub fn serve(&self, address: SocketAddr) {
-        let liveness = self.properties().into_iter().filter(|(_, kind)| kind.is_liveness());
-        let mut system = self.clone();
-        system.unchecked =
-            liveness.map(|(name, kind)| &*format!("NOT CHECKED in this UI: {kind} {name}").leak()).collect();
-        system.checker().serve(address);
     }
 }
 

@@ -143,6 +143,23 @@ impl Behaviour for Erased {
         Erased { system: self.system.clone().without_reduction(), ..self.clone() }.shared()
     }
 
+    fn with_delayed_self_messages(&self) -> Arc<dyn Behaviour> {
+        let mut delayed = Erased { conditions: Vec::new(), premises: Vec::new(), ..self.clone() };
+        let (mut conditions, mut premises) = (self.conditions.iter().cloned(), self.premises.iter().cloned());
+        delayed.system.properties.retain(|property| {
+            let (condition, premise) = (conditions.next(), property.premise.as_ref().and_then(|_| premises.next()));
+            if property.kind == Kind::Always {
+                delayed.conditions.extend(condition);
+                delayed.premises.extend(premise);
+            }
+            property.kind == Kind::Always
+        });
+        delayed.conditions.extend(conditions);
+        delayed.system.rules.delays_self_messages = true;
+        delayed.system.rules.assertions = Default::default();
+        delayed.shared()
+    }
+
     #[cfg(feature = "runtime")]
     fn of_any_actors(&self) -> System<AnyActor, Value> {
         self.system.clone().without_reduction()

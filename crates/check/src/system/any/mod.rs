@@ -23,6 +23,7 @@ mod retrace;
 mod scoped;
 mod twin;
 mod value;
+mod web_ui;
 
 #[cfg(feature = "runtime")]
 pub use actor::AnyActor;

@@ -9,7 +9,7 @@ use super::value::shared;
 use crate::event::{Data, Module};
 use crate::system::fault::Death;
 use crate::system::global::{Standing, Step};
-use crate::system::model::{NO_PANIC, Verdicts, conditions};
+use crate::system::model::{NO_PANIC, UNCHECKED, Verdicts, conditions};
 use crate::system::plain::{Action, State};
 use crate::system::property::{Kind, Reads};
 use crate::system::trace::{Trace, trace};
@@ -49,12 +49,13 @@ pub struct AnySystem {
     cuts: Arc<[Reads]>,
     pub(super) exhaustive: bool,
     counts_only: bool,
-    /// Entries for stateright's list of properties, which name the properties that it cannot check.
-    pub(super) unchecked: Vec<&'static str>,
     pub(super) resizable: Option<Resizable>,
     /// The test kit's view of the processes. Derived systems inherit it.
     #[doc(hidden)]
     pub viewer: Option<Arc<dyn Any + Send + Sync>>,
+    /// Whether stateright's web UI opens this system when only its algorithm is named.
+    #[doc(hidden)]
+    pub is_showcase: bool,
 }
 
 impl<A: Module, H: Data> From<System<A, H>> for AnySystem {
@@ -71,9 +72,9 @@ impl AnySystem {
             cuts: system.cuts().into(),
             exhaustive: false,
             counts_only: false,
-            unchecked: Vec::new(),
             resizable: None,
             viewer: None,
+            is_showcase: false,
             system,
         }
     }
@@ -119,6 +120,14 @@ impl AnySystem {
         let resizable = self.resizable.as_ref().map(|sizes| sizes.around(|build| build().without_reduction()));
         let (exhaustive, viewer) = (self.exhaustive, self.viewer.clone());
         AnySystem { exhaustive, resizable, viewer, ..AnySystem::new(self.system.without_reduction()) }
+    }
+
+    /// Returns the system with each process's messages to itself sent over the network, as in stateright's
+    /// `ActorModel`. Only its `always` properties remain. Step assertions do not, because the steps differ.
+    ///
+    /// Check it to find out whether an actor needs [`loopback`](crate::event::loopback) to be safe under other drivers.
+    pub fn with_delayed_self_messages(&self) -> Self {
+        AnySystem { viewer: self.viewer.clone(), ..AnySystem::new(self.system.with_delayed_self_messages()) }
     }
 
     /// Returns the system with every call of its handlers, observer and properties made through `scope`, which must
@@ -184,7 +193,7 @@ impl AnySystem {
     }
 
     /// Returns the verdict of a property in stateright's sense, in which `finally` speaks of quiescent states alone.
-    fn as_stated(&self, property: usize, state: &AnyState) -> bool {
+    pub(super) fn as_stated(&self, property: usize, state: &AnyState) -> bool {
         let claimed = &self.claims[property];
         self.holds(property, claimed.reads, &state.kept)
             || (claimed.kind == Kind::Finally && !self.is_quiescent(&state.kept))
@@ -331,12 +340,10 @@ impl Model for AnySystem {
     fn properties(&self) -> Vec<stateright::Property<Self>> {
         let conditions: [fn(&AnySystem, &AnyState) -> bool; _] = conditions!(AnySystem::as_stated);
         let claims = if self.counts_only { Vec::new() } else { AnySystem::properties(self) };
-        let mut properties = crate::system::model::told(&claims, &conditions);
+        let mut properties = crate::system::model::told(&claims, &conditions, UNCHECKED);
         properties.push(stateright::Property::always(NO_PANIC, |system: &AnySystem, state: &AnyState| {
             !system.has_panicked(state)
         }));
-        // stateright shows a `sometimes` without an example as a warning, and never as a success.
-        properties.extend(self.unchecked.iter().map(|name| stateright::Property::sometimes(name, |_, _| false)));
         if self.exhaustive {
             properties.push(stateright::Property::sometimes("never", |_, _| false));
         }
@@ -359,6 +366,6 @@ impl Model for AnySystem {
     /// Returns HTML with each property's result in the last state of `path`, and the path's space-time diagram.
     fn as_svg(&self, path: Path<AnyState, AnyStep>) -> Option<String> {
         let verdicts = self.verdicts(path.last_state()).to_string();
-        Some(diagram::with_verdicts(&self.trace(&path.into_actions()), &verdicts))
+        Some(diagram::with_verdicts(&diagram::svg(&self.trace(&path.into_actions())), &verdicts))
     }
 }

@@ -43,6 +43,10 @@ impl Behaviour for Scoped {
         Arc::new(Scoped { system: self.system.without_reduction(), scope: self.scope.clone() })
     }
 
+    fn with_delayed_self_messages(&self) -> Arc<dyn Behaviour> {
+        Arc::new(Scoped { system: self.system.with_delayed_self_messages(), scope: self.scope.clone() })
+    }
+
     #[cfg(feature = "runtime")]
     fn of_any_actors(&self) -> crate::system::System<super::AnyActor, Value> {
         self.system.of_any_actors()

@@ -20,6 +20,7 @@ mod words;
 #[cfg(test)]
 mod tests;
 
+pub(super) use panel::with_verdicts;
 pub(super) use words::receivers;
 
 use super::trace::Trace;
@@ -32,10 +33,4 @@ pub fn svg(trace: &Trace) -> String {
 /// Like [`svg`], with lines of text under the name of each process. This is not a stable interface.
 pub fn svg_with_roles(trace: &Trace, roles: &[Vec<String>]) -> String {
     draw::svg(&layout::Layout::of(trace, roles))
-}
-
-/// Returns a piece of HTML: the verdict of each property on the last state, a line each in `verdicts`, and beneath them
-/// the diagram.
-pub(super) fn with_verdicts(trace: &Trace, verdicts: &str) -> String {
-    panel::html(verdicts, &svg(trace))
 }

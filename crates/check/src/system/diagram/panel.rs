@@ -10,20 +10,21 @@ enum Verdict {
     Bad,
 }
 
-/// The verdicts, a line each, and beneath them the diagram.
+/// Returns the violated properties, the diagram, and a collapsed list of all `verdicts`, which has a line for each.
 ///
 /// A wide diagram scrolls within its own frame, which claims no width: the Explorer puts two columns beside each other
 /// only if neither is wider than the page allows.
-pub(super) fn html(verdicts: &str, svg: &str) -> String {
+pub(in crate::system) fn with_verdicts(svg: &str, verdicts: &str) -> String {
     format!(
-        "<div style=\"width:0;min-width:100%\">{}\
-         <div style=\"overflow-x:auto;margin-top:6px\">{svg}</div></div>",
-        list(verdicts)
+        "<div style=\"width:0;min-width:100%\">{}<div style=\"overflow-x:auto;margin:6px 0\">{svg}</div>\
+         <details><summary>All properties in this state</summary>{}</details></div>",
+        list(verdicts, |line| verdict(line) == Verdict::Bad),
+        list(verdicts, |line| !line.trim().is_empty())
     )
 }
 
-fn list(verdicts: &str) -> String {
-    let lines: String = verdicts.lines().filter(|line| !line.trim().is_empty()).map(item).collect();
+fn list(verdicts: &str, is_shown: fn(&&str) -> bool) -> String {
+    let lines: String = verdicts.lines().filter(is_shown).map(item).collect();
     if lines.is_empty() {
         return String::new();
     }
@@ -80,10 +81,11 @@ mod tests {
     }
 
     #[test]
-    fn names_are_escaped_and_the_diagram_is_beneath() {
-        let html = html("always a < b: holds here\n", "<svg/>");
-        assert!(html.contains("always a &lt; b: holds here"), "{html}");
-        assert!(html.ends_with("<svg/></div></div>"), "{html}");
-        assert!(!super::html("", "<svg/>").contains("<ul"));
+    fn names_are_escaped_and_only_violations_precede_the_diagram() {
+        let html = with_verdicts("<svg/>", "always a < b: holds here\nalways c: VIOLATED here\n");
+        let (above, below) = html.split_once("<svg/>").unwrap();
+        assert!(above.contains("always c") && !above.contains("always a"), "{html}");
+        assert!(below.contains("always a &lt; b: holds here"), "{html}");
+        assert!(!with_verdicts("<svg/>", "").contains("<ul"));
     }
 }

@@ -275,7 +275,7 @@ fn an_inconsistent_trace_is_still_drawn() {
 fn the_panel_is_well_formed_too() {
     let verdicts = "always a < b && \"c\": holds here\nfinally <d>: not yet\n";
     for trace in [sample::lies(), sample::long_texts()] {
-        let html = super::with_verdicts(&trace, verdicts);
+        let html = super::with_verdicts(&super::svg(&trace), verdicts);
         xml::check(&html).unwrap();
         assert!(html.contains("always a &lt; b &amp;&amp; &quot;c&quot;: holds here"));
     }

@@ -1,0 +1,275 @@
+//! The breadth-first search of a model, one level at a time.
+
+use super::index::NodeId;
+use super::refuse_nondeterminism;
+use super::store::{Origin, Store};
+use crate::check::liveness::RunGraph;
+use crate::check::progress::Reporter;
+use crate::check::refused::{refuse, unless_panics};
+use crate::check::{Limit, Options, memory};
+use crate::system::caught;
+use stateright::{Expectation, Model, Property};
+use std::hash::Hash;
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
+use std::sync::{Mutex, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
+
+/// The number of states that a thread claims at once.
+const BATCH: usize = 128;
+const MEMORY_INTERVAL: Duration = Duration::from_millis(10);
+/// The cache grows if more than one state is recomputed for this many steps.
+const STEPS_PER_RECOMPUTATION: u64 = 8;
+/// Fewer recomputations or evictions than this are not worth a reaction.
+const NEGLIGIBLE: u64 = 1_024;
+
+/// What a thread finds in one level, or a search in all.
+#[derive(Default)]
+pub(super) struct Findings {
+    /// For each property, and then for "no panic", the least level, hash and node that decides it.
+    pub decided: Vec<Option<(u32, u32, NodeId)>>,
+    /// The steps of the states in which an `eventually` does not hold.
+    pub graph: RunGraph,
+    pub leaves_boundary: bool,
+    pub has_terminal_state: bool,
+    next: Vec<NodeId>,
+}
+
+impl Findings {
+    fn decide(&mut self, property: usize, state: (u32, u32, NodeId)) {
+        self.decided[property] = Some(self.decided[property].map_or(state, |known| known.min(state)));
+    }
+
+    fn merge(&mut self, mut other: Findings) {
+        for (property, state) in other.decided.into_iter().enumerate() {
+            state.into_iter().for_each(|state| self.decide(property, state));
+        }
+        self.graph.merge(other.graph);
+        self.leaves_boundary |= other.leaves_boundary;
+        self.has_terminal_state |= other.has_terminal_state;
+        self.next.append(&mut other.next);
+    }
+}
+
+pub(super) struct Outcome {
+    pub findings: Findings,
+    pub initial: Vec<NodeId>,
+    pub totals: Totals,
+    pub is_complete: bool,
+    pub depth: usize,
+    pub bytes: usize,
+}
+
+/// The counters and limits that all threads share.
+pub(super) struct Totals {
+    pub unique: AtomicU64,
+    pub generated: AtomicU64,
+    pub limit: OnceLock<Limit>,
+    pub started: Instant,
+    /// When memory is next measured, and the last result.
+    memory: Mutex<(Duration, u64)>,
+    reporter: Reporter,
+}
+
+impl Totals {
+    fn new(options: &Options) -> Self {
+        let (unique, generated, limit, memory) = Default::default();
+        Totals { unique, generated, limit, memory, started: Instant::now(), reporter: Reporter::new(options) }
+    }
+
+    fn add(&self, unique: usize, generated: usize, depth: usize, options: &Options) {
+        let unique = self.unique.fetch_add(unique as u64, Relaxed) + unique as u64;
+        let generated = self.generated.fetch_add(generated as u64, Relaxed) + generated as u64;
+        let (due, used) = &mut *self.memory.lock().unwrap_or_else(PoisonError::into_inner);
+        let elapsed = self.started.elapsed();
+        if elapsed >= *due {
+            (*due, *used) = (elapsed + MEMORY_INTERVAL, memory::resident().unwrap_or(0));
+        }
+        options.progress.iter().for_each(|progress| progress.tell(unique, generated, depth, *used));
+        self.reporter.report_model(elapsed, unique, depth);
+        if let Some(limit) = options.exceeded_limit(unique, *used, self.started) {
+            self.limit.get_or_init(|| limit);
+        }
+    }
+}
+
+/// Adapts the cache to the model. If steps lead only to the next level, no expanded state is needed again.
+#[derive(Default)]
+struct Retention {
+    /// The number of levels for which an unused state stays cached.
+    levels: u32,
+    /// The totals at the last adjustment.
+    generated: u64,
+    recomputed: u64,
+    /// The number of unique and recomputed states at which the cache is next swept.
+    sweep_at: u64,
+}
+
+impl Retention {
+    fn adjust(&mut self, generated: u64, recomputed: u64) {
+        if recomputed - self.recomputed < NEGLIGIBLE {
+            return;
+        }
+        if (recomputed - self.recomputed) * STEPS_PER_RECOMPUTATION > generated - self.generated {
+            self.levels = self.levels.saturating_mul(2).max(1);
+        }
+        (self.generated, self.recomputed) = (generated, recomputed);
+    }
+}
+
+struct Search<'a, M: Model> {
+    model: &'a M,
+    properties: Vec<Property<M>>,
+    store: &'a Store<'a, M>,
+    options: &'a Options,
+    totals: Totals,
+    retention: Retention,
+    level: u32,
+}
+
+pub(super) fn explore<'a, M>(model: &'a M, store: &'a Store<'a, M>, options: &'a Options) -> Outcome
+where
+    M: Model<State: Clone + Hash + PartialEq + Send> + Sync,
+{
+    let (properties, totals, threads) = (model.properties(), Totals::new(options), options.thread_count());
+    let mut search = Search { model, properties, store, options, totals, retention: Retention::default(), level: 0 };
+    let mut findings = search.start();
+    let initial = findings.next.clone();
+    let is_complete = loop {
+        search.expand_level(&mut findings, threads);
+        if search.totals.limit.get().is_some() || search.has_violation(&findings) {
+            break false;
+        }
+        if findings.next.is_empty() {
+            break true;
+        }
+        if options.max_depth.is_some_and(|depth| search.level as usize + 1 >= depth) {
+            search.totals.limit.get_or_init(|| Limit::Depth);
+            break false;
+        }
+        search.next_level();
+    };
+    let depth = search.level as usize + 1;
+    Outcome { findings, initial, totals: search.totals, is_complete, depth, bytes: store.bytes() }
+}
+
+impl<M: Model<State: Clone + Hash + PartialEq + Send> + Sync> Search<'_, M> {
+    fn start(&self) -> Findings {
+        let mut findings = Findings { decided: vec![None; self.properties.len() + 1], ..Findings::default() };
+        let mut states = unless_panics("`init_states`", || self.model.init_states());
+        let count = states.len();
+        unless_panics("`within_boundary`", || states.retain(|state| self.model.within_boundary(state)));
+        if states.is_empty() {
+            refuse("the model has no initial state within its boundary", "");
+        }
+        let generated = states.len();
+        let inserted = states.into_iter().filter_map(|state| self.store.insert(state, Origin::INITIAL, None));
+        findings.next.extend(inserted.filter_map(|(node, is_new)| is_new.then_some(node)));
+        findings.leaves_boundary = generated < count;
+        self.totals.add(findings.next.len(), generated, 1, self.options);
+        findings
+    }
+
+    fn has_violation(&self, findings: &Findings) -> bool {
+        let is_failure = self.properties.iter().map(|it| it.expectation.discovery_is_failure()).chain([true]);
+        is_failure.zip(&findings.decided).any(|(is_failure, state)| is_failure && state.is_some())
+    }
+
+    fn next_level(&mut self) {
+        self.level += 1;
+        self.store.level.store(self.level, Relaxed);
+        let recomputed = self.store.recomputed.load(Relaxed);
+        self.retention.adjust(self.totals.generated.load(Relaxed), recomputed);
+        // A sweep examines the whole cache, so narrow levels share one.
+        let cached = self.totals.unique.load(Relaxed) + recomputed;
+        if cached >= self.retention.sweep_at {
+            let slots = self.store.evict(self.level.saturating_sub(self.retention.levels.max(1)));
+            self.retention.sweep_at = cached + NEGLIGIBLE.max(slots as u64 / 8);
+        }
+    }
+
+    fn expand_level(&self, findings: &mut Findings, threads: usize) {
+        let (frontier, claimed) = (std::mem::take(&mut findings.next), AtomicUsize::new(0));
+        let work = |findings: &mut Findings| {
+            while self.totals.limit.get().is_none()
+                && let Some(batch) = frontier.chunks(BATCH).nth(claimed.fetch_add(1, Relaxed))
+            {
+                self.expand_batch(batch, findings);
+            }
+        };
+        std::thread::scope(|scope| {
+            let spawn = |_| {
+                let mut own = Findings { decided: findings.decided.clone(), ..Findings::default() };
+                scope.spawn(move || {
+                    work(&mut own);
+                    own
+                })
+            };
+            let others = Vec::from_iter((1..threads.min(frontier.len() / BATCH)).map(spawn));
+            work(findings);
+            for other in others {
+                findings.merge(other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
+            }
+        });
+    }
+
+    fn expand_batch(&self, batch: &[NodeId], findings: &mut Findings) {
+        let (known, mut generated) = (findings.next.len(), 0);
+        let (mut actions, mut successors) = (Vec::new(), Vec::new());
+        for node in batch {
+            let (state, hash) = self.store.take(*node, self.retention.levels > 0);
+            actions.clear();
+            successors.clear();
+            match caught(|| self.expand(&state, (self.level, hash, *node), &mut actions, &mut successors, findings)) {
+                Ok(Some(())) => {}
+                Ok(None) => refuse_nondeterminism(),
+                Err(_) => findings.decide(self.properties.len(), (self.level, hash, *node)),
+            }
+            generated += successors.len();
+        }
+        self.totals.add(findings.next.len() - known, generated, self.level as usize + 1, self.options);
+    }
+
+    /// Checks a state and inserts its successors. Returns `None` if the model is not deterministic.
+    fn expand(
+        &self,
+        state: &M::State,
+        key @ (level, parent_hash, parent): (u32, u32, NodeId),
+        actions: &mut Vec<M::Action>,
+        successors: &mut Vec<NodeId>,
+        findings: &mut Findings,
+    ) -> Option<()> {
+        let (mut is_pending, mut is_truncated) = (false, false);
+        for (index, property) in self.properties.iter().enumerate() {
+            if findings.decided[index].is_some_and(|(earlier, ..)| earlier < level) {
+                continue;
+            }
+            match (&property.expectation, (property.condition)(self.model, state)) {
+                (Expectation::Always, false) | (Expectation::Sometimes, true) => findings.decide(index, key),
+                (Expectation::Eventually, false) => {
+                    findings.graph.mark_pending(index, parent);
+                    is_pending = true;
+                }
+                _ => {}
+            }
+        }
+        self.model.actions(state, actions);
+        for (index, action) in (0..).zip(actions.drain(..)) {
+            let Some(next) = self.model.next_state(state, action) else { continue };
+            if !self.model.within_boundary(&next) {
+                is_truncated = true;
+                continue;
+            }
+            let (node, is_new) = self.store.insert(next, Origin { parent, parent_hash, action: index }, Some(state))?;
+            successors.push(node);
+            if is_new {
+                findings.next.push(node);
+            }
+        }
+        findings.leaves_boundary |= is_truncated;
+        findings.has_terminal_state |= successors.is_empty() && !is_truncated;
+        if is_pending {
+            findings.graph.add(parent, successors, is_truncated);
+        }
+        Some(())
+    }
+}
