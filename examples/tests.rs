@@ -1,10 +1,11 @@
 //! Runs each example and checks its output, and checks that the programs in the docs match the examples.
 
 use std::fs;
-use std::io::{BufRead, BufReader};
-use std::net::TcpListener;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::{TcpListener, TcpStream, UdpSocket};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
+use std::time::Duration;
 
 /// Runs a program and returns its standard output.
 fn run(program: &str) -> String {
@@ -78,8 +79,6 @@ fn ticket_numbers_continue_after_a_restart() {
 #[test]
 fn nodes_agree() {
     assert_eq!(run(env!("CARGO_BIN_EXE_decide")), "decided: tea\n");
-    let said = run(env!("CARGO_BIN_EXE_event_loop"));
-    assert!((0..3).all(|process| said.contains(&format!("process {process}: Decide(\"tea\")"))), "{said}");
     assert_eq!(run(env!("CARGO_BIN_EXE_leader")), "2 leads\n1 leads\n");
     assert_eq!(run(env!("CARGO_BIN_EXE_coins")), "violated: []\n");
     let said = run(env!("CARGO_BIN_EXE_lock"));
@@ -92,6 +91,55 @@ struct Running(Child);
 impl Drop for Running {
     fn drop(&mut self) {
         let _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
+#[test]
+fn raft_in_a_custom_event_loop_recovers_its_sum() {
+    let start = "starting all servers from their journals";
+    let expected = format!("{start}\nserver 0: the sum is 5\n{start}\nserver 1: the sum is 12\n");
+    assert_eq!(run(env!("CARGO_BIN_EXE_event_loop")), expected);
+}
+
+/// Starts `register`, and returns the first lines that it prints.
+fn register(arguments: &[&str], directory: &Path, lines: usize) -> (Running, Vec<String>) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_register"));
+    let mut server = Running(command.args(arguments).current_dir(directory).stdout(Stdio::piped()).spawn().unwrap());
+    let lines = BufReader::new(server.0.stdout.as_mut().unwrap()).lines().take(lines).map(Result::unwrap).collect();
+    (server, lines)
+}
+
+/// stateright does not report when it has bound its ports.
+fn retry<T>(attempt: impl Fn() -> Option<T>) -> T {
+    let mut attempts = (0..600).inspect(|_| std::thread::sleep(Duration::from_millis(100)));
+    attempts.find_map(|_| attempt()).expect("the server responds")
+}
+
+#[test]
+fn stateright_checks_and_explores_the_register() {
+    assert!(run_with(env!("CARGO_BIN_EXE_register"), &["check"]).starts_with("linearizable in all "));
+    let (_server, lines) = register(&["explore", "0"], Path::new("."), 1);
+    let mut stream = retry(|| TcpStream::connect(lines[0].strip_prefix("open http://")?).ok());
+    let mut response = String::new();
+    write!(stream, "GET /.states/0 HTTP/1.0\r\n\r\n").unwrap();
+    stream.read_to_string(&mut response).unwrap();
+    assert!(response.contains("Request(Write") && response.contains("linearizable"), "{response}");
+}
+
+#[test]
+fn the_spawned_register_responds_to_the_commands_that_it_prints() {
+    let directory = tempfile::tempdir().unwrap();
+    let (_servers, lines) = register(&["spawn", "0", "0", "0"], directory.path(), 3);
+    // Each server saves after it has bound its port.
+    retry(|| (fs::read_dir(&directory).ok()?.count() == 3).then_some(()));
+    let responses = [r#"{"Written":{"number":1}}"#, r#"{"Value":{"number":2,"value":"tea"}}"#];
+    for (line, response) in lines[1..].iter().zip(responses) {
+        let (request, port) = (line.split('\'').nth(1).unwrap(), line.rsplit(' ').next().unwrap());
+        let (client, mut buffer) = (UdpSocket::bind("127.0.0.1:0").unwrap(), [0; 200]);
+        client.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
+        client.send_to(format!("{request}\n").as_bytes(), format!("127.0.0.1:{port}")).unwrap();
+        let length = client.recv(&mut buffer).unwrap();
+        assert_eq!(String::from_utf8_lossy(&buffer[..length]), format!(r#"{{"Indication":{response}}}"#));
     }
 }
 

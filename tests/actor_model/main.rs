@@ -1,5 +1,7 @@
 //! stateright models in the engine: the same states and steps, except where stateright's hash conflates states.
 
+mod adapter;
+mod any_model;
 mod arbitrary;
 mod boundary;
 mod crashes;

@@ -4,6 +4,7 @@ mod application;
 mod defaults;
 mod faults;
 mod kafka;
+mod machines;
 mod mapping;
 mod mutant;
 mod panics;

@@ -107,6 +107,8 @@ mod shared;
 mod stand_in;
 mod state_file;
 mod status;
+#[cfg(feature = "simulation")]
+mod testing;
 mod transfer;
 
 #[doc(hidden)]
@@ -124,6 +126,8 @@ pub use replicated::Replicated;
 pub use sandbox::Sandbox;
 pub use session::Session;
 pub use status::{Role, Status};
+#[cfg(feature = "simulation")]
+pub use testing::check_machine;
 
 /// The maximum size of an encoded command or query, in bytes: 1 MiB.
 pub const COMMAND_LIMIT: usize = 1 << 20;
