@@ -10,6 +10,12 @@ use synod::quorum::ProcessSet;
 #[cfg(not(kani))]
 use kani::stand_in::{any_such as choose_such, bounded, subset};
 
+/// Returns the number of processes that a harness covers: all 64 under Kani, whose sets are symbolic, and `enumerated`
+/// under the substitute.
+pub const fn all_under_kani(enumerated: usize) -> usize {
+    if cfg!(kani) { ProcessSet::LIMIT } else { enumerated }
+}
+
 /// Returns an arbitrary number in `range`.
 pub fn any_within(name: &'static str, range: RangeInclusive<usize>) -> usize {
     bounded(name, *range.start() as u64..=*range.end() as u64) as usize

@@ -21,7 +21,8 @@
 //!
 //! A harness marked `#[kani::enumerate]` is for the substitute only, and does not exist under Kani. It uses B-trees,
 //! persistent maps or `Arc`, on which Kani is unlikely to finish. The others use integers, arrays and short vectors,
-//! and include quorum intersection and Raft's log matching.
+//! and include quorum intersection, and Raft's log matching and commit rule. The last two run Raft's own functions on
+//! an array of four terms with any compacted prefix.
 //!
 //! The second command sets `cfg(kani)` for this package alone: in `RUSTFLAGS` it would reach the dependencies, and some
 //! of them (`zerocopy`) then ask for Kani's crate themselves.
@@ -30,7 +31,8 @@
 //! to 64 processes, the capacity of a `ProcessSet`; vector and Lamport clocks for 3 processes with up to 2 events or
 //! messages each, in runs of 5 events; hybrid clocks for 2 processes whose physical clocks show any of 3 times, in runs
 //! of 4 events; exchanges with a time server whose messages take up to 6 nanoseconds; and the reorder buffer for 4
-//! values that arrive 6 times in total.
+//! values that arrive 6 times in total. Under Kani, the sets of all quorum systems and of Raft's joint configurations
+//! range over 64 processes. That size is only type-checked.
 //!
 //! # How to add a harness
 //!

@@ -7,17 +7,17 @@ use synod::quorum::{
     holds_one_of, holds_row, majority, masking_quorum, thresholds_meet, tolerates_lies, tolerates_unsigned_lies,
 };
 
-use crate::choices::{any_set, any_such, any_within};
+use crate::choices::{all_under_kani, any_set, any_such, any_within};
 
 #[cfg(all(test, not(kani)))]
 mod mutants;
 
-/// The maximum number of processes whose subsets are enumerated.
-const PROCESSES: usize = 7;
+/// The maximum number of processes whose subsets are covered.
+const PROCESSES: usize = all_under_kani(7);
 
 /// A higher limit for cases that seven processes cannot cover: a 3 × 3 grid, and masking quorums with two Byzantine
 /// processes.
-const MANY_PROCESSES: usize = 9;
+const MANY_PROCESSES: usize = all_under_kani(9);
 
 fn any_size() -> usize {
     any_within("processes", 1..=PROCESSES)
@@ -35,9 +35,13 @@ fn any_few_of(name: &'static str, processes: usize, most: usize) -> ProcessSet {
 
 // ---- The laws of every quorum system. Sets may also include one non-member, the "stranger". ----
 
+fn universe(system: &impl Quorums) -> usize {
+    ProcessSet::LIMIT.min(system.processes() + 1)
+}
+
 /// Every read quorum and every write quorum share a member of the system.
 fn reads_meet_writes(system: &impl Quorums) {
-    let universe = system.processes() + 1;
+    let universe = universe(system);
     let read = any_such(|| any_set("read", universe), |answered| system.is_read_quorum(*answered));
     let written = any_such(|| any_set("written", universe), |answered| system.is_write_quorum(*answered));
     let members = ProcessSet::all(system.processes());
@@ -46,9 +50,9 @@ fn reads_meet_writes(system: &impl Quorums) {
 
 /// Monotonicity: a superset of a quorum is a quorum.
 fn answers_only_help(system: &impl Quorums) {
-    let universe = system.processes() + 1;
+    let universe = universe(system);
     let fewer = any_set("fewer", universe);
-    let another = any_within("another", 0..=system.processes());
+    let another = any_within("another", 0..=universe - 1);
     let more = fewer.union(ProcessSet::from_bits(1 << another));
     assert!(!system.is_read_quorum(fewer) || system.is_read_quorum(more), "an answer spoilt a read quorum");
     assert!(!system.is_write_quorum(fewer) || system.is_write_quorum(more), "an answer spoilt a write quorum");
@@ -56,7 +60,7 @@ fn answers_only_help(system: &impl Quorums) {
 
 /// A process outside the system has no vote in it.
 fn strangers_do_not_count(system: &impl Quorums) {
-    let answered = any_set("answered", system.processes() + 1);
+    let answered = any_set("answered", universe(system));
     let members = answered.intersection(ProcessSet::all(system.processes()));
     assert_eq!(system.is_read_quorum(answered), system.is_read_quorum(members), "a stranger voted");
     assert_eq!(system.is_write_quorum(answered), system.is_write_quorum(members), "a stranger voted");
@@ -76,25 +80,25 @@ macro_rules! quorum_system {
             use super::*;
 
             #[kani::proof]
-            #[kani::unwind(10)]
+            #[kani::unwind(65)]
             fn reads_meet_writes() {
                 super::reads_meet_writes(&$any);
             }
 
             #[kani::proof]
-            #[kani::unwind(10)]
+            #[kani::unwind(65)]
             fn answers_only_help() {
                 super::answers_only_help(&$any);
             }
 
             #[kani::proof]
-            #[kani::unwind(10)]
+            #[kani::unwind(65)]
             fn strangers_do_not_count() {
                 super::strangers_do_not_count(&$any);
             }
 
             #[kani::proof]
-            #[kani::unwind(10)]
+            #[kani::unwind(65)]
             fn all_together_are_a_quorum() {
                 super::all_together_are_a_quorum(&$any);
             }
@@ -131,7 +135,7 @@ fn any_grid() -> Grid {
 /// Any shape of a small grid: rows and columns.
 fn any_shape() -> (usize, usize) {
     let rows = any_within("rows", 1..=MANY_PROCESSES);
-    (rows, any_within("columns (at most 9 places)", 1..=MANY_PROCESSES / rows))
+    (rows, any_within("columns", 1..=MANY_PROCESSES / rows))
 }
 
 /// Unwraps a constructor's result, and prunes the run if it is an error.
@@ -229,7 +233,7 @@ fn thresholds_that_do_not_meet_leave_room_for_two() {
 // ---- Configurations ----
 
 /// The number of processes in the configurations that are enumerated, with two quorums of each kind.
-const CONFIGURED: usize = 4;
+const CONFIGURED: usize = all_under_kani(4);
 
 fn any_two(first: &'static str, second: &'static str) -> [ProcessSet; 2] {
     [any_set(first, CONFIGURED), any_set(second, CONFIGURED)]
@@ -436,19 +440,19 @@ fn a_column_is_held_when_it_is_full(holds_column: HoldsLine) {
 }
 
 #[kani::proof]
-#[kani::unwind(10)]
+#[kani::unwind(65)]
 fn rows_of_a_grid_meet_its_columns() {
     rows_meet_columns(holds_row, holds_column);
 }
 
 #[kani::proof]
-#[kani::unwind(11)]
+#[kani::unwind(66)]
 fn a_row_of_a_grid_is_held_when_it_is_full() {
     a_row_is_held_when_it_is_full(holds_row);
 }
 
 #[kani::proof]
-#[kani::unwind(11)]
+#[kani::unwind(66)]
 fn a_column_of_a_grid_is_held_when_it_is_full() {
     a_column_is_held_when_it_is_full(holds_column);
 }

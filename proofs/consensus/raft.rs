@@ -3,9 +3,9 @@
 //!
 //! Each law takes the function under test as a parameter, so that `raft/mutants.rs` can apply it to mutants.
 
-use crate::choices::{any_set, any_such, any_within};
-use synod::consensus::raft::log::{Conflict, Merged, Terms};
-use synod::consensus::raft::{Configuration, Entry, Log, Position, Run, Tally, committed, vote};
+use crate::choices::{all_under_kani, any_set, any_such, any_within};
+use synod::consensus::raft::log::{Conflict, Merged, Splice, Terms};
+use synod::consensus::raft::{Configuration, Entry, Log, Position, Run, Tally, commit_index, vote};
 use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
 
@@ -15,7 +15,7 @@ mod mutants;
 /// The number of processes. All their subsets are enumerated.
 const PROCESSES: usize = 4;
 /// The maximum log length.
-const ENTRIES: usize = 3;
+const ENTRIES: usize = 4;
 
 fn any_voters(name: &'static str) -> ProcessSet {
     any_such(|| any_set(name, PROCESSES), |voters| !voters.is_empty())
@@ -31,8 +31,9 @@ fn joint(old: ProcessSet, new: ProcessSet) -> Configuration {
 
 /// A quorum of the joint configuration intersects every quorum of the old, the new and the joint configuration.
 fn old_and_new_quorums_meet(is_quorum: fn(Configuration, ProcessSet) -> bool) {
-    let (old, new) = (any_voters("old voters"), any_voters("new voters"));
-    let (one, other) = (any_set("one", PROCESSES), any_set("other", PROCESSES));
+    let any = |name| any_set(name, all_under_kani(PROCESSES));
+    let [old, new] = ["old voters", "new voters"].map(|name| any_such(|| any(name), |voters| !voters.is_empty()));
+    let (one, other) = (any("one"), any("other"));
     let during = joint(old, new);
     let decides = is_quorum(simple(old), other) || is_quorum(during, other) || is_quorum(simple(new), other);
     assert!(
@@ -68,22 +69,19 @@ fn any_terms(name: &'static str) -> [u64; ENTRIES] {
     any_such(any, |terms: &[u64; ENTRIES]| terms.is_sorted())
 }
 
-fn log_of(terms: &[u64]) -> Log<u8> {
-    let mut log = Log::default();
-    log.append(terms.iter().map(|term| Entry { term: *term, payload: 0 }).collect());
-    log
-}
-
-type Committed = fn(Configuration, &Log<u8>, u64, u64, [u64; 3]) -> u64;
+type Committed = fn(Configuration, &ArrayLog, u64, u64, [u64; 3]) -> u64;
 
 /// A leader of term 2 commits the last entry of its own term that a majority has. It never commits by counting replicas
-/// of an earlier term's entry, and its commit index never decreases.
+/// of an earlier term's entry, and its commit index never decreases. During a membership change, both majorities must
+/// have the entry. Any committed prefix may be compacted.
 fn an_entry_of_the_own_term_is_committed(committed: Committed) {
     let terms = any_terms("term");
     let matched: [u64; 3] = std::array::from_fn(|_| any_within("matched", 0..=ENTRIES) as u64);
     let before = any_within("committed", 0..=ENTRIES) as u64;
-    let commit = committed(simple(ProcessSet::all(3)), &log_of(&terms), 2, before, matched);
-    let on_most = |index: u64| 2 * matched.iter().filter(|matched| **matched >= index).count() > 3;
+    let log = ArrayLog { terms, base: any_within("compacted", 0..=before as usize), length: ENTRIES };
+    let (old, new) = (ProcessSet::all(3), ProcessSet::all(any_within("new voters", 1..=3)));
+    let commit = committed(if old == new { simple(old) } else { joint(old, new) }, &log, 2, before, matched);
+    let on_most = |index: u64| [old, new].iter().all(|voters| is_most(*voters, |process| matched[process] >= index));
     let may_commit = |index: &u64| terms[*index as usize - 1] == 2 && on_most(*index);
     let last = (1..=ENTRIES as u64).rev().find(may_commit).unwrap_or(0);
     assert_eq!(commit, before.max(last), "not the last entry of the own term that a majority has");
@@ -119,25 +117,39 @@ struct Matching {
     leader: Log<u8>,
 }
 
-/// The terms of a log without compaction.
+/// The terms of a log whose first `base` entries are compacted.
+#[derive(Clone, Copy)]
 struct ArrayLog {
     terms: [u64; ENTRIES],
+    base: usize,
     length: usize,
 }
 
 impl Terms for ArrayLog {
     fn bounds(&self) -> (u64, u64) {
-        (0, self.length as u64)
+        (self.base as u64, self.length as u64)
     }
 
     fn term(&self, index: u64) -> Option<u64> {
-        if index == 0 { Some(0) } else { self.terms[..self.length].get(index as usize - 1).copied() }
+        let index = index as usize;
+        (self.base..=self.length).contains(&index).then(|| if index == 0 { 0 } else { self.terms[index - 1] })
+    }
+}
+
+impl Splice<(), &[Entry<()>]> for ArrayLog {
+    fn splice(&mut self, last: u64, entries: &[Entry<()>], skipped: usize) {
+        assert!(self.term(last).is_some(), "compacted entries are replaced, or a gap is left");
+        self.length = last as usize;
+        for entry in &entries[skipped..] {
+            self.terms[self.length] = entry.term;
+            self.length += 1;
+        }
     }
 }
 
 /// Returns a follower's and a leader's log that match, and the length of their common prefix.
 fn any_matching_terms() -> (ArrayLog, ArrayLog, usize) {
-    let any = |name| ArrayLog { terms: any_terms(name), length: any_within("length", 0..=ENTRIES) };
+    let any = |name| ArrayLog { terms: any_terms(name), base: 0, length: any_within("length", 0..=ENTRIES) };
     let (follower, leader) = (any("the follower's term"), any("the leader's term"));
     let is_equal = |place: usize| follower.terms[place] == leader.terms[place];
     let common = (0..follower.length.min(leader.length)).rfind(|place| is_equal(*place)).map_or(0, |place| place + 1);
@@ -145,21 +157,28 @@ fn any_matching_terms() -> (ArrayLog, ArrayLog, usize) {
     (follower, leader, common)
 }
 
-/// Log matching for the decision that [`Log::merge`] carries out: a follower accepts entries exactly if they extend the
-/// common prefix, and replaces exactly what follows that prefix. Its log stays, or becomes a prefix of the leader's.
-fn a_merge_changes_only_what_follows_the_common_prefix(plan: fn(&ArrayLog, Position, &[u64]) -> Option<Merged>) {
-    let (follower, leader, common) = any_matching_terms();
-    let (from, end) = (any_within("previous", 0..=ENTRIES), any_within("last entry", 0..=ENTRIES));
-    kani::assume(from <= end && end <= leader.length);
+type ArrayMerge = fn(&mut ArrayLog, Position, &[Entry<()>]) -> Option<Merged>;
+
+/// Log matching for the body of [`Log::merge`]: a follower accepts entries exactly if they extend the common prefix,
+/// and replaces exactly what follows that prefix. Its log stays, or becomes a prefix of the leader's. Only committed
+/// entries are compacted, so those are in the common prefix.
+fn a_merge_changes_only_what_follows_the_common_prefix(merge: ArrayMerge) {
+    let (before, leader, common) = any_matching_terms();
+    let mut follower = ArrayLog { base: any_within("compacted", 0..=common), ..before };
+    let end = any_within("last entry", 0..=leader.length);
+    let from = any_within("previous", 0..=end);
     let previous = Position { term: leader.term(from as u64).expect("it is in the leader's log"), index: from as u64 };
-    let merged = plan(&follower, previous, &leader.terms[from..end]);
+    let merged = merge(&mut follower, previous, &leader.terms.map(|term| Entry { term, payload: () })[from..end]);
     assert_eq!(merged.is_some(), from <= common, "the consistency check is wrong");
     let expected = Merged { matched: end as u64, changed_from: (end > common).then_some(common as u64 + 1) };
     assert!(merged.is_none_or(|merged| merged == expected), "the wrong entries are replaced");
+    let result = if from <= common && common < end { ArrayLog { length: end, ..leader } } else { before };
+    let has_terms = (0..result.length).all(|index| follower.terms[index] == result.terms[index]);
+    assert!(follower.length == result.length && has_terms, "the merged log is wrong");
 }
 
-fn real_plan(log: &ArrayLog, previous: Position, terms: &[u64]) -> Option<Merged> {
-    log.plan_merge(previous, terms.iter().copied()).ok()
+fn real_merge(log: &mut ArrayLog, previous: Position, entries: &[Entry<()>]) -> Option<Merged> {
+    log.merge_entries(previous, entries).ok()
 }
 
 fn any_matching() -> Matching {
@@ -205,8 +224,8 @@ fn real_reached(configuration: Configuration, indices: [u64; PROCESSES]) -> u64 
     configuration.reached_by_quorum(|process| indices[usize::from(process)])
 }
 
-fn real_committed(configuration: Configuration, log: &Log<u8>, term: u64, commit: u64, matched: [u64; 3]) -> u64 {
-    committed(configuration, log, term, commit, |process| matched[usize::from(process)])
+fn real_committed(configuration: Configuration, log: &ArrayLog, term: u64, commit: u64, matched: [u64; 3]) -> u64 {
+    commit_index(configuration, log, term, commit, |process| matched[usize::from(process)])
 }
 
 fn real_victory(configuration: Configuration, votes: [usize; 3]) -> bool {
@@ -227,8 +246,8 @@ fn what_a_quorum_has_reached() {
     what_is_reached_is_on_a_quorum(real_reached);
 }
 
-#[cfg(not(kani))]
-#[kani::enumerate]
+#[kani::proof]
+#[kani::unwind(6)]
 fn what_a_leader_commits() {
     an_entry_of_the_own_term_is_committed(real_committed);
 }
@@ -252,7 +271,7 @@ fn logs_that_match_still_match_after_a_merge() {
 }
 
 #[kani::proof]
-#[kani::unwind(5)]
+#[kani::unwind(6)]
 fn log_matching() {
-    a_merge_changes_only_what_follows_the_common_prefix(real_plan);
+    a_merge_changes_only_what_follows_the_common_prefix(real_merge);
 }

@@ -97,8 +97,8 @@ fn a_delayed_append_must_not_truncate_the_log() {
 #[test]
 fn the_previous_term_must_be_compared() {
     assert_refuted("the consistency check is wrong", || {
-        a_merge_changes_only_what_follows_the_common_prefix(|log, previous, terms| {
-            real_plan(log, Position { term: log.term(previous.index)?, ..previous }, terms)
+        a_merge_changes_only_what_follows_the_common_prefix(|log, previous, entries| {
+            real_merge(log, Position { term: log.term(previous.index).unwrap_or(0), ..previous }, entries)
         });
     });
 }
@@ -106,8 +106,36 @@ fn the_previous_term_must_be_compared() {
 #[test]
 fn matching_entries_must_not_be_replaced() {
     assert_refuted("the wrong entries are replaced", || {
-        a_merge_changes_only_what_follows_the_common_prefix(|log, previous, terms| {
-            Some(Merged { changed_from: Some(previous.index + 1), ..real_plan(log, previous, terms)? })
+        a_merge_changes_only_what_follows_the_common_prefix(|log, previous, entries| {
+            Some(Merged { changed_from: Some(previous.index + 1), ..real_merge(log, previous, entries)? })
+        });
+    });
+}
+
+#[test]
+fn a_compacted_previous_entry_is_not_a_conflict() {
+    assert_refuted("the consistency check is wrong", || {
+        a_merge_changes_only_what_follows_the_common_prefix(|log, previous, entries| {
+            log.term(previous.index).and_then(|_| real_merge(log, previous, entries))
+        });
+    });
+}
+
+#[test]
+fn the_entries_after_a_conflict_must_be_removed() {
+    assert_refuted("the merged log is wrong", || {
+        a_merge_changes_only_what_follows_the_common_prefix(|log, previous, entries| {
+            let length = log.length;
+            real_merge(log, previous, entries).inspect(|_| log.length = log.length.max(length))
+        });
+    });
+}
+
+#[test]
+fn the_new_voters_alone_do_not_commit() {
+    assert_refuted("not the last entry of the own term that a majority has", || {
+        an_entry_of_the_own_term_is_committed(|configuration, log, term, commit, matched| {
+            real_committed(configuration.left(), log, term, commit, matched)
         });
     });
 }

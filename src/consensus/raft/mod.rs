@@ -139,7 +139,7 @@ pub use configurations::Configurations;
 pub use followers::Followers;
 pub use message::{Body, Message};
 pub use progress::{Flow, Progress};
-pub use replication::committed;
+pub use replication::{commit_index, committed};
 pub use state::{Reconfiguration, Role, State, Timer};
 pub use vote::Tally;
 

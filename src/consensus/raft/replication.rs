@@ -6,7 +6,7 @@ use super::message::Body;
 use super::progress::Flow;
 use super::server::Server;
 use super::state::{Role, Timer};
-use crate::consensus::replicated_log::log::Conflict;
+use crate::consensus::replicated_log::log::{Conflict, Terms};
 use crate::consensus::replicated_log::{Configuration, Log, Payload, Position, Run, StateMachine};
 use crate::quorum::ProcessSet;
 use stateright::actor::Id;
@@ -23,12 +23,25 @@ pub fn committed<T>(
     commit: u64,
     index_of: impl Fn(Id) -> u64,
 ) -> u64 {
-    if log.last().index <= commit {
+    commit_index(configuration, log, term, commit, index_of)
+}
+
+/// [`committed`] for any representation of the log. Public for the harness.
+#[doc(hidden)]
+pub fn commit_index(
+    configuration: Configuration,
+    log: &impl Terms,
+    term: u64,
+    commit: u64,
+    index_of: impl Fn(Id) -> u64,
+) -> u64 {
+    let (_, last) = log.bounds();
+    if last <= commit {
         return commit;
     }
     let reached = configuration.reached_by_quorum(index_of);
     // Without this: mutant commits_old_term_by_counting.
-    if reached > commit && log.term_at(reached) == Some(term) { reached } else { commit }
+    if reached > commit && log.term(reached) == Some(term) { reached } else { commit }
 }
 
 impl<M: StateMachine> Server<'_, M> {

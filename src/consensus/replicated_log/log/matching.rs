@@ -1,6 +1,6 @@
 //! Log matching: how a follower brings its log in line with the leader's.
 
-use super::{Log, Position, Run};
+use super::{Entry, Log, Position, Run};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 
@@ -128,12 +128,29 @@ impl<T: Clone> Log<T> {
     ///
     /// Returns a [`Conflict`] if the log does not have the entry at `previous`. The log is then unchanged.
     pub fn merge(&mut self, previous: Position, entries: Run<T>) -> Result<Merged, Conflict> {
-        let merged = self.plan_merge(previous, entries.iter().map(|entry| entry.term))?;
+        self.merge_entries(previous, entries)
+    }
+}
+
+/// All that a merge changes in a log. The Kani harness implements it for an array.
+#[doc(hidden)]
+pub trait Splice<T, R: AsRef<[Entry<T>]>>: Terms {
+    /// Removes the entries after index `last`, and appends `entries` without the first `skipped`.
+    fn splice(&mut self, last: u64, entries: R, skipped: usize);
+
+    /// See [`Log::merge`].
+    fn merge_entries(&mut self, previous: Position, entries: R) -> Result<Merged, Conflict> {
+        let merged = self.plan_merge(previous, entries.as_ref().iter().map(|entry| entry.term))?;
         if let Some(first) = merged.changed_from {
-            let same = (first - previous.index - 1) as usize;
-            self.truncate(first - 1);
-            self.append(if same == 0 { entries } else { entries[same..].into() });
+            self.splice(first - 1, entries, (first - previous.index - 1) as usize);
         }
         Ok(merged)
+    }
+}
+
+impl<T: Clone> Splice<T, Run<T>> for Log<T> {
+    fn splice(&mut self, last: u64, entries: Run<T>, skipped: usize) {
+        self.truncate(last);
+        self.append(if skipped == 0 { entries } else { entries[skipped..].into() });
     }
 }

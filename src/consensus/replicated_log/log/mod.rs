@@ -13,9 +13,9 @@ mod tests;
 
 pub use super::entry::{Entry, Position};
 pub use chunk::Entries;
-#[doc(hidden)]
-pub use matching::Terms;
 pub use matching::{Conflict, Merged};
+#[doc(hidden)]
+pub use matching::{Splice, Terms};
 
 use crate::rename::{Rename, Renaming};
 use chunk::{Chain, Top};
