@@ -7,6 +7,7 @@
 //! each algorithm's mutants added.
 
 mod lessons;
+mod showcases;
 mod topics;
 
 pub use lessons::lessons;
@@ -55,5 +56,5 @@ pub fn algorithms() -> Vec<Algorithm> {
         batch::algorithms(),
         service::algorithms(),
     ];
-    families.into_iter().flatten().collect()
+    families.into_iter().flatten().map(showcases::mark).collect()
 }

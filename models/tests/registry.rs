@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use synod::system::Kind;
 use synod_models::conformance::{Instance, Manifest};
-use synod_models::{Algorithm, Expectation, algorithms};
-use synod_models_harness::PROBLEMS;
+use synod_models::{Algorithm, Expectation, algorithms, showcase};
+use synod_models_harness::{EXCEPTIONS, PROBLEMS};
 
 /// A property that holds because nothing happens is a failure.
 #[test]
@@ -59,4 +59,28 @@ fn compositions_pass_on_every_input_and_output() {
         }
     }
     assert!(failures.is_empty(), "{failures}");
+}
+
+#[test]
+fn an_algorithm_that_depends_on_its_driver_says_so_in_its_header() {
+    for Algorithm { name, family, .. } in algorithms() {
+        let module = format!("{}/../src/{family}/{name}", env!("CARGO_MANIFEST_DIR"));
+        let source = [".rs", "/mod.rs"].iter().find_map(|end| std::fs::read_to_string(format!("{module}{end}")).ok());
+        let is_exception = EXCEPTIONS.iter().any(|(algorithm, ..)| *algorithm == name);
+        assert_eq!(source.unwrap().contains("**Other drivers.**"), is_exception, "{name}");
+        assert!(!is_exception || !["register", "consensus", "commit"].contains(&family), "{name}");
+    }
+}
+
+#[test]
+fn stateright_s_explorer_opens_a_small_system_of_at_least_three_processes() {
+    let mut smaller = Vec::new();
+    for algorithm in algorithms() {
+        let case = showcase::of(&algorithm).unwrap();
+        let is_small = showcase::unreduced_states(case).is_some_and(|states| states < 70_000);
+        assert!(is_small && case.expects == Expectation::Verified, "{}/{}", algorithm.name, case.name);
+        smaller.extend((case.system.process_count() < 3).then_some(algorithm.name));
+    }
+    // Two links, and a single server.
+    assert_eq!(smaller, ["fair_loss", "stubborn", "job_handler"]);
 }

@@ -15,6 +15,8 @@ pub mod replay;
 #[doc(hidden)]
 pub mod run;
 pub mod share;
+#[doc(hidden)]
+pub mod showcase;
 pub mod soak;
 mod systems;
 #[doc(hidden)]

@@ -1,0 +1,27 @@
+//! The systems that `explore NAME --stateright` opens, where the first small one is not typical of its algorithm.
+
+use synod_testkit::Algorithm;
+
+const SHOWCASES: [(&str, &str); 13] = [
+    ("abd", "message_loss"),
+    ("abd_fast_reads", "crash_liveness"),
+    ("eventually_perfect", "two_peers"),
+    ("group", "ping_answered_once"),
+    ("multi_paxos", "one_leader"),
+    ("oral_messages", "byzantine_lieutenant"),
+    ("paxos", "two_ballots"),
+    ("pbft", "equivocating_primary"),
+    ("raft", "replication"),
+    ("signed", "byzantine_write_then_read"),
+    ("spanner", "no_write_skew"),
+    ("tcp", "three_processes"),
+    ("two_phase", "timeouts_only"),
+];
+
+pub fn mark(mut algorithm: Algorithm) -> Algorithm {
+    if let Some((_, system)) = SHOWCASES.iter().find(|(name, _)| *name == algorithm.name) {
+        let case = algorithm.systems.iter_mut().find(|case| case.name == *system);
+        case.expect("a showcase must be a system of its algorithm").system.is_showcase = true;
+    }
+    algorithm
+}
