@@ -167,7 +167,7 @@ pub struct Explore {
     /// System or lessons/NAME to start at; an algorithm opens its soak system
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub name: Option<String>,
-    /// Serve stateright's own Explorer on that system instead
+    /// Serve stateright's own Explorer instead, where an algorithm opens a small system
     #[arg(long, requires = "name")]
     pub stateright: bool,
     /// Write the lessons and counterexamples as a static site, and exit

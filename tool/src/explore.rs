@@ -3,9 +3,11 @@
 
 pub mod export;
 mod frames;
+mod http;
 mod index;
 mod labels;
 mod layout;
+mod model;
 mod page;
 mod searches;
 mod site;
@@ -14,21 +16,23 @@ mod stateright;
 mod status;
 mod subject;
 
+pub use model::explore_model;
+
 use crate::args;
 use crate::exit::{Exit, Refusal};
 use crate::interrupt::Interrupt;
 use crate::output::{Output, program};
-use crate::select::{self, Chosen};
+use crate::select::Chosen;
 use site::Site;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
+use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 use subject::Subject;
 use synod::system::Trace;
 use synod_platform::memory;
-use synod_testkit::Algorithm;
 use synod_testkit::run::Run;
-use tokio::runtime::Builder;
+use synod_testkit::{Algorithm, Case, showcase};
 
 /// The address that the Explorer listens on, unless `--addr` sets another.
 pub const ADDRESS: &str = "127.0.0.1:3000";
@@ -40,20 +44,15 @@ pub fn run(args: &args::Explore, algorithms: Vec<Algorithm>, out: &mut Output<'_
         return export::site(directory, name, &algorithms, out);
     }
     let start = name.map(|name| Subject::find(&algorithms, name, "")).transpose()?.map(|subject| subject.name);
-    let listener = listen(parse(&args.addr)?)?;
-    let address = listener.local_addr().map_err(|error| Refusal(format!("cannot listen: {error}")))?;
+    let (listener, address) = listen(parse(&args.addr, "--addr")?, " with --addr")?;
     Interrupt::ends_the_program()?;
     if let Some(name) = name.filter(|_| args.stateright) {
         // stateright binds the address itself. The listener has shown that it is free, and has chosen the port.
         drop(listener);
-        return serve_stateright(select::first_system(&algorithms, name)?, address, out);
+        return serve_stateright(subject::opening(&algorithms, name, showcase::of)?, address, out);
     }
     announce(start.as_deref().unwrap_or("the Explorer"), address, out);
-    let site = Site::new(algorithms, start);
-    let runtime = Builder::new_multi_thread().enable_all().build();
-    let served = runtime
-        .and_then(|runtime| runtime.block_on(async { site.serve(tokio::net::TcpListener::from_std(listener)?).await }));
-    served.map_err(|error| Refusal(format!("the server on {address} failed: {error}")))?;
+    http::serve(Arc::new(Site::new(algorithms, start)), listener)?;
     Ok(Exit::Fine)
 }
 
@@ -74,10 +73,12 @@ fn serve_stateright(chosen: Chosen<'_>, address: SocketAddr, out: &mut Output<'_
         let command = format!("{} check {}", program(), chosen.name());
         out.remark(format_args!("stateright's Explorer cannot check liveness; for {unchecked}, run `{command}`"));
     }
-    let server = thread::spawn(move || system.serve(address));
+    let (case, title) = (Case { system, ..*chosen.case }, chosen.name());
+    let server = thread::spawn(move || showcase::serve(&case, &title, address));
     while !server.is_finished() {
         if TcpStream::connect(reachable(address)).is_ok() {
             announce(&format!("{} in stateright's Explorer", chosen.name()), address, out);
+            out.remark("choose \"Init 0\" there to see the diagram and the first steps");
             break;
         }
         thread::sleep(Duration::from_millis(10));
@@ -104,18 +105,21 @@ fn announce(title: &str, address: SocketAddr, out: &mut Output<'_>) {
 
 /// Parses an address to listen on: numbers, or "localhost". Other names would have to be looked up, and may have
 /// several addresses.
-fn parse(text: &str) -> Result<SocketAddr, Refusal> {
+fn parse(text: &str, name: &str) -> Result<SocketAddr, Refusal> {
     let local = text.strip_prefix("localhost:").map(|port| format!("{}:{port}", Ipv4Addr::LOCALHOST));
     let rule = "expected IP:PORT or localhost:PORT, such as 127.0.0.1:3000";
-    let refusal = || Refusal(format!("invalid --addr \"{}\": {rule}", text.escape_debug()));
+    let refusal = || Refusal(format!("invalid {name} \"{}\": {rule}", text.escape_debug()));
     local.as_deref().unwrap_or(text).parse().map_err(|_| refusal())
 }
 
-/// Listens on the address. Port 0 stands for any free port.
-fn listen(address: SocketAddr) -> Result<TcpListener, Refusal> {
-    let listener = TcpListener::bind(address);
-    let listener = listener.and_then(|listener| listener.set_nonblocking(true).map(|()| listener));
-    listener.map_err(|error| Refusal(format!("cannot listen on {address}: {error}; choose another with --addr")))
+/// Listens on the address, and returns it with its port: 0 stands for any free one. `how` says how to choose another.
+fn listen(address: SocketAddr, how: &str) -> Result<(TcpListener, SocketAddr), Refusal> {
+    let bind = || {
+        let listener = TcpListener::bind(address)?;
+        listener.set_nonblocking(true)?;
+        listener.local_addr().map(|bound| (listener, bound))
+    };
+    bind().map_err(|error| Refusal(format!("cannot listen on {address}: {error}; choose another{how}")))
 }
 
 /// Returns the address at which a browser on this machine reaches a listener on `address`.
@@ -134,6 +138,7 @@ mod tests {
 
     #[test]
     fn addresses_are_read() {
+        let parse = |text| parse(text, "--addr");
         assert_eq!(parse("127.0.0.1:3000"), Ok(([127, 0, 0, 1], 3000).into()));
         assert_eq!(parse("localhost:80"), Ok(([127, 0, 0, 1], 80).into()));
         assert!(parse("[::1]:80").is_ok());
@@ -146,8 +151,10 @@ mod tests {
     fn a_port_in_use_is_refused_and_port_zero_picks_a_free_one() {
         let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("some port is free");
         let address = taken.local_addr().expect("it is bound");
-        assert!(listen(address).is_err_and(|refusal| refusal.0.starts_with(&format!("cannot listen on {address}: "))));
-        assert!(listen(([127, 0, 0, 1], 0).into()).is_ok());
+        assert!(
+            listen(address, "").is_err_and(|refusal| refusal.0.starts_with(&format!("cannot listen on {address}: ")))
+        );
+        assert!(listen(([127, 0, 0, 1], 0).into(), "").is_ok());
     }
 
     #[test]

@@ -2,7 +2,8 @@
 
 use crate::exit::Exit;
 use crate::text;
-use synod::check::{Limit, PropertyReport, Report, Undecided, Verdict};
+use std::fmt::Display;
+use synod::check::{Limit, PropertyReport, Report, Verdict};
 use synod_testkit::{Case, Expectation};
 
 /// The verdict on a system, compared with the expected one.
@@ -85,11 +86,12 @@ pub fn finding(report: &Report) -> String {
 /// Returns the first property that was left open though no limit ended the search, with the reason.
 fn left_open(report: &Report) -> String {
     let mut open = report.properties.iter().filter_map(|property| Some((property, property.undecided?)));
-    open.next().map_or("some properties are undecided".to_string(), |(property, why)| undecided(property, why))
+    open.next()
+        .map_or("some properties are undecided".to_string(), |(property, why)| undecided(property, report.explain(why)))
 }
 
 /// Returns the reason why a property was left open.
-pub fn undecided(property: &PropertyReport, why: Undecided) -> String {
+pub fn undecided(property: &PropertyReport, why: impl Display) -> String {
     format!("{} was not decided, because {why}", property.name)
 }
 

@@ -29,7 +29,8 @@
 //!
 //! A [`Case`] is a system with an expected violation or a pinned number of states. [`conformance`] compares a system
 //! with a TLA+ specification. [`Tool`] changes the help and adds commands. This crate re-exports all of
-//! [`synod_testkit`], which is enough for a library that only declares systems.
+//! [`synod_testkit`], which is enough for a library that only declares systems. [`explore_model`] opens a plain
+//! stateright model in the Explorer.
 
 mod args;
 mod catalog;
@@ -76,6 +77,7 @@ pub mod text;
 mod samples;
 
 pub use clap;
+pub use explore::explore_model;
 pub use program::{Algorithms, Tool, main, test};
 pub use synod_console::exit::{Exit, Refusal};
 pub use synod_console::output::Output;

@@ -108,6 +108,15 @@ fn stateright_s_explorer_lists_the_properties_that_it_cannot_check() {
     assert_eq!(unchecked("eager/no_uniform_agreement"), [""; 0]);
 }
 
+#[test]
+fn stateright_s_explorer_opens_a_cluster_with_roles_and_grouped_invariants() {
+    let first = Explorer::start("explore raft --stateright --addr 127.0.0.1:0").states("/").remove(0);
+    assert_eq!(first["svg"].as_str().expect("a diagram").matches(">follower<").count(), 3);
+    let invariants = first["properties"].as_array().expect("properties").iter().filter(|it| it[0] == "Always");
+    let names = Vec::from_iter(invariants.filter_map(|property| property[1].as_str()));
+    assert!(matches!(names[..], [_, _, _, group, "no panic"] if group.ends_with(" more invariants")), "{names:?}");
+}
+
 #[cfg(unix)]
 #[test]
 fn an_interrupt_exits_with_130() {

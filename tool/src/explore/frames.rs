@@ -13,59 +13,59 @@ const TEXT_MAX: usize = 1_000;
 /// A state, and the step that led to it.
 #[derive(Serialize)]
 pub struct Frame<'a> {
-    step: Option<Taken>,
+    pub step: Option<Taken>,
     /// `None` for a process that is as in the previous frame.
-    processes: Vec<Option<Process<'a>>>,
-    messages: Vec<Message>,
-    environment: Vec<String>,
-    verdicts: Vec<&'static str>,
-    outside: Option<&'a str>,
-    choices: Option<Vec<Choice>>,
+    pub processes: Vec<Option<Process<'a>>>,
+    pub messages: Vec<Message>,
+    pub environment: Vec<String>,
+    pub verdicts: Vec<&'static str>,
+    pub outside: Option<&'a str>,
+    pub choices: Option<Vec<Choice>>,
 }
 
 #[derive(Serialize)]
-struct Taken {
-    kind: &'static str,
-    text: String,
-    process: Option<usize>,
-    label: String,
+pub struct Taken {
+    pub kind: &'static str,
+    pub text: String,
+    pub process: Option<usize>,
+    pub label: String,
     /// The sender, the receiver and the sending step of the message that arrives or is lost.
-    arrow: Option<(usize, usize, usize)>,
-    effects: Vec<(&'static str, String)>,
-    indications: Vec<String>,
+    pub arrow: Option<(usize, usize, usize)>,
+    pub effects: Vec<(&'static str, String)>,
+    pub indications: Vec<String>,
 }
 
 #[derive(Serialize)]
-struct Process<'a> {
-    status: &'static str,
-    picture: Option<&'a Picture>,
-    lines: Vec<String>,
+pub struct Process<'a> {
+    pub status: &'static str,
+    pub picture: Option<&'a Picture>,
+    pub lines: Vec<String>,
 }
 
 #[derive(Serialize)]
-struct Message {
-    from: usize,
-    to: usize,
-    sent: usize,
-    text: String,
-    label: String,
-    duplicate: bool,
+pub struct Message {
+    pub from: usize,
+    pub to: usize,
+    pub sent: usize,
+    pub text: String,
+    pub label: String,
+    pub duplicate: bool,
 }
 
 #[derive(Serialize)]
-struct Choice {
-    index: usize,
-    kind: &'static str,
-    text: String,
-    label: String,
-    process: Option<usize>,
-    from: Option<usize>,
+pub struct Choice {
+    pub index: usize,
+    pub kind: &'static str,
+    pub text: String,
+    pub label: String,
+    pub process: Option<usize>,
+    pub from: Option<usize>,
     /// The indices of the copies in flight of the step's message.
-    messages: Vec<usize>,
+    pub messages: Vec<usize>,
     /// Whether the process crashes during the step.
-    crashes: bool,
+    pub crashes: bool,
     /// Whether the step is a fault that the system does not model.
-    extra: bool,
+    pub extra: bool,
 }
 
 impl<'a> Frame<'a> {
@@ -161,6 +161,6 @@ fn choice(moment: &Moment, step: &AnyStep) -> Choice {
     }
 }
 
-fn cut(text: &str) -> String {
+pub fn cut(text: &str) -> String {
     text.char_indices().nth(TEXT_MAX).map_or_else(|| text.to_string(), |(end, _)| format!("{}…", &text[..end]))
 }

@@ -20,7 +20,8 @@ pub struct Page<'a> {
     pub at: usize,
     frames: Vec<Frame<'a>>,
     properties: Vec<(&'static str, String)>,
-    assumptions: Vec<String>,
+    pub assumptions: Vec<String>,
+    pub initial_states: usize,
     /// The path of a lesson, and the narration of each of its states.
     pub lesson: Option<(&'a [usize], &'a [&'static str])>,
     /// What the whole run shows.
@@ -45,15 +46,30 @@ impl<'a> Page<'a> {
     /// Creates a page that needs no server, and starts at the initial state.
     pub fn new(title: &'a str, about: &'a str, run: &'a Run) -> Self {
         let system = run.last().cursor.system();
+        let frames = (0..run.path.len()).map(|at| Frame::new(run, at, false)).collect();
+        Page {
+            assumptions: system.assumptions(),
+            ..Self::of_frames(title, about, &run.path, frames, &properties(system))
+        }
+    }
+
+    pub fn of_frames(
+        title: &'a str,
+        about: &'a str,
+        path: &'a [usize],
+        frames: Vec<Frame<'a>>,
+        properties: &[(&'static str, Kind)],
+    ) -> Self {
         Page {
             title,
             about,
             home: None,
-            path: &run.path,
+            path,
             at: 0,
-            frames: (0..run.path.len()).map(|at| Frame::new(run, at, false)).collect(),
-            properties: properties(system).into_iter().map(|(name, kind)| (name, kind.to_string())).collect(),
-            assumptions: system.assumptions(),
+            frames,
+            properties: properties.iter().map(|(name, kind)| (*name, kind.to_string())).collect(),
+            assumptions: Vec::new(),
+            initial_states: 1,
             lesson: None,
             banner: String::new(),
             live: None,

@@ -56,6 +56,16 @@ pub struct Search {
 }
 
 impl Search {
+    pub fn options(&self) -> Options {
+        Options {
+            // The default of 'synod check'.
+            max_memory: available_memory().map(|available| available / 4 * 3),
+            interrupt: Some(self.interrupt.clone()),
+            progress: Some(self.progress.clone()),
+            ..Options::default()
+        }
+    }
+
     /// Interrupts the search, unless its results were requested since the last call.
     fn stop_unless_watched(&self) {
         if !self.is_watched.swap(false, Ordering::Relaxed) {
@@ -69,6 +79,8 @@ impl Search {
 pub struct Searches {
     known: Mutex<HashMap<String, Known>>,
     ended: Condvar,
+    /// Replaces [`WATCH_INTERVAL`].
+    watch_interval: Option<Duration>,
 }
 
 impl Searches {
@@ -84,6 +96,12 @@ impl Searches {
     /// Starts a search of a system, or for a run that decides the `wanted` property. Does nothing while another search
     /// is running.
     pub fn start(self: &Arc<Self>, name: &str, case: &Case, wanted: Option<usize>) {
+        let case = Case { system: case.system.clone(), ..*case };
+        self.spawn(name, Box::new(move |search, report| Look { case: &case, search, report }.look(wanted)));
+    }
+
+    /// Runs `work` on a thread of its own, with the last report. Does nothing while another search is running.
+    pub fn spawn(self: &Arc<Self>, name: &str, work: Box<dyn FnOnce(&Search, Option<&Report>) -> Found + Send>) {
         let mut all = self.lock();
         let known = all.entry(name.to_string()).or_default();
         if known.search.is_some() {
@@ -92,17 +110,16 @@ impl Searches {
         let search = Search::default();
         known.search = Some(search.clone());
         let (report, searches, name) = (known.report.clone(), self.clone(), name.to_string());
-        let case = Case { system: case.system.clone(), ..*case };
         let ((running, ended), watched) = (mpsc::channel::<()>(), search.clone());
+        let interval = self.watch_interval.unwrap_or(WATCH_INTERVAL);
         thread::spawn(move || {
-            while ended.recv_timeout(WATCH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            while ended.recv_timeout(interval) == Err(RecvTimeoutError::Timeout) {
                 watched.stop_unless_watched();
             }
         });
         thread::spawn(move || {
             let _running = running;
-            let look = || Look { case: &case, search: &search, report: report.as_deref() }.look(wanted);
-            let found = catch_unwind(AssertUnwindSafe(look));
+            let found = catch_unwind(AssertUnwindSafe(|| work(&search, report.as_deref())));
             let found = found.unwrap_or_else(|_| Found::refused("the checker panicked, which is a bug".to_string()));
             searches.lock().entry(name).or_default().learn(found);
             searches.ended.notify_all();
@@ -142,14 +159,14 @@ impl Known {
 
 /// The results of one search.
 #[derive(Default)]
-struct Found {
-    report: Option<Report>,
-    runs: BTreeMap<usize, Result<Run, String>>,
-    refused: Option<String>,
+pub struct Found {
+    pub report: Option<Report>,
+    pub runs: BTreeMap<usize, Result<Run, String>>,
+    pub refused: Option<String>,
 }
 
 impl Found {
-    fn refused(why: String) -> Self {
+    pub fn refused(why: String) -> Self {
         Found { refused: Some(why), ..Found::default() }
     }
 }
@@ -164,14 +181,7 @@ struct Look<'a> {
 impl Look<'_> {
     fn look(&self, wanted: Option<usize>) -> Found {
         let properties = properties(&self.case.system);
-        let options = Options {
-            // The default of 'synod check'.
-            max_memory: available_memory().map(|available| available / 4 * 3),
-            interrupt: Some(self.search.interrupt.clone()),
-            progress: Some(self.search.progress.clone()),
-            trace: wanted.map(|wanted| properties[wanted].0.to_string()),
-            ..Options::default()
-        };
+        let options = Options { trace: wanted.map(|wanted| properties[wanted].0.to_string()), ..self.search.options() };
         let mut steps = wanted.and_then(|wanted| self.first_steps(wanted));
         loop {
             let limited = steps.map_or(options.clone(), |steps| options.clone().max_steps(steps));
@@ -307,7 +317,7 @@ mod tests {
     #[test]
     fn an_endless_search_without_a_page_is_interrupted() {
         let raft = synod_models::algorithms().into_iter().find(|algorithm| algorithm.name == "raft").unwrap();
-        let searches = Arc::new(Searches::default());
+        let searches = Arc::new(Searches { watch_interval: Some(Duration::from_millis(1)), ..Searches::default() });
         searches.start("soak", raft.systems.iter().find(|case| case.name == "soak").unwrap(), None);
         searches.wait("soak", 10 * LONG);
         assert_eq!(searches.known("soak").report.unwrap().limit, Some(Limit::Interrupt));

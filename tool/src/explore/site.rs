@@ -13,34 +13,19 @@
 //! | `/NAME/SYSTEM/.states/0/3`, `/NAME/SYSTEM/.status` | the interface of stateright's Explorer, as JSON |
 
 use super::frames::Frame;
+use super::http::{Answer, Routes, TIMEOUT, asked, html, json, numbers, parameter, redirect};
 use super::searches::{Known, Searches, properties};
 use super::status::Status;
 use super::subject::{Subject, address};
-use super::{index, layout, stateright};
+use super::{index, stateright};
 use crate::exit::Refusal;
-use axum::Router;
-use axum::extract::{Request, State};
-use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, LOCATION};
-use axum::http::{HeaderMap, Method, StatusCode, Uri};
+use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use maud::Markup;
-use serde::Serialize;
-use std::io;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
 use synod_testkit::{Algorithm, Case};
-use tokio::net::TcpListener;
-use tokio::task::spawn_blocking;
-
-/// The time for which an answer waits for the search that it has started. Most searches take less.
-const TIMEOUT: Duration = Duration::from_millis(700);
 
 /// The number of systems and lessons whose runs stay in memory.
 const SUBJECTS_MAX: usize = 8;
-
-/// Pages load nothing from other hosts, and run no script but `page.js`.
-const POLICY: &str = "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'self'; img-src data:; \
-                      form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
 /// The algorithms, and the results of searches.
 pub struct Site {
@@ -52,37 +37,11 @@ pub struct Site {
     subjects: Mutex<Vec<(String, Arc<Subject>)>>,
 }
 
-/// An answer, or the reason why there is nothing at an address.
-type Answer = Result<Response, Refusal>;
-
-impl Site {
-    /// A site with all systems of these algorithms. The first page is that of the system `start`, if there is one.
-    pub fn new(algorithms: Vec<Algorithm>, start: Option<String>) -> Self {
-        Site { algorithms, start, searches: Arc::default(), subjects: Mutex::default() }
-    }
-
-    /// Serves until the process ends.
-    pub async fn serve(self, listener: TcpListener) -> io::Result<()> {
-        let router = Router::new().fallback(respond).with_state(Arc::new(self));
-        axum::serve(listener, router).await
-    }
-
-    fn answer(&self, method: &Method, uri: &Uri) -> Response {
-        let path: Vec<&str> = uri.path().trim_matches('/').split('/').collect();
-        let answer = match *method {
-            Method::GET | Method::HEAD => self.get(&path, uri.query().unwrap_or_default()),
-            Method::POST => self.post(&path, uri.query().unwrap_or_default()),
-            _ => return (StatusCode::METHOD_NOT_ALLOWED, "method not allowed: use GET or POST\n").into_response(),
-        };
-        answer.unwrap_or_else(|Refusal(why)| (StatusCode::NOT_FOUND, html(&layout::refusal(&why))).into_response())
-    }
-
+impl Routes for Site {
     fn get(&self, path: &[&str], query: &str) -> Answer {
         match (path, &self.start) {
             ([""], None) | (["algorithms"], _) => Ok(html(&index::page(&self.algorithms, &self.searches))),
             ([""], Some(start)) => self.page(&*self.subject(start, query)?, &[], query),
-            (["page.css"], _) => Ok(([(CONTENT_TYPE, "text/css")], layout::STYLE).into_response()),
-            (["page.js"], _) => Ok(([(CONTENT_TYPE, "text/javascript")], layout::SCRIPT).into_response()),
             ([asked, places @ ..], Some(start)) if asked.starts_with('.') => {
                 self.for_programs(&*self.subject(start, query)?, asked, places)
             }
@@ -114,6 +73,13 @@ impl Site {
             _ => return Err(nothing()),
         }
         Ok(if *asked == ".runtocompletion" { StatusCode::OK.into_response() } else { see(&subject, &[]) })
+    }
+}
+
+impl Site {
+    /// A site with all systems of these algorithms. The first page is that of the system `start`, if there is one.
+    pub fn new(algorithms: Vec<Algorithm>, start: Option<String>) -> Self {
+        Site { algorithms, start, searches: Arc::default(), subjects: Mutex::default() }
     }
 
     fn subject(&self, name: &str, query: &str) -> Result<Arc<Subject>, Refusal> {
@@ -186,62 +152,17 @@ fn nothing() -> Refusal {
     Refusal("Expected /algorithms or the path of a system, /NAME/SYSTEM.".to_string())
 }
 
-fn numbers(places: &[&str]) -> Result<Vec<usize>, Refusal> {
-    let number = |place: &&str| place.parse().map_err(|_| Refusal(format!("step index \"{place}\" is not a number")));
-    places.iter().map(number).collect()
-}
-
-fn parameter<'a>(query: &'a str, name: &str) -> Option<&'a str> {
-    query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
-}
-
-/// The number with this name in a query.
-fn asked(query: &str, name: &str) -> Result<Option<usize>, Refusal> {
-    let number = |text: &str| text.parse().map_err(|_| Refusal(format!("parameter \"{name}\" must be a number")));
-    parameter(query, name).map(number).transpose()
-}
-
-fn html(page: &Markup) -> Response {
-    ([(CONTENT_TYPE, "text/html; charset=utf-8")], page.0.clone()).into_response()
-}
-
-fn json(value: &impl Serialize) -> Response {
-    let text = serde_json::to_string(value).expect("strings, numbers and lists are valid JSON");
-    ([(CONTENT_TYPE, "application/json")], text).into_response()
-}
-
 /// Redirects to the end of a run.
 fn see(subject: &Subject, path: &[usize]) -> Response {
-    (StatusCode::SEE_OTHER, [(LOCATION, address(&subject.name, &subject.case.system, path))]).into_response()
-}
-
-/// Answers a request on a thread of its own: handlers and properties may take long.
-async fn respond(State(site): State<Arc<Site>>, request: Request) -> Response {
-    if is_from_elsewhere(request.method(), request.headers()) {
-        return (StatusCode::FORBIDDEN, "cross-site requests other than links are forbidden\n").into_response();
-    }
-    let (method, uri) = (request.method().clone(), request.uri().clone());
-    let answer = spawn_blocking(move || site.answer(&method, &uri)).await;
-    let mut answer = answer.unwrap_or_else(|_| {
-        (StatusCode::INTERNAL_SERVER_ERROR, "rendering the page panicked, which is a bug\n").into_response()
-    });
-    for (name, value) in [(CACHE_CONTROL, "no-cache"), (CONTENT_SECURITY_POLICY, POLICY)] {
-        answer.headers_mut().insert(name, value.parse().expect("it is a header"));
-    }
-    answer
-}
-
-/// Returns whether a request is cross-site and not a link navigation. Other sites must not start searches.
-fn is_from_elsewhere(method: &Method, headers: &HeaderMap) -> bool {
-    let says = |name: &str, value: &str| headers.get(name).is_some_and(|said| said == value);
-    let is_link = *method == Method::GET && says("sec-fetch-mode", "navigate");
-    (says("sec-fetch-site", "cross-site") || says("sec-fetch-site", "same-site")) && !is_link
+    redirect(address(&subject.name, &subject.case.system, path))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::samples;
+    use axum::http::{Method, header::LOCATION};
+    use std::time::Duration;
 
     /// The status of an answer, and the address of a redirection.
     fn answer(site: &Site, method: Method, address: &str) -> (u16, String) {
@@ -297,19 +218,5 @@ mod tests {
         assert_eq!(answer(&site, Method::POST, "/flood/slow/search"), (303, "/flood/slow".to_string()));
         site.searches.wait("flood/slow", Duration::from_secs(60));
         assert!(known().report.is_some());
-    }
-
-    #[test]
-    fn other_sites_may_only_link_to_it() {
-        let is_refused = |method: Method, site: &'static str, mode: &'static str| {
-            let headers = [("sec-fetch-site", site), ("sec-fetch-mode", mode)];
-            let headers = headers.map(|(name, value)| (name.parse().expect("a name"), value.parse().expect("a value")));
-            is_from_elsewhere(&method, &headers.into_iter().collect())
-        };
-        assert!(is_refused(Method::GET, "cross-site", "no-cors"));
-        assert!(is_refused(Method::POST, "cross-site", "navigate"));
-        assert!(!is_refused(Method::GET, "cross-site", "navigate"));
-        assert!(!is_refused(Method::POST, "same-origin", "navigate"));
-        assert!(!is_from_elsewhere(&Method::POST, &HeaderMap::new()));
     }
 }

@@ -100,7 +100,14 @@ pub fn of_property(case: &Case, report: Option<&Report>, place: usize) -> Standi
     Standing { mark, words, is_found: false, has_run }
 }
 
-fn found(property: &PropertyReport) -> Standing {
+pub fn of_model(report: Option<&Report>) -> Standing {
+    let Some(report) = report else {
+        return Standing { mark: Mark::Open, words: "not checked yet".to_string(), is_found: false, has_run: false };
+    };
+    Standing { mark: report.verdict.into(), words: judge::finding(report), is_found: true, has_run: false }
+}
+
+pub fn found(property: &PropertyReport) -> Standing {
     let steps = property.steps.map(text::steps);
     let words = match (property.kind, property.verdict, steps) {
         (_, Verdict::Incomplete, _) => "undecided".to_string(),

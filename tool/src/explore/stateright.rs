@@ -98,6 +98,7 @@ fn properties(system: &AnySystem, known: &Known) -> Vec<Property> {
         let places: Vec<String> = known.runs.get(&place)?.as_ref().ok()?.places.iter().map(usize::to_string).collect();
         Some(places.join("/"))
     };
-    let all = Model::properties(system).into_iter();
+    // The entries that mark liveness as unchecked do not apply, because the search is not stateright's.
+    let all = Model::properties(system).into_iter().filter(|it| names.iter().any(|(name, _)| *name == it.name));
     all.map(|property| (property.expectation, property.name.to_string(), discovery(property.name))).collect()
 }

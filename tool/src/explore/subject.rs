@@ -29,7 +29,7 @@ impl Subject {
     /// Finds a lesson or a system. `sizes` is empty, or has the format of `--set`.
     pub fn find(algorithms: &[Algorithm], name: &str, sizes: &str) -> Result<Self, Refusal> {
         let lesson = lessons::find(name)?;
-        let chosen = opening(algorithms, lesson.map_or(name, |lesson| lesson.system))?;
+        let chosen = opening(algorithms, lesson.map_or(name, |lesson| lesson.system), soak)?;
         let (system, siblings) = (chosen.name(), chosen.algorithm.systems.iter().map(|case| case.name).collect());
         if let Some(lesson) = lesson {
             let (run, narration) = lessons::run(algorithms, lesson)?;
@@ -50,9 +50,7 @@ impl Subject {
 
     /// Returns the run with this path. The empty path selects the lesson's run, or else the initial state.
     pub fn run(&self, path: &[usize]) -> Result<Run, Refusal> {
-        if path.len() > STEPS_MAX + 1 {
-            return Err(Refusal(format!("A run can have at most {STEPS_MAX} steps.")));
-        }
+        limit_steps(path)?;
         let default = self.lesson.as_ref().map_or(&[0][..], |(_, run, _)| &run.path);
         let mut recent = self.recent.lock().unwrap_or_else(PoisonError::into_inner);
         let run = recent.branch(if path.is_empty() { default } else { path });
@@ -94,12 +92,26 @@ pub fn address(name: &str, system: &AnySystem, path: &[usize]) -> String {
     if sizes.is_empty() { address } else { format!("{address}?set={}", sizes.join(",")) }
 }
 
-/// Returns the system that a name opens. For an algorithm, this is its soak system if it has one.
-fn opening<'a>(algorithms: &'a [Algorithm], name: &str) -> Result<Chosen<'a>, Refusal> {
+/// Returns the system that a name opens. For an algorithm, this is the `preferred` one if there is one.
+pub fn opening<'a>(
+    algorithms: &'a [Algorithm],
+    name: &str,
+    preferred: fn(&Algorithm) -> Option<&Case>,
+) -> Result<Chosen<'a>, Refusal> {
     let first = select::first_system(algorithms, name)?;
     let is_named = name.contains('/') || catalog::topic(name).is_some();
-    let soak = first.algorithm.systems.iter().find(|case| !is_named && case.system.is_soak());
-    Ok(Chosen { case: soak.unwrap_or(first.case), ..first })
+    Ok(Chosen { case: preferred(first.algorithm).filter(|_| !is_named).unwrap_or(first.case), ..first })
+}
+
+fn soak(algorithm: &Algorithm) -> Option<&Case> {
+    algorithm.systems.iter().find(|case| case.system.is_soak())
+}
+
+pub fn limit_steps(path: &[usize]) -> Result<(), Refusal> {
+    if path.len() > STEPS_MAX + 1 {
+        return Err(Refusal(format!("A run can have at most {STEPS_MAX} steps.")));
+    }
+    Ok(())
 }
 
 fn resized(case: &Case, sizes: &str) -> Result<Case, String> {

@@ -21,7 +21,7 @@
  *   status: Status | null}} Live
  * @typedef {{title: string, about: string, home: string | null, path: number[], at: number, frames: Frame[],
  *   properties: [string, string][], assumptions: string[], lesson: [number[], string[]] | null, banner: string,
- *   live: Live | null}} Page
+ *   initial_states: number, live: Live | null}} Page
  * @typedef {Node | string | false | null | undefined} Child
  * @typedef {Record<string, string | number>} Attributes
  * @typedef {{x: number, y: number}} Point

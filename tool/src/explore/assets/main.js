@@ -7,6 +7,12 @@ function startPlayer(page) {
   fill(byId("about"), [page.about], { title: page.about });
   Object.assign(byId("home"), { href: page.home ?? "", hidden: !page.home });
   for (const control of document.querySelectorAll(".live")) control.toggleAttribute("hidden", !page.live);
+  if (!player.frame.processes.length) {
+    byId("explorer").classList.add("no-processes");
+    for (const [id, name] of [["processes-panel", "State"], ["diagram-panel", "Actions"]]) {
+      byId(id).ariaLabel = byId(id).children[0].textContent = name;
+    }
+  }
   const actions = {
     first: () => player.seek(0),
     back: () => player.act(() => player.show(player.at - 1)),

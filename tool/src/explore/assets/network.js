@@ -17,7 +17,7 @@ function drawNetwork(player, isAnimated) {
   const onChannel = {};
   // New messages get the room first.
   const order = [...messages.entries()].sort(([, a], [, b]) => +a.duplicate - +b.duplicate || b.sent - a.sent);
-  for (const [index, message] of order.filter(([, { to }]) => to < nodes.length)) {
+  for (const [index, message] of order.filter(([, { from, to }]) => Math.max(from, to) < nodes.length)) {
     const [from, to] = channel(nodes[message.from], nodes[message.to], center);
     const style = message.duplicate ? "duplicate" : player.separates(message.from, message.to) ? "blocked" : "";
     const key = `${message.from} ${message.to}`;

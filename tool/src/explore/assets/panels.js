@@ -11,7 +11,9 @@ function drawStep(player) {
   byId("step-number").textContent = `Step ${at} of ${page.path.length - 1}`;
   const found = player.status?.runs.find(([, path]) => String(path) === String(page.path));
   const banner = found?.[2] ?? page.banner;
-  const hint = page.live ? " Press Play, choose a step, or click a process or a message." : "";
+  const clicks = player.frame.processes.length ? ", choose a step, or click a process or a message" : " or choose a step";
+  const hint = page.live ? ` Press Play${clicks}.` : "";
+  const nextStart = { href: player.address(`/${(page.path[0] + 1) % page.initial_states}`) };
   const texts = player.isInLesson && page.lesson?.[1].slice(0, at + 1) || [];
   const last = texts.findLastIndex(Boolean);
   const narration = last > 0 && last < at ? `After step ${last}: ${texts[last]}` : texts[last];
@@ -23,6 +25,7 @@ function drawStep(player) {
     narration && html("p", { id: "narration", class: player.narration ? "banner" : "banner quiet" }, narration),
     page.lesson && !player.isInLesson && html("a", { href: `/${page.live?.name}` }, "Return to the lesson"),
     html("p", { id: "sentence" }, step ? sentence(step) : `The initial state.${hint}`),
+    !step && page.initial_states > 1 && html("a", nextStart, `Show the next of ${page.initial_states} initial states`),
     html("dl", {}, ...effects),
   ]).scrollTop = 0;
 }
@@ -48,7 +51,7 @@ function choiceButton(player, choice) {
   return button(
     { title: choice.text, "data-kind": kind },
     take,
-    html("b", {}, `${VERBS[kind] ?? kind} `),
+    kind !== "action" && html("b", {}, `${VERBS[kind] ?? kind} `),
     shortened(text, 200),
     player.isDuplicate(choice) && html("small", {}, " already delivered"),
     choice.extra && html("small", {}, " not modeled"),
@@ -134,7 +137,7 @@ function systemMenu(player) {
     html("p", {}, about),
     html("ul", {}, ...assumptions.map((line) => html("li", {}, line))),
     sizes.length > 0 && form,
-    links && html("p", { class: "siblings" }, "All systems of this algorithm:", ...links),
+    !!links?.length && html("p", { class: "siblings" }, "All systems of this algorithm:", ...links),
   ]);
 }
 

@@ -2,7 +2,11 @@
 
 /** @param {Player} player */
 function drawProcesses(player) {
-  const { processes, step } = player.frame;
+  const { processes, step, environment } = player.frame;
+  if (!processes.length) {
+    fill(byId("processes"), [html("div", { class: "blocks" }, ...stateLines(environment, player.previous.environment))]);
+    return;
+  }
   const blocks = processes.flatMap((process) => process.picture?.blocks ?? []);
   const times = blocks.flatMap(({ interval }) => interval ? [interval[1], interval[2]] : []);
   const axis = [Math.min(...times), Math.max(...times)];

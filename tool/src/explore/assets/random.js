@@ -1,7 +1,17 @@
 // Chooses random steps with which an algorithm makes progress: messages are fast, and timeouts and faults are rare.
 
 /** @type {Record<string, number>} */
-const WEIGHTS = { deliver: 60, choose: 60, tick: 10, stabilise: 3, request: 2, timeout: 3, lie: 1, heal: 0.3 };
+const WEIGHTS = {
+  deliver: 60,
+  choose: 60,
+  tick: 10,
+  stabilise: 3,
+  action: 3,
+  request: 2,
+  timeout: 3,
+  lie: 1,
+  heal: 0.3,
+};
 
 /** An asynchronous model lets any timer fire at any time. Timers with these names are long in practice. */
 const LONG_TIMERS = /elect|quorum|suspect|deadline|expir|timeout|votes/i;
