@@ -11,7 +11,9 @@ function drawStep(player) {
   byId("step-number").textContent = `Step ${at} of ${page.path.length - 1}`;
   const found = player.status?.runs.find(([, path]) => String(path) === String(page.path));
   const banner = found?.[2] ?? page.banner;
-  const clicks = player.frame.processes.length ? ", choose a step, or click a process or a message" : " or choose a step";
+  const clicks = player.frame.processes.length
+    ? ", choose a step, or click a process or a message"
+    : " or choose a step";
   const hint = page.live ? ` Press Play${clicks}.` : "";
   const nextStart = { href: player.address(`/${(page.path[0] + 1) % page.initial_states}`) };
   const texts = player.isInLesson && page.lesson?.[1].slice(0, at + 1) || [];

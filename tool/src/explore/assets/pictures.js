@@ -4,7 +4,9 @@
 function drawProcesses(player) {
   const { processes, step, environment } = player.frame;
   if (!processes.length) {
-    fill(byId("processes"), [html("div", { class: "blocks" }, ...stateLines(environment, player.previous.environment))]);
+    fill(byId("processes"), [
+      html("div", { class: "blocks" }, ...stateLines(environment, player.previous.environment)),
+    ]);
     return;
   }
   const blocks = processes.flatMap((process) => process.picture?.blocks ?? []);
