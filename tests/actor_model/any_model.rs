@@ -3,10 +3,11 @@
 use stateright::{Model, Property};
 use std::collections::{BTreeSet, HashSet};
 use std::hash::{Hash, Hasher};
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
-use synod::check::{Limit, Options, Progress, Verdict, Walks, check_model};
+use synod::check::{Check, Limit, Options, Progress, Subject, Verdict, Walks, check, check_model};
 use synod::random::Random;
 
 /// One vertex in four shares its hash with the next.
@@ -198,4 +199,12 @@ fn a_model_that_cannot_be_checked_is_refused() {
     assert!(check_model(&Impure(1.into())).try_run().unwrap_err().why.contains("must be deterministic"));
     assert!(check_model(&avoiding(line(0), &[])).try_run().unwrap_err().why.contains("no initial state"));
     assert!(check_model(&avoiding(line(3), &[])).try_walk(Walks { seed: 0, count: 1, steps: 1 }).is_err());
+}
+
+/// Compiles only while `Check` has the bound and the auto traits that it had before it accepted unsized subjects.
+fn _sized_subjects<S: Subject, T: Subject + Sync, U: Subject + RefUnwindSafe>(any: &S, shared: &T, safe: &U) {
+    let _: Check<'_, S> = check(any).threads(1);
+    let _: &dyn Unpin = &check(any);
+    let _: &(dyn Send + Sync) = &check(shared);
+    let _: &(dyn UnwindSafe + RefUnwindSafe) = &check(safe);
 }

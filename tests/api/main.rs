@@ -46,6 +46,10 @@ const COMPATIBLE: &[&[&str]] = &[
     &["::Impatient<V>, C>::is_at_rest("],
     &["::Impatient<V>, C>::lasting("],
     &["::Impatient<V>, C>::stored("],
+    // `Check` also accepts unsized subjects. A test in `actor_model` pins its bound and its auto traits.
+    &["changed: pub struct synod::check::Check<'a, S: ", "::Subject>"],
+    &["changed: impl<S: ", "::Subject> ", "::Check<'_, S>"],
+    &["changed: impl<'a, S> core::", "::Check<'a, S>"],
 ];
 
 /// For each selection, the result of [`Workspace::document`].
