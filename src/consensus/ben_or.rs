@@ -82,17 +82,17 @@ impl Actor for BenOr {
         Some(State::default())
     }
 
-    fn on_msg(&self, id: Id, undecided: &mut Cow<Option<State>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
-        self.handle(id, undecided, from, event, out);
+    fn on_msg(&self, id: Id, undecided: &mut Cow<Option<State>>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        self.handle(id, undecided, event, out);
         // A process that has decided must not enter the next round.
-        loopback(id, out, |event, out| self.handle(id, undecided, id, event, out));
+        loopback(id, out, |event, out| self.handle(id, undecided, event, out));
     }
 
     fn on_random(&self, id: Id, undecided: &mut Cow<Option<State>>, coin: &bool, out: &mut Out<Self>) {
         if let Some(state) = undecided.to_mut() {
             self.vote(id, state, Some(*coin), out);
         }
-        loopback(id, out, |event, out| self.handle(id, undecided, id, event, out));
+        loopback(id, out, |event, out| self.handle(id, undecided, event, out));
     }
 
     fn name(&self) -> String {
@@ -101,14 +101,7 @@ impl Actor for BenOr {
 }
 
 impl BenOr {
-    fn handle(
-        &self,
-        id: Id,
-        undecided: &mut Cow<Option<State>>,
-        _from: Id,
-        event: <Self as Actor>::Msg,
-        out: &mut Out<Self>,
-    ) {
+    fn handle(&self, id: Id, undecided: &mut Cow<Option<State>>, event: <Self as Actor>::Msg, out: &mut Out<Self>) {
         let Some(state) = undecided.to_mut() else { return };
         match event {
             Event::Request(Propose(value)) if (state.phase, state.own) == (0, None) => {

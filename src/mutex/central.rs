@@ -177,7 +177,7 @@ mod tests {
     #[test]
     fn a_process_handles_its_own_messages() {
         let actor = Central::new();
-        let inputs = [Input::Request(Request::Enter)];
-        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Entered { .. }]));
+        let inputs = [Request::Enter, Request::Leave].map(Input::Request);
+        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Entered { .. }, Indication::Left]));
     }
 }

@@ -112,7 +112,8 @@ fn a_read_writes_back_only_if_the_replies_differ_and_only_to_replicas_that_may_l
 
 #[test]
 fn a_process_handles_its_own_messages() {
-    let actor = Abd::many_writers(crate::quorum::Majority::new(1));
     let inputs = [Input::Request(Request::Write { number: 1, value: 7 })];
-    assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Written { number: 1 }]));
+    for actor in [Abd::many_writers(Majority::new(1)), Abd::one_writer(Majority::new(1), 0.into())] {
+        assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Written { number: 1 }]));
+    }
 }

@@ -18,9 +18,9 @@
 #[doc(hidden)]
 pub mod transcript;
 
-use crate::event::Module;
+use crate::event::{Event, Module};
 use crate::step::{self, Effects, Input, InputOf};
-use stateright::actor::Id;
+use stateright::actor::{Id, Out};
 use std::borrow::Cow;
 use std::collections::VecDeque;
 
@@ -148,12 +148,21 @@ impl<A: Module> Cluster<A> {
 }
 
 /// Returns the indications of process 0 of `n` for these inputs, if its messages to itself are never delivered.
+/// Asserts that a request has the same effect if its sender is a client, as it is in an `ActorModel`.
 #[doc(hidden)]
 pub fn without_loopback<A: Module>(actor: &A, n: usize, inputs: &[InputOf<A>]) -> Vec<A::Indication> {
     let (id, mut room) = (Id::from(0), step::Room::new(true));
     let (state, mut effects) = step::start_in(room.clone(), actor, id, n, &None).expect("a valid start");
-    let mut state = std::borrow::Cow::Owned(state);
+    let mut state = Cow::<A::State>::Owned(state);
     for input in inputs {
+        if let Input::Request(request) = input {
+            let [own, client] = [id, Id::from(n)].map(|from| {
+                let (mut next, mut out) = (Cow::Borrowed(&*state), Out::new());
+                actor.on_msg(id, &mut next, from, Event::Request(request.clone()), &mut out);
+                (next, format!("{out:?}"))
+            });
+            assert_eq!(own, client, "the sender of a request must not matter");
+        }
         step::advance(actor, id, n, &mut state, input.clone(), &mut effects, &mut room).expect("a valid step");
     }
     effects.indications

@@ -128,6 +128,33 @@ fn a_stack_clones_only_a_state_that_changes() {
     assert_eq!(steps, [(false, false), (true, false), (true, true), (false, true)]);
 }
 
+/// A module that turns each request into a message to itself, and that message into an indication.
+struct Echo;
+
+impl Actor for Echo {
+    type Msg = Event<Action, (), ()>;
+    type State = ();
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _: Id, _: &Option<()>, _: &mut Out<Self>) {}
+
+    fn on_msg(&self, id: Id, _: &mut Cow<()>, _: Id, event: Self::Msg, out: &mut Out<Self>) {
+        out.send(id, if let Event::Request(_) = event { Event::Wire(()) } else { Event::Indication(()) });
+    }
+}
+
+#[test]
+fn a_stack_handles_its_own_messages_unless_they_never_end() {
+    let stack = Stack::new(Relay(Some(3 * crate::step::SELF_MESSAGES_MAX)), Echo);
+    let state = &mut start(&stack);
+    request(&stack, state, Action::Nothing);
+    assert!(state.layer.is_empty());
+    let endless = crate::step::Misuse::EndlessStep { process: 0.into() }.to_string();
+    assert_panics(&endless, || receive(&Stack::new(Relay(None), Echo), ()));
+}
+
 #[test]
 fn instances_clone_and_save_only_what_changes() {
     let many = Many::new(MODULE);
