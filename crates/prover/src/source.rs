@@ -1,22 +1,13 @@
-//! Reads a TLA+ module and the modules that it extends or instantiates.
+//! The declarations of a specification, and their positions.
 
-mod instance;
-
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use instance::Instance;
-use synod_tla::Parsed;
+use synod_tla::modules::{self, Import, Loader, Modules, Scope};
 use tla_syntax::token::{Op, Tok, Token};
-use tla_syntax::{Def, Expr, Unit};
+use tla_syntax::{Def, Expr};
 
 use crate::error::{Error, Result, fail};
-
-const STANDARD_MODULES: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", "TLC"];
-
-/// The library of the proof system TLAPS. Only proofs use it, so it need not be present.
-const PROOF_MODULES: [&str; 6] =
-    ["TLAPS", "NaturalsInduction", "WellFoundedInduction", "FiniteSetTheorems", "FunctionTheorems", "SequenceTheorems"];
 
 pub enum Meaning {
     Constant,
@@ -40,39 +31,54 @@ pub struct Declaration {
 
 pub struct File {
     pub path: PathBuf,
-    name: String,
-    /// Each instance has its own copy of a module, whose names start with this, such as `Voting!`.
-    prefix: String,
-    extends: Vec<String>,
-    text: String,
-    tokens: Vec<Token>,
+    scope: &'static Scope,
+    text: &'static str,
+    tokens: &'static [Token],
 }
-
-/// What a name refers to. An instance gives further names to declarations.
-#[derive(Clone, Copy)]
-struct Entry {
-    declaration: &'static Declaration,
-    /// The module that introduces the name.
-    file: &'static File,
-    is_local: bool,
-    /// Whether the name is a constant or variable of an instantiated module.
-    is_parameter: bool,
-}
-
-/// Changes the text of a module.
-type Edit<'a> = &'a mut dyn FnMut(&Path, String) -> String;
 
 #[derive(Default)]
 pub struct Source {
     pub files: Vec<&'static File>,
+    /// All but the assumptions, which a proof does not use.
     pub declarations: Vec<&'static Declaration>,
     /// Whether a module uses the standard module Integers.
     pub has_integers: bool,
-    by_name: BTreeMap<String, Entry>,
-    /// Why the instances with these prefixes cannot be read. That is an error only where one is used.
-    unreadable: Vec<(String, Error)>,
-    /// The names of modules inside other modules.
-    inner: Vec<String>,
+}
+
+/// Reads files, and replaces a text in them.
+struct Files<'a> {
+    edit: Option<(&'a str, &'a str)>,
+    /// The number of replacements in each file.
+    edits: BTreeMap<PathBuf, usize>,
+}
+
+impl Files<'_> {
+    fn read(&mut self, path: &Path, is_edited: bool) -> std::result::Result<(String, String), String> {
+        let mut text = synod_platform::text::read(path).map_err(|error| format!("{}: {error}", path.display()))?;
+        if let Some((old, new)) = self.edit.filter(|_| is_edited) {
+            self.edits.insert(path.to_path_buf(), text.matches(old).count());
+            text = text.replace(old, new);
+        }
+        Ok((path.display().to_string(), text))
+    }
+}
+
+impl Loader for Files<'_> {
+    fn load(&mut self, import: &Import<'_>) -> std::result::Result<Option<(String, String)>, String> {
+        // A named instance is usually the problem to be solved, which a seeded error must not change.
+        find(Path::new(import.user), import.module)
+            .map(|path| self.read(&path, !import.is_in_named_instance))
+            .transpose()
+    }
+
+    fn missing(&self, module: &str) -> String {
+        format!("{module}.tla is neither in this directory nor in its parent")
+    }
+}
+
+fn located(error: synod_tla::Error) -> Error {
+    let cause = Error::new(format!("{}{}", if error.is_syntax() { "syntax error: " } else { "" }, error.message()));
+    error.place().into_iter().fold(cause, |cause, place| cause.at(|| format!("{}:{}", place.path, place.line)))
 }
 
 /// An expression in a top-level operator.
@@ -85,125 +91,63 @@ pub struct Site {
 impl Source {
     /// Reads a module. `edit` replaces a text that must occur exactly once in all the modules.
     pub fn read(path: &Path, edit: Option<(&str, &str)>) -> Result<Self> {
-        let (mut source, mut edits) = (Self::default(), BTreeMap::new());
-        source.add(path, None, &mut Vec::new(), &mut |path, text| match edit {
-            Some((old, new)) => {
-                edits.insert(path.to_path_buf(), text.matches(old).count());
-                text.replace(old, new)
-            }
-            None => text,
-        })?;
-        let edits: usize = edits.values().sum();
-        match edit {
-            Some((old, _)) if edits != 1 => fail(format!("`{old}` must occur once in the modules, not {edits} times")),
-            _ => Ok(source),
+        let mut loader = Files { edit, edits: BTreeMap::new() };
+        let (path, text) = loader.read(path, true).map_err(Error::new)?;
+        let modules: &Modules = Box::leak(Box::new(Modules::read(&path, &text, &mut loader).map_err(located)?));
+        let edits: usize = loader.edits.values().sum();
+        if let Some((old, _)) = edit.filter(|_| edits != 1) {
+            return fail(format!("`{old}` must occur once in the modules, not {edits} times"));
         }
-    }
-
-    fn add(&mut self, path: &Path, instance: Option<&Instance>, seen: &mut Vec<String>, edit: Edit) -> Result<()> {
-        let in_file = |message: String| Error::new(message).at(|| path.display().to_string());
-        let text = edit(path, synod_platform::text::read(path).map_err(|error| in_file(error.to_string()))?);
-        let syntax = |error: tla_syntax::Error| {
-            Error::new(format!("syntax error: {}", error.message)).at(|| format!("{}:{}", path.display(), error.line))
-        };
-        let Parsed { module, text, tokens, .. } = synod_tla::parse(&text).map_err(syntax)?;
-        let (name, extends) = (module.name.clone(), module.extends.clone());
-        let prefix = instance.map_or_else(String::new, |instance| instance.prefix.clone());
-        let file: &File = Box::leak(Box::new(File { path: path.into(), name, prefix, extends, text, tokens }));
-        seen.push(module.name.clone());
-        for name in &module.extends {
-            if !seen.contains(name)
-                && let Some(path) = self.locate(file, name)?
-            {
-                self.add(&path, instance, seen, edit)?;
+        let files: &[File] = Vec::from_iter(modules.scopes.iter().map(File::new)).leak();
+        let all = modules.declarations.iter().enumerate();
+        let declarations = Vec::from_iter(all.filter_map(|(order, it)| Declaration::new(order, it, &files[it.scope])));
+        let mut names = BTreeSet::new();
+        for declaration in &declarations {
+            // Even a LOCAL name must be unique, because the translator identifies values by their names.
+            if !names.insert(&declaration.name) && !declaration.is_substitution {
+                return Err(Error::new(format!("`{}` is defined twice", declaration.name)).at(|| declaration.place()));
+            }
+            if let Meaning::Operator(def) = &declaration.meaning {
+                check_operator(def).map_err(|error| error.at(|| declaration.place()))?;
             }
         }
-        self.files.push(file);
-        for unit in module.units {
-            let mut parameter = |name: &str, meaning| match instance {
-                Some(instance) => self.substitute(instance, file, name),
-                None => self.declare(file, name, meaning),
-            };
-            match unit {
-                Unit::Constants(all) => all.iter().try_for_each(|c| parameter(&c.name, Meaning::Constant))?,
-                Unit::Variables(all) => all.iter().try_for_each(|v| parameter(v, Meaning::Variable))?,
-                Unit::Def(def) => {
-                    check_operator(&def).map_err(|error| error.at(|| file.place(file.find(&def.name))))?;
-                    self.declare(file, &def.name.clone(), Meaning::Operator(def))?
-                }
-                Unit::Instance { name, module, subs } => self.instantiate(file, instance, name, &module, subs, edit)?,
-                Unit::Inner(inner) => self.inner.push(inner.name),
-                // Assumptions, theorems and proofs are not used, and using anything else is an error.
-                _ => {}
-            }
-        }
-        Ok(())
-    }
-
-    /// Returns the path of a module that `user` names, or `None` if it need not be read.
-    fn locate(&mut self, user: &File, module: &str) -> Result<Option<PathBuf>> {
-        self.has_integers |= module == "Integers";
-        let problem = match find(&user.path, module) {
-            _ if self.inner.iter().any(|inner| inner == module) => "is inside another module, which is not supported",
-            _ if STANDARD_MODULES.contains(&module) => return Ok(None),
-            None if !PROOF_MODULES.contains(&module) => "is neither in this directory nor in its parent",
-            path => return Ok(path),
-        };
-        Err(Error::new(format!("{module}.tla {problem}")).at(|| user.place(user.find(module))))
-    }
-
-    fn declare(&mut self, file: &'static File, name: &str, meaning: Meaning) -> Result<()> {
-        let is_local = matches!(&meaning, Meaning::Operator(def) if def.local);
-        let (full, order, token) = (format!("{}{name}", file.prefix), self.declarations.len(), file.find(name));
-        let declaration = self.push(Declaration { name: full, meaning, order, file, token, is_substitution: false });
-        self.name(name, Entry { declaration, file, is_local, is_parameter: false })
-    }
-
-    fn push(&mut self, declaration: Declaration) -> &'static Declaration {
-        let declaration = Box::leak(Box::new(declaration));
-        self.declarations.push(declaration);
-        declaration
-    }
-
-    fn name(&mut self, name: &str, entry: Entry) -> Result<()> {
-        let file = entry.file;
-        match self.by_name.insert(format!("{}{name}", file.prefix), entry) {
-            Some(_) => Err(Error::new(format!("`{name}` is defined twice")).at(|| file.place(file.find(name)))),
-            None => Ok(()),
-        }
+        Ok(Self {
+            files: modules.order.iter().map(|scope| &files[*scope]).collect(),
+            declarations: declarations.leak().iter().collect(),
+            has_integers: modules.standard.iter().any(|module| module == "Integers"),
+        })
     }
 
     /// Returns what a name means in the plan.
     pub fn get(&self, name: &str) -> Option<&'static Declaration> {
-        self.by_name.get(name).map(|entry| entry.declaration)
+        self.in_any_module(name, "")
     }
 
     /// Returns what a name means in the definition of `user`, or `None` if no module declares it.
     pub fn resolve(&self, name: &str, user: &Declaration) -> Result<Option<&'static Declaration>> {
-        self.resolve_in(name, user.file)
+        if let Some(product) = &user.file.scope.file.parsed.wide_product
+            && matches!(product.tok, Tok::Op(operator) if operator.symbol() == name)
+        {
+            return fail(r"`\X` of three sets is not supported; write {<<a, b, c>> : a \in A, b \in B, c \in C}");
+        }
+        match (self.resolve_in(name, user.file)?, self.in_any_module(name, &user.file.scope.prefix)) {
+            // Trusted facts and opaque operators are found by name, so a name must have one meaning in all modules.
+            (found, Some(other)) if found.is_none_or(|found| found.order != other.order) => {
+                fail(format!("`{name}` is also defined at {}, which is not visible here; rename it", other.place()))
+            }
+            (found, _) => Ok(found),
+        }
     }
 
     fn resolve_in(&self, name: &str, file: &File) -> Result<Option<&'static Declaration>> {
-        let full = format!("{}{name}", file.prefix);
-        if let Some((_, error)) = self.unreadable.iter().find(|(prefix, _)| full.starts_with(prefix)) {
-            return Err(error.clone());
-        }
-        let Some(entry) = self.by_name.get(&full) else { return Ok(None) };
-        let is_exported = entry.file.prefix != file.prefix && !entry.is_parameter || self.extends(file, entry.file);
-        if std::ptr::eq(entry.file, file) || is_exported && !entry.is_local {
-            return Ok(Some(entry.declaration));
-        }
-        // Trusted facts and opaque operators are found by name, so a name must have one meaning in all modules.
-        let place = entry.declaration.place();
-        fail(format!("`{name}` is also defined at {place}, which is not visible here; rename it"))
+        let order = file.scope.resolve(name).map_err(located)?;
+        let position = order.and_then(|order| self.declarations.binary_search_by_key(&order, |it| it.order).ok());
+        Ok(position.map(|position| self.declarations[position]))
     }
 
-    fn extends(&self, file: &File, other: &File) -> bool {
-        // A module follows those that it extends.
-        let earlier = self.files.iter().take_while(|earlier| !std::ptr::eq(**earlier, file));
-        let mut direct =
-            earlier.filter(|earlier| earlier.prefix == file.prefix && file.extends.contains(&earlier.name));
-        direct.any(|direct| std::ptr::eq(*direct, other) || self.extends(direct, other))
+    fn in_any_module(&self, name: &str, prefix: &str) -> Option<&'static Declaration> {
+        let mut files = self.files.iter().rev().filter(|file| file.scope.prefix == prefix);
+        files.find_map(|file| self.resolve_in(name, file).ok()?)
     }
 
     /// Returns the other operators that these use, directly or not, each before those that it uses.
@@ -233,12 +177,13 @@ impl Source {
     }
 
     pub fn root(&self) -> &'static Path {
-        &self.files.iter().rfind(|file| file.prefix.is_empty()).expect("a module was read").path
+        &self.files.iter().rfind(|file| file.scope.prefix.is_empty()).expect("a module was read").path
     }
 
     pub fn strings(&self) -> impl Iterator<Item = &'static str> {
-        let (own, instantiated): (Vec<&File>, Vec<&File>) = self.files.iter().partition(|file| file.prefix.is_empty());
-        let tokens = own.into_iter().chain(instantiated).flat_map(|file| &file.tokens);
+        let (own, instantiated): (Vec<&File>, Vec<&File>) =
+            self.files.iter().partition(|file| file.scope.prefix.is_empty());
+        let tokens = own.into_iter().chain(instantiated).flat_map(|file| file.tokens);
         tokens.filter_map(|token| if let Tok::Str(string) = &token.tok { Some(string.as_str()) } else { None })
     }
 }
@@ -271,18 +216,9 @@ fn is_word(token: &Token) -> bool {
 }
 
 impl File {
-    /// Returns the first token that spells a name, preferring one in the first column, where definitions start.
-    fn find(&self, name: &str) -> usize {
-        let spells = |token: &Token| match &token.tok {
-            Tok::Ident(identifier) => identifier == name,
-            Tok::Op(operator) => operator.symbol() == name,
-            _ => false,
-        };
-        let is_infix =
-            |tokens: &[Token]| matches!(tokens[1].tok, Tok::Op(_)) && spells(&tokens[1]) && tokens[3].tok == Tok::DefEq;
-        let defining = self.tokens.iter().position(|token| token.col == 1 && spells(token));
-        let defining = self.tokens.windows(4).position(is_infix).or(defining);
-        defining.or_else(|| self.tokens.iter().position(spells)).unwrap_or(0)
+    fn new(scope: &'static Scope) -> Self {
+        let file = &*scope.file;
+        Self { path: PathBuf::from(&file.path), scope, text: &file.parsed.text, tokens: &file.parsed.tokens }
     }
 
     fn place(&self, token: usize) -> String {
@@ -291,6 +227,17 @@ impl File {
 }
 
 impl Declaration {
+    fn new(order: usize, declared: &modules::Declaration, file: &'static File) -> Option<Self> {
+        let (meaning, is_substitution) = match &declared.meaning {
+            modules::Meaning::Constant(_) => (Meaning::Constant, false),
+            modules::Meaning::Variable => (Meaning::Variable, false),
+            modules::Meaning::Operator(def) => (Meaning::Operator(def.clone()), false),
+            modules::Meaning::Substitution(def) => (Meaning::Operator(def.clone()), true),
+            modules::Meaning::Assumption(_) => return None,
+        };
+        Some(Self { name: declared.name.clone(), meaning, order, file, token: declared.tokens.start, is_substitution })
+    }
+
     pub fn place(&self) -> String {
         self.file.place(self.token)
     }
@@ -338,7 +285,7 @@ impl Declaration {
     }
 
     pub fn check_not_instantiated(&self) -> Result<()> {
-        if self.file.prefix.is_empty() {
+        if self.file.scope.prefix.is_empty() {
             return Ok(());
         }
         Err(Error::new("this definition must be in the proof module or one that it extends").at(|| self.place()))

@@ -100,10 +100,21 @@ fn proof_text_is_not_assumed() {
 
 #[test]
 fn a_definition_after_a_proof_is_not_mistaken_for_a_standard_one() {
-    for unit in ["Len(s) == 0", "Int == {}", "a + b == 0", "INSTANCE Lengths"] {
-        let module = claim(&format!("THEOREM TRUE OBVIOUS\n  {unit}"), "Nat", "TRUE");
-        check(&[("M", &module)], REFUSED, "M.tla:3: syntax error: after a proof, this must start in the first column");
+    for unit in ["Len(s) == 0", "INSTANCE Lengths"] {
+        let (header, lengths) = (format!("THEOREM TRUE OBVIOUS\n  {unit}"), ("Lengths", "Len(s) == 0"));
+        distinguishes(&header, "Nat", &[lengths], &[("Len(<<1>>) = 0", "Len(<<1>>) = 1")]);
     }
+}
+
+#[test]
+fn a_definition_after_a_theorem_is_checked_like_any_other() {
+    let module = claim("EXTENDS Integers\n  THEOREM TRUE\n  Rest == -1 % 3", "Nat", "Rest < 0");
+    check(&[("M", &module)], REFUSED, "M.tla:4: syntax error: `-` followed by `%` needs parentheses");
+}
+
+#[test]
+fn a_product_of_three_sets_is_not_read_as_nested_pairs() {
+    check(&[("M", &claim("", "Nat", r"<<<<x, x>>, x>> \in {x} \X {x} \X {x}"))], REFUSED, "three sets");
 }
 
 #[test]

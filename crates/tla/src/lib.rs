@@ -1,15 +1,22 @@
-//! Reads TLA+ modules for the prover and for conformance checks. This is not a stable interface.
+//! Reads TLA+ modules for the prover and for conformance checks, and evaluates them. This is not a stable interface.
 //!
 //! `tla-syntax` reads some texts differently than SANY, the parser of TLC. A proof or a conformance check would then be
 //! about another specification than the one that TLC checks. Such a text is rewritten or refused here.
 
+mod error;
+pub mod evaluate;
+pub mod modules;
 mod precedence;
+mod standard;
 mod structure;
 #[cfg(test)]
 mod tests;
+mod units;
+
+pub use error::{Error, Place};
 
 use tla_syntax::token::{Op, Tok, Token};
-use tla_syntax::{Error, Module, Result, Unit};
+use tla_syntax::{Module, Result};
 
 /// SANY advances to the next multiple of this many columns at a tab.
 const TAB_WIDTH: usize = 8;
@@ -17,12 +24,14 @@ const TAB_WIDTH: usize = 8;
 /// A module that `tla-syntax` reads as SANY does.
 #[non_exhaustive]
 pub struct Parsed {
-    /// The source, with line feeds as line ends and without tabs. Give only this text to another reader.
+    /// The source, with line feeds as line ends and without tabs, theorems and proofs.
     pub text: String,
     /// The tokens of `text`.
     pub tokens: Vec<Token>,
     /// The syntax tree.
     pub module: Module,
+    /// The first `\X` that adds a third set to a product, with the operator that stands for each such one in the tree.
+    pub wide_product: Option<Token>,
 }
 
 /// Parses a module.
@@ -34,41 +43,42 @@ pub fn parse(source: &str) -> Result<Parsed> {
     let source = source.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
     check_characters(&source)?;
     let text = expand_tabs(&source);
-    let (module, tokens) = (tla_syntax::parse_module(&text)?, tla_syntax::lex(&text)?);
-    structure::check(&tokens)?;
-    Ok(Parsed { text, tokens, module })
+    let text = units::without_proofs(&text, &tla_syntax::lex(&text)?);
+    let (mut module, tokens) = (tla_syntax::parse_module(&text)?, tla_syntax::lex(&text)?);
+    let (factors, mut wide_product) = (structure::check(&tokens)?, None);
+    if let Some(first) = factors.first() {
+        // `tla-syntax` reads `A \X B \X C` as `(A \X B) \X C`. It gives these operators the precedence of `\X`.
+        let is_unused = |symbol: &&str| !tokens.iter().any(|token| units::spells(token, symbol));
+        let Some(symbol) = ["%%", "--"].into_iter().find(is_unused) else {
+            return Err(refusal(first, r"`\X` of three sets is not supported in a module that uses `%%` and `--`"));
+        };
+        module = tla_syntax::parse_module(&replace_factors(&text, &factors, symbol))?;
+        wide_product = Some(Token { tok: Tok::Op(Op::User(symbol)), ..**first });
+    }
+    Ok(Parsed { text, tokens, module, wide_product })
 }
 
 impl Parsed {
-    /// Checks that this module uses no name that is `LOCAL` to `other`. The evaluator would take that definition.
-    ///
-    /// # Errors
-    ///
-    /// Fails at the first use of such a name.
-    pub fn check_locals_of(&self, other: &Module) -> Result<()> {
-        let is_hidden = |name: &str| {
-            other.units.iter().any(|unit| matches!(unit, Unit::Def(def) if def.local && def.name == name))
-                && self.module.definition(name).is_none()
-        };
-        for window in self.tokens.windows(3) {
-            let name = match (&window[0].tok, &window[1].tok, &window[2].tok) {
-                (Tok::Dot, ..) | (.., Tok::MapsTo) => continue,
-                (_, Tok::Ident(name), _) => name,
-                (_, Tok::Op(operator), _) => operator.symbol(),
-                _ => continue,
-            };
-            if is_hidden(name) {
-                let message =
-                    format!("`{name}` is also a LOCAL definition of {}, which is not supported; rename it", other.name);
-                return Err(refusal(&window[1], message));
-            }
-        }
-        Ok(())
+    /// Returns the operator that adds a further set to a product.
+    fn further_factor(&self) -> Option<Op> {
+        if let Tok::Op(operator) = self.wide_product.as_ref()?.tok { Some(operator) } else { None }
     }
 }
 
-fn refusal(token: &Token, message: impl Into<String>) -> Error {
-    Error::parse(message, token.line, token.col)
+/// Replaces each of these `\X` or `\times` by `symbol`. All columns stay the same.
+fn replace_factors(text: &str, factors: &[&Token], symbol: &str) -> String {
+    let mut lines = Vec::from_iter(text.split('\n').map(str::to_string));
+    for factor in factors {
+        let line = &mut lines[factor.line as usize - 1];
+        let start: usize = line.chars().take(factor.col as usize - 1).map(char::len_utf8).sum();
+        let width = if line[start..].starts_with(r"\X") { r"\X".len() } else { r"\times".len() };
+        line.replace_range(start..start + width, &format!("{symbol:width$}"));
+    }
+    lines.join("\n")
+}
+
+fn refusal(token: &Token, message: impl Into<String>) -> tla_syntax::Error {
+    tla_syntax::Error::parse(message, token.line, token.col)
 }
 
 /// Refuses strings and bullets whose meaning the tokens do not show.

@@ -5,9 +5,6 @@ use crate::refusal;
 use tla_syntax::Result;
 use tla_syntax::token::{Kw, Op, Tok, Token};
 
-const STANDARD_NAMES: [&str; 11] =
-    ["Nat", "Int", "Seq", "Len", "Head", "Tail", "Append", "SubSeq", "SelectSeq", "Cardinality", "IsFiniteSet"];
-
 /// What encloses a part of an expression.
 #[derive(Clone, Copy, PartialEq)]
 enum Enclosure {
@@ -27,6 +24,8 @@ struct Level {
     pending: Vec<Operator>,
     /// Whether the next `=` ends the path of an `EXCEPT`.
     is_in_path: bool,
+    /// The number of `CASE` expressions that a `[]` could continue.
+    open_cases: usize,
 }
 
 struct Scanner<'a> {
@@ -34,25 +33,16 @@ struct Scanner<'a> {
     /// Never empty.
     levels: Vec<Level>,
     expects_operand: bool,
+    factors: Vec<&'a Token>,
 }
 
-/// Checks the tokens of a module that `tla-syntax` has parsed.
-pub fn check(tokens: &[Token]) -> Result<()> {
-    let mut scanner = Scanner { tokens, levels: Vec::new(), expects_operand: true };
+/// Checks the tokens of a module without proofs, which `tla-syntax` has parsed. Returns each `\X` that adds a third or
+/// later set to a product.
+pub fn check(tokens: &[Token]) -> Result<Vec<&Token>> {
+    let mut scanner = Scanner { tokens, levels: Vec::new(), expects_operand: true, factors: Vec::new() };
     scanner.open(Enclosure::Brackets);
-    let mut is_in_proof = false;
-    for (index, token) in tokens.iter().enumerate() {
-        let may_start_unit = token.col == 1 && matches!(token.tok, Tok::Ident(_) | Tok::Kw(_));
-        is_in_proof = starts_proof(tokens, index) || is_in_proof && !may_start_unit;
-        if is_in_proof {
-            check_skipped(&tokens[..=index])?;
-            scanner.levels.truncate(1);
-            scanner.separate();
-        } else {
-            scanner.scan(index)?;
-        }
-    }
-    Ok(())
+    (0..tokens.len()).try_for_each(|index| scanner.scan(index))?;
+    Ok(scanner.factors)
 }
 
 /// Returns whether an operand may end with this token.
@@ -65,41 +55,13 @@ fn is_closing(token: &Tok) -> bool {
     matches!(token, Tok::RParen | Tok::RBrack | Tok::RBrace | Tok::RTup)
 }
 
-/// Theorems and their proofs are never evaluated, and a step such as `<1>2` looks like two comparisons.
-fn starts_proof(tokens: &[Token], index: usize) -> bool {
-    let starts_line = index > 0 && tokens[index - 1].line < tokens[index].line;
-    let is_step = matches!(&tokens[index..], [a, _, b, ..] if a.tok == Tok::Op(Op::Lt) && b.tok == Tok::Op(Op::Gt));
-    starts_line && is_step || matches!(tokens[index].tok, Tok::Kw(Kw::Theorem | Kw::Proof))
-}
-
-/// `tla-syntax` skips what is indented after a proof. A name that is lost so is undefined, unless a standard module has
-/// it too. This checks the last of the tokens.
-fn check_skipped(tokens: &[Token]) -> Result<()> {
-    let is_standard = |token: &Token| matches!(&token.tok, Tok::Ident(name) if STANDARD_NAMES.contains(&name.as_str()));
-    let may_be_lost = match tokens {
-        [.., before, last] if last.tok == Tok::Kw(Kw::Instance) => before.tok != Tok::DefEq,
-        [head @ .., last] if last.tok == Tok::DefEq => match head {
-            [.., close] if close.tok == Tok::RParen => {
-                head.windows(2).rfind(|pair| pair[1].tok == Tok::LParen).is_some_and(|pair| is_standard(&pair[0]))
-            }
-            [.., a, op, _] if matches!((&a.tok, &op.tok), (Tok::Ident(_), Tok::Op(_))) => true,
-            _ => head.last().is_some_and(is_standard),
-        },
-        _ => false,
-    };
-    match tokens.last() {
-        Some(last) if may_be_lost => Err(refusal(last, "after a proof, this must start in the first column")),
-        _ => Ok(()),
-    }
-}
-
-impl Scanner<'_> {
+impl<'a> Scanner<'a> {
     fn level(&mut self) -> &mut Level {
         self.levels.last_mut().expect("the module is a level")
     }
 
     fn open(&mut self, enclosure: Enclosure) {
-        self.levels.push(Level { enclosure, pending: Vec::new(), is_in_path: false });
+        self.levels.push(Level { enclosure, pending: Vec::new(), is_in_path: false, open_cases: 0 });
         self.expects_operand = true;
     }
 
@@ -127,7 +89,11 @@ impl Scanner<'_> {
         {
             if token.col == column && token.tok == Tok::Op(bullet) {
                 self.separate();
+                self.level().open_cases = 0;
                 return Ok(());
+            }
+            if token.tok == Tok::Op(Op::Always) && self.level().open_cases > 0 {
+                return Err(refusal(token, "the CASE in the list before this `[]` needs parentheses"));
             }
             self.levels.pop();
         }
@@ -153,6 +119,11 @@ impl Scanner<'_> {
             Tok::Kw(Kw::Choose | Kw::Lambda)
             | Tok::Op(Op::Forall | Op::Exists | Op::TemporalForall | Op::TemporalExists) => {
                 self.open(Enclosure::Binder)
+            }
+            Tok::Kw(keyword @ (Kw::Case | Kw::Other)) => {
+                let open = &mut self.level().open_cases;
+                *open = if *keyword == Kw::Case { *open + 1 } else { open.saturating_sub(1) };
+                self.separate();
             }
             Tok::Colon => self.colon(index)?,
             Tok::Comma | Tok::DefEq | Tok::MapsTo | Tok::Kw(Kw::Then | Kw::Except) => {
@@ -183,17 +154,17 @@ impl Scanner<'_> {
         Ok(())
     }
 
-    fn infix(&mut self, op: Op, token: &Token) -> Result<()> {
+    fn infix(&mut self, op: Op, token: &'a Token) -> Result<()> {
         self.expects_operand = true;
         let Some(next) = Operator::infix(op) else { return Ok(()) };
-        let pending = &mut self.level().pending;
+        let pending = &mut self.levels.last_mut().expect("the module is a level").pending;
         while let Some(previous) = pending.last() {
             match previous.binds_before(next) {
                 Some(true) => drop(pending.pop()),
                 Some(false) => break,
                 None if (previous.op, op) == (Op::Cartesian, Op::Cartesian) => {
-                    let remedy = r"write {<<a, b, c>> : a \in A, b \in B, c \in C}";
-                    return Err(refusal(token, format!("`\\X` of three sets is not supported; {remedy}")));
+                    self.factors.push(token);
+                    pending.pop();
                 }
                 None => {
                     let (first, second) = (previous.op.symbol(), op.symbol());

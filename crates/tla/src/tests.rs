@@ -73,7 +73,7 @@ fn operators_that_sany_refuses_or_groups_differently_need_parentheses() {
     ] {
         assert_refused(&format!("A == {expression}"), "needs parentheses");
     }
-    assert_refused(r"A == a \X b \X c", "three sets");
+    assert_refused("A == CASE a -> /\\ CASE b -> c\n       [] d -> e", "needs parentheses");
 }
 
 #[test]
@@ -106,13 +106,21 @@ fn a_map_that_would_be_read_as_a_filter_is_refused() {
 }
 
 #[test]
-fn a_local_name_of_another_module_is_refused() {
-    let helper = reading("LOCAL Len(s) == 0\nLOCAL a ++ b == 0\nPublic == 1");
-    let check = |body| parse(&module(body)).unwrap().check_locals_of(&helper).map_err(|error| error.line);
-    assert_eq!(check("A == Public\nB == Len(q)"), Err(3));
-    assert_eq!(check("A == 1 ++ 2"), Err(2));
-    assert_eq!(check("Len(s) == 1\nA == Len(q)"), Ok(()));
-    assert_eq!(check("A == [Len |-> 1].Len"), Ok(()));
+fn a_proof_ends_at_the_next_unit_in_any_column() {
+    for proof in [
+        "THEOREM a",
+        "THEOREM T == LET b == 1 IN b OBVIOUS",
+        "LEMMA ASSUME NEW CONSTANT c, VARIABLE v, ASSUME p PROVE q PROVE r BY DEF ++",
+        "THEOREM a\n<1> b == 1\n<1>1. ASSUME c PROVE d\n  <2> QED\n<1> DEFINE e == 1\nf == 2\n<1>2. QED BY\n<1>1",
+        "THEOREM a\n<1> QED\n  <2> b == 1\n  <2>. QED",
+        "THEOREM a\n<+> b\n  <+> QED\n<*> c == 1\n<*> QED",
+        "USE DEF a",
+    ] {
+        for unit in ["A == 1", "F(G(_)) == 1", r"f[x \in S] == 1", "a ++ b == 1", "ASSUME a", "LOCAL INSTANCE N"] {
+            assert_eq!(reading(&format!("{proof}\n  {unit}")), reading(unit), "{proof}");
+        }
+        assert_refused(&format!("{proof}\n  A == -1 % 3"), "needs parentheses");
+    }
 }
 
 #[test]

@@ -22,6 +22,8 @@ CONSTANTS n1, n2, Node, Max
 VARIABLES p, q, r, phase
 INSTANCE Inner WITH v <- Max + 1
 Number == {numbers}
+\* TLC orders strings by their first occurrence, which must not depend on the cases.
+Fields == [a |-> 0, b |-> 0, c |-> 0]
 Same(x0) == x0
 x0 ++ y0 == x0 + 2 * y0
 x0 \prec y0 == x0 \subseteq y0 /\ x0 # y0
@@ -34,8 +36,8 @@ Fact(x0) == x0 # {{}} => Trusted(x0) \in x0"
 #[derive(Default)]
 pub struct Outcome {
     /// The value of an expression, or a formula for each next state of an action.
-    values: BTreeSet<String>,
-    is_undefined: bool,
+    pub values: BTreeSet<String>,
+    pub is_undefined: bool,
 }
 
 pub struct Claim<'a> {
@@ -67,7 +69,7 @@ pub fn evaluate(cases: &[Case]) -> Vec<Outcome> {
     // It names its case, because TLC evaluates constant definitions before the first state.
     let undefined = r#"Undefined(x0, y0) == IF PrintT("undefined " \o ToString(x0)) THEN y0 ELSE y0"#;
     let after = r#"After == "p = " \o ToString(p') \o " & q = " \o ToString(q') \o " & r = " \o ToString(r')"#;
-    let mut module = format!("{}\n{undefined}\n{after}\n", preamble(true));
+    let mut module = format!("{}\nINSTANCE Bags\n{undefined}\n{after}\n", preamble(true));
     let (mut init, mut next) = (String::new(), String::new());
     for Case { number, state, is_action, definitions, .. } in cases {
         module += &format!("{}\n", definitions.tlc);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::rules::RULES;
+use crate::rules::{PROVABLE, RULES};
 use crate::types::{Bindings, Random, declared, matched};
 
 /// One expression, written twice. An undefined expression would stop TLC, so its text calls `Undefined` instead.
@@ -45,6 +45,11 @@ impl State {
             (of, value)
         });
         Self { variables, is_signed: random.is_signed }
+    }
+
+    /// Returns a state with the same types.
+    pub fn another(&self, random: &mut Random) -> Self {
+        Self { variables: self.variables.each_ref().map(|(of, _)| (of.clone(), random.literal(of))), ..*self }
     }
 
     pub fn formula(&self) -> String {
@@ -117,8 +122,8 @@ impl Case {
     }
 }
 
-pub fn usable_rules(is_signed: bool) -> impl Iterator<Item = usize> {
-    (0..RULES.len())
+pub fn usable_rules(&Random { is_signed, is_for_prover, .. }: &Random) -> impl Iterator<Item = usize> + use<> {
+    (0..if is_for_prover { PROVABLE.len() } else { RULES.len() })
         .filter(move |rule| is_signed || !RULES[*rule].1.starts_with('-') && !RULES[*rule].1.ends_with("Int"))
 }
 
@@ -162,7 +167,7 @@ impl Generator<'_> {
         if depth == 0 {
             return self.leaf(of, scope);
         }
-        let usable = usable_rules(self.random.is_signed).filter(|rule| scope.allows_primes || !has_prime(*rule));
+        let usable = usable_rules(self.random).filter(|rule| scope.allows_primes || !has_prime(*rule));
         let mut rules: Vec<_> = usable.filter_map(|rule| Some((rule, matched(RULES[rule].0, of)?))).collect();
         // The rules for any type would otherwise outnumber those for this one.
         if self.random.below(2) == 0 && rules.iter().any(|(rule, _)| RULES[*rule].0 != "T") {
@@ -243,6 +248,9 @@ impl Generator<'_> {
         for item in items {
             if item == "primed" {
                 outer.names.retain(|name| name.can_be_primed);
+                outer.allows_primes = false;
+            } else if item == "unprimed" {
+                outer.names.retain(|name| name.is_global);
                 outer.allows_primes = false;
             } else if item == "operator" || item == "instance" {
                 outer.names.retain(|name| name.is_global);

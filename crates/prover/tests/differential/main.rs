@@ -1,10 +1,11 @@
 //! Tests the translator against TLC on generated expressions and actions: nothing that TLC refutes may be proved,
-//! and TLC must confirm each counterexample to induction that the prover shows.
+//! and TLC must confirm each counterexample to induction that the prover shows. `conformance` tests the evaluator.
 //!
 //! `SYNOD_SEED` selects another batch, and `SYNOD_ROUNDS` its size. A round starts one case with each rule. No verdict
 //! depends on time, because z3's limit counts work.
 
 mod claims;
+mod conformance;
 #[expect(dead_code, reason = "only `install` needs it")]
 #[path = "../../src/error.rs"]
 mod error;
@@ -21,7 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use claims::Claim;
 use generate::{Case, State, usable_rules};
-use rules::RULES;
+use rules::{PROVABLE, RULES};
 use types::Random;
 
 const QUICK_ROUNDS: u64 = 3;
@@ -36,12 +37,12 @@ fn setting(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|text| text.parse().unwrap_or_else(|_| panic!("{name} must be a natural number")))
 }
 
-fn cases(seed: u64, rounds: u64) -> Vec<Case> {
-    let (mut random, mut cases) = (Random { seed, is_signed: true }, Vec::new());
+fn cases(seed: u64, rounds: u64, is_for_prover: bool) -> Vec<Case> {
+    let (mut random, mut cases) = (Random { seed, is_signed: true, is_for_prover }, Vec::new());
     for round in 0..rounds {
         random.is_signed = round % 2 == 0;
         let mut state = State::new(&mut random);
-        for rule in usable_rules(random.is_signed) {
+        for rule in usable_rules(&random) {
             cases.push(Case::new(&mut random, cases.len(), &state, rule));
             if cases.len() % GROUP == 0 || RULES[rule].0 == "Step T" {
                 state = State::new(&mut random);
@@ -54,7 +55,7 @@ fn cases(seed: u64, rounds: u64) -> Vec<Case> {
 #[test]
 fn proved_claims_hold_in_tlc() {
     let (seed, rounds) = (setting("SYNOD_SEED"), setting("SYNOD_ROUNDS"));
-    let cases = cases(seed.unwrap_or(0), rounds.unwrap_or(QUICK_ROUNDS));
+    let cases = cases(seed.unwrap_or(0), rounds.unwrap_or(QUICK_ROUNDS), true);
     let outcomes = cases.chunks(CASES_PER_TLC_RUN).flat_map(claims::evaluate);
     let mut all: Vec<_> =
         cases.iter().zip(outcomes).flat_map(|(case, outcome)| claims::claims(case, &outcome)).collect();
@@ -95,11 +96,11 @@ fn proved_claims_hold_in_tlc() {
         let untested = unused_rules(false_claims.into_iter().filter(|claim| claim.verdict.is_ok()));
         assert!(untested.is_empty(), "the prover has tried no false claim with {untested:#?}");
         let unproved = unused_rules(true_claims.into_iter().filter(is_proved));
-        assert!(20 * unproved.len() <= RULES.len(), "no proved claim uses {unproved:#?}");
+        assert!(20 * unproved.len() <= PROVABLE.len(), "no proved claim uses {unproved:#?}");
     }
 }
 
 fn unused_rules<'a>(claims: impl Iterator<Item = &'a Claim<'a>>) -> Vec<&'static str> {
     let used: BTreeSet<_> = claims.flat_map(|claim| &claim.case.rules).collect();
-    (0..RULES.len()).filter(|rule| !used.contains(rule)).map(|rule| RULES[rule].1).collect()
+    (0..PROVABLE.len()).filter(|rule| !used.contains(rule)).map(|rule| RULES[rule].1).collect()
 }

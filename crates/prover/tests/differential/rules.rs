@@ -1,4 +1,4 @@
-//! The grammar: one rule for each construct that the prover supports.
+//! The grammar: one rule for each construct that the prover or the evaluator supports.
 //!
 //! Types are in prefix notation: `Bool`, `Int`, `Str`, `Node` (model values), `Set T`, `Seq T`, `Fun K T`, `Rec T U`
 //! (with the fields `a` and `b`) and `Pair T U`. `T` and `U` stand for any type, and `K` for `Int` or `Node`. `Step T`
@@ -8,14 +8,18 @@
 //! separated by commas, come the names that the expression may use:
 //!
 //! - `x: T` is a bound variable, and `x= T` an argument, a LET definition or `@`;
-//! - `primed` says that the expression will be primed;
+//! - `primed` says that the expression will be primed, and `unprimed` that it must not depend on the next state;
 //! - `operator` makes it the body of a new top-level operator, whose name takes its place;
 //! - `instance` substitutes it for the variable of the module `Inner`, and the instance's name takes its place.
+
+use std::sync::LazyLock;
 
 /// The type of the result, the template, and when the result is defined. There, `$1` repeats the first expression.
 pub type Rule = (&'static str, &'static str, &'static str);
 
-pub const RULES: &[Rule] = &[
+pub static RULES: LazyLock<Vec<Rule>> = LazyLock::new(|| [PROVABLE, EVALUABLE].concat());
+
+pub const PROVABLE: &[Rule] = &[
     ("Bool", r"~$(Bool)", ""),
     ("Bool", r"$(Bool) /\ $(Bool)", ""),
     ("Bool", r"$(Bool) \/ $(Bool)", ""),
@@ -130,4 +134,39 @@ pub const RULES: &[Rule] = &[
     ("Step T", r"CASE $(Bool) -> $(Step T) [] OTHER -> $(Step T)", ""),
     ("Step T", r"LET $x == $(U) IN $(Step T, x= U)", ""),
     ("Step T", r"$(Step T, operator, x= U, y= K)($(U), $(K))", ""),
+];
+
+/// The constructs that only the evaluator supports.
+const EVALUABLE: &[Rule] = &[
+    ("T", r"LET $y($x) == $x' IN $y($(T, primed))", ""),
+    ("Bool", r"LET $y($x) == $x' = $x IN $y($(T, primed))", ""),
+    ("Bool", r"LET $x == $(T, primed) IN UNCHANGED $x", ""),
+    ("Bool", r"ENABLED (p' \in {p} /\ UNCHANGED <<q, r>> /\ phase' \in $(Set Int, unprimed) /\ phase' > 1)", ""),
+    ("Bool", r"$(Int) \in Nat \ $(Set Int)", ""),
+    ("Bool", r"$(Int) \in {$x \in Nat : $x > 1} \cup {-1}", ""),
+    ("Bool", r"$(Fun Node Set Int) \in [Node -> SUBSET Nat]", ""),
+    ("Bool", r"$(Rec Int Seq Str) \in [a : Nat, b : Seq(STRING)]", ""),
+    ("Bool", r"<<$(Int), $(Int), $(Bool)>> \in Nat \X (0 .. 2) \X BOOLEAN", ""),
+    ("Bool", r"\E <<$x, $y>> \in $(Set Pair T U) : $(Bool, x: T, y: U)", ""),
+    ("Bool", r"SetToBag($(Set K)) \sqsubseteq SetToBag($(Set K))", ""),
+    ("Int", r"$(Int) \div (-2)", ""),
+    ("Int", r"2 ^ ($(Int) % 3)", ""),
+    ("Int", r"Len($(Str) \o $(Str))", ""),
+    ("Int", r"Cardinality(Permutations({$(K), $(K), $(K)}))", ""),
+    ("Int", r"Cardinality(SubBag(SetToBag({$(K)}) (+) SetToBag({$(K), $(K)})))", ""),
+    ("Int", r"BagCardinality(BagUnion({SetToBag($(Set K)), SetToBag($(Set K))}))", ""),
+    ("Int", r"LET $y[$x \in Nat] == IF $x = 0 THEN $(Int) ELSE $y[$x - 1] + $(Int, x: Int) IN $y[2]", ""),
+    ("Int", r"LET RECURSIVE $y(_) $y($x) == IF $x = <<>> THEN 0 ELSE $x[1] + $y(Tail($x)) IN $y($(Seq Int))", ""),
+    ("Int", r"LET $y($x(_, _)) == $x($(Int), $(Int)) IN $y(++) + $y( - )", ""),
+    ("Set Int", r"$(Set Int) \cap Nat", ""),
+    ("Set Seq K", r"$(Set K) \X {$(K)} \times $(Set K)", ""),
+    ("Seq T", r"SelectSeq($(Seq T), LAMBDA $x : $(Bool, x: T))", ""),
+    ("Seq Int", r"SortSeq($(Seq Int), LAMBDA $x, $y : $x > $y)", ""),
+    ("Fun K Int", r"(SetToBag($(Set K)) (+) SetToBag($(Set K))) (-) SetToBag($(Set K))", ""),
+    ("T", r"[$x \in Int, $y \in BOOLEAN |-> $(T, x: Int, y: Bool)][$(Int), $(Bool)]", ""),
+    ("T", r"LET $y($x(_)) == $x($(U)) IN $y(LAMBDA $x : $(T, x= U))", ""),
+    ("Step T", r"LET $y($x) == $x' = $(T) IN $y($v)", ""),
+    ("Step T", r"LET $y($x) == UNCHANGED $x IN $y($v)", ""),
+    ("Step T", r"[$(Step T)]_$v", ""),
+    ("Step T", r"<<$(Step T)>>_$v", ""),
 ];

@@ -6,6 +6,8 @@ use tempfile::TempDir;
 
 use crate::install;
 
+pub const INNER: &str = "---- MODULE Inner ----\nVARIABLE v\nOwn == v\nSubstituted == Own\nPrimed == Own'\n====\n";
+
 /// Returns the strings that TLC prints while it checks a module with `Init` and `Next`.
 pub fn tlc(body: &str, constants: &str) -> Vec<String> {
     let (directory, _) = modules(body);
@@ -50,8 +52,7 @@ pub fn prove(body: &str, plan: &str, effort: u32) -> Result<String, (String, Str
 /// Writes the module `M`, and the one that it instantiates. Returns the directory and the text of `M`.
 fn modules(body: &str) -> (TempDir, String) {
     let (directory, module) = (tempfile::tempdir().unwrap(), format!("---- MODULE M ----\n{body}\n====\n"));
-    let inner = "---- MODULE Inner ----\nVARIABLE v\nSubstituted == v\nPrimed == v'\n====\n";
     std::fs::write(directory.path().join("M.tla"), &module).unwrap();
-    std::fs::write(directory.path().join("Inner.tla"), inner).unwrap();
+    std::fs::write(directory.path().join("Inner.tla"), INNER).unwrap();
     (directory, module)
 }

@@ -7,6 +7,8 @@ pub struct Random {
     pub seed: u64,
     /// Whether to use the module Integers. Without it, the prover translates arithmetic differently.
     pub is_signed: bool,
+    /// Whether to generate only what the prover supports.
+    pub is_for_prover: bool,
 }
 
 /// The types for which `T`, `U` and `K` stand.

@@ -1,8 +1,13 @@
 //! The constants of a TLC run, so that tests check the code against the same model that TLC has checked.
 
-use super::{Error, Run};
+use super::source::Source;
+use super::{Error, Run, specification};
 use std::collections::BTreeMap;
-use tla_eval::{Evaluator, Spec, State, Value};
+use synod_tla::evaluate::Evaluator;
+use synod_tla::modules::Modules;
+use tla_eval::{State, Value};
+
+const STANDARD: &str = "Integers, Sequences, FiniteSets, TLC";
 
 /// Returns the constants of a run. A TLC model value is represented by its name, as a string.
 pub(super) fn constants(run: &Run) -> Result<BTreeMap<String, Value>, Error> {
@@ -10,16 +15,19 @@ pub(super) fn constants(run: &Run) -> Result<BTreeMap<String, Value>, Error> {
         if is_name(text) { format!("{name} == \"{text}\"\n") } else { format!("{name} == {text}\n") }
     };
     let definitions: String = run.constants.iter().map(definition).collect();
-    let module = format!("---- MODULE Constants ----\nEXTENDS Naturals, FiniteSets, TLC\n{definitions}====\n");
-    let invalid = |why: String| Error::new(format!("the constants of {}: {why}", run.config));
-    let module = synod_tla::parse(&module).map_err(|error| invalid(error.message))?;
-    let module = Spec::parse(&module.text).map_err(|error| invalid(error.to_string()))?;
-    let evaluator = Evaluator::new(&module, BTreeMap::new()).expect("they are defined, and not declared");
-    let value = |name: &String| {
-        let value = evaluator.value_of(name, &State::new());
-        Ok((name.clone(), value.map_err(|error| Error::new(format!("{name} of {}: {error}", run.config)))?))
+    // The constants may refer to each other in any order.
+    let names: String = run.constants.keys().map(|name| format!("RECURSIVE {name}\n")).collect();
+    let module = format!("---- MODULE Constants ----\nEXTENDS {STANDARD}\n{names}{definitions}====\n");
+    let invalid = |error: synod_tla::Error| Error::new(format!("the constants of {}: {}", run.config, error.message()));
+    let modules = Modules::read("Constants", &module, &mut &Source::Modules(&[])).map_err(invalid)?;
+    let defined = run.constants.keys().filter_map(|name| Some((name, specification::definition(&modules, name)?)));
+    let (names, formulas): (Vec<_>, Vec<_>) = defined.unzip();
+    let (evaluator, none) = (Evaluator::new(&modules, State::new(), &formulas).map_err(invalid)?, State::new());
+    let value = |(index, name): (usize, &String)| match evaluator.value(index, &evaluator.states(&none, None)) {
+        Ok(value) => Ok((name.clone(), value)),
+        Err(error) => Err(Error::new(format!("{name} of {}: {}", run.config, error.message()))),
     };
-    run.constants.keys().map(value).collect()
+    names.into_iter().enumerate().map(value).collect()
 }
 
 fn is_name(text: &str) -> bool {

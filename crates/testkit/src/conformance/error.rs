@@ -17,6 +17,10 @@ impl Error {
         Error { message, is_limit: false }
     }
 
+    pub(super) fn of(error: synod_tla::Error) -> Self {
+        Error::new(error.to_string())
+    }
+
     pub(super) fn limit(states: u64) -> Self {
         Error { message: format!("the system has more than {states} states"), is_limit: true }
     }

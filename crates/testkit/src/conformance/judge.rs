@@ -1,7 +1,7 @@
 //! Checks steps against a specification. Caches the states that occur, and evaluates each pair of states once.
 
 use super::Error;
-use super::specification::{Action, Specification};
+use super::specification::Specification;
 use ahash::{HashMap, HashSet};
 use std::cmp::Reverse;
 use std::collections::hash_map::Entry;
@@ -10,7 +10,8 @@ use std::fmt::Display;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use tla_eval::{Blocked, Evaluator, State, Value};
+use synod_tla::evaluate::Evaluator;
+use tla_eval::{Blocked, State, Value};
 
 /// The index of a cached mapped state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -73,15 +74,15 @@ pub(super) struct Judge<'t> {
 impl<'t> Judge<'t> {
     pub(super) fn new(specification: &'t Specification, constants: BTreeMap<String, Value>) -> Result<Self, Error> {
         let name = &specification.name;
-        if let Some(constant) = specification.spec.constants().find(|constant| !constants.contains_key(*constant)) {
+        if let Some(constant) = specification.modules.constants().find(|constant| !constants.contains_key(*constant)) {
             return Err(Error::new(format!("the constant {constant} of {name} has no value")));
         }
-        let evaluator = Evaluator::new(&specification.spec, constants);
-        let evaluator = evaluator.map_err(|error| Error::new(format!("{name}: {error}")))?;
+        let evaluator =
+            Evaluator::new(&specification.modules, constants, &specification.formulas()).map_err(Error::of)?;
         Ok(Judge {
             specification,
             evaluator,
-            variables: specification.spec.variables().map(str::to_string).collect(),
+            variables: specification.modules.variables().map(str::to_string).collect(),
             states: Vec::new(),
             places: HashMap::default(),
             allowed: HashSet::default(),
@@ -115,7 +116,8 @@ impl<'t> Judge<'t> {
 
     /// Whether `Init` allows a state.
     pub(super) fn allows_first(&self, state: Kept) -> Result<bool, Error> {
-        self.evaluator.holds_at("Init", self.state(state)).map_err(|error| self.unevaluable("Init", error))
+        let (init, state) = (self.specification.actions.len(), self.evaluator.states(self.state(state), None));
+        self.evaluator.holds(init, &state).map_err(|error| self.unevaluable("Init", error))
     }
 
     /// Returns whether `Next` allows a step, evaluated once per pair of states. Actions are tried in order of how many
@@ -133,9 +135,15 @@ impl<'t> Judge<'t> {
         let is_exact = self.step_count() < self.coverage_steps;
         let mut actions: Vec<_> = (0..taken.len()).collect();
         actions.sort_by_key(|action| Reverse(taken[*action]));
+        let (before, after) = (&*self.states[from.0], &*self.states[to.0]);
+        let step = self.evaluator.states(before, Some(after));
         for action in actions {
+            let unevaluable = |error| {
+                let changes = super::report::changes(before, after).join("\n");
+                self.unevaluable(&self.specification.actions[action].name, format_args!("{error}\n{changes}"))
+            };
             let is_of_interest = !allowed || seeks_coverage && (is_exact || !self.is_taken[action]);
-            if is_of_interest && self.action_allows(action, from, to)? {
+            if is_of_interest && self.evaluator.holds(action, &step).map_err(unevaluable)? {
                 taken[action] += 1;
                 self.is_taken[action] = true;
                 allowed = true;
@@ -149,37 +157,16 @@ impl<'t> Judge<'t> {
         Ok(allowed)
     }
 
-    fn action_allows(&self, action: usize, from: Kept, to: Kept) -> Result<bool, Error> {
-        let Action { name, formula } = &self.specification.actions[action];
-        let (from, to) = (self.state(from), self.state(to));
-        let allowed = match formula {
-            None => self.evaluator.step_allowed(name, from, to),
-            Some(formula) => self.evaluator.eval_at(formula, from, Some(to)).and_then(|value| match value {
-                Value::Bool(allowed) => Ok(allowed),
-                other => Err(tla_eval::Error::Type(format!("{other} is not a Boolean"))),
-            }),
-        };
-        allowed.map_err(|error| {
-            self.unevaluable(name, format_args!("{error}\n{}", super::report::changes(from, to).join("\n")))
-        })
-    }
-
     fn unevaluable(&self, formula: &str, why: impl Display) -> Error {
         Error::new(format!("{formula} of {} cannot be evaluated: {why}", self.specification.name))
     }
 
     /// The actions that came closest to allowing a step that none allows, the closest first.
     pub(super) fn why_not(&self, from: Kept, to: Kept) -> Result<Vec<Blocked>, Error> {
-        // Given `Next` as a whole, the evaluator examines only the last sixteen actions, but it needs a name.
-        let Specification { actions, next, .. } = self.specification;
-        let names = match actions.iter().all(|action| action.formula.is_none()) {
-            true => actions.iter().map(|action| action.name.as_str()).collect(),
-            false => vec![*next],
-        };
-        let mut reasons = Vec::new();
-        for name in names {
-            let found = self.evaluator.why_not(name, self.state(from), self.state(to));
-            reasons.extend(found.map_err(|error| self.unevaluable(name, error))?);
+        let (step, mut reasons) = (self.evaluator.states(self.state(from), Some(self.state(to))), Vec::new());
+        for (index, action) in self.specification.actions.iter().enumerate() {
+            reasons
+                .extend(self.evaluator.explain(index, &step).map_err(|error| self.unevaluable(&action.name, error))?);
         }
         reasons.sort_by_key(|blocked| Reverse((blocked.satisfied * 1000 / blocked.total, blocked.satisfied)));
         Ok(reasons)

@@ -165,7 +165,8 @@ impl Conformance {
         Conformance { config: name, ..self }
     }
 
-    /// Sets a constant, or overrides one of the run's constants.
+    /// Sets a constant, or overrides one of the run's constants. As in TLC, it may also replace a definition without
+    /// parameters, such as `None == CHOOSE v : v \notin Values`.
     ///
     /// # Panics
     ///
@@ -191,7 +192,7 @@ impl Conformance {
     }
 
     fn constants(&self, specification: &Specification) -> Result<BTreeMap<String, Value>, Error> {
-        let is_unknown = |name: &&String| specification.spec.constants().all(|declared| declared != *name);
+        let is_unknown = |name: &&String| !specification.modules.accepts_value(name);
         if !matches!(self.source, Source::Default)
             && let Some(name) = self.constants.keys().find(is_unknown)
         {

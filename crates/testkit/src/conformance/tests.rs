@@ -122,7 +122,7 @@ fn a_variable_that_the_spec_does_not_have_is_an_error() {
 }
 
 #[test]
-#[should_panic = "cannot be evaluated"]
+#[should_panic = "expected a function, got 1"]
 fn a_constant_of_a_wrong_type_is_an_error() {
     held(system(3), state).constant("Script", number(1)).explore();
 }

@@ -1,0 +1,81 @@
+//! Explains a rejected step: finds how close each action comes to allowing it.
+
+use super::context::{Context, Env, Unfolded};
+use super::node::{Binder, Kind, Name, Node};
+use crate::error::Result;
+use tla_eval::Blocked;
+use tla_syntax::Expr;
+
+/// The largest number of characters that are shown of a formula.
+const SHOWN_MAX: usize = 160;
+
+impl<'p> Context<'p, '_> {
+    /// Adds the closest attempt at each action in `node` to `found`. `action` is the call that `node` belongs to.
+    pub fn explain(&self, node: &'p Node<'p>, env: &Env<'p>, action: &str, found: &mut Vec<Blocked>) -> Result<()> {
+        let inner_action = match &node.kind {
+            Kind::Standard("\\/", disjuncts) => {
+                return disjuncts.iter().try_for_each(|disjunct| self.explain(disjunct, env, action, found));
+            }
+            Kind::Bind(Binder::Exists, bounds, body) => {
+                let visit = &mut |_: &[_], env: &_| self.explain(body, env, action, found).map(|()| false);
+                return self.any_binding(bounds, env, visit).map(drop);
+            }
+            Kind::Call(Name::Global(index), arguments) => self.shown_call(node, *index, arguments, env),
+            Kind::Let(..) => Some(action.to_string()),
+            _ => None,
+        };
+        if let Some(action) = inner_action
+            && let Some(Unfolded::Node(body, env, _)) = self.expand(node, env)?
+        {
+            return self.explain(body, &env, &action, found);
+        }
+        let Some(new) = self.attempt(node, env, action) else { return Ok(()) };
+        match found.iter_mut().find(|old| old.action.split('(').next() == new.action.split('(').next()) {
+            Some(old) if old.satisfied * new.total < new.satisfied * old.total => *old = new,
+            Some(_) => {}
+            None => found.push(new),
+        }
+        Ok(())
+    }
+
+    fn attempt(&self, node: &'p Node<'p>, env: &Env<'p>, action: &str) -> Option<Blocked> {
+        let conjuncts = if let Kind::Standard("/\\", all) = &node.kind { all } else { std::slice::from_ref(node) };
+        let results = conjuncts.iter().map(|conjunct| (conjunct, self.holds(conjunct, env)));
+        let mut failures = results.filter(|(_, result)| *result != Ok(true));
+        let (first, result) = failures.next()?;
+        Some(Blocked {
+            action: if action.is_empty() { self.shown(node) } else { action.to_string() },
+            satisfied: conjuncts.len() - 1 - failures.count(),
+            total: conjuncts.len(),
+            conjunct: self.shown(first),
+            about_next_state: first.source.mentions_next_state(),
+            error: result.err().map(|error| error.message().to_string()),
+        })
+    }
+
+    /// Returns a call such as `Send(p = 1)`, if it is the call of a definition by name.
+    fn shown_call(&self, call: &Node<'_>, index: usize, arguments: &'p [Node<'p>], env: &Env<'p>) -> Option<String> {
+        let def = self.evaluator.modules.declarations[index].definition()?;
+        let name = match call.source {
+            Expr::Ident(_) | Expr::Apply(..) => def.name.clone(),
+            Expr::Qualified { instance, name, .. } => format!("{instance}!{name}"),
+            _ => return None,
+        };
+        let shown = Vec::from_iter(def.params.iter().zip(arguments).map(|(parameter, argument)| {
+            let value = if parameter.arity == 0 { self.value(argument, env).ok() } else { None };
+            format!("{} = {}", parameter.name, value.map_or_else(|| self.shown(argument), |it| it.to_string()))
+        }));
+        Some(if shown.is_empty() { name } else { format!("{name}({})", shown.join(", ")) })
+    }
+
+    pub fn shown(&self, node: &Node<'_>) -> String {
+        let (modules, mut text) = (self.evaluator.modules, node.source.to_string());
+        if let Some(factor) = modules.scopes[modules.declarations[node.within].scope].file.parsed.further_factor() {
+            text = text.replace(&format!(" {} ", factor.symbol()), " \\X ");
+        }
+        if let Some((end, _)) = text.char_indices().nth(SHOWN_MAX) {
+            text.replace_range(end.., "...");
+        }
+        text
+    }
+}
