@@ -5,7 +5,7 @@ use synod::system::Kind;
 use synod_testkit::{Algorithm, Case, Explorable, Simulated};
 
 pub fn briefly(algorithm: &Algorithm) {
-    simulate(algorithm, 6_000);
+    simulate(algorithm, synod_testkit::soak::BRIEF_EVENTS);
 }
 
 /// Also requires that every `sometimes` property is reached.
@@ -27,8 +27,12 @@ fn simulate(algorithm: &Algorithm, events: u64) -> Vec<(&Case, Simulated)> {
             panic!("{name}, from seed {}: {}", violation.seed, violation.shrunk);
         }
         let Simulated { runs, rests, .. } = simulated;
-        // The limit on events may cut the last run short.
-        assert!(rests > 0 && rests + 1 >= runs, "{name}: only {rests} of {runs} runs completed their workload");
+        // A crash may block a script, unless the system has a property that forbids it.
+        let has_crashes = case.system.fault_kinds().iter().any(|kind| ["crash", "restart"].contains(kind));
+        assert!(
+            rests == runs || has_crashes && rests > 0,
+            "{name}: only {rests} of {runs} runs completed their workload"
+        );
         results.push((case, simulated));
     }
     assert!(!results.is_empty(), "{} has no soak system", algorithm.name);

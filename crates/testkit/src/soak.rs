@@ -8,6 +8,9 @@ use synod::event::{Data, Module};
 use synod::patch::Patch;
 use synod::system::{Faults, Network, Script, System};
 
+/// The number of events for which `synod check` simulates each soak system.
+pub const BRIEF_EVENTS: u64 = 6_000;
+
 /// Returns a network that loses, duplicates and reorders messages.
 pub fn lossy() -> Network {
     duplicating().fair_loss()

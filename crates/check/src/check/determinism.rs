@@ -2,20 +2,33 @@
 //!
 //! The search caches each result, so it would explore only one of several. Every distinct call is therefore repeated,
 //! and compared with the same call on other threads and in later passes.
+//!
+//! A hash map inside a state keeps its seed in such a repetition. So after the search, all calls are replayed in order,
+//! each on values that the replay itself has created.
 
-use super::hash::{Map, Mix};
+use super::common::Common;
+use super::hash::{Map, Mix, Set};
+use super::hash_order::creates_hasher;
 use super::refused::refuse;
-use super::source::{Part, Source};
-use crate::system::{Cause, Local, Outcome};
-use std::hash::{BuildHasher, BuildHasherDefault, Hash, RandomState};
-use std::io::Write;
+use super::source::{NOTHING_SEEN, Part, Source};
+use crate::sort::sort_by;
+use crate::system::{Cause, Local, Outcome, Tick};
+use std::hash::{BuildHasher, BuildHasherDefault, Hash};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The number of repetitions of a call that creates a `HashMap` or a `HashSet`. Two entries come in the same order half
 /// of the time, so one repetition is too few. After [`THOROUGH_CALLS`] such calls the smaller number applies.
 const REPETITIONS_WITH_HASHER: [usize; 2] = [32, 8];
 const THOROUGH_CALLS: usize = 1 << 10;
+
+/// The largest number of replays.
+const REPLAYS: usize = 32;
+/// The number of calls in all replays together: without a sign of a hash map, and with one.
+const REPLAYED_CALLS: [usize; 2] = [1 << 9, 1 << 18];
+
+/// What every report assumes, because no repetition can prove it.
+pub(super) const ASSUMPTION: &str = "steps and properties are deterministic, whatever the order of a hash map";
 
 const ADVICE: &str = "it must not depend on the order of a HashMap or HashSet, a clock, a random generator or a static";
 
@@ -23,6 +36,7 @@ const ADVICE: &str = "it must not depend on the order of a HashMap or HashSet, a
 enum Call {
     Handler { id: usize, process: u32, cause: Cause<u32, u32> },
     Observer { history: u32, seen: u32 },
+    Tick { process: u32, time: Tick },
 }
 
 type Reaction = Vec<Outcome<u32, u32, u32>>;
@@ -30,9 +44,26 @@ type Reaction = Vec<Outcome<u32, u32, u32>>;
 /// A digest of the result of each call so far. All threads share it.
 #[derive(Default)]
 pub(super) struct Calls {
-    digests: Mutex<Map<Call, u64>>,
+    log: Mutex<Log>,
     with_hasher: AtomicUsize,
     of_handlers: AtomicU64,
+}
+
+#[derive(Default)]
+struct Log {
+    digests: Map<Call, u64>,
+    /// The calls, each after those that have produced its arguments.
+    order: Vec<Call>,
+    /// The sender and the receiver of each message.
+    ends: Vec<(u8, u8)>,
+    /// If sends are observed: the observations of each call's first result.
+    first_seen: Map<Call, u32>,
+    /// For some observations, those that have the same sends in another order.
+    reordered: Map<u32, Set<u32>>,
+}
+
+fn digest(value: &impl Hash) -> u64 {
+    BuildHasherDefault::<Mix>::default().hash_one(value)
 }
 
 impl Calls {
@@ -41,37 +72,91 @@ impl Calls {
         self.of_handlers.load(Ordering::Relaxed)
     }
 
+    fn log(&self) -> MutexGuard<'_, Log> {
+        self.log.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns the digest that the call had before.
+    fn record(&self, call: Call, digest: u64) -> Option<u64> {
+        let mut log = self.log();
+        let earlier = log.digests.insert(call, digest);
+        log.order.extend(earlier.is_none().then_some(call));
+        earlier
+    }
+
     /// Returns a result of `call`, or else that result and a different one, if that is still known.
-    fn repeat<T: Hash + PartialEq>(&self, call: Call, compute: impl Fn() -> T) -> Result<T, (T, Option<T>)> {
-        let before = next_hasher_key();
-        let result = compute();
-        let has_created_hasher =
-            next_hasher_key().zip(before).is_some_and(|(now, before)| now != before.wrapping_add(1));
-        let digest = BuildHasherDefault::<Mix>::default().hash_one(&result);
-        let earlier = self.digests.lock().unwrap_or_else(PoisonError::into_inner).insert(call, digest);
-        let repetitions = match earlier {
-            Some(earlier) if earlier == digest => 0,
+    fn repeat<T>(&self, call: Call, compute: impl Fn() -> T, digest: impl Fn(&T) -> u64) -> Result<T, (T, Option<T>)> {
+        let (result, has_created_hasher) = creates_hasher(&compute);
+        let expected = digest(&result);
+        let repetitions = match self.record(call, expected) {
+            Some(earlier) if earlier == expected => 0,
             Some(_) => return Err((result, None)),
             None if !has_created_hasher => 1,
             None => {
                 REPETITIONS_WITH_HASHER[usize::from(self.with_hasher.fetch_add(1, Ordering::Relaxed) >= THOROUGH_CALLS)]
             }
         };
-        match (0..repetitions).map(|_| compute()).find(|other| *other != result) {
+        match (0..repetitions).map(|_| compute()).find(|other| digest(other) != expected) {
             Some(other) => Err((result, Some(other))),
             None => Ok(result),
         }
     }
 }
 
-/// Returns the key of a new hasher. The standard library adds one for each hasher that a thread creates, and shows the
-/// key only in `Debug` output. If that changes, a test fails, and calls are merely repeated less often.
-fn next_hasher_key() -> Option<u64> {
-    // The key comes first. Formatting stops with an error when the buffer is full, which saves most of its time.
-    let mut start = [0; 72];
-    let _ = write!(&mut start[..], "{:?}", RandomState::new().build_hasher());
-    let shown = str::from_utf8(&start).ok()?;
-    shown.split_once("k0: ")?.1.split_once(',')?.0.parse().ok()
+/// Returns a digest in which the order of sends counts only within a FIFO channel.
+fn digest_of_reaction(source: &dyn Source, call: Call, reaction: &Reaction) -> u64 {
+    if reaction.iter().all(|outcome| outcome.sent.len() < 2) {
+        return digest(reaction);
+    }
+    let (mut reaction, log) = (reaction.clone(), &mut *source.calls().log());
+    source.ends(&mut log.ends);
+    let is_fifo = source.rules().network.is_fifo();
+    let rank = |message: &u32| if is_fifo { log.ends[*message as usize].1.into() } else { *message };
+    for Outcome { sent, seen, .. } in &mut reaction {
+        sort_by(sent, |one, other| rank(one).cmp(&rank(other)));
+        if source.observes_sends() {
+            let seen = std::mem::replace(seen, NOTHING_SEEN);
+            let first = *log.first_seen.entry(call).or_insert(seen);
+            if first != seen {
+                log.reordered.entry(first).or_default().insert(seen);
+                log.reordered.entry(seen).or_default().insert(first);
+            }
+        }
+    }
+    digest(&reaction)
+}
+
+/// Replays the calls of a search with new hash maps. Refuses the system if a result differs.
+pub(super) fn replay(common: &Common<'_>) {
+    let (source, calls) = (common.source, common.source.calls());
+    let has_hash_map = source.renew_values() || calls.with_hasher.load(Ordering::Relaxed) > 0;
+    let order = std::mem::take(&mut calls.log().order);
+    let replays = (REPLAYED_CALLS[usize::from(has_hash_map)] / order.len().max(1)).clamp(has_hash_map.into(), REPLAYS);
+    for _ in (0..replays).take_while(|_| common.limit().is_none()) {
+        for call in &order {
+            match *call {
+                Call::Handler { id, process, cause } => _ = checked_reaction(source, id, process, cause),
+                Call::Observer { history, seen } if has_hash_map => _ = observe(source, history, seen),
+                Call::Observer { .. } => {}
+                Call::Tick { process, time } => _ = source.tick(process, time),
+            }
+        }
+    }
+    let reordered = std::mem::take(&mut calls.log().reordered);
+    for call in order {
+        let Call::Observer { history, seen } = call else { continue };
+        let mut others = reordered.get(&seen).into_iter().flatten();
+        if others.any(|other| source.observe(history, *other) != source.observe(history, seen)) {
+            let shown = format!("the history: {}", source.shown(Part::History, history));
+            refuse(format!("the history records an order of sends that is not deterministic: {ADVICE}"), shown);
+        }
+    }
+}
+
+/// Returns a process after time has passed.
+pub(super) fn tick(source: &dyn Source, process: u32, time: Tick) -> u32 {
+    source.calls().record(Call::Tick { process, time }, 0);
+    source.tick(process, time)
 }
 
 /// Returns the reaction of a process. Refuses the system if the handler is not deterministic.
@@ -79,8 +164,13 @@ pub(super) fn react(source: &dyn Source, id: usize, process: u32, cause: Cause<u
     if !matches!(cause, Cause::Crash(_) | Cause::Corrupt) {
         source.calls().of_handlers.fetch_add(1, Ordering::Relaxed);
     }
+    checked_reaction(source, id, process, cause)
+}
+
+fn checked_reaction(source: &dyn Source, id: usize, process: u32, cause: Cause<u32, u32>) -> Reaction {
     let call = Call::Handler { id, process, cause };
-    source.calls().repeat(call, || source.react(id, process, cause)).unwrap_or_else(|(one, other)| {
+    let digest = |reaction: &Reaction| digest_of_reaction(source, call, reaction);
+    source.calls().repeat(call, || source.react(id, process, cause), digest).unwrap_or_else(|(one, other)| {
         let event = match cause {
             Cause::Message(message) => format!("the message {}", source.shown(Part::Message, message)),
             Cause::Local(local) => match source.shown_local(local) {
@@ -106,7 +196,8 @@ pub(super) fn react(source: &dyn Source, id: usize, process: u32, cause: Cause<u
 
 /// Returns the history after some observations. Refuses the system if the observer is not deterministic.
 pub(super) fn observe(source: &dyn Source, history: u32, seen: u32) -> Option<u32> {
-    source.calls().repeat(Call::Observer { history, seen }, || source.observe(history, seen)).unwrap_or_else(|_| {
+    let call = Call::Observer { history, seen };
+    source.calls().repeat(call, || source.observe(history, seen), digest).unwrap_or_else(|_| {
         let shown = format!("the history: {}", source.shown(Part::History, history));
         refuse(format!("the observer is not deterministic: {ADVICE}"), shown)
     })
@@ -117,17 +208,4 @@ pub(super) fn refuse_unrepeatable() -> ! {
     let why = "the search cannot be repeated: a property, a constraint or a reduction is not deterministic, or the \
                declared reduction is false";
     refuse(why, "")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_creation_of_a_hash_map_is_noticed() {
-        let first = next_hasher_key().unwrap();
-        assert_eq!(next_hasher_key(), Some(first.wrapping_add(1)));
-        drop(std::collections::HashMap::<u8, u8>::new());
-        assert_eq!(next_hasher_key(), Some(first.wrapping_add(3)));
-    }
 }

@@ -261,7 +261,7 @@ impl Cells for Interned<'_> {
     }
 
     fn tick(&mut self, process: &u32, time: Tick) -> u32 {
-        *self.ticked.entry((*process, time)).or_insert_with(|| self.source.tick(*process, time))
+        *self.ticked.entry((*process, time)).or_insert_with(|| determinism::tick(self.source, *process, time))
     }
 
     #[inline]

@@ -1,4 +1,5 @@
 //! Looks for livelocks: states from which no quiescent state is reachable, where a `finally` property is never checked.
+//! A fault need not occur, so only the other steps count here.
 //!
 //! Building the state graph would double the time of a search, and is rarely needed. A livelock is closed under steps,
 //! so its deepest state has no successor in the next breadth-first level. The search collects these few *dead ends*. If
@@ -22,6 +23,8 @@ pub(super) struct DeadEnds {
     states: Vec<(Place, Range<usize>)>,
     /// For each row of the batch, whether it belongs to the next level.
     is_deeper: Vec<bool>,
+    /// For each row of the batch, whether a fault leads to it.
+    pub is_fault: Vec<bool>,
 }
 
 impl DeadEnds {
@@ -38,11 +41,11 @@ impl DeadEnds {
         move |row, place| is_deeper[row].set(place >= next_level[parts(place).0])
     }
 
-    /// Ends a batch whose rows are all recorded, and returns its dead ends.
-    pub fn finish(&mut self) -> impl Iterator<Item = Place> {
-        let is_deeper = &self.is_deeper;
-        let states = self.states.drain(..).filter(|(_, rows)| !rows.clone().any(|row| is_deeper[row]));
-        states.map(|(state, _)| state)
+    /// Ends a batch whose rows are all recorded, and adds its dead ends to `found`.
+    pub fn finish(&mut self, found: &mut Vec<Place>) {
+        let continues = |row: usize| self.is_deeper[row] && !self.is_fault[row];
+        found.extend(self.states.drain(..).filter(|(_, rows)| !rows.clone().any(continues)).map(|(state, _)| state));
+        self.is_fault.clear();
     }
 }
 
@@ -101,10 +104,14 @@ impl Search<'_> {
         self.budget -= 1;
         self.mail.clear();
         self.expander.load(self.visited, state);
-        let (mut leaves, mut places) = (false, Vec::new());
-        let (_, quiescent) = self.expander.expand_into(&mut self.mail, |_, fate| leaves |= fate == Fate::LeftOut);
+        let (mut leaves, mut is_fault, mut places) = (false, Vec::new(), Vec::new());
+        let (_, quiescent) = self.expander.expand_into(&mut self.mail, |step, fate| {
+            leaves |= fate == Fate::LeftOut && !step.is_fault();
+            is_fault.extend((fate == Fate::Written).then(|| step.is_fault()));
+        });
         self.visited.find_all(&self.mail, &mut places);
-        let successors: Vec<_> = places.into_iter().flatten().collect();
+        let ordinary = places.into_iter().zip(is_fault).filter(|(_, is_fault)| !is_fault);
+        let successors: Vec<_> = ordinary.filter_map(|(place, _)| place).collect();
         (!quiescent && !leaves && !successors.iter().any(|next| self.settling.contains(next))).then_some(successors)
     }
 }

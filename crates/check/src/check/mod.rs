@@ -61,6 +61,7 @@ mod direct;
 mod expander;
 mod growth;
 mod hash;
+mod hash_order;
 mod interned;
 mod judge;
 mod ledger;
@@ -418,6 +419,8 @@ fn report(common: &Common<'_>, explored: &Explored, started: Instant) -> Report 
     }
     let mut findings = Findings { source: *source, explored, limit: common.limit(), live: Vec::new() };
     let (quiescent, mut assumptions) = (shares.iter().any(|share| share.quiescent), source.assumptions());
+    determinism::replay(common);
+    assumptions.push(determinism::ASSUMPTION.to_string());
     assumptions.extend(quotient::assumption(*source));
     if findings.is_complete() {
         assumptions.extend(boundary::assumption(conditions, shares.iter().map(|share| &share.boundary)));

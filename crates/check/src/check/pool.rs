@@ -1,6 +1,7 @@
 //! An interner that all threads share: assigns a numeric ID to each value.
 
 use super::hash::Mix;
+use super::hash_order::has_hash_map;
 use std::collections::HashMap;
 use std::hash::{BuildHasher, BuildHasherDefault, Hash};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
@@ -17,6 +18,8 @@ pub(super) struct Entries<T: ?Sized> {
     /// The values, by number.
     pub values: Vec<Arc<T>>,
     index: Index,
+    /// Whether a value replaces an equal one.
+    renews: bool,
 }
 
 /// Finds numbers by hashes. It does not depend on the type of the values, so it is compiled once.
@@ -44,7 +47,7 @@ impl Index {
 
 impl<T: PartialEq + Hash + ?Sized> Pool<T> {
     pub fn new() -> Self {
-        Pool { entries: RwLock::new(Entries { values: Vec::new(), index: Index::default() }) }
+        Pool { entries: RwLock::new(Entries { values: Vec::new(), index: Index::default(), renews: false }) }
     }
 
     /// Returns the number of a value, which is added if it is new.
@@ -62,6 +65,9 @@ impl<T: PartialEq + Hash + ?Sized> Pool<T> {
         let mut candidate = entries.index.latest(hash);
         while let Some(number) = candidate {
             if *entries.values[number as usize] == *value {
+                if entries.renews {
+                    entries.values[number as usize] = value;
+                }
                 return number;
             }
             candidate = entries.index.earlier[number as usize];
@@ -87,6 +93,14 @@ impl<T: PartialEq + Hash + ?Sized> Pool<T> {
         // Adding a value takes the lock for writing.
         drop(entries);
         found.into_iter().map(|found| found.unwrap_or_else(|value| self.number_shared(value))).collect()
+    }
+
+    /// Makes each value from now on replace an equal one, from which it may differ in the order of a hash map. Returns
+    /// whether a value seems to contain such a map.
+    pub fn renew(&self) -> bool {
+        let mut entries = self.entries.write().unwrap_or_else(PoisonError::into_inner);
+        entries.renews = true;
+        entries.values.iter().any(has_hash_map)
     }
 
     pub fn read(&self) -> RwLockReadGuard<'_, Entries<T>> {

@@ -255,6 +255,10 @@ impl Source for Pools {
         &self.calls
     }
 
+    fn renew_values(&self) -> bool {
+        self.processes.renew() | self.envelopes.renew()
+    }
+
     fn sizes(&self) -> [usize; 3] {
         [self.processes.read().values.len(), self.envelopes.read().values.len(), self.histories.read().values.len()]
     }

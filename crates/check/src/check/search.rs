@@ -19,7 +19,7 @@ use super::barrier::{Abandoned, Barrier};
 use super::boundary::Boundary;
 use super::claims::Claims;
 use super::common::Common;
-use super::expander::Expander;
+use super::expander::{Expander, Fate};
 use super::livelock::DeadEnds;
 use super::report::Limit;
 use super::rows::Mail;
@@ -231,7 +231,11 @@ impl<'a> Worker<'a> {
             self.common.reporter.notice(&self.expander.state.network);
         }
         let first = self.found.len();
-        let (taken, quiescent) = self.expander.expand_into(&mut self.found, |_, _| {});
+        let (taken, quiescent) = self.expander.expand_into(&mut self.found, |step, fate| {
+            if let (Some(dead_ends), Fate::Written) = (&mut self.dead_ends, fate) {
+                dead_ends.is_fault.push(step.is_fault());
+            }
+        });
         match &mut self.dead_ends {
             Some(_) if !quiescent && first == self.found.len() => self.share.dead_ends.push(place),
             Some(dead_ends) if !quiescent => dead_ends.add(place, first..self.found.len()),
@@ -258,7 +262,7 @@ impl<'a> Worker<'a> {
                     None => visited.insert_piece(self.index, &self.found, piece, |_, _| {}),
                 }
             }
-            self.share.dead_ends.extend(self.dead_ends.iter_mut().flat_map(DeadEnds::finish));
+            self.dead_ends.iter_mut().for_each(|dead_ends| dead_ends.finish(&mut self.share.dead_ends));
             self.found.clear();
             self.entered = 0;
         }

@@ -116,6 +116,13 @@ pub(super) trait Source: Sync {
     fn assumptions(&self) -> Vec<String>;
     /// Returns the record of the calls of handlers and of the observer.
     fn calls(&self) -> &Calls;
+    /// From now on, each result of a call replaces the equal value that has its number. Returns whether a process or a
+    /// message seems to contain a hash map.
+    fn renew_values(&self) -> bool;
+    /// Returns whether the observations of a step are the messages that it receives and sends.
+    fn observes_sends(&self) -> bool {
+        false
+    }
     /// Returns the numbers of different processes, messages and histories.
     fn sizes(&self) -> [usize; 3];
     /// Returns a process, a message or a history in words.

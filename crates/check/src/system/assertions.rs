@@ -49,7 +49,7 @@ impl<'a> Parts<'a> {
     }
 }
 
-fn typed<T: Any>(mut value: &dyn Any) -> &T {
+pub(super) fn typed<T: Any>(mut value: &dyn Any) -> &T {
     // The replay of a failure erases a system that may already be erased.
     loop {
         if let Some(typed) = value.downcast_ref() {

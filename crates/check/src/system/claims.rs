@@ -46,7 +46,8 @@ impl<A: Module, H: Data> System<A, H> {
 
     /// Adds a property that must hold in every quiescent state. At least one such state must exist, or the property
     /// is [vacuous](crate::check::Vacuity) and fails. A livelock violates it too: a state from which no quiescent state
-    /// is reachable. A cycle that a run can leave does not; use [`System::eventually`] to require that it is left.
+    /// is reachable without a further fault. A cycle that a run can leave without one does not; use
+    /// [`System::eventually`] to require that it is left.
     ///
     /// A state is quiescent if no step changes it, apart from faults, recoveries that are not fair, and deliveries that
     /// are not guaranteed. On [fair-loss](super::Network::fair_loss) links, delivery is guaranteed for messages that
@@ -89,8 +90,9 @@ impl<A: Module, H: Data> System<A, H> {
         PropertyBuilder::new(self, name, Some(Kind::EventuallyAlways))
     }
 
-    /// Adds a property that, from every reachable state, some state that satisfies the condition is reachable. Fairness
-    /// plays no role: optional steps count too, such as delivering a message from a crashed process.
+    /// Adds a property that, from every reachable state, some state that satisfies the condition is reachable without a
+    /// further fault. Fairness plays no role: optional steps count too, such as delivering a message from a crashed
+    /// process.
     pub fn always_possibly(self, name: &'static str) -> PropertyBuilder<A, H> {
         PropertyBuilder::new(self, name, Some(Kind::AlwaysPossibly))
     }

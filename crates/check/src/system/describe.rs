@@ -41,12 +41,16 @@ impl Rules {
         }
         lines.extend(describe_faults("omission", &self.omissions));
         lines.extend(describe_faults("Byzantine", &self.byzantine));
+        if self.byzantine.possible() {
+            lines.push("a Byzantine process sends only the messages that the system lists".to_string());
+        }
         lines.push(self.describe_timing());
         match self.firings {
             Limit::None => lines.push("no timer ever fires".to_string()),
             Limit::Budget(budget) => lines.push(format!("each timer fires at most {}", counted(budget.into(), "time"))),
             Limit::Unlimited => {}
         }
+        lines.extend(self.restrictions.descriptions.iter().map(|description| format!("restriction: {description}")));
         lines.push(describe_scripts(requests));
         if self.live {
             lines.push(self.describe_fairness());

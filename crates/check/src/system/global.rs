@@ -100,6 +100,18 @@ impl<E, L> Step<E, L> {
         }
     }
 
+    /// Returns whether the step is a fault, or includes one.
+    pub(crate) fn is_fault(&self) -> bool {
+        match self {
+            Step::Deliver { kept, death, .. } => *kept || death.is_some(),
+            Step::Act { death, .. } => death.is_some(),
+            Step::Lose(_) | Step::Omit(_) | Step::Crash(..) | Step::Corrupt(_) | Step::Lie { .. } | Step::Cut(_) => {
+                true
+            }
+            Step::Heal | Step::Stabilise | Step::Tick => false,
+        }
+    }
+
     /// Returns the same step with messages and local events in another form.
     pub(crate) fn map<F, K>(&self, envelope: &dyn Fn(&E) -> F, local: &dyn Fn(&L) -> K) -> Step<F, K> {
         match self {

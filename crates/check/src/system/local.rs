@@ -143,7 +143,8 @@ impl<A: Module, H: Data> System<A, H> {
         self.take_input(me, &mut next, cause, &mut seen);
         // A panic must not end the search: it is a finding, with a shortest trace of its own.
         let handled = caught(|| {
-            let (state, effects) = self.handle(me, process, cause)?;
+            let (state, mut effects) = self.handle(me, process, cause)?;
+            self.rules.restrictions.filter(me, &mut effects);
             self.rules.assertions.run(me, process, cause, state.as_ref(), &effects);
             if let Some(state) = state {
                 next.life = Life::Up(state);

@@ -17,7 +17,8 @@
 //! - **Fairness** ([`System::fairness`]): the steps that must eventually happen, for liveness properties.
 //!
 //! A *budget* limits the environment: a run that has used it up continues without further faults. A *state constraint*
-//! ([`System::explore_while`], called a *cut* in the API) truncates runs instead. The report lists both.
+//! ([`System::explore_while`], called a *cut* in the API) truncates runs instead. A *filter*
+//! ([`System::filter_messages`], [`System::filter_timers`]) excludes some events from all runs. The report lists each.
 //!
 //! # State reduction
 //!
@@ -64,6 +65,7 @@ mod process;
 mod property;
 mod quiescence;
 mod reduction;
+mod restrictions;
 mod rules;
 mod script;
 mod small_map;
@@ -131,7 +133,7 @@ pub(crate) use words::{EnvelopeInWords, LocalInWords, ProcessInWords, Words};
 #[cfg(feature = "runtime")]
 pub(crate) use {aged::MESSAGES_MAX, any::Claimed, any::Scope, any::in_scope, any::shared, any::typed_local};
 #[cfg(feature = "runtime")]
-pub(crate) use {any::erased_local, any::known, any::typed_observations};
+pub(crate) use {any::erased_local, any::is_waiting, any::known, any::typed_observations};
 
 use crate::event::{Data, Module};
 use crate::step::MayPrecedeSave;
@@ -432,8 +434,8 @@ impl<A: Module, H: Data> System<A, H> {
     /// Declares a soak system: one with long scripts and many faults, which is simulated instead of explored.
     ///
     /// Each run injects faults for a while, and then continues without faults until the scripts are finished. By then,
-    /// the conditions of all `finally`, `eventually` and `eventually_always` properties must hold. As in a system with
-    /// a [liveness property](System::eventually), every loss and every delivery is a step.
+    /// its `finally` and liveness properties must be satisfied. Only a fault may leave a script waiting forever. As in
+    /// a system with a [liveness property](System::eventually), every loss and every delivery is a step.
     pub fn soak(mut self) -> Self {
         (self.rules.soak, self.rules.live) = (true, true);
         self

@@ -11,6 +11,7 @@ use super::global::Step;
 use super::limit::Limit;
 use super::local::Local;
 use super::network::Network;
+use super::restrictions::Restrictions;
 use super::timing::Timing;
 use stateright::actor::Id;
 
@@ -44,6 +45,7 @@ pub(crate) struct Rules {
     /// Whether a process's messages to itself cross the network.
     pub delays_self_messages: bool,
     pub assertions: Assertions,
+    pub restrictions: Restrictions,
 }
 
 impl Rules {
@@ -67,6 +69,7 @@ impl Rules {
             soak: false,
             delays_self_messages: false,
             assertions: Assertions::default(),
+            restrictions: Restrictions::default(),
         }
     }
 

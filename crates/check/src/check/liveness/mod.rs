@@ -16,7 +16,7 @@
 //!
 //! # Cost
 //!
-//! Memory: four bytes per step and about fourteen per state during the check, in addition to the search's memory. Time:
+//! Memory: four bytes per step and about eighteen per state during the check, in addition to the search's memory. Time:
 //! every state is expanded once more, by as many threads as the search used. States in components of several states are
 //! also expanded once per property, by one thread.
 //!
@@ -108,7 +108,8 @@ impl Finding {
         let run = self.run.as_ref()?;
         let mut trace = Trace { loop_start: run.goes_back_to, ..source.trace(&run.steps) };
         if self.is_livelock {
-            trace.state = format!("{}\nlivelock: no quiescent state is reachable from here\n", trace.state.trim_end());
+            let note = "livelock: no quiescent state is reachable from here without a fault";
+            trace.state = format!("{}\n{note}\n", trace.state.trim_end());
         }
         Some(trace)
     }
@@ -222,12 +223,14 @@ fn answer_of_normal_forms(graph: &mut Stored<'_>, question: &Question) -> Answer
     answer
 }
 
-/// Returns a run to a state from which no state that satisfies the property is reachable. A state that a constraint
-/// excludes is assumed to reach one.
+/// Returns a run to a state from which no state that satisfies the property is reachable without a fault. A state that a
+/// constraint excludes is assumed to reach one.
 fn out_of_reach(graph: &mut Stored<'_>, facts: &Facts, holds: &Bits) -> Option<Run> {
     let mut good = holds.clone();
-    good.extend(facts.left_out.iter());
+    good.extend(facts.exits.iter());
+    graph.skips_faults = true;
     let hopeless = question::hopeless(graph, &good);
+    graph.skips_faults = false;
     let way: Vec<Leg<NumberedStep>> = question::way_to(graph, &hopeless)?;
     let steps = match graph.is_of_normal_forms() {
         true => unrolled::along(graph, &way),

@@ -34,6 +34,8 @@ pub(super) struct Stored<'a> {
     may_turn: Bits,
     /// Whether actions that are identified by data count as unfair, except in a stuttering run.
     overlooks_data: bool,
+    /// Whether [`Graph::successors`] leaves out the states to which faults lead.
+    pub skips_faults: bool,
     /// The number of queries of whether a limit was reached.
     asked: Cell<u32>,
 }
@@ -44,6 +46,8 @@ pub(super) struct Facts {
     pub holds: Vec<Bits>,
     /// The states with a successor that a state constraint excludes.
     pub left_out: Bits,
+    /// Those in which the step to such a successor is no fault.
+    pub exits: Bits,
     pub quiescent: Bits,
 }
 
@@ -60,9 +64,12 @@ struct Part {
     /// The place of the first successor of each state; and last, the number of successors.
     starts: Vec<u64>,
     successors: Vec<State>,
+    /// For each state, the number of its successors to which a fault leads. They come last.
+    faults: Vec<u32>,
     may_stay: Bits,
     may_turn: Bits,
     left_out: Bits,
+    exits: Bits,
     quiescent: Bits,
     holds: Vec<Bits>,
 }
@@ -73,7 +80,7 @@ impl<'a> Stored<'a> {
     pub fn build(common: &'a Common<'a>, explored: &'a Explored, conditions: &[usize]) -> Option<(Self, Facts)> {
         let visited = &explored.visited;
         // Most steps change nothing and are not stored. The memory for the others is accounted for as they are found.
-        if !common.allows(Numbering::bytes(visited) + visited.count() * 12) {
+        if !common.allows(Numbering::bytes(visited) + visited.count() * 16) {
             return None;
         }
         let index = Index::of(visited);
@@ -87,6 +94,7 @@ impl<'a> Stored<'a> {
         let facts = Facts {
             holds: (0..conditions.len()).map(|condition| whole(&|part| &part.holds[condition])).collect(),
             left_out: whole(&|part| &part.left_out),
+            exits: whole(&|part| &part.exits),
             quiescent: whole(&|part| &part.quiescent),
         };
         let (may_stay, may_turn) = (whole(&|part| &part.may_stay), whole(&|part| &part.may_turn));
@@ -94,9 +102,20 @@ impl<'a> Stored<'a> {
         let (mut expander, promises) = (Expander::new(source), Promises::new(source));
         let initial = index.find(expander.begin().unwrap_or_else(|| refuse_unrepeatable()));
         let asked = Cell::new(0);
-        let overlooks_data = false;
-        let stored =
-            Stored { common, index, parts, expander, promises, initial, may_stay, may_turn, overlooks_data, asked };
+        let (overlooks_data, skips_faults) = (false, false);
+        let stored = Stored {
+            common,
+            index,
+            parts,
+            expander,
+            promises,
+            initial,
+            may_stay,
+            may_turn,
+            overlooks_data,
+            skips_faults,
+            asked,
+        };
         (common.limit().is_none()).then_some((stored, facts))
     }
 }
@@ -155,9 +174,11 @@ impl<'a> Index<'a> {
         let mut part = Part {
             starts: Vec::with_capacity(count + 1),
             successors: Vec::new(),
+            faults: Vec::with_capacity(count),
             may_stay: none(),
             may_turn: none(),
             left_out: none(),
+            exits: none(),
             quiescent: none(),
             holds: conditions.iter().map(|_| none()).collect(),
         };
@@ -188,7 +209,7 @@ impl<'a> Index<'a> {
         promises: &mut Promises<'_>,
         buffers: &mut Buffers,
     ) {
-        let Buffers { steps, mail, places, loops } = buffers;
+        let Buffers { steps, mail, places, after_faults, loops } = buffers;
         mail.clear();
         loops.clear();
         let (_, quiescent) = expander.expand_into(mail, |step, fate| steps.push((step.clone(), fate)));
@@ -202,9 +223,13 @@ impl<'a> Index<'a> {
                 Fate::Same => loops.in_place.extend(promise),
                 Fate::Written => match self.number(*places.next().expect("each row was looked up")) {
                     to if to == first + state => loops.turning.push(promise),
+                    to if step.is_fault() => after_faults.push(to),
                     to => part.successors.push(to),
                 },
-                Fate::LeftOut => part.left_out.extend([state]),
+                Fate::LeftOut => {
+                    part.left_out.insert(state);
+                    part.exits.extend((!step.is_fault()).then_some(state));
+                }
             }
         }
         if loops.may_stay() {
@@ -213,6 +238,8 @@ impl<'a> Index<'a> {
         if loops.may_turn() {
             part.may_turn.insert(state);
         }
+        part.faults.push(after_faults.len() as u32);
+        part.successors.append(after_faults);
         part.starts.push(part.successors.len() as u64);
     }
 }
@@ -223,6 +250,7 @@ struct Buffers {
     steps: Vec<(NumberedStep, Fate)>,
     mail: Mail,
     places: Vec<Option<Place>>,
+    after_faults: Vec<State>,
     loops: Loops,
 }
 
@@ -270,8 +298,9 @@ impl Graph for Stored<'_> {
 
     fn successors(&self, state: State) -> &[State] {
         let (part, number) = self.index.part_of(state);
-        let Part { starts, successors, .. } = &self.parts[part];
-        &successors[starts[number as usize] as usize..starts[number as usize + 1] as usize]
+        let Part { starts, successors, faults, .. } = &self.parts[part];
+        let skipped = if self.skips_faults { faults[number as usize] as usize } else { 0 };
+        &successors[starts[number as usize] as usize..starts[number as usize + 1] as usize - skipped]
     }
 
     fn steps(&mut self, state: State, found: &mut dyn FnMut(&NumberedStep, Option<Promise>, Option<State>)) {

@@ -36,6 +36,7 @@ pub(super) fn report(
     let mut assumptions = vec![counted(initial.len(), "initial state")];
     assumptions.extend(findings.leaves_boundary.then(|| BOUNDARY.to_string()));
     assumptions.extend(properties.iter().any(|it| it.kind == Kind::Eventually).then(|| PROGRESS.to_string()));
+    assumptions.push(crate::check::determinism::ASSUMPTION.to_string());
     let (unique, limit) = (totals.unique.into_inner(), totals.limit.into_inner());
     let panicking = paths.last().and_then(|path| model.replay(path.as_ref()?));
     let report = Report {

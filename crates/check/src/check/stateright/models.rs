@@ -324,6 +324,14 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
         &self.calls
     }
 
+    fn renew_values(&self) -> bool {
+        self.cells.renew() | self.envelopes.renew()
+    }
+
+    fn observes_sends(&self) -> bool {
+        self.hooks.record_msg_out
+    }
+
     fn sizes(&self) -> [usize; 3] {
         [self.cells.read().values.len(), self.envelopes.read().values.len(), self.histories.read().values.len()]
     }

@@ -1,5 +1,6 @@
 //! Counterexamples from a simulation, and their shrinking.
 
+use super::stepwise::SCRIPTS_FINISH;
 use super::swarm::Plan;
 use super::{Run, Simulation, Summary, scripted};
 use crate::event::{Data, Module};
@@ -97,7 +98,7 @@ impl<A: Module, H: Data> Failure<A, H> {
     fn minimize(&self) -> Shrunk {
         let is_soak = self.system.rules.soak && self.bounded;
         let property = self.system.properties().iter().find(|property| property.name == self.property);
-        if is_soak && property.is_some_and(|property| property.kind != Kind::Always) {
+        if is_soak && property.map_or(self.property == SCRIPTS_FINISH, |property| property.kind != Kind::Always) {
             let end = self.steps.iter().rposition(is_input::<A>).unwrap_or(0) + STUCK_STEPS;
             let trace = Some(self.trace(&self.steps[..end.min(self.steps.len())]));
             return Shrunk { property: self.property, from: self.steps.len(), trace };

@@ -40,7 +40,8 @@
 //! data. Clocks drift, and processes crash at any point of a batch. A batch's steps are applied to the system's state
 //! when it commits. By default, the seed draws the fault rates, and message delays between a 128th of one of the
 //! protocol's timeouts and twice that timeout. Systems with Byzantine or omission faults, or with timers that wait for
-//! all messages ([`Timing::Synchronous`] and its partial variant), have no timed runs.
+//! all messages ([`Timing::Synchronous`] and its partial variant), have no timed runs. Nor have systems with a
+//! [filter](System::filter_messages).
 //!
 //! | settings | runs |
 //! | --- | --- |
@@ -52,9 +53,17 @@
 //!
 //! By default, a [soak system](System::soak) has only stepwise runs. For up to 3,200 steps, a run draws new fault rates
 //! and speeds every 25 to 200 steps. Then the faults end: processes recover, partitions heal, and messages are much
-//! faster than timers. The run ends when the scripts are finished and the conditions of the `finally`, `eventually` and
-//! `eventually_always` properties hold. If they do not hold 10,000 steps after the last fault or request, the first
-//! such property is violated.
+//! faster than timers. The run ends when the scripts are finished and these goals are met. A goal that is still open
+//! 10,000 steps after the last fault or request, or when no step is left, is violated.
+//!
+//! | property | goal |
+//! | --- | --- |
+//! | `finally`, `eventually_always` | the condition holds for 48 consecutive steps, or in the last state |
+//! | `eventually` | it has held |
+//! | `leads_to` | the conclusion has followed the last premise |
+//! | `always_possibly` | it holds again after those 48 steps |
+//! | `with_probability`, from 1/100 | it has held in this run, or holds in one of enough runs without faults |
+//! | "every script finishes" | no script waits; after a fault, it suffices that a run without faults finishes |
 //!
 //! [`Simulation::run_application`] takes the requests from an [`Application`] instead, which reacts to indications.
 //!
@@ -214,7 +223,8 @@ impl<A: Module, H: Data> Simulation<A, H> {
             assert!(stranger.is_none(), "{incident:?} names a process that does not exist: there are only {n}");
         }
         if !self.system.rules.has_timed_runs() {
-            let why = "a system with Byzantine or omission faults or `Timing::Synchronous` has no virtual time";
+            let why =
+                "a system with Byzantine or omission faults, a filter or `Timing::Synchronous` has no virtual time";
             assert!(schedule == Schedule::new(), "cannot schedule faults: {why}");
             return self;
         }
@@ -366,7 +376,8 @@ impl Rules {
     /// Returns whether virtual time can express the system's faults and timing.
     fn has_timed_runs(&self) -> bool {
         let has_virtual_time = self.timing == Timing::Asynchronous || self.timing.is_in_ticks();
-        has_virtual_time && !self.byzantine.possible() && !self.omissions.possible() && !self.delays_self_messages
+        let alters_steps = self.delays_self_messages || self.restrictions.has_filters();
+        has_virtual_time && !self.byzantine.possible() && !self.omissions.possible() && !alters_steps
     }
 }
 

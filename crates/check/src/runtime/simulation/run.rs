@@ -14,7 +14,8 @@ pub enum End {
     /// The system became quiescent, or the workload of a soak system completed.
     Rest,
     /// The run made no more progress, although the system is not quiescent: the remaining steps repeat earlier ones,
-    /// or leave the bounds of [`System::explore_while`]. Runs under fixed conditions do not end this way.
+    /// or leave the bounds of [`System::explore_while`]. A soak run also ends this way if a fault has blocked a script.
+    /// Runs under fixed conditions do not.
     Stalled,
     /// An `always` or `finally` property was violated, a handler panicked, or a soak run made no progress.
     Violated {

@@ -1,5 +1,6 @@
 //! Searches: many runs, until one violates a property.
 
+use super::swarm::Plan;
 use super::{End, Failure, Simulation};
 use crate::event::{Data, Module};
 
@@ -19,7 +20,8 @@ pub struct Summary {
 impl<A: Module, H: Data> Simulation<A, H> {
     /// Searches for a violation with consecutive seeds, starting at `seed`, until `events` events have happened in
     /// total. Each run has at most [`RUN_EVENTS`](super::RUN_EVENTS) events; by default, its seed draws a lower limit.
-    /// The run of a [soak system](crate::system::System::soak) lasts until its workload completes.
+    /// The run of a [soak system](crate::system::System::soak) lasts until its workload completes, even beyond
+    /// `events`: a run that is cut short would not show that it is stuck.
     ///
     /// # Errors
     ///
@@ -57,7 +59,9 @@ impl<A: Module, H: Data> Simulation<A, H> {
             && let Some(seed) = seeds.next()
         {
             let (plan, length) = self.plan(seed);
-            let run = self.follow(plan, &mut runner, seed, length.min(events - summary.events), &summary.reached);
+            let is_soak = self.system.rules.soak && matches!(plan, Plan::Stepwise(_));
+            let length = if is_soak { length } else { length.min(events - summary.events) };
+            let run = self.follow(plan, &mut runner, seed, length, &summary.reached);
             if let Some(property) = run.violated() {
                 return Err(Box::new(Failure::new(self, property, run, summary)));
             }

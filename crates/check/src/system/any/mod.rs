@@ -42,7 +42,7 @@ pub(crate) use value::{Content, Value, known};
 #[cfg(feature = "runtime")]
 pub(crate) use {behaviour::Claimed, scoped::Scope, scoped::in_scope, twin::typed_local, value::shared};
 #[cfg(feature = "runtime")]
-pub(crate) use {erase::typed_observations, twin::erased_local};
+pub(crate) use {erase::typed_observations, twin::erased_local, twin::is_waiting};
 
 #[cfg(doc)]
 use super::System;

@@ -109,6 +109,13 @@ impl AnySystem {
         kinds.into_iter().filter_map(|(kind, is_allowed)| is_allowed.then_some(kind)).collect()
     }
 
+    /// Returns `true` if the system has a [filter](System::filter_messages), another [restriction](System::restriction)
+    /// or a [state constraint](System::explore_while), or if no timer may fire.
+    pub fn is_restricted(&self) -> bool {
+        let rules = self.system.rules();
+        !rules.restrictions.descriptions.is_empty() || !self.system.cuts().is_empty() || !rules.firings.allows(0)
+    }
+
     /// Returns the system's assumptions and bounds, one per line.
     pub fn assumptions(&self) -> Vec<String> {
         let sizes = self.resized_to().map(|values| format!("resized to {values}"));

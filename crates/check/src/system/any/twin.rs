@@ -93,6 +93,12 @@ pub(super) fn process(value: &Value) -> &AnyProcess {
     Twin::erased(&**value)
 }
 
+/// Returns whether the script of a process waits for a response.
+#[cfg(feature = "runtime")]
+pub(crate) fn is_waiting(value: &Value) -> bool {
+    process(value).waiting.is_some()
+}
+
 /// Returns the message that [`Twins::envelope`] has wrapped.
 pub(super) fn envelope(value: &Value) -> &AnyEnvelope {
     Twin::erased(&**value)

@@ -7,10 +7,13 @@ mod application;
 mod branches;
 mod cache;
 mod event;
+mod goals;
 mod scheduler;
 mod soak;
 mod strategy;
 mod targeting;
+
+pub(super) use goals::SCRIPTS_FINISH;
 
 use super::application::AnyApplication;
 use super::swarm::is_branching;
@@ -45,6 +48,8 @@ pub(super) struct Runner<'a> {
     /// The number of steps between two checks of the properties, or 0 for no checks.
     interval: u64,
     rates: Option<&'a Conditions>,
+    /// The goals that a soak run without faults has met.
+    attainable: Vec<&'static str>,
     /// The steps of the last run, if they are recorded.
     pub steps: Option<Vec<ErasedStep>>,
     /// The source of requests in a soak run without scripts.
@@ -64,13 +69,15 @@ struct Progress<'a> {
     until_stalled: usize,
     /// What a branching run remembers of all its branches.
     branches: Option<Branches<'a>>,
+    /// Whether a soak run has had a fault.
+    has_faults: bool,
 }
 
 impl<'a> Runner<'a> {
     pub fn new(system: &'a dyn Behaviour, judging: Judging, rates: Option<&'a Conditions>) -> Self {
         let (claims, bounds, interval) = (system.claims(), system.cuts(), judging.interval().into());
         let (rules, cache) = (system.rules(), Cache::new(system));
-        Runner { rules, cache, claims, bounds, interval, rates, steps: None, application: None }
+        Runner { rules, cache, claims, bounds, interval, rates, attainable: Vec::new(), steps: None, application: None }
     }
 
     /// Makes the run of `seed`, of at most `events` steps. The `sometimes` properties in `reached` are not checked.
@@ -83,15 +90,8 @@ impl<'a> Runner<'a> {
             Kind::Sometimes => !reached.contains(&claim.name),
             _ => false,
         };
-        let mut progress = Progress {
-            run: Run::new(seed, ()),
-            state: self.rules.initial(&mut self.cache),
-            scheduler: self.scheduler(random.clone(), branches.is_some()),
-            open: (0..self.claims.len()).filter(|index| self.interval > 0 && is_open(&self.claims[*index])).collect(),
-            seen: Set::default(),
-            until_stalled: STALLED_AFTER,
-            branches,
-        };
+        let open = (0..self.claims.len()).filter(|index| self.interval > 0 && is_open(&self.claims[*index]));
+        let mut progress = self.start(seed, random.clone(), branches, open.collect());
         let drive = || match is_soak {
             true => self.soak(&mut progress, random, events),
             false => self.drive_branches(&mut progress, events),
@@ -101,6 +101,19 @@ impl<'a> Runner<'a> {
             Err(panic) => (progress.run.end, progress.run.panic) = (End::Violated { property: NO_PANIC }, Some(panic)),
         }
         progress.run.with_history(progress.state.history.value().clone())
+    }
+
+    fn start(&mut self, seed: u64, random: Random, branches: Option<Branches<'a>>, open: Vec<usize>) -> Progress<'a> {
+        Progress {
+            run: Run::new(seed, ()),
+            state: self.rules.initial(&mut self.cache),
+            scheduler: self.scheduler(random, branches.is_some()),
+            open,
+            seen: Set::default(),
+            until_stalled: STALLED_AFTER,
+            branches,
+            has_faults: false,
+        }
     }
 
     fn scheduler(&self, mut random: Random, is_branching: bool) -> Scheduler {

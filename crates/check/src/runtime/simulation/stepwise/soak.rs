@@ -3,6 +3,7 @@
 //! Local states rarely repeat in a long run, so only the handler of the chosen step is run.
 
 use super::event::{Class, Event};
+use super::goals::{Goal, Goals, SCRIPTS_FINISH};
 use super::scheduler::Scheduler;
 use super::strategy::Strategy;
 use super::targeting::Targeting;
@@ -10,14 +11,12 @@ use super::{Candidate, Progress, Runner};
 use crate::random::Random;
 use crate::runtime::simulation::End;
 use crate::runtime::simulation::swarm::among;
-use crate::system::{Cells, Claimed, Kind, NO_PANIC, Standing, Step};
+use crate::system::{Cells, Kind, NO_PANIC, Standing, Step};
 
 /// The number of steps without a fault or a request after which an unmet goal is a violation.
 const PROGRESS_STEPS: u64 = 10_000;
-/// The number of steps between two evaluations of the goals, which may be costly.
-const GOAL_INTERVAL: u64 = 7;
-/// The number of times that the goals must be met before a run ends, so that late messages have their effect.
-const CONFIRMATIONS: u32 = 4;
+/// The same limit for a goal that a run may miss.
+const OPTIONAL_STEPS: u64 = 1_000;
 /// With more messages in flight, timers and requests wait.
 const CONGESTED: usize = 40;
 /// The number of times that an application is polled without an enabled step before the faults end early.
@@ -126,10 +125,48 @@ struct Choices<'a> {
 impl<'a> Runner<'a> {
     /// Takes steps until the goals are met after the faults. Fails with the message of a property's panic.
     pub(super) fn soak(&mut self, progress: &mut Progress<'a>, random: Random, limit: u64) -> Result<End, String> {
-        let is_goal = |kind| matches!(kind, Kind::Finally | Kind::Eventually | Kind::EventuallyAlways);
-        let mut goals = Vec::from_iter((0..self.claims.len()).filter(|index| is_goal(self.claims[*index].kind)));
-        let (mut injector, mut choices) = (Injector::new(random), Choices::default());
-        let (mut settled, mut last_request, mut idle_polls) = (0, 0, 0);
+        let mut injector = Injector::new(random);
+        // Such a property may rely on the last messages of a crashed process.
+        injector.drops_last_messages &= self.claims.iter().all(|claim| claim.kind != Kind::AlwaysPossibly);
+        let (end, missed) = self.pursue(progress, injector, limit)?;
+        for goal in &missed {
+            // A bound may have prevented the steps that meet the goal.
+            let is_checked = self.bounds.is_empty() && self.interval > 0;
+            if is_checked && (progress.requires(goal) || !self.is_met_without_faults(goal)) {
+                return Ok(End::Violated { property: goal.name });
+            }
+        }
+        let is_unfinished = missed.iter().any(|goal| goal.name == SCRIPTS_FINISH || progress.requires(goal));
+        Ok(if is_unfinished { End::Stalled } else { end })
+    }
+
+    /// Returns `false` if all reference runs of a goal miss it. They have fixed seeds, so that the end of a run does not
+    /// depend on the runs before it.
+    fn is_met_without_faults(&mut self, goal: &Goal) -> bool {
+        if self.application.is_some() || self.attainable.contains(&goal.name) {
+            return true;
+        }
+        let recorded = self.steps.take();
+        let is_met = (0..goal.reference_runs).any(|seed| {
+            let random = Random::new(seed);
+            let mut progress = self.start(seed, random.clone(), None, Vec::new());
+            let ended = self.pursue(&mut progress, Injector { end: 0, ..Injector::new(random) }, u64::MAX);
+            !ended.is_ok_and(|(_, missed)| missed.iter().any(|missed| missed.name == goal.name))
+        });
+        self.steps = recorded;
+        self.attainable.extend(is_met.then_some(goal.name));
+        is_met
+    }
+
+    /// Makes a run. Returns how it has ended, and the goals that it has missed.
+    fn pursue(
+        &mut self,
+        progress: &mut Progress<'a>,
+        mut injector: Injector,
+        limit: u64,
+    ) -> Result<(End, Vec<Goal>), String> {
+        let (mut goals, mut choices) = (Goals::new(&self.claims, self.bounds.len()), Choices::default());
+        let (mut last_request, mut idle_polls) = (0, 0);
         let mut is_busy = self.application.is_some();
         if is_busy {
             self.report_start();
@@ -138,19 +175,20 @@ impl<'a> Runner<'a> {
             if self.has_panicked(&progress.state) {
                 return match self.application {
                     Some(_) => Err(self.panic_in(&progress.state)),
-                    None => Ok(End::Violated { property: NO_PANIC }),
+                    None => Ok((End::Violated { property: NO_PANIC }, Vec::new())),
                 };
             }
             self.cache.trim();
             if let Some(property) = self.check(progress, &[])? {
-                return Ok(End::Violated { property });
+                return Ok((End::Violated { property }, Vec::new()));
             }
             let (now, requests) = (progress.run.events, progress.run.counts.requests);
             if now >= limit {
-                return Ok(End::Events);
+                return Ok((End::Events, Vec::new()));
             }
             if now >= injector.period_end {
-                (progress.scheduler, settled) = (injector.next_period(now, self.rules.processes), 0);
+                progress.scheduler = injector.next_period(now, self.rules.processes);
+                goals.restart();
             }
             is_busy = is_busy && self.application.as_mut().is_some_and(|it| it.poll(now >= injector.end));
             self.list(progress, &injector, &mut choices);
@@ -162,12 +200,14 @@ impl<'a> Runner<'a> {
                 matches!(event.class, Class::Request | Class::Recovery | Class::Heal | Class::Stabilization)
             };
             let has_work = is_busy || choices.events.iter().any(is_pending);
-            let skips_goals = has_work || !now.is_multiple_of(GOAL_INTERVAL);
-            settled += u32::from(self.unmet(progress, &mut goals, skips_goals)?.is_none() && !skips_goals);
-            let is_over = settled >= CONFIRMATIONS || now >= injector.end.max(last_request) + PROGRESS_STEPS;
+            goals.update(&mut self.cache, &progress.state, now, has_work)?;
+            let idle = now.saturating_sub(injector.end.max(last_request));
+            let allowed = |goal| if has_work || progress.requires(goal) { PROGRESS_STEPS } else { OPTIONAL_STEPS };
+            let is_over = goals.open().all(|goal| idle >= allowed(goal));
             if !is_over && let Some(step) = self.step(progress, &mut injector, &choices)? {
                 let is_request = progress.run.counts.requests > requests;
                 last_request = if is_request { now } else { last_request };
+                progress.has_faults |= step.step.is_fault();
                 injector.pace(now, &step, is_request);
                 injector.targeting.update(&mut injector.random, now, &step, &progress.state.network, &mut self.cache);
                 idle_polls = 0;
@@ -177,13 +217,13 @@ impl<'a> Runner<'a> {
                 if is_over || !(injector.paused.pop().is_some() || injector.targeting.release() || waits) {
                     (injector.end, injector.period_end) = (now, now);
                 }
+            } else if !has_work {
+                if !is_over {
+                    goals.rest(&mut self.cache, &progress.state)?;
+                }
+                return Ok((End::Rest, goals.open().copied().collect()));
             } else if !is_busy {
-                return Ok(match self.unmet(progress, &mut goals, has_work)? {
-                    None if !has_work => End::Rest,
-                    // A bound may have prevented the steps that meet the goal.
-                    Some(property) if self.bounds.is_empty() && self.interval > 0 => End::Violated { property },
-                    _ => End::Stalled,
-                });
+                return Ok((End::Stalled, Vec::new()));
             }
         }
     }
@@ -201,27 +241,6 @@ impl<'a> Runner<'a> {
         }
         choices.events.clear();
         choices.events.extend(choices.steps.iter().map(|step| Event::of(step, state, cache)));
-    }
-
-    /// Returns the first goal that is not met, and removes each `eventually` that is. With `skips_goals`, it does
-    /// only the latter.
-    fn unmet(
-        &mut self,
-        progress: &Progress<'a>,
-        goals: &mut Vec<usize>,
-        skips_goals: bool,
-    ) -> Result<Option<&'static str>, String> {
-        let mut unmet = None;
-        for index in std::mem::take(goals) {
-            let Claimed { name, kind, reads, .. } = self.claims[index];
-            let is_evaluated = kind == Kind::Eventually || (!skips_goals && unmet.is_none());
-            let is_met = is_evaluated && self.cache.deviates(index, reads, false, &progress.state)?;
-            unmet = unmet.or((!is_met && !skips_goals).then_some(name));
-            if !(is_met && kind == Kind::Eventually) {
-                goals.push(index);
-            }
-        }
-        Ok(unmet)
     }
 
     /// Injects a fault or takes an ordinary step. Returns the step, if there was one.
@@ -283,6 +302,13 @@ impl<'a> Runner<'a> {
             }
         }
         Ok(None)
+    }
+}
+
+impl Progress<'_> {
+    /// Returns whether this run must meet a goal. A fault may block a script, and chance may go either way.
+    fn requires(&self, goal: &Goal) -> bool {
+        goal.reference_runs == 0 || (goal.name == SCRIPTS_FINISH && !self.has_faults)
     }
 }
 
