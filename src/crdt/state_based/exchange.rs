@@ -110,7 +110,7 @@ impl<T: MergeableMap> Actor for MerkleExchange<T> {
                 if pulls.get(&from).is_none_or(|pull| !version.at_most(&pull.version)) {
                     pulls.insert(from, Pull::new(version, current.clone()));
                 }
-                out.wire(from, ExchangeMessage::Query(bit, pulls[&from].query()));
+                out.wire(from, ExchangeMessage::Query(bit, pulls[&from].query(self.message_bytes)));
             }
             Event::Wire(ExchangeMessage::Query(echo, query)) => {
                 if let Some((snapshot, bit)) = offers.get_mut(&from).filter(|(_, bit)| *bit == echo)
@@ -123,7 +123,7 @@ impl<T: MergeableMap> Actor for MerkleExchange<T> {
             Event::Wire(ExchangeMessage::Reply(bit, reply)) => {
                 let Some(pull) = pulls.get_mut(&from).filter(|pull| pull.awaits(&reply)) else { return };
                 let Some(theirs) = pull.receive(reply) else {
-                    return out.wire(from, ExchangeMessage::Query(bit, pull.query()));
+                    return out.wire(from, ExchangeMessage::Query(bit, pull.query(self.message_bytes)));
                 };
                 pulls.remove(&from);
                 let (changes, mut commands) = (current.update(|copy| copy.merge_differing(&theirs)), Out::new());

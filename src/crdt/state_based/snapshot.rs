@@ -1,14 +1,12 @@
 //! A map with its Merkle tree, and the two sides of a comparison between two such maps.
 
 use crate::crdt::{MergeableMap, Versioned};
+use crate::merkle::spans_per_message;
 use crate::merkle::{Description, MerkleTree, Span, digest};
 use crate::size;
 use crate::time::vector::VectorClock;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The largest number of spans of each direction in a query.
-const SPANS: usize = 64;
 
 /// A replica and its Merkle tree. Cloning takes constant time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -112,9 +110,10 @@ impl<T: MergeableMap> Pull<T> {
         (self.version.clone(), self.base.copy.version.clone())
     }
 
-    pub fn query(&self) -> Query {
-        let descriptions = self.theirs.iter().take(SPANS).map(|span| self.base.tree.describe(*span)).collect();
-        Query { versions: self.versions(), descriptions, spans: self.ours.iter().take(SPANS).copied().collect() }
+    pub fn query(&self, message_bytes: u64) -> Query {
+        let limit = spans_per_message(message_bytes);
+        let descriptions = self.theirs.iter().take(limit).map(|span| self.base.tree.describe(*span)).collect();
+        Query { versions: self.versions(), descriptions, spans: self.ours.iter().take(limit).copied().collect() }
     }
 
     /// Returns `true` if the reply is about these two snapshots and answers a span that is still open.

@@ -5,12 +5,10 @@
 use super::storage::Batch;
 use super::{Entries, Message, Step};
 use crate::event::{Data, Emit};
+use crate::merkle::spans_per_message;
 use crate::merkle::{Description, Span, Summary};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
-
-/// The most spans that one message describes.
-const DESCRIPTIONS: usize = 64;
 
 /// A pull from one peer, with one message in flight.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -86,7 +84,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
     fn pull(&mut self, peer: Id, more: Vec<Span>) {
         let mut spans = self.state.session.take().map(|session| session.spans).unwrap_or_default();
         spans.extend(more);
-        let next = std::iter::from_fn(|| spans.pop_first()).take(DESCRIPTIONS);
+        let next = std::iter::from_fn(|| spans.pop_first()).take(spans_per_message(self.node.batch_bytes));
         let descriptions = Vec::from_iter(next.map(|span| self.state.tree.describe(span)));
         if !descriptions.is_empty() {
             self.out.wire(peer, Message::Pull(descriptions));

@@ -57,6 +57,12 @@ use std::hash::{Hash, Hasher};
 /// The number of children of a node, and the most entries in a leaf or in a description.
 const FANOUT: usize = 16;
 
+/// Returns the number of spans that a query of about `bytes` bytes asks about.
+#[doc(hidden)]
+pub fn spans_per_message(bytes: u64) -> usize {
+    (bytes / size_of::<[u64; FANOUT]>() as u64).clamp(4, 64) as usize
+}
+
 /// Returns a 64-bit digest of what `value` feeds to a [`Hasher`]. It is the same in every run and for every word size,
 /// except for a slice, array or `Vec` of `usize` or `isize`, which the standard library hashes as raw memory.
 ///
