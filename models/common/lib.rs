@@ -4,6 +4,5 @@ pub mod broadcast;
 pub mod detector;
 pub mod pictures;
 pub mod register;
-pub mod restricted;
 pub mod snapshot;
 pub mod true_time;

@@ -68,8 +68,6 @@ impl<S> Host<S> {
 pub struct CoordinatorHost {
     /// The coordinator.
     pub coordinator: Coordinator<Program, File>,
-    /// Whether tasks may take long enough for backups.
-    pub backups: bool,
     /// The number of workers whose first heartbeat has arrived before the run begins.
     pub known_workers: usize,
 }
@@ -106,7 +104,7 @@ impl CoordinatorHost {
                     assert_eq!(duration, TIMEOUT..TIMEOUT, "a worker must be suspected after the configured timeout");
                     state.watched.insert(worker);
                 }
-                Command::SetTimer(timer, duration) if self.backups => out.set_timer(timer, duration),
+                Command::SetTimer(timer, duration) => out.set_timer(timer, duration),
                 Command::CancelTimer(timer) => out.cancel_timer(timer),
                 _ => {}
             }
@@ -192,8 +190,6 @@ impl Actor for CoordinatorHost {
 pub struct WorkerHost {
     /// The worker.
     pub worker: Worker<Program, File>,
-    /// Whether the heartbeat timer expires. Without it, the worker reports only when it starts or finishes a task.
-    pub heartbeats: bool,
     /// Whether tasks never finish.
     pub hangs: bool,
     /// Whether every task fails.
@@ -225,7 +221,7 @@ impl WorkerHost {
                     out.indicate(to, indication);
                 }
                 Command::Save(attempt) => out.save(attempt),
-                Command::SetTimer(timer, duration) if self.heartbeats => out.set_timer(timer, duration),
+                Command::SetTimer(timer, duration) => out.set_timer(timer, duration),
                 _ => {}
             }
         }

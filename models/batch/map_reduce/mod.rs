@@ -184,10 +184,10 @@ impl Setup {
         let worker = |id| {
             let worker = Worker::new(Id::from(0), PERIOD);
             let (hangs, is_broken) = (self.hanging && id == 1, self.broken && id == 1);
-            Role::Second(WorkerHost { worker, heartbeats: self.heartbeats || is_broken, hangs, is_broken })
+            Role::Second(WorkerHost { worker, hangs, is_broken })
         };
         let known_workers = if self.broken { self.workers } else { 0 };
-        let mut processes = vec![Role::First(CoordinatorHost { coordinator, backups: self.backups, known_workers })];
+        let mut processes = vec![Role::First(CoordinatorHost { coordinator, known_workers })];
         processes.extend((1..=self.workers).map(worker));
         let submissions = (0..self.jobs).map(|job| vec![Either::First(Input::Submit(self.job(job)))]);
         let suspicion = Vec::from_iter((1..=self.workers).map(|id| Either::First(Input::Suspect(Id::from(id)))));
@@ -198,7 +198,16 @@ impl Setup {
                 matches!(indication, Either::First(Indication::Ready | Indication::Refused(_)))
             });
         }
-        safe(processes, self.max_attempts.get()).network(Network::unordered().copies(1)).script(0, script)
+        let mut system = safe(processes, self.max_attempts.get())
+            .restriction("a worker times out only if it has crashed, or if the script says so");
+        if !self.backups {
+            system = system.filter_timers("no task runs long enough for a backup", |id, _| id != 0);
+        }
+        if !self.heartbeats {
+            let description = "a healthy worker sends no periodic heartbeats";
+            system = system.filter_timers(description, move |id, _| id == 0 || self.broken && id == 1);
+        }
+        system.network(Network::unordered().copies(1)).script(0, script)
     }
 }
 

@@ -9,7 +9,6 @@ use synod::broadcast::{self, Broadcast};
 use synod::event::others;
 use synod::quorum::Byzantine;
 use synod::system::{Faults, Observation, Script, System, View};
-use synod_models_common::restricted::{Links, Restricted};
 use synod_testkit::live::any_network;
 use synod_testkit::view::Field;
 use synod_testkit::{Algorithm, soak};
@@ -43,7 +42,7 @@ systems! {
     soak_five_processes: soak(soaked(5, 1));
 }
 
-type Actor = Restricted<Bracha<Payload>>;
+type Actor = Bracha<Payload>;
 type Model = System<Actor, Delivered>;
 
 /// The senders and payloads that each process has delivered, sorted.
@@ -55,14 +54,8 @@ type Lies = fn(usize, Payload) -> bool;
 const SPLIT: Lies = |to, payload| (to == 1) == (payload == 2);
 
 fn system(n: usize, faulty: usize) -> Model {
-    restricted(n, faulty, |_, _, _| true)
-}
-
-/// The constructor refuses n = 3f. Its thresholds would be those of 3f+1 processes, of which one does not exist.
-fn restricted(n: usize, faulty: usize, links: Links<Bracha<Payload>>) -> Model {
-    let quorums = Byzantine::new(n.max(3 * faulty + 1), faulty).expect("there are enough processes");
-    let actor = Restricted::new(Bracha::new(quorums), |_, _| true, links);
-    System::new(vec![actor; n])
+    let quorums = Byzantine::new(n, faulty).expect("there are enough processes");
+    System::new(vec![Bracha::new(quorums); n])
         .observing(vec![Vec::new(); n], |delivered: &mut Delivered, seen| {
             if let Observation::Indication { process, indication } = seen {
                 let (own, message) = (&mut delivered[usize::from(*process)], (indication.sender, indication.payload));
@@ -109,8 +102,10 @@ fn byzantine(system: Model, id: usize, lies: Lies) -> Model {
 }
 
 /// Process 0 broadcasts, and the last of three or four processes does not follow the protocol.
+/// The constructor refuses n = 3f. Its thresholds would be those of 3f+1 processes, of which one takes no part.
 fn correct_sender(n: usize) -> Model {
-    restricted(n, 1, if n == 3 { |_, to, _| to < 2 } else { |_, to, _| to < 3 })
+    system(4, 1)
+        .filter_messages(&format!("only the first {} processes receive messages", n - 1), move |_, to, _| to < n - 1)
         .script(0, Script::at_any_time([Broadcast(1)]))
 }
 

@@ -8,7 +8,6 @@ use crate::line::Line;
 use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, live, timeout};
 use synod::broadcast::viewstamped::{Body, Timer, Viewstamped};
 use synod::system::{Faults, Network, Parameter, System};
-use synod_models_common::restricted::{Links, Restricted, Timers};
 use synod_testkit::live::any_network;
 use synod_testkit::{Algorithm, soak};
 
@@ -26,18 +25,18 @@ const REPLICAS: Parameter = Parameter::new("replicas", 3, 3..=7);
 
 systems! {
     /// two replicas broadcast in the first view, with loss and duplication; no timer fires
-    two_senders: resizable(541, [REPLICAS], |[n]| safe(group(n, NONE, ALL), &[&[1], &[2]]));
+    two_senders: resizable(541, [REPLICAS], |[n]| first_view(n, &[&[1], &[2]]));
     /// the old and the new primary each broadcast around a view change, with loss and duplication
-    view_change: resizable(62_637, [REPLICAS], |[n]| safe(group(n, SECOND, ALL), &[&[1], &[2]]));
+    view_change: resizable(62_637, [REPLICAS], |[n]| two_views(n, &[&[1], &[2]]));
     /// two view changes without forwarded requests; the first primary is cut off until the last view, with a long log
     two_view_changes: verified(2_712, two_view_changes());
     /// an entry of view 0 is committed in view 2, and must then outrank an entry of view 1, as in Raft's figure 8
     three_view_changes: verified(2_046, three_view_changes());
     /// any replica restarts during a broadcast and a view change
-    restart_during_view_change: verified(36_269, safe(group(3, SECOND, ALL), &[&[1]]).crash_recovery(1));
+    restart_during_view_change: verified(36_269, two_views(3, &[&[1]]).crash_recovery(1));
     /// a backup broadcasts, and restarts twice, so that responses to its first recovery arrive late
     two_restarts: verified(
-        3_373, safe(group(3, NONE, ALL), &[&[], &[1]]).crash_recovery(Faults::at_most(2).among([1])),
+        3_373, first_view(3, &[&[], &[1]]).crash_recovery(Faults::at_most(2).among([1])),
     );
     /// both backups restart during a view change of which the first primary hears nothing
     forgotten_view_change: verified(39_459, forgotten_view_change());
@@ -54,14 +53,17 @@ systems! {
 }
 
 type Actor = Viewstamped<Payload>;
-type Model = System<Restricted<Actor>, Line>;
+type Model = System<Actor, Line>;
 
-const NONE: Timers<Actor> = |_, _| false;
-/// Only the primary of view 1 times out.
-const SECOND: Timers<Actor> = |id, timer| (id, *timer) == (1, Timer::View);
-const ALL: Links<Actor> = |_, _, _| true;
+fn first_view(n: usize, scripts: &[&[Payload]]) -> Model {
+    safe(n, scripts).filter_timers("no timer fires", |_, _| false)
+}
 
-fn group(n: usize, timers: Timers<Actor>, links: Links<Actor>) -> Vec<Restricted<Actor>> {
+fn two_views(n: usize, scripts: &[&[Payload]]) -> Model {
+    safe(n, scripts).filter_timers("only the view timer of p1 fires", |id, timer| (id, *timer) == (1, Timer::View))
+}
+
+fn group(n: usize) -> Vec<Actor> {
     let replica = |id| {
         Viewstamped::new(n).timeouts(HEARTBEAT, timeout(id)).max_message_bytes(if id == SLOW_SENDER {
             60
@@ -69,11 +71,11 @@ fn group(n: usize, timers: Timers<Actor>, links: Links<Actor>) -> Vec<Restricted
             1 << 20
         })
     };
-    (0..n).map(|id| Restricted::new(replica(id), timers, links)).collect()
+    (0..n).map(replica).collect()
 }
 
-fn guarantees(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
-    primary_log::system(actors, scripts, |process| {
+fn guarantees(n: usize, scripts: &[&[Payload]]) -> Model {
+    primary_log::system(group(n), scripts, |process| {
         process.state().filter(|state| !state.is_recovering()).map(|state| (state.last_normal, &state.log))
     })
     .durable(|state, saved| saved == Some(&state.durable))
@@ -87,30 +89,34 @@ fn guarantees(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
     })
 }
 
-fn safe(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
-    guarantees(actors, scripts).network(any_network()).firings(1)
+fn safe(n: usize, scripts: &[&[Payload]]) -> Model {
+    guarantees(n, scripts).network(any_network()).firings(1)
 }
 
 fn timely(n: usize, scripts: &[&[Payload]]) -> Model {
-    live(guarantees(group(n, |_, _| true, ALL), scripts)).network(Network::fifo()).timing(SYNCHRONOUS)
+    live(guarantees(n, scripts)).network(Network::fifo()).timing(SYNCHRONOUS)
 }
 
 fn two_view_changes() -> Model {
-    let links: Links<Actor> = |from, to, message| {
-        let isolated = if message.view < 2 { 0 } else { 1 };
-        from != isolated && to != isolated && !matches!(message.body, Body::Request(_))
-    };
-    safe(group(3, |id, timer| id > 0 && *timer == Timer::View, links), &[&[1, 2], &[3], &[4]])
+    safe(3, &[&[1, 2], &[3], &[4]])
+        .filter_timers("only the view timers of p1 and p2 fire", |id, timer| id > 0 && *timer == Timer::View)
+        .filter_messages("no Request arrives", |_, _, message| !matches!(message.body, Body::Request(_)))
+        .filter_messages("p0 is isolated before view 2, and then p1", |from, to, message| {
+            ![from, to].contains(&usize::from(message.view >= 2))
+        })
         .sometimes("the first primary replaces its log")
         .processes(|all| all.get(0.into()).state().is_some_and(|state| state.log.term_at(1) == Some(1)))
 }
 
 fn three_view_changes() -> Model {
-    let links: Links<Actor> = |from, to, message| {
-        let isolated = (message.view as usize + 2) % 3;
-        from != isolated && to != isolated && !matches!(message.body, Body::Request(_) | Body::Prepare { .. })
-    };
-    safe(group(3, |_, timer| *timer == Timer::View, links), &[&[1], &[2]])
+    safe(3, &[&[1], &[2]])
+        .filter_timers("only view timers fire", |_, timer| *timer == Timer::View)
+        .filter_messages("no Request or Prepare arrives", |_, _, message| {
+            !matches!(message.body, Body::Request(_) | Body::Prepare { .. })
+        })
+        .filter_messages("one replica is isolated in each view", |from, to, message| {
+            ![from, to].contains(&((message.view as usize + 2) % 3))
+        })
         .sometimes("the older entry reaches the author of the newer one")
         .processes(|all| {
             all.get(1.into()).state().is_some_and(|it| it.last_normal == 3 && it.log.term_at(1) == Some(0))
@@ -118,20 +124,21 @@ fn three_view_changes() -> Model {
 }
 
 fn forgotten_view_change() -> Model {
-    safe(group(3, SECOND, |_, to, message| to > 0 || message.view == 0), &[&[1]])
+    two_views(3, &[&[1]])
+        .filter_messages("only messages of view 0 reach p0", |_, to, message| to > 0 || message.view == 0)
         .crash_recovery(Faults::at_most(2).at_once(1).among([1, 2]))
 }
 
 fn no_majority() -> Model {
-    let system = live(guarantees(group(2, |_, timer| *timer != Timer::View, ALL), &[&[1]]));
-    system
+    live(guarantees(2, &[&[1]]))
+        .filter_timers("no view timer fires", |_, timer| *timer != Timer::View)
         .network(Network::unordered().fair_loss().copies(1))
         .crash_recovery(Faults::at_most(1).among([1]))
         .fair_recovery()
 }
 
 fn soaked(n: usize, script: &[Payload]) -> Model {
-    soak::restarting(guarantees(group(n, |_, _| true, ALL), &vec![script; n]))
+    soak::restarting(guarantees(n, &vec![script; n]))
         .assert_steps(move |step| steps::check(step, n))
         .sometimes("a replica recovers into a later view")
         .processes(|all| all.states().any(|(_, it)| it.durable.incarnation > 0 && it.last_normal > 0))

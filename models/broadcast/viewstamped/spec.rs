@@ -1,11 +1,10 @@
 //! The refinement mapping to `tla/broadcast/Viewstamped.tla`.
 
-use super::{ALL, Actor, Model, SECOND, group, safe};
+use super::{Actor, Model, safe, two_views};
 use crate::line::Line;
 use crate::primary_log::{acks, announced, parts, terms};
 use synod::broadcast::viewstamped::Body;
 use synod::system::{Faults, View};
-use synod_models_common::restricted::Restricted;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::State;
@@ -15,15 +14,15 @@ pub fn suite() -> Suite {
     let check = |system: Model| {
         Conformance::new("Viewstamped", "MCViewstamped", system, state).between(|step| parts(step, "view"))
     };
-    let explored = safe(group(3, SECOND, ALL), &[&[1]]).crash_recovery(Faults::at_most(1).among([2]));
-    let sampled = safe(group(3, |_, _| true, ALL), &[&[1, 3], &[2]]).crash_recovery(1);
+    let explored = two_views(3, &[&[1]]).crash_recovery(Faults::at_most(1).among([2]));
+    let sampled = safe(3, &[&[1, 3], &[2]]).crash_recovery(1);
     Suite::in_full_view(
         check(explored).taking(1_792).besides("requests, collected messages and unfinished transfers"),
         check(sampled).constant("MaxView", number(3)).constant("MaxLength", number(3)),
     )
 }
 
-fn state(view: View<'_, Restricted<Actor>, Line>) -> State {
+fn state(view: View<'_, Actor, Line>) -> State {
     let (mut logs, mut oks, mut reports) = (vec![Default::default()], Vec::new(), Vec::new());
     for sent in view.messages.iter() {
         let term = sent.message.view;

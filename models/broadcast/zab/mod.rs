@@ -8,7 +8,6 @@ use crate::line::Line;
 use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, live, timeout};
 use synod::broadcast::zab::{Body, Timer, Zab};
 use synod::system::{Faults, LocalStep, Network, Parameter, System};
-use synod_models_common::restricted::{Links, Restricted, Timers};
 use synod_testkit::live::any_network;
 use synod_testkit::{Algorithm, soak};
 
@@ -26,15 +25,15 @@ const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 
 systems! {
     /// the leader and a follower broadcast in one epoch, with loss and duplication
-    two_senders: resizable(27_032, [PROCESSES], |[n]| safe(group(n, FIRST, ALL), &[&[1], &[2]]));
+    two_senders: resizable(27_032, [PROCESSES], |[n]| first_epoch(safe(n, &[&[1], &[2]])));
     /// two processes that cannot reach each other compete for the third, and each broadcasts
-    two_leaders: verified(3_824, safe(group(3, ELECTIONS, RIVALS), &[&[1], &[2]]));
+    two_leaders: verified(3_824, rivals(safe(3, &[&[1], &[2]])));
     /// the first leader makes two proposals that reach no follower, and leads again after a second leader
     three_epochs: verified(98_580, three_epochs());
     /// a proposal of epoch 1 is committed in epoch 3, and must then outrank one of epoch 2, as in Raft's figure 8
     four_epochs: verified(333_016, four_epochs());
     /// two processes broadcast, either restarts, and either may lead
-    recovers: verified(23_444, safe(group(2, ELECTIONS, ALL), &[&[1], &[2]]).crash_recovery(1));
+    recovers: verified(23_444, elections(safe(2, &[&[1], &[2]])).crash_recovery(1));
     /// liveness: a follower broadcasts, and the leader may crash; messages are timely
     crash_liveness: verified(8_247, timely(3, &[&[], &[1]]).crash_stop(Faults::at_most(1).among([0])));
     /// liveness: a single process broadcasts before and after it restarts
@@ -52,23 +51,31 @@ systems! {
 }
 
 type Actor = Zab<Payload>;
-type Model = System<Restricted<Actor>, Line>;
+type Model = System<Actor, Line>;
 
-const FIRST: Timers<Actor> = |id, timer| (id, *timer) == (0, Timer::Election);
-const ELECTIONS: Timers<Actor> = |_, timer| *timer == Timer::Election;
-const ALL: Links<Actor> = |_, _, _| true;
-/// Processes 0 and 1 reach only process 2, which never leads.
-const RIVALS: Links<Actor> = |from, to, message| to == 2 || from == 2 && message.body != Body::Elect;
+fn first_epoch(system: Model) -> Model {
+    system.filter_timers("only the election timer of p0 fires", |id, timer| (id, *timer) == (0, Timer::Election))
+}
 
-fn group(n: usize, timers: Timers<Actor>, links: Links<Actor>) -> Vec<Restricted<Actor>> {
+fn elections(system: Model) -> Model {
+    system.filter_timers("only election timers fire", |_, timer| *timer == Timer::Election)
+}
+
+fn rivals(system: Model) -> Model {
+    elections(system).filter_messages("p0 and p1 reach only p2, which never leads", |from, to, message| {
+        to == 2 || from == 2 && message.body != Body::Elect
+    })
+}
+
+fn group(n: usize) -> Vec<Actor> {
     let process = |id| {
         Zab::new(n).timeouts(HEARTBEAT, timeout(id)).max_message_bytes(if id == SLOW_SENDER { 60 } else { 1 << 20 })
     };
-    (0..n).map(|id| Restricted::new(process(id), timers, links)).collect()
+    (0..n).map(process).collect()
 }
 
-fn guarantees(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
-    primary_log::system(actors, scripts, |process| {
+fn guarantees(n: usize, scripts: &[&[Payload]]) -> Model {
+    primary_log::system(group(n), scripts, |process| {
         process.storage.as_ref().map(|saved| (saved.accepted, &saved.history))
     })
     .durable(|state, saved| saved == Some(&state.durable))
@@ -86,7 +93,7 @@ fn guarantees(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
     .assert_steps(primary_integrity)
 }
 
-fn primary_integrity(step: &LocalStep<'_, Restricted<Actor>>) {
+fn primary_integrity(step: &LocalStep<'_, Actor>) {
     let state = step.after();
     if step.sent().any(|(_, message)| matches!(message.body, Body::Propose { .. })) {
         let next = state.durable.history.term_at(state.delivered() + 1);
@@ -94,36 +101,41 @@ fn primary_integrity(step: &LocalStep<'_, Restricted<Actor>>) {
     }
 }
 
-fn safe(actors: Vec<Restricted<Actor>>, scripts: &[&[Payload]]) -> Model {
-    guarantees(actors, scripts).network(any_network()).firings(1)
+fn safe(n: usize, scripts: &[&[Payload]]) -> Model {
+    guarantees(n, scripts).network(any_network()).firings(1)
 }
 
 fn timely(n: usize, scripts: &[&[Payload]]) -> Model {
-    live(guarantees(group(n, |_, _| true, ALL), scripts)).network(Network::fifo()).timing(SYNCHRONOUS)
+    live(guarantees(n, scripts)).network(Network::fifo()).timing(SYNCHRONOUS)
 }
 
 fn three_epochs() -> Model {
-    let links: Links<Actor> = |from, to, message| match message.body {
-        Body::Propose { .. } if from == 0 => false,
-        Body::NewEpoch if (from == 1) != (message.epoch == 2) => false,
-        Body::Elect if message.epoch > 1 => false,
-        _ => RIVALS(from, to, message),
-    };
-    let system = guarantees(group(3, ELECTIONS, links), &[&[1, 2], &[3]]).network(Network::fifo()).firings(2);
-    system
+    rivals(guarantees(3, &[&[1, 2], &[3]]))
+        .filter_messages("no Propose of p0 arrives", |from, _, it| {
+            from != 0 || !matches!(it.body, Body::Propose { .. })
+        })
+        .filter_messages("p1 leads only epoch 2, and no Elect after epoch 1 arrives", |from, _, it| match it.body {
+            Body::NewEpoch => (from == 1) == (it.epoch == 2),
+            Body::Elect => it.epoch <= 1,
+            _ => true,
+        })
+        .network(Network::fifo())
+        .firings(2)
         .sometimes("the first leader replaces its history")
         .processes(|all| all.get(0.into()).state().is_some_and(|state| state.durable.history.term_at(1) == Some(2)))
 }
 
 fn four_epochs() -> Model {
-    let links: Links<Actor> = |from, to, message| match message.body {
-        Body::Propose { .. } | Body::Commit(_) => false,
-        // Duplicates of the first `Elect` serve the later elections.
-        Body::Elect => to == 2 && message.epoch == 0,
-        Body::CurrentEpoch => message.epoch < 4 && to as u64 == message.epoch % 2,
-        _ => RIVALS(from, to, message),
-    };
-    guarantees(group(3, ELECTIONS, links), &[&[1], &[2]])
+    rivals(guarantees(3, &[&[1], &[2]]))
+        .filter_messages("no Propose or Commit arrives", |_, _, message| {
+            !matches!(message.body, Body::Propose { .. } | Body::Commit(_))
+        })
+        .filter_messages("p0 and p1 lead in turn", |_, to, message| match message.body {
+            // Duplicates of the first `Elect` serve the later elections.
+            Body::Elect => message.epoch == 0,
+            Body::CurrentEpoch => message.epoch < 4 && to as u64 == message.epoch % 2,
+            _ => true,
+        })
         .network(any_network())
         .firings(3)
         .sometimes("the older proposal reaches the author of the newer one")
@@ -136,7 +148,7 @@ fn four_epochs() -> Model {
 }
 
 fn soaked(n: usize, script: &[Payload]) -> Model {
-    soak::patching(soak::restarting(live(guarantees(group(n, |_, _| true, ALL), &vec![script; n]))))
+    soak::patching(soak::restarting(live(guarantees(n, &vec![script; n]))))
         .crash_stop(n as u8 / 2)
         .assert_steps(move |step| steps::check(step, n))
         .sometimes("a history has several epochs")

@@ -1,11 +1,10 @@
 //! The refinement mapping to `tla/broadcast/Zab.tla`.
 
-use super::{ALL, Actor, ELECTIONS, Model, RIVALS, group, safe};
+use super::{Actor, Model, rivals, safe};
 use crate::line::Line;
 use crate::primary_log::{acks, announced, parts, terms};
 use synod::broadcast::zab::Body;
 use synod::system::{Faults, View};
-use synod_models_common::restricted::Restricted;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::State;
@@ -17,15 +16,15 @@ pub fn suite() -> Suite {
             .between(|step| parts(step, "promised"))
             .constant("MaxEpoch", number(9))
     };
-    let explored = safe(group(3, ELECTIONS, RIVALS), &[&[1]]).crash_recovery(Faults::at_most(1).among([2]));
-    let sampled = safe(group(3, |_, _| true, ALL), &[&[1, 3], &[2]]).crash_recovery(1);
+    let explored = rivals(safe(3, &[&[1]])).crash_recovery(Faults::at_most(1).among([2]));
+    let sampled = safe(3, &[&[1, 3], &[2]]).crash_recovery(1);
     Suite::in_full_view(
         check(explored).taking(460).besides("elections, requests, collected messages and unfinished transfers"),
         check(sampled).constant("MaxLength", number(3)),
     )
 }
 
-fn state(view: View<'_, Restricted<Actor>, Line>) -> State {
+fn state(view: View<'_, Actor, Line>) -> State {
     let (mut histories, mut acknowledged, mut promises, mut leaders) =
         (vec![Default::default()], Vec::new(), Vec::new(), Vec::new());
     for sent in view.messages.iter() {

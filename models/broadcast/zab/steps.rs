@@ -6,10 +6,9 @@ use crate::primary_log::{Private, SLOW_SENDER, check_responses, check_transfer};
 use synod::broadcast::zab::{Body, State, Timer};
 use synod::quorum::majority;
 use synod::system::LocalStep;
-use synod_models_common::restricted::Restricted;
 use synod_testkit::view::Field;
 
-pub fn check(step: &LocalStep<'_, Restricted<Actor>>, processes: usize) {
+pub fn check(step: &LocalStep<'_, Actor>, processes: usize) {
     let are_pending = step.is_timer_pending(&Timer::Heartbeat) && step.is_timer_pending(&Timer::Election);
     assert!(are_pending, "the heartbeat and election timers must always run");
     let (Some(old), new) = (step.before(), step.after()) else {
@@ -31,7 +30,7 @@ pub fn check(step: &LocalStep<'_, Restricted<Actor>>, processes: usize) {
 }
 
 struct Step<'a> {
-    local: &'a LocalStep<'a, Restricted<Actor>>,
+    local: &'a LocalStep<'a, Actor>,
     processes: usize,
     old: &'a State<Payload>,
     new: &'a State<Payload>,

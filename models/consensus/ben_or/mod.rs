@@ -26,23 +26,23 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes propose the same value, and any one may crash: the others decide in the first round
-    unanimous: verified(4_427, terminating(proposing(system(group(3, 1)), &[1, 1, 1])).crash_stop(1));
+    unanimous: verified(4_427, terminating(proposing(group(3, 1), &[1, 1, 1])).crash_stop(1));
     /// two processes propose different values: from round two on, their coins match half of the time, so 7/8 of the
     /// runs decide within four rounds
-    two_processes: verified(184, likely(proposing(system(group(2, 4)), &[1, 2]), (7, 8)));
+    two_processes: verified(184, likely(proposing(group(2, 4), &[1, 2]), (7, 8)));
     /// three processes with differing proposals, on FIFO links: under the worst scheduler, 1/8 of the runs decide
     /// within two rounds
     three_processes: verified(
-        174_755, likely(proposing(system(group(3, 2)), &[1, 2, 2]).network(Network::fifo()), (1, 8)),
+        174_755, likely(proposing(group(3, 2), &[1, 2, 2]).network(Network::fifo()), (1, 8)),
     );
     /// an application proposes twice, and the second proposal has no effect
     repeated_proposal: verified(
         29,
-        terminating(proposing(system(group(2, 1)), &[1, 1])
+        terminating(proposing(group(2, 1), &[1, 1])
             .replace_script(0, Script::at_any_time([Propose(1), Propose(2)]))),
     );
     /// a single process decides its own proposal
-    one_process: verified(2, terminating(proposing(system(group(1, 1)), &[2])));
+    one_process: verified(2, terminating(proposing(group(1, 1), &[2])));
     /// two of three processes propose the same value: every process eventually decides, also the third
     liveness: verified(2_077, live());
     /// five processes and one round, in which each hears only from the next two: a majority has more than two votes
@@ -57,18 +57,25 @@ systems! {
     soak: soak(soaked());
 }
 
-/// A process that decides between the values 1 and 2, and gets no votes or coin flips from some phase on. Its runs are
+/// A process that decides between the values 1 and 2, and flips no coin from some phase on. Its runs are
 /// prefixes of real runs.
 #[derive(Clone)]
 struct Until {
     process: BenOr,
     phases: u64,
-    /// Whether the messages from the first process to the second ever arrive.
-    is_linked: fn(usize, usize) -> bool,
 }
 
-fn group(n: usize, rounds: u64) -> Vec<Until> {
-    vec![Until { process: BenOr::new(n), phases: rounds.saturating_mul(2), is_linked: |_, _| true }; n]
+/// Returns a system of `n` processes. With `u64::MAX`, the number of rounds is unlimited.
+fn group(n: usize, rounds: u64) -> System<Until, Decisions> {
+    let phases = rounds.saturating_mul(2);
+    let system = system(vec![Until { process: BenOr::new(n), phases }; n]);
+    if rounds == u64::MAX {
+        return system;
+    }
+    system.filter_messages(
+        &format!("no vote or coin flip follows round {rounds}"),
+        move |_, _, message| !matches!(message, Message::Vote(phase, _) if *phase >= phases),
+    )
 }
 
 impl Actor for Until {
@@ -81,7 +88,7 @@ impl Actor for Until {
     fn on_start(&self, id: Id, storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
         let mut commands = Out::new();
         let state = self.process.on_start(id, storage, &mut commands);
-        self.pass_on(id, &state, commands, out);
+        self.pass_on(&state, commands, out);
         state
     }
 
@@ -93,23 +100,21 @@ impl Actor for Until {
         };
         let mut commands = Out::new();
         self.process.on_msg(id, state, from, event, &mut commands);
-        self.pass_on(id, state, commands, out);
+        self.pass_on(state, commands, out);
     }
 
     fn on_random(&self, id: Id, state: &mut Cow<Self::State>, coin: &bool, out: &mut Out<Self>) {
         let mut commands = Out::new();
         self.process.on_random(id, state, coin, &mut commands);
-        self.pass_on(id, state, commands, out);
+        self.pass_on(state, commands, out);
     }
 }
 
 impl Until {
-    fn pass_on(&self, id: Id, state: &Option<State>, commands: Out<BenOr>, out: &mut Out<Self>) {
+    fn pass_on(&self, state: &Option<State>, commands: Out<BenOr>, out: &mut Out<Self>) {
         let is_over = state.as_ref().is_some_and(|state| state.phase >= self.phases);
         for command in commands {
             match command {
-                Command::Send(_, Event::Wire(Message::Vote(phase, _))) if phase >= self.phases => {}
-                Command::Send(to, Event::Wire(_)) if to != id && !(self.is_linked)(id.into(), to.into()) => {}
                 Command::ChooseRandom(..) if is_over => {}
                 Command::Send(to, Event::Wire(message)) => out.wire(to, message),
                 Command::Send(to, Event::Indication(Decide(bit))) => out.indicate(to, Decide(1 + Value::from(bit))),
@@ -144,14 +149,13 @@ fn likely(system: System<Until, Decisions>, probability: (u64, u64)) -> System<U
 }
 
 fn live() -> System<Until, Decisions> {
-    terminating_fairly(proposing(system(group(3, 1)), &[1, 1]))
+    terminating_fairly(proposing(group(3, 1), &[1, 1]))
 }
 
 /// Depending on the fourth proposal, one process or two get equal reports.
 fn five() -> System<Until, Decisions> {
-    let is_linked = |from, to| [1, 2].contains(&((5 + from - to) % 5));
-    let ring = group(5, 1).into_iter().map(|process| Until { is_linked, ..process });
-    proposing(system(ring.collect()), &[1, 1, 1, 1, 2])
+    proposing(group(5, 1), &[1, 1, 1, 1, 2])
+        .filter_messages("each process hears only from the next two", |from, to, _| (5 + from - to) % 5 <= 2)
         .replace_script(3, Script::choosing([[Propose(1), Propose(2)]]))
         .network(Network::fifo())
         .sometimes("a process adopts a value")
@@ -159,7 +163,7 @@ fn five() -> System<Until, Decisions> {
 }
 
 fn unlucky() -> System<Until, Decisions> {
-    proposing(system(group(2, u64::MAX)), &[1, 2])
+    proposing(group(2, u64::MAX), &[1, 2])
         .normalize("the earliest round is the first or the second", renumber)
         .eventually("some process decides (liveness)")
         .history(|decisions| !decisions.decided.is_empty())
@@ -187,12 +191,11 @@ fn renumber(parts: &mut Parts<Until, Decisions>) {
 }
 
 fn minority_crashes(n: usize) -> System<Until, Decisions> {
-    terminating_fairly(proposing(system(group(n, 1)), &vec![1; n]).network(Network::fifo()))
-        .crash_stop((n as u8 - 1) / 2)
+    terminating_fairly(proposing(group(n, 1), &vec![1; n]).network(Network::fifo())).crash_stop((n as u8 - 1) / 2)
 }
 
 fn crash_and_coin() -> System<Until, Decisions> {
-    proposing(system(group(3, 2)), &[1, 2, 2])
+    proposing(group(3, 2), &[1, 2, 2])
         .network(Network::fifo())
         .crash_stop(Faults::at_most(1).among([2]))
         .explore_while("the last process takes part only in the first round")
@@ -204,6 +207,6 @@ fn crash_and_coin() -> System<Until, Decisions> {
 }
 
 fn soaked() -> System<Until, Decisions> {
-    let system = terminating(system(group(5, u64::MAX))).crash_stop(2);
+    let system = terminating(group(5, u64::MAX)).crash_stop(2);
     soak::scripted(system, |_| Script::choosing(vec![[Propose(1), Propose(2)]; 2]))
 }

@@ -1,7 +1,7 @@
 //! The refinement mapping to `tla/consensus/BenOr.tla`.
 
 use super::{Until, group, proposing};
-use crate::{Decisions, Value, Word, system};
+use crate::{Decisions, Value, Word};
 use synod::consensus::ben_or::{Message, State};
 use synod::quorum::majority;
 use synod::system::{Envelope, Process, View};
@@ -20,7 +20,7 @@ pub fn suite() -> Suite {
 
 /// Each process proposes its value of `inputs`. A crash during a step maps to the step followed by a crash.
 fn conformance(run: &'static str, inputs: &[Value], rounds: u64, crashes: u8) -> Conformance {
-    let system = proposing(system(group(inputs.len(), rounds)), inputs).crash_stop(crashes);
+    let system = proposing(group(inputs.len(), rounds), inputs).crash_stop(crashes);
     Conformance::new("BenOr", run, system, move |view| state(view, rounds))
         .between(|transition| transition.survived().into_iter().collect())
         .constant("N", number(inputs.len()))

@@ -153,7 +153,7 @@ fn decided_by_the_second() -> Configuration {
 /// Creates a system with all invariants, on FIFO links. Each server runs its script in sequence.
 fn guarantees(servers: Vec<Server>, scripts: Scripts) -> System<Server, Atomic> {
     let system = doing(atomic(servers.clone()), scripts).without_property("termination").network(Network::fifo());
-    invariants::in_order(invariants::invariants(system, &servers), scripts)
+    invariants::in_order(invariants::invariants(server::restricted(system, &servers), &servers), scripts)
 }
 
 /// Like [`guarantees`], but each timer fires at most once.

@@ -4,9 +4,10 @@ use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use synod::consensus::multi_paxos::{MultiPaxos, State, Timer};
 use synod::consensus::replicated_log as log;
-use synod::event::{Emit, Event, Module};
+use synod::event::{Data, Emit, Event, Module};
 use synod::quorum::{Configuration, ProcessSet, Quorums};
 use synod::register::{Indication, Refusal, Request};
+use synod::system::System;
 use synod_models_common::register::Value;
 use synod_models_common::register::journal::Journal;
 
@@ -19,13 +20,13 @@ pub(super) type Disk = <Paxos as Actor>::Storage;
 pub(super) struct Server {
     pub paxos: Paxos,
     pub quorums: Configuration,
-    /// The timers that can fire.
+    /// The timers that can fire in a [`restricted`] system.
     pub timers: &'static [Timer],
     /// Whether the election timer is set only at startup, so that each incarnation starts at most one ballot.
     pub campaigns_once: bool,
     /// The durable state from which the server first starts.
     pub disk: Disk,
-    /// The servers that no message reaches.
+    /// The servers that no message reaches in such a system.
     pub unreachable: ProcessSet,
     /// The number of commands that the limits of `paxos` allow in a message.
     pub batch: usize,
@@ -71,7 +72,6 @@ impl Server {
         let result = handler(&mut commands);
         for command in commands {
             match command {
-                Command::Send(to, Event::Wire(_)) if self.unreachable.contains(to) => {}
                 Command::Send(to, Event::Wire(message)) => out.wire(to, message),
                 Command::Send(_, Event::Indication(response)) if response.number() <= self.preceding => {}
                 Command::Send(to, Event::Indication(response)) => {
@@ -79,8 +79,8 @@ impl Server {
                 }
                 Command::Save(acceptor) => out.save(acceptor),
                 Command::SetTimer(Timer::Election, _) if self.campaigns_once && !is_start => {}
-                Command::SetTimer(timer, duration) if self.timers.contains(&timer) => out.set_timer(timer, duration),
-                Command::SetTimer(timer, _) | Command::CancelTimer(timer) => out.cancel_timer(timer),
+                Command::SetTimer(timer, duration) => out.set_timer(timer, duration),
+                Command::CancelTimer(timer) => out.cancel_timer(timer),
                 other => panic!("a register has no use for {other:?}"),
             }
         }
@@ -127,6 +127,27 @@ impl Actor for Server {
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Timer, out: &mut Out<Self>) {
         self.pass_on(false, out, |out| self.paxos.on_timeout(id, state, timer, out));
     }
+}
+
+/// Adds the restrictions of `servers` to their system.
+pub(super) fn restricted<A: Module<Timer = Timer>, H: Data>(
+    mut system: System<A, H>,
+    servers: &[Server],
+) -> System<A, H> {
+    for (id, &Server { timers, unreachable, campaigns_once, .. }) in servers.iter().enumerate() {
+        for never in [Timer::Election, Timer::Heartbeat].into_iter().filter(|timer| !timers.contains(timer)) {
+            let description = format!("the {never:?} timer of p{id} never fires");
+            system = system.filter_timers(&description, move |process, timer| (process, timer) != (id, &never));
+        }
+        for peer in unreachable.iter().map(usize::from) {
+            let description = format!("no message of p{id} reaches p{peer}");
+            system = system.filter_messages(&description, move |from, to, _| (from, to) != (id, peer));
+        }
+        if campaigns_once && timers.contains(&Timer::Election) {
+            system = system.restriction(&format!("p{id} starts at most one ballot between restarts"));
+        }
+    }
+    system
 }
 
 /// Returns servers that never retransmit. The first `candidates` of them start ballots.

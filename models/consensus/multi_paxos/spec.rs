@@ -2,6 +2,7 @@
 
 mod messages;
 
+use super::server::restricted;
 use super::{RIVALS, Server, quorums, servers};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -38,7 +39,7 @@ pub fn suite() -> Suite {
 }
 
 fn system(servers: Vec<Server>, scripts: Scripts) -> System<Witnessed> {
-    let system = System::new(servers.into_iter().map(Witnessed))
+    let system = restricted(System::new(servers.iter().cloned().map(Witnessed)), &servers)
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .firings(1);
     (0..).zip(scripts).fold(system, |system, (id, script)| system.script(id, Script::at_any_time(numbered(script))))

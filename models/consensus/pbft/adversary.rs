@@ -91,10 +91,9 @@ fn is_available(history: &History, to: Id, change: &Signed<ViewChange<Signature>
 }
 
 /// Falsifies the messages of replica 0, which otherwise follows the protocol, differently for each receiver.
-pub fn falsify(from: usize, to: usize, message: &mut Wire) -> bool {
+pub fn falsify(to: usize, message: &mut Wire) {
     let (id, keys) = (Id::from(0), Ideal(0.into()));
     match message {
-        _ if from != 0 => {}
         Message::PrePrepare(vote, batch) => {
             match (vote.value.sequence % 4, to) {
                 (1, 1) | (2, 2 | 3) => batch.clear(),
@@ -118,5 +117,4 @@ pub fn falsify(from: usize, to: usize, message: &mut Wire) -> bool {
         Message::Content(content) => *content = Content::Part(FORGED),
         _ => {}
     }
-    true
 }

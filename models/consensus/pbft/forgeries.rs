@@ -3,6 +3,7 @@
 use super::adversary::{batch, digest, sign};
 use super::node::{Node, Signature, Wire};
 use super::properties::FORGED;
+use super::replays;
 use super::soak::CHECKPOINT_INTERVAL;
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -31,6 +32,7 @@ pub fn check(step: &LocalStep<'_, Node>, node: &Node) {
         assert!(outputs == 0 && after == settled, "{id:?} must ignore this message from {from:?}: {message:?}");
     };
     forgeries(message).iter().for_each(|forgery| assert_ignored(step.process(), from, forgery));
+    replays::of(message, &settled).iter().for_each(|replay| assert_ignored(step.process(), from, replay));
     if !matches!(message, Message::Request(_) | Message::Reply(_)) {
         assert_ignored(step.process(), outsider(), message);
     }

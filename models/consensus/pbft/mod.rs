@@ -4,6 +4,7 @@ mod adversary;
 mod forgeries;
 mod node;
 mod properties;
+mod replays;
 mod soak;
 pub mod spec;
 mod steps;
@@ -34,7 +35,7 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// four replicas serve one command of a client, with loss and duplication; two replies can arrive
-    one_command: verified(68_645, proposing(safe(nodes(5, |_, _| false, |from, to, _| to < 4 || from > 1), 8), 4));
+    one_command: verified(68_645, one_command());
     /// the Byzantine primary gives its successor another command than the rest, and hides its certificate
     equivocating_primary: verified(7_025, equivocating_primary());
     /// the Byzantine primary sends any vote for two commands, and replays any certificate in its view change
@@ -59,10 +60,10 @@ systems! {
 }
 
 /// The first four processes are replicas.
-fn nodes(count: usize, timers: fn(usize, Timer) -> bool, links: fn(usize, usize, &mut Wire) -> bool) -> Vec<Node> {
+fn nodes(count: usize) -> Vec<Node> {
     let quorums = Byzantine::new(4, 1).expect("four replicas tolerate one");
     let pbft = |id: usize| Pbft::new(quorums, Default::default(), Ideal(id.into())).max_inflight_batches(1);
-    (0..count).map(|id| Node { pbft: pbft(id), timers, links, reports_signatures: false }).collect()
+    (0..count).map(|id| Node { pbft: pbft(id), falsifies: false, reports_signatures: false }).collect()
 }
 
 fn safe(nodes: Vec<Node>, interval: u32) -> Model {
@@ -73,9 +74,19 @@ fn proposing(system: Model, client: usize) -> Model {
     system.script(client, Script::at_any_time([Request::Propose { number: 1, command: Some(1) }]))
 }
 
-/// Only the messages of the three phases and of view changes arrive.
-fn is_agreement(_from: usize, _to: usize, message: &mut Wire) -> bool {
-    !matches!(message, Message::Request(_) | Message::Reply(_) | Message::Fetch(..))
+fn without_timers(system: Model) -> Model {
+    system.filter_timers("no timer fires", |_, _| false)
+}
+
+fn one_command() -> Model {
+    proposing(without_timers(safe(nodes(5), 8)), 4)
+        .filter_messages("only p2 and p3 reach the client", |from, to, _| to < 4 || from > 1)
+}
+
+fn agreement_only(system: Model) -> Model {
+    system.filter_messages("no Request, Reply or Fetch of a correct process arrives", |_, _, message| {
+        !matches!(message, Message::Request(_) | Message::Reply(_) | Message::Fetch(..))
+    })
 }
 
 /// Commits affect only their receiver, so few replicas get them. View changes go only to the next primary.
@@ -93,16 +104,20 @@ fn observed(to: usize, mut messages: Vec<Wire>) -> Vec<Wire> {
     messages
 }
 
-fn changing_views(timers: fn(usize, Timer) -> bool) -> Model {
-    let mut nodes = nodes(4, timers, |from, to, message| is_agreement(from, to, message) && is_observed(to, message));
-    nodes.iter_mut().for_each(|node| node.reports_signatures = true);
-    safe(nodes, 8).sometimes("replicas of both views have executed a batch").processes(|all| {
-        (0..2).all(|view| all.states().any(|(_, it)| it.view == view && it.is_active() && it.executed > 0))
-    })
+fn changing_views() -> Model {
+    let nodes = nodes(4).into_iter().map(|node| Node { reports_signatures: true, ..node });
+    let observers = "commits reach only p0 and p3 in view 0 and p2 in view 1, and view changes only p1";
+    agreement_only(safe(nodes.collect(), 8))
+        .filter_messages(observers, |_, to, message| is_observed(to, message))
+        .filter_timers("only view timers fire", |_, timer| *timer == Timer::View)
+        .sometimes("replicas of both views have executed a batch")
+        .processes(|all| {
+            (0..2).all(|view| all.states().any(|(_, it)| it.view == view && it.is_active() && it.executed > 0))
+        })
 }
 
 fn equivocating_primary() -> Model {
-    byzantine(changing_views(|id, timer| id < 3 && timer == Timer::View), &[0], |id, to| {
+    byzantine(changing_views().filter_timers("p3 never times out", |id, _| id < 3), &[0], |id, to| {
         let mut lies = votes(id, 0, 1, batch(id, if to == 1 { 2 } else { 1 }));
         lies.push(Message::ViewChange(view_changes(id, id, &[]).remove(0)));
         if to < 3 {
@@ -117,14 +132,14 @@ fn any_votes(id: Id) -> Vec<Wire> {
 }
 
 fn byzantine_primary() -> Model {
-    byzantine(changing_views(|_, timer| timer == Timer::View), &[0], |id, to| {
+    byzantine(changing_views(), &[0], |id, to| {
         let changes = view_changes(id, id, &[1, 2]);
         observed(to, [any_votes(id), changes.into_iter().map(Message::ViewChange).collect()].concat())
     })
 }
 
 fn byzantine_successor() -> Model {
-    byzantine(changing_views(|_, timer| timer == Timer::View), &[1], |id, to| {
+    byzantine(changing_views(), &[1], |id, to| {
         let mut lies = [(0, 1), (1, 1), (1, 2)].map(|(view, command)| votes(id, view, 1, batch(id, command))).concat();
         lies.extend((to == 0).then(|| Message::Request(batch(id, 1).remove(0))));
         observed(to, [lies, new_views()].concat())
@@ -132,7 +147,7 @@ fn byzantine_successor() -> Model {
 }
 
 fn watermarks() -> Model {
-    byzantine(safe(nodes(4, |_, _| false, is_agreement), 1), &[0], |id, to| {
+    byzantine(agreement_only(without_timers(safe(nodes(4), 1))), &[0], |id, to| {
         let mut lies = vec![votes(id, 0, 1, batch(id, 1)).remove(0)];
         lies.extend((to == 1).then(|| votes(id, 0, 3, Vec::new()).remove(0)));
         lies
@@ -142,13 +157,15 @@ fn watermarks() -> Model {
 }
 
 fn state_transfer() -> Model {
-    let links = |_, to, message: &mut Wire| match message {
+    let links = |_, to, message: &Wire| match message {
         Message::Status { .. } => to == 0,
         Message::Proof(_) | Message::Content(_) => true,
         Message::Reply(_) => false,
         _ => to != 3,
     };
-    proposing(safe(nodes(4, |id, timer| (id, timer) == (3, Timer::Status), links), 1), 0)
+    proposing(safe(nodes(4), 1), 0)
+        .filter_timers("only the status timer of p3 fires", |id, timer| (id, *timer) == (3, Timer::Status))
+        .filter_messages("p3 gets only Proof and Content, only p0 gets Status, and no Reply arrives", links)
         .sometimes("the replica fetches a checkpoint")
         .processes(|all| all.states().any(|(_, state)| state.stable() > state.executed))
         .sometimes("all replicas have the checkpoint")
@@ -156,16 +173,17 @@ fn state_transfer() -> Model {
 }
 
 fn silent_primary() -> Model {
-    let nodes = nodes(4, |_, timer| timer != Timer::Status, |from, to, _| from != 0 && to != 0);
-    live(proposing(system(nodes, 8), 1))
+    live(proposing(system(nodes(4), 8), 1))
+        .filter_timers("no status timer fires", |_, timer| *timer != Timer::Status)
+        .filter_messages("p0 is isolated", |from, to, _| from != 0 && to != 0)
         .network(Network::fifo())
         .timing(Timing::Synchronous { unit: Duration::from_millis(100) })
         .crash_stop(Faults::at_most(1).among([0]))
 }
 
 fn two_byzantine() -> Model {
-    let nodes = nodes(4, |_, _| false, |_, _, _| false);
-    byzantine(safe(nodes, 8), &[0, 3], |id, to| {
+    let system = safe(nodes(4), 8).filter_messages("no message of a correct process arrives", |_, _, _| false);
+    byzantine(without_timers(system), &[0, 3], |id, to| {
         if to % 3 == 0 { Vec::new() } else { votes(id, 0, 1, batch(0.into(), to as u8)) }
     })
 }

@@ -1,5 +1,6 @@
-//! The actor of the systems: an unchanged process, whose outputs a system can observe, drop or falsify.
+//! The actor of the systems: an unchanged process, whose outputs a system can observe or falsify.
 
+use super::adversary::falsify;
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use synod::consensus::pbft::message::{Message, MessageOf, ViewChange, Vote};
@@ -28,10 +29,8 @@ pub enum Statement {
 #[derive(Clone)]
 pub struct Node {
     pub pbft: Pbft<Journal, Ideal>,
-    /// Returns whether a timer of a process can fire.
-    pub timers: fn(usize, Timer) -> bool,
-    /// May change a message from one process to another, and returns whether it is sent.
-    pub links: fn(usize, usize, &mut Wire) -> bool,
+    /// Whether it [falsifies](falsify) its messages to other processes.
+    pub falsifies: bool,
     pub reports_signatures: bool,
 }
 
@@ -47,13 +46,14 @@ impl Node {
                         Message::ViewChange(change) => signed.push(Statement::ViewChange(change.value.clone())),
                         _ => {}
                     }
-                    if to == id || (self.links)(id.into(), to.into(), &mut message) {
-                        out.wire(to, message);
+                    if self.falsifies && to != id {
+                        falsify(to.into(), &mut message);
                     }
+                    out.wire(to, message);
                 }
                 Command::Send(to, Event::Indication(response)) => out.indicate(to, Output::Response(response)),
-                Command::SetTimer(timer, range) if (self.timers)(id.into(), timer) => out.set_timer(timer, range),
-                Command::SetTimer(timer, _) | Command::CancelTimer(timer) => out.cancel_timer(timer),
+                Command::SetTimer(timer, range) => out.set_timer(timer, range),
+                Command::CancelTimer(timer) => out.cancel_timer(timer),
                 Command::ChooseRandom(key, values) => out.choose_random(key, values),
                 Command::Send(_, Event::Request(_)) | Command::Save(()) => panic!("PBFT has no such output"),
             }

@@ -1,7 +1,7 @@
 //! The soak systems of PBFT.
 
-use super::adversary::{byzantine, falsify, votes};
-use super::node::{Node, Wire};
+use super::adversary::{byzantine, votes};
+use super::node::Node;
 use super::properties::{self, Model, live};
 use super::{forgeries, steps};
 use synod::consensus::replicated_log::Request;
@@ -21,21 +21,23 @@ pub fn max_message_bytes(id: usize) -> u64 {
 }
 
 pub fn crashing() -> Model {
-    let nodes = nodes(|_, _, _| true);
+    let nodes = nodes();
     let system = system(nodes.clone()).crash_stop(1).assert_steps(steps::check);
     system.assert_steps(move |step| forgeries::check(step, &nodes[usize::from(step.process())]))
 }
 
 pub fn falsifying() -> Model {
-    system(nodes(falsify)).assert_steps(steps::check_replica)
+    let mut nodes = nodes();
+    nodes[0].falsifies = true;
+    system(nodes).assert_steps(steps::check_replica)
 }
 
 pub fn silent() -> Model {
-    byzantine(system(nodes(|_, _, _| true)), &[0], |id, _| votes(id, 0, 1, Vec::new()))
+    byzantine(system(nodes()), &[0], |id, _| votes(id, 0, 1, Vec::new()))
 }
 
-fn nodes(links: fn(usize, usize, &mut Wire) -> bool) -> Vec<Node> {
-    let mut nodes = super::nodes(6, |_, _| true, links);
+fn nodes() -> Vec<Node> {
+    let mut nodes = super::nodes(6);
     for (id, Node { pbft, .. }) in nodes.iter_mut().enumerate() {
         *pbft = (pbft.clone().checkpoint_interval(CHECKPOINT_INTERVAL).max_pending_requests(MAX_PENDING_REQUESTS))
             .max_inflight_batches(max_inflight_batches(id))

@@ -1,4 +1,4 @@
-//! The soak systems of the Merkle exchange in which the maps differ in many keys.
+//! The systems of the Merkle exchange whose maps have many keys.
 
 use super::INTERVAL;
 use std::collections::BTreeMap;
@@ -15,18 +15,23 @@ use synod::time::vector::VectorClock;
 use synod_testkit::soak;
 use synod_testkit::view::Field;
 
-const KEYS: u8 = 60;
+const KEYS: u16 = 60;
+const LARGE_KEYS: [u16; 2] = [5_000, 5_002];
 const EDITS: u8 = 40;
 /// The size at which each replica ends a reply.
 const MESSAGE_BYTES: [u64; 3] = [0, 100, u64::MAX];
 
 /// A key with the same hash as its neighbor, so that the two share a position in the tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Key(u8);
+pub struct Key(u16);
 
 impl Hash for Key {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         (self.0 / 2).hash(hasher);
+        // The hashed bytes are the estimated size.
+        if LARGE_KEYS.contains(&self.0) {
+            hasher.write(&vec![0; 600 << 10]);
+        }
     }
 }
 
@@ -81,7 +86,7 @@ pub(super) fn last_writer() -> System<MerkleExchange<LastWriter<Key, u8>>, Edits
 }
 
 fn system<M: MergeableMap<Edit = Put<Key, u8>> + Default>(
-    key: fn(u8) -> Key,
+    key: fn(u16) -> Key,
     rule: Rule<M>,
 ) -> System<MerkleExchange<M>, Edits> {
     let replicas = MESSAGE_BYTES.map(|bytes| Merged::new(3, M::default(), INTERVAL).merkle().max_message_bytes(bytes));
@@ -102,6 +107,39 @@ fn system<M: MergeableMap<Edit = Put<Key, u8>> + Default>(
         .processes(|all| all.states().all(|(_, one)| all.states().all(|(_, other)| one.copy() == other.copy())))
         .sometimes("a replica has 30 keys")
         .processes(|all| all.states().any(|(_, state)| state.copy().value.entries().len() >= 30))
+}
+
+pub(super) fn large_multi_value() -> System<MerkleExchange<MultiValue<Key, u8>>, Edits> {
+    large()
+}
+
+pub(super) fn large_last_writer() -> System<MerkleExchange<LastWriter<Key, u8>>, Edits> {
+    large()
+}
+
+/// A map with as many keys as fit into one part gets one more, and then two of which only one fits into a part.
+fn large<M: MergeableMap<Edit = Put<Key, u8>> + Default>() -> System<MerkleExchange<M>, Edits> {
+    let put = |key| Put { key: Key(key), value: Some(0) };
+    let requests =
+        [4_096, LARGE_KEYS[0], LARGE_KEYS[1]].map(|key| Request::Edit { number: key.into(), edit: put(key) });
+    System::new([Merged::new(1, M::default(), INTERVAL).merkle()])
+        .observing(Edits::default(), Edits::observe)
+        .script(0, Script::at_any_time(requests))
+        .assert_steps(move |step| {
+            // The other keys are added here, so that listing the systems stays cheap.
+            let mut map = step.after().copy().value.clone();
+            let expected = [1, 2, 2, 3][map.entries().len()];
+            for key in 0..4_096 {
+                map.apply(Dot::default(), map.prepare(Dot::default(), put(key)).expect("the edit is valid"));
+            }
+            let parts = map.parts();
+            assert_eq!(parts.len(), expected, "a part must end exactly when it is full");
+            assert!(M::from_parts(&parts) == map, "a restored snapshot must equal its original");
+        })
+        .durable(|state, saved| crate::replicas::is_saved(state.copy(), saved))
+        .firings(0)
+        .sometimes("all keys are written")
+        .processes(|all| all.states().all(|(_, state)| state.copy().value.entries().len() == 3))
 }
 
 fn check_reply<M: MergeableMap>(step: &LocalStep<'_, MerkleExchange<M>>, replica: &MerkleExchange<M>) {

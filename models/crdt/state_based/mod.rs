@@ -87,6 +87,10 @@ systems! {
     crash_liveness: verified(139, eventually_identical(runs::crashing(writing(&["a", "", ""])), |copy| copy));
     /// Merkle exchange: a process overwrites a key and restarts, and a reply from before the restart arrives late
     merkle_late_reply: verified(6_560, late_reply());
+    /// a multi-value map outgrows one part of a snapshot, first by its number of keys and then by their size
+    snapshot_in_parts: verified(4, many_keys::large_multi_value());
+    /// as `snapshot_in_parts`, with a last-writer-wins map
+    lww_snapshot_in_parts: verified(4, many_keys::large_last_writer());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

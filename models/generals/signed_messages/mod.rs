@@ -3,8 +3,9 @@
 mod protocol;
 
 use super::{Campaign, ROUND, eventually_terminating, held, system};
-use stateright::actor::Id;
-use synod::event::{others, processes};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use synod::event::{Event, others, processes};
 use synod::generals::commander;
 use synod::generals::signed_messages::{Chain, SignedMessages};
 use synod::signature::{Ideal, Signatures};
@@ -83,8 +84,31 @@ fn check_step(step: &LocalStep<'_, SignedMessages<u8, Ideal>>, n: usize, ready: 
         assert_eq!(step.after().is_none(), before.round == ready + 1, "a lieutenant must obey after the last round");
     }
     let (Some(after), Some((_, chain))) = (step.after(), step.message()) else { return };
+    if after.orders != before.orders {
+        check_replays(step, chain, SignedMessages::new(n, ready, ROUND, Ideal(step.process())));
+    }
     assert!(after.orders.len() <= 2, "two orders prove that the commander is a traitor");
     let relays = after.orders != before.orders && chain.signatures.len() <= ready;
     let receivers = if relays { n - 1 - chain.signatures.len() } else { 0 };
     assert_eq!(step.sent().count(), receivers, "a new order must be relayed until the last round");
+}
+
+/// Asserts that a general would have ignored the chain if one of its signatures were replayed: from another order, or
+/// to make the chain longer.
+fn check_replays(
+    step: &LocalStep<'_, SignedMessages<u8, Ideal>>,
+    chain: &Chain<u8, (Id, u8)>,
+    general: SignedMessages<u8, Ideal>,
+) {
+    let (Some(before), Some((from, _))) = (step.before(), step.message()) else { return };
+    for (position, &(signer, signature)) in chain.signatures.iter().enumerate() {
+        let (mut of_another_order, mut repeated) = (chain.clone(), chain.clone());
+        of_another_order.signatures[position].1 = Ideal(signer).sign(&(chain.order + 1));
+        repeated.signatures.push((signer, signature));
+        for message in [of_another_order, repeated] {
+            let (mut state, mut out) = (Cow::Borrowed(before), Out::new());
+            general.on_msg(step.process(), &mut state, from, Event::Wire(message.clone()), &mut out);
+            assert!(*state == *before && out.is_empty(), "a general must ignore {message:?}");
+        }
+    }
 }

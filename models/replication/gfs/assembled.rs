@@ -2,10 +2,11 @@
 
 use super::disk::{Disk, ServerInput};
 use super::properties::{DURABLE, FRESH, History};
+use super::timers::ClientTimers;
 use super::{APPEND, LARGE, Process, Setup};
 use synod::replication::gfs::client::Operation;
 use synod::replication::gfs::{Failure, Query};
-use synod::replication::group::{Group, Layout, Storage};
+use synod::replication::group::{Group, Layout, Storage, Timer};
 use synod::stack::Either;
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Processes, Script, System};
 use synod_testkit::soak;
@@ -37,8 +38,9 @@ fn observe(history: &mut History, seen: &ObservationOf<Group<Process>>) {
 
 /// Returns the system. Nodes 0 to 2 are the master, 3 to 6 the chunk servers, and 7 to 9 the clients.
 pub fn system() -> System<Group<Process>, History> {
-    let setup = Setup { replicas: 3, chunk_bytes: 9, slow_disks: true, client_timers: |_| true, ..Setup::timed(4) };
-    replicated(setup.processes(3))
+    let setup =
+        Setup { replicas: 3, chunk_bytes: 9, slow_disks: true, client_timers: ClientTimers::All, ..Setup::timed(4) };
+    replicated(setup)
 }
 
 /// Returns the soak system. Timers fire at any time in it, so no server is suspected and operations have no deadline.
@@ -48,8 +50,8 @@ pub(super) fn soaked() -> System<Group<Process>, History> {
         .fair_recovery()
 }
 
-fn replicated(processes: Vec<Process>) -> System<Group<Process>, History> {
-    let nodes = Layout::new().group(3).singles(7).replicate(processes, Group::raft);
+fn replicated(setup: Setup) -> System<Group<Process>, History> {
+    let nodes = Layout::new().group(3).singles(7).replicate(setup.processes(3), Group::raft);
     // A script does not wait, so the heartbeats spread the faults over the run.
     let pause = [ServerInput::Heartbeat; 20];
     let faults = |handle| pause.into_iter().chain([ServerInput::Damage(handle), ServerInput::Fail(Failure::Refused)]);
@@ -57,7 +59,8 @@ fn replicated(processes: Vec<Process>) -> System<Group<Process>, History> {
     // `Stat` clears the cached locations, so the read must be fresh.
     let round = |index| [APPEND, LARGE, Operation::Query(Query::Stat(1)), Operation::Read(1, index)];
     let operations = || (0..2).flat_map(round).map(|operation| Either::Second(Either::Second(operation)));
-    let system = System::new(nodes)
+    let system = setup
+        .restrict(System::new(nodes), |timer| if let Timer::Actor(timer) = timer { Some(timer) } else { None })
         .observing(History::default(), observe)
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .crash_recovery(Faults::at_most(6).among(0..7))

@@ -36,8 +36,6 @@ pub struct Disk {
 pub struct ServerHost {
     /// The chunk server.
     pub server: ChunkServer,
-    /// Whether the heartbeat timer expires.
-    pub heartbeats: bool,
     /// Whether each task takes a step of its own, so that a crash can lose it.
     pub is_slow: bool,
 }
@@ -55,8 +53,10 @@ pub enum ServerInput {
     Damage(Handle),
     /// The next write fails.
     Fail(Failure),
-    /// The disk is full from now on.
+    /// The disk has no room for data from now on, so writes and copies fail.
     Fill,
+    /// It has no room at all, so a replica cannot even be created or get a new version.
+    Exhaust,
     /// The disk has room again.
     Free,
     /// The server restarts at once, so that no message is lost.
@@ -76,6 +76,7 @@ pub struct ServerState {
     is_fetching: bool,
     pub(super) failure: Option<Failure>,
     pub(super) is_full: bool,
+    is_exhausted: bool,
 }
 
 impl ServerHost {
@@ -107,7 +108,7 @@ impl ServerHost {
                     state.disk.epoch = epoch;
                     out.save(state.disk.clone());
                 }
-                Command::SetTimer(timer, duration) if self.heartbeats => out.set_timer(timer, duration),
+                Command::SetTimer(timer, duration) => out.set_timer(timer, duration),
                 _ => {}
             }
         }
@@ -126,6 +127,7 @@ impl ServerHost {
     fn execute(&self, me: Id, state: &mut ServerState, out: &mut Out<Self>) {
         let replicas = &mut state.disk.replicas;
         let length = match state.tasks[0] {
+            Task::Advance { .. } if state.is_exhausted => Err(Failure::Full),
             Task::Advance { handle, version, create } => {
                 if create {
                     replicas.insert(handle, Replica::default());
@@ -188,8 +190,8 @@ impl Actor for ServerHost {
         let (mut commands, disk) = (Out::new(), saved.clone().unwrap_or_default());
         let server = self.server.on_start(me, &saved.as_ref().map(|disk| disk.epoch), &mut commands);
         let found = Request::Found(disk.replicas.iter().map(|(handle, replica)| (*handle, replica.version)).collect());
-        let (writes, tasks) = Default::default();
-        let mut state = ServerState { server, writes, disk, tasks, is_fetching: false, failure: None, is_full: false };
+        let (writes, tasks, is_fetching, is_full, is_exhausted) = Default::default();
+        let mut state = ServerState { server, writes, disk, tasks, is_fetching, failure: None, is_full, is_exhausted };
         self.pass_on(me, &mut state, commands, out);
         self.request(me, &mut state, Request::Clock(after(0)), out);
         let mut first = Out::new();
@@ -216,8 +218,8 @@ impl Actor for ServerHost {
             Event::Request(ServerInput::Damage(handle)) => self.request(me, state, Request::Damaged(handle), out),
             Event::Request(ServerInput::Restart) => *state = self.on_start(me, &Some(state.disk.clone()), out),
             Event::Request(ServerInput::Fail(failure)) => state.failure = Some(failure),
-            Event::Request(input @ (ServerInput::Fill | ServerInput::Free)) => {
-                state.is_full = input == ServerInput::Fill;
+            Event::Request(input @ (ServerInput::Fill | ServerInput::Exhaust | ServerInput::Free)) => {
+                (state.is_full, state.is_exhausted) = (input != ServerInput::Free, input == ServerInput::Exhaust);
                 self.request(me, state, Request::Full(state.is_full), out);
             }
             Event::Wire(Wire::Control(message)) => self.deliver(me, state, from, Event::Wire(message), out),
@@ -227,7 +229,8 @@ impl Actor for ServerHost {
             }
             Event::Wire(Wire::Content(_, handle, version, replica)) if state.is_fetching => {
                 if matches!(state.tasks[0], Task::Copy(wanted, at, _) if (wanted, at) == (handle, version)) {
-                    let length = replica.as_ref().map(|replica| replica.cells.len()).ok_or(Failure::Refused);
+                    let replica = if state.is_full { Err(Failure::Full) } else { replica.ok_or(Failure::Refused) };
+                    let length = replica.as_ref().map(|replica| replica.cells.len()).map_err(|failure| *failure);
                     state.disk.replicas.extend(replica.map(|replica| (handle, Replica { version, ..replica })));
                     self.finish(me, state, length, out);
                 }

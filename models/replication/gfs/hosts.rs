@@ -1,4 +1,4 @@
-//! The environments of the master and the clients. A host passes on only the timers that a system wants to expire.
+//! The environments of the master and the clients.
 
 use super::disk::{Cell, Replica};
 use serde::{Deserialize, Serialize};
@@ -50,8 +50,6 @@ pub struct MasterHost {
     pub master: Master,
     /// The messages that the master has received before the run begins.
     pub prologue: Vec<(Id, Message)>,
-    /// Whether timeouts expire. Otherwise only the script suspects a server.
-    pub timeouts: bool,
     /// The reading of its own clock at a true time. The clocks of two other masters are exact.
     pub clock: fn(Reading) -> Option<Reading>,
 }
@@ -83,7 +81,7 @@ impl MasterHost {
             match command {
                 Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Control(message)),
                 Command::Save(namespace) => out.save((namespace, state.now)),
-                Command::SetTimer(timer, duration) if self.timeouts || timer == Timer::Settled => {
+                Command::SetTimer(timer, duration) => {
                     let expected = if timer == Timer::Settled { TIMEOUT / 2 } else { TIMEOUT };
                     assert_eq!(duration, expected..expected, "the master must use the configured timeout");
                     out.set_timer(Some(timer), duration);
@@ -140,9 +138,7 @@ impl Actor for MasterHost {
             );
             for (from, message) in &self.prologue {
                 receive(*from, Event::Wire(message.clone()));
-                if self.timeouts {
-                    out.set_timer(Some(Timer::Silent(*from)), 2 * UNIT..2 * UNIT);
-                }
+                out.set_timer(Some(Timer::Silent(*from)), 2 * UNIT..2 * UNIT);
             }
             let _: Out<Master> =
                 handle(&mut state, |state, out| self.master.on_timeout(me, state, &Timer::Settled, out));
@@ -197,8 +193,6 @@ impl Actor for MasterHost {
 pub struct ClientHost {
     /// The client.
     pub client: Client,
-    /// Selects the timers that expire.
-    pub expires: fn(&client::Timer) -> bool,
     /// The units of time that a push takes. It reports progress after each.
     pub push_units: u32,
     /// Operations that run concurrently with each namespace change, and their expected results.
@@ -328,7 +322,7 @@ impl ClientHost {
                     out.indicate(me, outcome);
                 }
                 Command::Save(incarnation) => out.save(incarnation),
-                Command::SetTimer(timer, duration) if (self.expires)(&timer) => out.set_timer(Some(timer), duration),
+                Command::SetTimer(timer, duration) => out.set_timer(Some(timer), duration),
                 Command::CancelTimer(timer) => out.cancel_timer(Some(timer)),
                 _ => {}
             }

@@ -8,13 +8,14 @@ use properties::{DURABLE, FRESH, History, agreeing, current, ending, every_repli
 use properties::{succeeding, without_retries};
 use synod::by_hand;
 use synod::replication::gfs::chunk_server::Request;
-use synod::replication::gfs::client::{Operation, Timer};
+use synod::replication::gfs::client::Operation;
 use synod::replication::gfs::{Access, Answer, ChunkServer, Client, Error, Failure, Master, Message, Query, Settings};
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Parameter, Script, System, Timing};
 use synod::time::clock::Reading;
 use synod_testkit::Algorithm;
+use timers::ClientTimers;
 
 pub mod assembled;
 mod directory;
@@ -25,6 +26,7 @@ mod requests;
 mod soak;
 pub mod spec;
 mod steps;
+mod timers;
 
 /// Returns the registry entry for GFS.
 pub fn algorithm() -> Algorithm {
@@ -177,11 +179,12 @@ pub struct Setup {
     copies: usize,
     chunk_bytes: u32,
     page_chunks: usize,
-    /// Whether heartbeats and the master's timeouts expire.
-    is_timed: bool,
+    has_heartbeats: bool,
+    /// Whether the master's timeouts expire. Otherwise only the script suspects a server.
+    has_timeouts: bool,
     /// Whether a timer expires only when no message is in flight.
     is_synchronous: bool,
-    client_timers: fn(&Timer) -> bool,
+    client_timers: ClientTimers,
     slow_disks: bool,
     push_units: u32,
     master_clock: fn(Reading) -> Option<Reading>,
@@ -198,9 +201,10 @@ impl Setup {
             copies: Settings::default().copies,
             chunk_bytes: 2,
             page_chunks: Settings::default().page_chunks,
-            is_timed: false,
+            has_heartbeats: false,
+            has_timeouts: false,
             is_synchronous: false,
-            client_timers: |_| false,
+            client_timers: ClientTimers::None,
             slow_disks: false,
             push_units: 0,
             master_clock: Some,
@@ -215,11 +219,11 @@ impl Setup {
 
     /// Returns a synchronous system with heartbeats, suspicions and retries.
     pub fn timed(servers: usize) -> Self {
-        Setup { is_timed: true, ..Setup::patient(servers) }
+        Setup { has_heartbeats: true, has_timeouts: true, ..Setup::patient(servers) }
     }
 
     fn retrying(self) -> Self {
-        Setup { client_timers: |timer| matches!(timer, Timer::Retry(_)), ..self }
+        Setup { client_timers: ClientTimers::Retries, ..self }
     }
 
     /// Allows writes to one replica.
@@ -239,11 +243,10 @@ impl Setup {
         let (_, first) = by_hand::Process::new(server.clone(), 1, 2).request(Request::Found(Vec::new())).sent.remove(0);
         let prologue = (1..=self.servers).map(|id| (Id::from(id), first.clone())).collect();
         let master = Master::new(settings).expect(VALID);
-        let master = MasterHost { master, prologue, timeouts: self.is_timed, clock: self.master_clock };
-        let server = ServerHost { server, heartbeats: self.is_timed, is_slow: self.slow_disks };
+        let master = MasterHost { master, prologue, clock: self.master_clock };
+        let server = ServerHost { server, is_slow: self.slow_disks };
         let client = Client::new(Id::from(0), 0, settings).expect(VALID);
-        let client =
-            ClientHost { client, expires: self.client_timers, push_units: self.push_units, background: Vec::new() };
+        let client = ClientHost { client, push_units: self.push_units, background: Vec::new() };
         let mut processes = vec![Role::First(master)];
         processes.extend(vec![Role::Second(Role::First(server)); self.servers]);
         processes.extend(vec![Role::Second(Role::Second(client)); clients]);
@@ -253,7 +256,7 @@ impl Setup {
     /// Returns the system with the safety properties, and a client for each list of operations.
     pub fn system(self, clients: &[&[Operation]]) -> Gfs {
         let timing = if self.is_synchronous { Timing::Synchronous { unit: UNIT } } else { Timing::Asynchronous };
-        let system = safe(self.processes(clients.len())).network(network()).timing(timing);
+        let system = safe(self, self.processes(clients.len())).network(network()).timing(timing);
         (1 + self.servers..).zip(clients).fold(system, |system, (id, operations)| {
             let requests = operations.iter().map(|operation| Either::Second(Either::Second(operation.clone())));
             system.script(id, Script::in_turn(requests, |_, _| true))

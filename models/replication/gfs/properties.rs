@@ -3,7 +3,7 @@
 use super::directory::Directory;
 use super::disk::{Cell, Disk, Replica, ServerState};
 use super::hosts::{Outcome, Record};
-use super::{Gfs, Process};
+use super::{Gfs, Process, Setup};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::replication::gfs::client::Operation;
 use synod::replication::gfs::{Answer, Error, Handle, Query, master};
@@ -187,8 +187,9 @@ fn rounds_are_current(master: &master::State) -> bool {
 }
 
 /// Returns a system with the safety properties.
-pub fn safe(processes: Vec<Process>) -> Gfs {
-    System::new(processes)
+pub fn safe(setup: Setup, processes: Vec<Process>) -> Gfs {
+    setup
+        .restrict(System::new(processes), |timer| Some(timer))
         .observing(History::default(), |history: &mut History, seen| history.observe(seen))
         .always(DURABLE)
         .everything(|view| disks(&view.processes).all(|(_, disk)| view.history.is_on(disk)))

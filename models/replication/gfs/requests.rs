@@ -22,7 +22,10 @@ fn expecting(files: &[(Path, Access)], expected: Vec<(Operation, Result<Answer, 
     }
     client.background = expected;
     let create = Either::Second(Either::Second(Operation::Query(Query::Create(path("/new"), Access::None))));
-    live(1, properties::safe(processes).network(Network::fifo()).script(3, Script::at_any_time([create])))
+    live(
+        1,
+        properties::safe(Setup::new(2), processes).network(Network::fifo()).script(3, Script::at_any_time([create])),
+    )
 }
 
 pub(super) fn invalid() -> Gfs {

@@ -1,11 +1,12 @@
 //! The soak systems of GFS. Only chunk server 1 loses replicas, so that every chunk keeps one.
 
-use super::disk::ServerInput::{self, Clock, Damage, Fail, Fill, Free, Heartbeat};
+use super::disk::ServerInput::{self, Clock, Damage, Exhaust, Fail, Fill, Free, Heartbeat};
 use super::hosts::MasterInput::{LargeError, LateReading, Tick};
 use super::hosts::{LAST_FILE, UNIT};
 use super::properties::{self, FRESH, History, current, disks, ending, safe};
+use super::timers::ClientTimers;
 use super::{APPEND, Gfs, LARGE, Process, Setup, among, steps, suspect};
-use synod::replication::gfs::client::{Operation, Timer};
+use synod::replication::gfs::client::Operation;
 use synod::replication::gfs::{Access, Answer, Error, Failure, Message, Path, Query, Ticket};
 use synod::stack::Either::{First, Second};
 use synod::stack::Role;
@@ -22,12 +23,8 @@ fn setup() -> Setup {
 }
 
 /// Timers fire at any time here, so only the script suspects a server, and operations have no deadline.
-pub(super) fn untimed() -> Vec<Process> {
-    let mut processes = Setup { client_timers: |timer| !matches!(timer, Timer::Deadline(_)), ..setup() }.processes(3);
-    if let Role::First(master) = &mut processes[0] {
-        master.timeouts = false;
-    }
-    processes
+pub(super) fn untimed() -> Setup {
+    Setup { client_timers: ClientTimers::AllButDeadlines, has_timeouts: false, ..setup() }
 }
 
 pub(super) fn asynchronous() -> Gfs {
@@ -53,17 +50,20 @@ pub(super) fn full_disks() -> Gfs {
     let operations = |_| vec![vec![APPEND, LARGE]; 12];
     let faults = |_| {
         let round = [Heartbeat, Fill, Heartbeat, Heartbeat, Free, Heartbeat];
-        round.into_iter().map(|input| vec![input]).cycle().take(60).collect()
+        round
+            .into_iter()
+            .map(|input| if input == Fill { vec![Fill, Exhaust] } else { vec![input] })
+            .cycle()
+            .take(60)
+            .collect()
     };
     system(untimed(), operations, faults, 56).sometimes("the master knows of two full disks").processes(|all| {
         properties::master(&all).is_some_and(|it| it.servers.values().filter(|it| it.is_full).count() > 1)
     })
 }
 
-fn appending(processes: Vec<Process>) -> Gfs {
-    system(processes, operations, faults, 14)
-        .sometimes("ten records are acknowledged")
-        .history(|it| it.records.len() >= 10)
+fn appending(setup: Setup) -> Gfs {
+    system(setup, operations, faults, 14).sometimes("ten records are acknowledged").history(|it| it.records.len() >= 10)
 }
 
 fn home(client: usize, name: &str) -> Path {
@@ -72,7 +72,7 @@ fn home(client: usize, name: &str) -> Path {
 
 /// A `Stat` that times out leaves the cached locations, so reads may be stale.
 pub(super) fn with_timeouts() -> Gfs {
-    appending(Setup { client_timers: |_| true, push_units: 1, ..setup() }.processes(3))
+    appending(Setup { client_timers: ClientTimers::All, push_units: 1, ..setup() })
         .timing(Timing::PartiallySynchronous { unit: UNIT })
         .crash_stop(among(1..=1))
         .without_property(FRESH)
@@ -101,13 +101,13 @@ fn add_foreign_file(processes: &mut [Process]) {
 }
 
 fn system(
-    mut processes: Vec<Process>,
+    setup: Setup,
     operations: fn(usize) -> Vec<Vec<Operation>>,
     faults: fn(usize) -> Vec<Vec<ServerInput>>,
     master_faults: usize,
 ) -> Gfs {
+    let mut processes = setup.processes(3);
     add_foreign_file(&mut processes);
-    let has_timeouts = matches!(&processes[0], Role::First(master) if master.timeouts);
     let script = |id| match id {
         0 => Script::choosing(vec![
             [Tick, LargeError, LateReading, suspect(1), suspect(2), suspect(3), suspect(4)]
@@ -118,8 +118,8 @@ fn system(
         _ => Script::choosing(operations(id).into_iter().map(|all| all.into_iter().map(Second).map(Second)))
             .waiting_for(|_, _| true),
     };
-    ending(soak::scripted(soak::restarting(safe(processes)), script))
-        .assert_steps(move |step| steps::check(step, setup(), has_timeouts))
+    ending(soak::scripted(soak::restarting(safe(setup, processes)), script))
+        .assert_steps(move |step| steps::check(step, setup, setup.has_timeouts))
         .always("each namespace change takes effect exactly once")
         .history(|history| history.directories.values().all(|directory| !directory.has_wrong_response))
         .always("operations fail only for the expected reasons")
@@ -132,7 +132,7 @@ fn system(
 
 /// A script does not wait, so the heartbeats spread the faults over the run.
 fn faults(server: usize) -> Vec<Vec<ServerInput>> {
-    let mut faults = vec![Fail(Failure::Refused), Fill, Clock(2), Heartbeat];
+    let mut faults = vec![Fail(Failure::Refused), Fill, Exhaust, Clock(2), Heartbeat];
     faults.extend((1..=5).map(Damage).filter(|_| server == 1));
     let round = [vec![Heartbeat], vec![Heartbeat], faults, vec![Heartbeat], vec![Free], vec![Clock(0)]];
     round.into_iter().cycle().take(36).collect()

@@ -103,6 +103,8 @@ systems! {
     ).slow();
     /// three replicas on Raft with snapshots and small windows get random requests of every kind, with all faults
     soak: soak(soaked(on_raft(3, crowded, FOUR_NODES)).sending_early(Group::<Probe>::may_precede_save));
+    /// as `soak`, with a state of up to 600 kB, so that a snapshot has several parts
+    soak_large_state: soak(large_state());
     /// as `soak`, but one replica accepts no request or message, and the others only just accept them
     soak_input_limits: soak(soak::patching(soaked(on_raft(3, limited, FOUR_NODES))).assert_steps(steps::check_limits));
     /// three replicas on Multi-Paxos with snapshots get random requests of every kind, with all faults
@@ -293,6 +295,12 @@ fn soaked<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
         .live(3)
         .handling(TIMEOUT)
         .assert_steps(steps::check_timers)
+}
+
+fn large_state() -> Probed<impl Log<Probe>> {
+    let pad = probe::Request::Pad(probe::Padding);
+    let script = Script::at_any_time([pad, pad, Set, Toss, Set, Toss, Set, Toss]);
+    (0..3).fold(soaked(on_raft(3, crowded, FOUR_NODES)), |system, node| system.replace_script(node, script.clone()))
 }
 
 fn limited(group: Group<Probe>, node: Id) -> Group<Probe> {

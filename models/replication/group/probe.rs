@@ -28,6 +28,27 @@ pub enum Request {
     Ignore,
     /// Sends a ping to process 0.
     Ping,
+    /// Has no output, but adds 100 kB to a snapshot.
+    Pad(Padding),
+}
+
+/// A value that is large only when it is encoded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(into = "String", try_from = "String")]
+pub struct Padding;
+
+impl From<Padding> for String {
+    fn from(_: Padding) -> String {
+        "0123456789".repeat(10_000)
+    }
+}
+
+impl TryFrom<String> for Padding {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        if text == String::from(Padding) { Ok(Padding) } else { Err("the padding has changed") }
+    }
 }
 
 /// A message.
@@ -132,6 +153,9 @@ fn handle(id: Id, inputs: &mut Vec<Input>, input: Input, out: &mut Out<Probe>) {
         Input::Request(Request::Withdraw) => out.choose_random("coin", Vec::new()),
         Input::Request(Request::Ping) => out.wire(Id::from(0), Message::Ping),
         Input::Message(from, Message::Ping) => out.wire(from, Message::Pong),
-        Input::Request(Request::Ignore) | Input::Message(_, Message::Pong) | Input::Timeout(_) | Input::Random(_) => {}
+        Input::Request(Request::Ignore | Request::Pad(_))
+        | Input::Message(_, Message::Pong)
+        | Input::Timeout(_)
+        | Input::Random(_) => {}
     }
 }

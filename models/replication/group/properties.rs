@@ -117,13 +117,11 @@ impl History {
 
     /// Returns whether `inputs` has no request more often than it was made, and no message that was never sent.
     fn explains(&self, inputs: &[Input]) -> bool {
-        let mut made = [0; Request::Ping as usize + 1];
-        self.requests.values().flatten().for_each(|request| made[*request as usize] += 1);
-        let has_pinged = made[Request::Ping as usize] > 0;
+        let mut made = Vec::from_iter(self.requests.values().flatten().copied());
+        let has_pinged = made.contains(&Request::Ping);
         inputs.iter().all(|input| match *input {
             Input::Request(request) => {
-                made[request as usize] -= 1;
-                made[request as usize] >= 0
+                made.iter().position(|it| *it == request).map(|position| made.swap_remove(position)).is_some()
             }
             Input::Message(from, message) => (from, message) == (Id::from(1), Message::Ping) && has_pinged,
             Input::Timeout(_) | Input::Random(_) => true,
