@@ -4,6 +4,7 @@ mod joined;
 mod json;
 mod overview;
 mod schedule;
+mod soak;
 mod table;
 
 use crate::args::{self, Effort};
@@ -16,6 +17,7 @@ use crate::select::{self, Chosen};
 pub use json::Row;
 use overview::Overview;
 use schedule::Schedule;
+use soak::Soak;
 use std::num::NonZeroUsize;
 use synod::check::{Report, Walks};
 use synod_testkit::Algorithm;
@@ -61,59 +63,75 @@ fn run_for(
         return Err(Refusal(format!("--shard {share} requires --walks: {why}; {instead}")));
     }
     let chosen = select::systems(algorithms, &args.names)?;
+    let walks = args.walking.walks();
+    let is_soak = |chosen: &Chosen<'_>| chosen.case.endless && chosen.case.system.is_soak() && !chosen.by_name;
+    let sampled = Vec::from_iter(chosen.iter().copied().filter(|chosen| is_soak(chosen) && walks.is_none()));
     let chosen = chosen.into_iter().filter(|chosen| !chosen.case.endless || chosen.by_name);
     let (wanted, skipped): (Vec<_>, Vec<_>) =
         chosen.partition(|chosen| !chosen.case.slow || chosen.by_name || args.slow);
-    if wanted.is_empty() && skipped.is_empty() {
+    if wanted.is_empty() && skipped.is_empty() && sampled.is_empty() {
         return Err(Refusal("no system to check; an endless system is checked only when named".to_string()));
     }
-    let walks = args.walking.walks();
     let search = Search::new(&effort(args), interrupt, out)?;
     let of = |algorithm: &Algorithm| wanted.iter().filter(|chosen| chosen.algorithm.name == algorithm.name).count();
     let is_overview = is_terminal
         && !(args.json || args.verbose || walks.is_some() || wanted.iter().any(|chosen| chosen.by_name))
         && wanted.first().is_some_and(|first| of(first.algorithm) < wanted.len());
-    let overview = is_overview.then(|| Overview::begin(&wanted, out));
-    let table = (!args.json).then(|| table::Table::begin(if is_overview { &[] } else { &wanted }, out));
-    let (mut done, mut refused) = (Vec::new(), Vec::new());
+    let rows = [&wanted[..], &sampled].concat();
+    let overview = is_overview.then(|| Overview::begin(&rows, out));
+    let table = (!args.json).then(|| table::Table::begin(if is_overview { &[] } else { &rows }, out));
+    let (mut done, mut refused, mut soaks) = (Vec::new(), Vec::new(), Vec::new());
+    let detailed = table.as_ref().filter(|_| !is_overview);
     std::thread::scope(|scope| {
         let mut schedule = Schedule::new(scope, &wanted, search.options(), schedule::width(&effort(args)));
-        for (place, chosen) in wanted.iter().enumerate() {
-            if interrupt.has_come() || !out.is_read() {
-                break;
+        let is_over = |out: &mut Output<'_>| interrupt.has_come() || !out.is_read();
+        for algorithm in algorithms {
+            let is_own = |chosen: &Chosen<'_>| std::ptr::eq(chosen.algorithm, algorithm);
+            if is_over(out) || !rows.iter().any(is_own) {
+                continue;
             }
-            match check(place, *chosen, walks, &search, &mut schedule) {
-                Ok(checked) => {
-                    if args.json {
-                        let exit = if interrupt.has_come() { Exit::Interrupted } else { checked.judgement.exit };
-                        let command = format!("check {}", args.walking.whole());
-                        let origin = args.walking.sharding.origin(command, exit, place + 1 < wanted.len());
-                        out.json(&Row::new(&checked, origin));
-                    } else if let (Some(table), None) = (&table, &overview) {
-                        table.row(&checked, out);
+            for (place, chosen) in wanted.iter().enumerate().filter(|(_, chosen)| is_own(chosen)) {
+                if is_over(out) {
+                    break;
+                }
+                match check(place, *chosen, walks, &search, &mut schedule) {
+                    Ok(checked) => {
+                        if args.json {
+                            let exit = if interrupt.has_come() { Exit::Interrupted } else { checked.judgement.exit };
+                            let command = format!("check {}", args.walking.whole());
+                            let origin = args.walking.sharding.origin(command, exit, place + 1 < wanted.len());
+                            out.json(&Row::new(&checked, origin));
+                        } else if let Some(table) = detailed {
+                            table.row(&checked, out);
+                        }
+                        done.push(checked);
                     }
-                    done.push(checked);
-                }
-                Err(refusal) => {
-                    refusal.tell(out);
-                    refused.push(chosen.title());
+                    Err(refusal) => {
+                        refusal.tell(out);
+                        refused.push(chosen.title());
+                    }
                 }
             }
-            let is_last = wanted.get(place + 1).is_none_or(|next| next.algorithm.name != chosen.algorithm.name);
-            if let Some(overview) = overview.as_ref().filter(|_| is_last || interrupt.has_come()) {
-                overview.row(chosen.algorithm, of(chosen.algorithm), &done, out);
+            let first = soaks.len();
+            for chosen in sampled.iter().filter(|chosen| is_own(chosen) && !interrupt.has_come()) {
+                let soak = Soak::run(chosen, interrupt);
+                detailed.inspect(|table| table.soak_row(&soak, out));
+                soaks.push(soak);
+            }
+            if let Some(overview) = &overview {
+                overview.row(algorithm, of(algorithm), &done, &soaks[first..], out);
             }
         }
     });
     let others = Others { left: names(&wanted[done.len() + refused.len()..]), skipped: names(&skipped), refused };
     match table {
-        Some(table) => table.end(&done, &others, out),
-        None => remark_on(&done, &others, out),
+        Some(table) => table.end(&done, &soaks, &others, out),
+        None => remark_on(&done, &soaks, &others, out),
     }
     if let Some(overview) = overview {
         overview.end(&done, out);
     }
-    Ok(outcome(&done, &others, interrupt))
+    Ok(soaks.iter().map(|soak| soak.exit).fold(outcome(&done, &others, interrupt), Exit::max))
 }
 
 /// Returns the limits of the searches. Random walks use one thread.
@@ -158,9 +176,12 @@ fn outcome(done: &[Checked<'_>], others: &Others, interrupt: &Interrupt) -> Exit
 }
 
 /// Prints remarks on the facts that the lines of JSON leave out.
-fn remark_on(done: &[Checked<'_>], Others { left, skipped, .. }: &Others, out: &mut Output<'_>) {
+fn remark_on(done: &[Checked<'_>], soaks: &[Soak], Others { left, skipped, .. }: &Others, out: &mut Output<'_>) {
     for Checked { name, judgement, .. } in done.iter().filter(|checked| checked.judgement.exit != Exit::Fine) {
         out.remark(format_args!("{name}: {}", judgement.words));
+    }
+    for Soak { name, verdict, .. } in soaks.iter().filter(|soak| soak.exit != Exit::Fine) {
+        out.remark(format_args!("{name}: {verdict}"));
     }
     if !left.is_empty() {
         out.remark(format_args!("not checked: {}", left.join(", ")));

@@ -80,7 +80,7 @@ fn mutant(name: &'static str, property: &'static str) -> Mutant {
 
 /// Returns a system with three states: before the broadcast, after it, and after the other process has delivered it
 /// too.
-fn flood() -> System<BestEffort<u8>, u8> {
+pub fn flood() -> System<BestEffort<u8>, u8> {
     System::new(vec![BestEffort::new(2); 2]).script(0, Script::at_any_time([Broadcast(7)])).observing(
         0,
         |delivered: &mut u8, seen| {

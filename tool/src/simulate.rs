@@ -149,7 +149,7 @@ fn simulate(
     Ok(exit)
 }
 
-fn words(simulated: &Simulated, case: &Case) -> String {
+pub(crate) fn words(simulated: &Simulated, case: &Case) -> String {
     let Simulated { runs, events, rests, reached, fallen } = simulated;
     let seen = format!("{} in {}", counted(*events, "event"), counted(*runs, "run"));
     let Some(Fallen { property, seed, .. }) = fallen else {

@@ -1,6 +1,7 @@
 //! The table of `synod check`. Each system's row is printed as soon as it is checked. Below the table come the reports
 //! of systems with unexpected verdicts (or of the only selected system), and a summary.
 
+use super::soak::{self, Soak};
 use super::{Checked, Others};
 use crate::exit::Exit;
 use crate::output::Output;
@@ -38,14 +39,30 @@ impl Table {
         out.line(self.columns(&checked.name, figures.each_ref().map(String::as_str), &verdict(checked)));
     }
 
+    /// Prints the row of a soak system.
+    pub fn soak_row(&self, soak: &Soak, out: &mut Output<'_>) {
+        let prefix = if soak.exit == Exit::NotSo { "NOT AS EXPECTED: " } else { "" };
+        out.line(self.columns(
+            &soak.name,
+            ["-", "-", "-", &seconds(soak.time), "-"],
+            &format!("{prefix}{}", soak.verdict),
+        ));
+    }
+
     /// Prints what follows the rows.
-    pub fn end(&self, done: &[Checked<'_>], others: &Others, out: &mut Output<'_>) {
+    pub fn end(&self, done: &[Checked<'_>], soaks: &[Soak], others: &Others, out: &mut Output<'_>) {
         for Checked { name, report, judgement, .. } in done.iter().filter(|checked| is_told_more_of(checked, done)) {
             out.line(format_args!("\n{name}: {}\n{}", judgement.words, report.to_string().trim_end()));
+        }
+        for Soak { name, verdict, .. } in soaks.iter().filter(|soak| soak.exit != Exit::Fine) {
+            out.line(format_args!("\n{name}: {verdict}"));
         }
         let Others { left, refused, skipped } = others;
         if !done.is_empty() || !left.is_empty() || !refused.is_empty() {
             out.line(format_args!("\n{}", summary(done, others, self.started.elapsed())));
+        }
+        if !soaks.is_empty() {
+            out.line(soak::summary(soaks));
         }
         if !skipped.is_empty() {
             out.line(skipped_as_slow(skipped));

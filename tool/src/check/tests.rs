@@ -82,12 +82,38 @@ fn a_terminal_gets_one_row_per_algorithm_and_unexpected_results_in_full() {
     let (exit, text, _) = printed(all());
     assert_eq!(exit, Exit::NotSo);
     let rows = Vec::from_iter(text.lines().take(4).map(|line| Vec::from_iter(line.split_whitespace())));
-    assert_eq!(rows[0], ["algorithm", "systems", "processes", "states", "seconds", "verdict", "faults"]);
+    assert_eq!(rows[0].join(" "), "algorithm systems restricted states seconds verdict soak processes: faults");
     assert!(rows[1].contains(&"FAILED") && rows[3].is_empty(), "{text}");
-    assert_eq!((&rows[2][..4], rows[2][6]), (&["good", "flooding", "2", "2"][..], "verified"), "{text}");
+    assert_eq!([&rows[2][..4], &rows[2][6..]].concat().join(" "), "good flooding 2 0 verified - 2: none", "{text}");
     assert!(text.contains("delivered at most once is violated by:") && !text.contains("good/holds"), "{text}");
     assert!(text.lines().last().unwrap().starts_with("next: 'synod explore flood/"), "{text}");
     assert!(printed(args::Check { verbose: true, ..all() }).1.contains("\ngood/holds "));
+}
+
+#[test]
+fn soak_systems_are_sampled_and_can_fail_the_check() {
+    use synod_testkit::Case;
+    let algorithm = |name, most: u8| {
+        let soak = Case::soak("soak", samples::flood().always("few").history(move |count| *count <= most));
+        Algorithm::new(name).system("filtered", samples::flood().filter_messages("silence", |_, _, _| false)).case(soak)
+    };
+    let algorithms = [algorithm("good", 2), algorithm("bad", 1)];
+    let printed = |args| Output::of(|out| run_for(true, &args, &algorithms, &Interrupt::default(), out).unwrap());
+
+    let (exit, text, _) = printed(all());
+    let rows = Vec::from_iter(text.lines().map(|line| Vec::from_iter(line.split_whitespace())));
+    assert_eq!(
+        [1, 2].map(|row| [2, 5, 6].map(|at| rows[row][at])),
+        [["1", "verified", "sampled"], ["1", "FAILED", "FAILED"]]
+    );
+    assert!(exit == Exit::NotSo && text.contains("simulate bad/soak --seed 1' shows the run"), "{text}");
+
+    let (exit, text, _) = printed(args::Check { names: vec!["good".into()], ..all() });
+    assert!(exit == Exit::Fine && text.lines().nth(2).unwrap().contains("  sampled: no violation in "), "{text}");
+
+    let (exit, text, remarks) = printed(args::Check { json: true, ..all() });
+    assert_eq!((exit, text.lines().count(), text.matches("restriction: silence").count()), (Exit::NotSo, 2, 2));
+    assert!(remarks.starts_with("synod: bad/soak: violated: few"), "{remarks}");
 }
 
 #[test]
