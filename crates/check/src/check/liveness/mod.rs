@@ -223,8 +223,8 @@ fn answer_of_normal_forms(graph: &mut Stored<'_>, question: &Question) -> Answer
     answer
 }
 
-/// Returns a run to a state from which no state that satisfies the property is reachable without a fault. A state that a
-/// constraint excludes is assumed to reach one.
+/// Returns a run to a state from which no state that satisfies the property is reachable without a fault. A state that
+/// a constraint excludes is assumed to reach one.
 fn out_of_reach(graph: &mut Stored<'_>, facts: &Facts, holds: &Bits) -> Option<Run> {
     let mut good = holds.clone();
     good.extend(facts.exits.iter());

@@ -140,8 +140,8 @@ impl<'a> Runner<'a> {
         Ok(if is_unfinished { End::Stalled } else { end })
     }
 
-    /// Returns `false` if all reference runs of a goal miss it. They have fixed seeds, so that the end of a run does not
-    /// depend on the runs before it.
+    /// Returns `false` if all reference runs of a goal miss it. They have fixed seeds, so that the end of a run does
+    /// not depend on the runs before it.
     fn is_met_without_faults(&mut self, goal: &Goal) -> bool {
         if self.application.is_some() || self.attainable.contains(&goal.name) {
             return true;
