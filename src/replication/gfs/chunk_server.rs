@@ -248,7 +248,7 @@ impl ChunkServer {
         out.wire_all(session.primary, &Message::Applied(mutation, result));
     }
 
-    fn on_done(&self, state: &mut State, task: Task, result: Result<u32, Failure>, out: &mut Out<Self>) {
+    fn on_done(&self, me: Id, state: &mut State, task: Task, result: Result<u32, Failure>, out: &mut Out<Self>) {
         let (handle, version) = match task {
             Task::Write(mutation) => return self.on_written(state, mutation, result.map(drop), out),
             Task::Advance { handle, version, .. } => match (state.session(handle, version), result) {
@@ -256,10 +256,14 @@ impl ChunkServer {
                     session.length = Some(length);
                     (handle, version)
                 }
-                (Some(_), _) => return drop(state.sessions.remove(&handle)),
+                (Some(_), Ok(_)) => return drop(state.sessions.remove(&handle)),
+                (Some(_), Err(_)) => return Self::on_failed(me, state, handle, out),
                 (None, _) => return,
             },
-            Task::Copy(handle, version, _) if state.copying.remove(&handle) && result.is_ok() => {
+            Task::Copy(handle, version, _) if state.copying.remove(&handle) => {
+                if result.is_err() {
+                    return Self::on_failed(me, state, handle, out);
+                }
                 state.replicas.insert(handle, version);
                 return out.wire(self.master, Message::Copied { epoch: state.epoch, handle, version });
             }
@@ -267,6 +271,14 @@ impl ChunkServer {
         };
         state.replicas.insert(handle, version);
         self.confirm(state, handle, out);
+    }
+
+    /// The failed task may have superseded one that has created a file. No heartbeat would ever report that file.
+    fn on_failed(me: Id, state: &mut State, handle: Handle, out: &mut Out<Self>) {
+        state.sessions.remove(&handle);
+        if !state.replicas.contains_key(&handle) {
+            out.indicate(me, Task::Delete(handle));
+        }
     }
 
     fn delete(me: Id, state: &mut State, handle: Handle, out: &mut Out<Self>) {
@@ -286,7 +298,7 @@ impl ChunkServer {
                 self.heartbeat(state, out);
             }
             Request::Clock(now) => state.now = now,
-            Request::Done(task, result) => self.on_done(state, task, result, out),
+            Request::Done(task, result) => self.on_done(me, state, task, result, out),
             Request::Damaged(handle) if state.replicas.contains_key(&handle) && !state.copying.contains(&handle) => {
                 // Old commands must not create the replica again, with a current version and without its data.
                 state.epoch += 1;

@@ -184,3 +184,15 @@ fn a_task_from_before_a_deletion_does_not_confirm_the_next_replica() {
         assert_eq!(server.request(Request::Done(later, Ok(0))).sent, [(0.into(), confirmation)]);
     }
 }
+
+#[test]
+fn a_failed_task_deletes_the_file_of_a_superseded_creation_but_no_replica() {
+    for command in [advance(0, 3), copy(3)] {
+        for (mut server, expected) in [(server(settings()), vec![Task::Delete(1)]), (holder(), vec![])] {
+            let [first, second] =
+                [advance(0, 2), command.clone()].map(|it| server.receive(0, it).indications.remove(0));
+            server.request(Request::Done(first, Ok(0)));
+            assert_eq!(server.request(Request::Done(second, Err(Failure::Full))).indications, expected);
+        }
+    }
+}
