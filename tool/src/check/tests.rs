@@ -97,7 +97,7 @@ fn soak_systems_are_sampled_and_can_fail_the_check() {
         let soak = Case::soak("soak", samples::flood().always("few").history(move |count| *count <= most));
         Algorithm::new(name).system("filtered", samples::flood().filter_messages("silence", |_, _, _| false)).case(soak)
     };
-    let algorithms = [algorithm("good", 2), algorithm("bad", 1)];
+    let algorithms = [algorithm("fine", 2), algorithm("bad", 1)];
     let printed = |args| Output::of(|out| run_for(true, &args, &algorithms, &Interrupt::default(), out).unwrap());
 
     let (exit, text, _) = printed(all());
@@ -108,7 +108,7 @@ fn soak_systems_are_sampled_and_can_fail_the_check() {
     );
     assert!(exit == Exit::NotSo && text.contains("simulate bad/soak --seed 1' shows the run"), "{text}");
 
-    let (exit, text, _) = printed(args::Check { names: vec!["good".into()], ..all() });
+    let (exit, text, _) = printed(args::Check { names: vec!["fine".into()], ..all() });
     assert!(exit == Exit::Fine && text.lines().nth(2).unwrap().contains("  sampled: no violation in "), "{text}");
 
     let (exit, text, remarks) = printed(args::Check { json: true, ..all() });

@@ -84,7 +84,7 @@ fn a_mistake_in_the_specification_is_named() {
         ("Init ==", "Start ==", "Senders.tla: Init is not defined"),
         ("Next ==", "Step ==", "Senders.tla: Next is not defined"),
         ("\\/ Forget", "\\/ Forgot", "Senders.tla: Next has the action Forgot, which is not defined"),
-        ("Naturals", "Naturals, Other", "Senders.tla: module `Other` is neither"),
+        ("Naturals", "Naturals, Other", "Senders.tla:2:19: module `Other` is neither"),
         ("Naturals", "Naturals, Broken", "Broken.tla:2:"),
         ("N, Max", "N, Max, Min", "the constant Min of Senders has no value"),
         ("N, Max", "N", "Senders has no constant Max"),
