@@ -14,7 +14,7 @@
 
 use super::node::{self, CallError};
 use super::store::disk::Changes;
-use super::{Config, Handle, Node};
+use super::{Config, Handle, Node, env};
 use crate::broadcast::durable_causal::Logged;
 use crate::crdt::last_writer::LastWriter;
 use crate::crdt::{self, Indication, Mergeable, Put, Refusal, Request};
@@ -59,7 +59,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
             Node::builder(actor).config(config).open_with::<Changes>(directory.into(), "crdt".into(), None, |_| {});
         let (node, (sender, version)) = (node.await?, watch::channel(VectorClock::default()));
         let mut indications = node.indications();
-        tokio::spawn(async move {
+        env::spawn(async move {
             while let Some(indication) = indications.next().await {
                 match indication {
                     Indication::Changed { version, .. } => _ = sender.send_replace(version),

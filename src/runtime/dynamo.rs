@@ -20,6 +20,7 @@ use super::store::disk::Changes;
 use super::{Config, Handle, Node};
 use crate::event::Data;
 use crate::replication::dynamo::{self, Context, Dynamo, Indication, Request, Status};
+use crate::runtime::env;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::path::PathBuf;
@@ -67,7 +68,7 @@ where
     /// Creates the client of a running node. The application must make no other calls to that node.
     pub fn new(node: Handle<Request<K, V>, Indication<V>>) -> Self {
         let mut abandoned = node.indications();
-        tokio::spawn(async move { while abandoned.next().await.is_some() {} });
+        env::spawn(async move { while abandoned.next().await.is_some() {} });
         Client { node, numbers: Arc::default() }
     }
 

@@ -27,10 +27,9 @@ use tokio::sync::watch;
 /// The member record of a node, and what the node has heard since it started.
 #[derive(Debug)]
 pub struct Members {
-    /// `None` if the record is kept in memory alone, or the node has stopped. Locked while the file is written, and
-    /// before the other locks. Only blocking threads take this lock.
+    /// `None` once the node has stopped. Locked while the file is written, and before the other locks.
+    /// Only blocking threads take this lock.
     pub(super) saved: Mutex<Option<Saved>>,
-    pub(super) has_file: bool,
     /// Whether the configuration alone lists the members, as it does for every node but a replica.
     pub(super) is_static: bool,
     pub(super) directory: PathBuf,
@@ -109,16 +108,9 @@ impl Members {
         Ok(Record::read(file)?.map(|record| Self::with(file, owner, record.clone(), Some(record))))
     }
 
-    /// Creates a record that has no file.
-    pub(in crate::runtime) fn in_memory(owner: Owner, founders: usize, configured: &[String]) -> Self {
-        let members = Self::new(Path::new(""), owner, founders, configured, Changes::default());
-        Members { saved: Mutex::new(None), has_file: false, ..members }
-    }
-
     pub(super) fn with(file: &Path, owner: Owner, record: Record, saved: Option<Record>) -> Self {
         Members {
             saved: Mutex::new(Some(Saved { file: file.into(), record: saved })),
-            has_file: true,
             is_static: false,
             directory: file.parent().unwrap_or(Path::new(".")).into(),
             owner,

@@ -72,13 +72,9 @@ pub(super) use replacement::Exporter;
 pub(super) use site::{Site, blocking};
 pub(super) use supervisor::Supervisor;
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+pub(super) use super::env::lock;
 
 /// Returns the system time, which orders a node's storage after any that the node had before.
 pub(super) fn micros() -> u64 {
-    std::time::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_micros() as u64)
-}
-
-pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+    super::env::unix_time().as_micros() as u64
 }

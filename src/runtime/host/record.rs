@@ -5,14 +5,13 @@
 
 use super::Changes;
 use crate::quorum::majority;
+use crate::runtime::env::{self, fs};
 use crate::runtime::store::Moment;
 use crate::runtime::store::disk::replace_file;
 use crate::runtime::transport::tcp::{START_TIMES, StoreNumber};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
-use std::fs;
-use std::hash::{BuildHasher, RandomState};
 use std::io::{self, Write};
 use std::path::Path;
 
@@ -95,7 +94,7 @@ struct ReplicaRoster {
 impl Record {
     /// Creates the record of a node with new storage.
     pub fn new(stage: Stage, founders: usize, configured: &[String], changes: Changes) -> Self {
-        let store = (RandomState::new().hash_one(founders) as u32).max(START_TIMES.end);
+        let store = (env::random() as u32).max(START_TIMES.end);
         Record {
             format: FORMAT,
             stage,

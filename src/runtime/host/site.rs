@@ -6,18 +6,19 @@
 use super::record::{Record, Stage};
 use super::{Changes, Extension, Members, micros};
 use crate::runtime::Config;
+use crate::runtime::env::{self, fs, thread};
 use crate::runtime::node::{ConfigError, Error};
-use crate::runtime::store::disk::{self, Fault, Form, create_private_directory, sync_parent};
+use crate::runtime::store::disk::{self, Fault, Form, sync_parent};
 use crate::runtime::store::{Disk, Owner};
 use crate::runtime::transport::tcp::{StoreNumber, Tcp};
 use serde::{Serialize, de::DeserializeOwned};
-use std::fs::{self, File};
+use std::fs::File;
 use std::io;
 use std::io::ErrorKind::{AlreadyExists, NotFound};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::task::{JoinSet, spawn_blocking};
+use tokio::sync::mpsc;
 
 /// The usual name of the member record.
 pub const FILE: &str = "synod.members";
@@ -40,6 +41,8 @@ pub(in crate::runtime) struct Site {
     pub is_static: bool,
     /// Whether new storage may take the place of storage that the node has lost.
     pub is_replaceable: bool,
+    /// Whether new storage is admitted at once, because it cannot be the successor of lost storage.
+    pub is_admitted: bool,
     file: PathBuf,
     config: Config,
 }
@@ -50,23 +53,24 @@ impl Site {
         let directory = std::path::absolute(Path::new(".").join(&directory)).unwrap_or(directory);
         let owner = Owner { cluster: config.cluster.clone(), node: config.id.into(), algorithm };
         let (file, founders) = (directory.join(file), config.addresses.len());
-        Site { file, directory, owner, founders, extension: None, is_static: false, is_replaceable: false, config }
+        let (extension, is_static, is_replaceable, is_admitted) = Default::default();
+        Site { file, directory, owner, founders, extension, is_static, is_replaceable, is_admitted, config }
     }
 
     /// Returns the directory of the storage. Storage that was created without a host is not in a subdirectory.
     pub fn storage_in(directory: &Path) -> PathBuf {
-        if directory.join(disk::FILE).exists() { directory.into() } else { directory.join(LOG) }
+        if fs::exists(&directory.join(disk::FILE)) { directory.into() } else { directory.join(LOG) }
     }
 
     /// Like [`storage_in`](Self::storage_in), but names the directory itself if it has no storage.
     pub fn existing_storage_in(directory: &Path) -> PathBuf {
-        Some(Self::storage_in(directory)).filter(|storage| storage.exists()).unwrap_or(directory.into())
+        Some(Self::storage_in(directory)).filter(|storage| fs::exists(storage)).unwrap_or(directory.into())
     }
 
     /// Opens or creates the record for storage that the application has opened itself. A new record has no founders:
     /// the node is admitted at once, as it was before hosts existed.
     pub fn adopt(storage: &Path, owner: Owner, config: Config, is_replaceable: bool) -> Result<Members, Error> {
-        let parent = storage.parent().filter(|parent| storage.ends_with(LOG) && parent.join(FILE).exists());
+        let parent = storage.parent().filter(|parent| storage.ends_with(LOG) && fs::exists(&parent.join(FILE)));
         let site = Site::new(parent.unwrap_or(storage).into(), FILE, config, String::new());
         let site = Site { owner, founders: 0, is_static: true, is_replaceable, ..site };
         let members = Members::read(&site.file, site.owner.clone()).map_err(failed)?;
@@ -79,12 +83,13 @@ impl Site {
     }
 
     pub fn has_record(&self) -> bool {
-        self.file.exists()
+        fs::exists(&self.file)
     }
 
     /// Refuses to create a directory if a peer has evidence that the node had one. Changes nothing.
     pub async fn check_first_start(&self) -> Result<(), Error> {
-        if self.is_replaceable || self.has_record() || self.directory.join(disk::FILE).exists() {
+        if self.is_replaceable || self.is_admitted || self.has_record() || fs::exists(&self.directory.join(disk::FILE))
+        {
             return Ok(());
         }
         if let Some(peer) = knowing_peer(&self.config).await {
@@ -159,7 +164,7 @@ impl Site {
     /// Saves the record, which makes new storage permanent.
     pub fn complete(&self, members: &Members) -> Result<(), Error> {
         let mut record = members.record();
-        let must_wait = !self.is_static || self.config.id < record.founders;
+        let must_wait = !self.is_admitted && (!self.is_static || self.config.id < record.founders);
         record.stage = record.stage.max(if must_wait { Stage::Waiting } else { Stage::Admitted });
         drop(record);
         members.save().map_err(failed)
@@ -188,17 +193,16 @@ impl Site {
 
     /// Creates the directory if it is missing, and excludes other processes until the storage has its own lock.
     fn lock_directory(&self) -> io::Result<Option<File>> {
-        let missing = self.directory.ancestors().take_while(|it| !it.exists());
+        let missing = self.directory.ancestors().take_while(|it| !fs::exists(it));
         for (height, missing) in Vec::from_iter(missing).into_iter().enumerate().rev() {
-            let created = if height == 0 { create_private_directory(missing) } else { fs::create_dir(missing) };
+            let created = if height == 0 { fs::create_private_directory(missing) } else { fs::create_dir(missing) };
             match created.and_then(|()| sync_parent(missing)) {
                 // Another process was faster.
-                Err(error) if missing.is_dir() && error.kind() == AlreadyExists => {}
+                Err(error) if fs::is_dir(missing) && error.kind() == AlreadyExists => {}
                 created => created.map_err(|error| io::Error::other(format!("{}: {error}", missing.display())))?,
             }
         }
-        // Some systems lock only regular files.
-        Ok(File::open(&self.directory).ok().filter(|directory| directory.lock().is_ok()))
+        Ok(fs::lock_dir(&self.directory))
     }
 }
 
@@ -215,7 +219,7 @@ impl Members {
 
 /// Removes only the files of a store, since the directory may be a mount point.
 fn remove_storage(directory: &Path) -> io::Result<()> {
-    disk::FILES.iter().try_for_each(|name| match fs::remove_file(directory.join(name)) {
+    disk::FILES.iter().try_for_each(|name| match fs::remove_file(&directory.join(name)) {
         Err(error) if error.kind() == NotFound => Ok(()),
         removed => removed,
     })
@@ -225,21 +229,18 @@ fn remove_storage(directory: &Path) -> io::Result<()> {
 /// all if the certificates are unusable, which the transport reports when it starts.
 pub async fn knowing_peer(config: &Config) -> Option<usize> {
     let peers = config.addresses.iter().enumerate().filter(|(peer, address)| *peer != config.id && !address.is_empty());
-    let inquiries = peers.map(|(peer, address)| {
+    let (knowing, mut answers) = mpsc::unbounded_channel();
+    for (peer, address) in peers {
         let (Config { cluster, id, transport, .. }, address) = (config.clone(), address.clone());
-        async move {
+        let knowing = knowing.clone();
+        env::spawn(async move {
             let (own, other) = ((cluster.as_str(), id.into()), (peer.into(), address.as_str()));
             let knows = Tcp::knows_another(&transport, own, StoreNumber::MIN, other, INQUIRY).await;
-            matches!(knows, Ok(true)).then_some(peer)
-        }
-    });
-    let mut inquiries = JoinSet::from_iter(inquiries);
-    while let Some(answer) = inquiries.join_next().await {
-        if let Ok(Some(peer)) = answer {
-            return Some(peer);
-        }
+            matches!(knows, Ok(true)).then(|| knowing.send(peer))
+        });
     }
-    None
+    drop(knowing);
+    answers.recv().await
 }
 
 pub(super) fn failed(error: impl std::error::Error + Send + Sync + 'static) -> Error {
@@ -251,5 +252,5 @@ pub(in crate::runtime) async fn blocking<T>(work: impl FnOnce() -> T + Send + 's
 where
     T: Send + 'static,
 {
-    spawn_blocking(work).await.map_err(|error| Error::Panicked(error.to_string()))
+    thread::spawn_blocking(work).await.map_err(Error::Panicked)
 }

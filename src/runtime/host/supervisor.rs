@@ -6,18 +6,18 @@ use super::record::Stage;
 use super::{Members, Site, lock};
 use crate::quorum::ProcessSet;
 use crate::runtime::Config;
+use crate::runtime::env::{self, fs, thread::spawn_blocking};
 use crate::runtime::node::Peers;
 use crate::runtime::store::disk;
 use crate::runtime::transport::Counters;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
-use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep, timeout};
+use tokio_util::sync::{CancellationToken, DropGuard};
 
 /// The longest time between two saves of the record, and between two checks of the files.
 const ROUND: Duration = Duration::from_secs(1);
@@ -46,7 +46,7 @@ impl Policy {
 pub(in crate::runtime) struct Supervisor {
     members: Arc<Members>,
     policy: Policy,
-    tasks: JoinSet<()>,
+    tasks: DropGuard,
 }
 
 impl Supervisor {
@@ -64,17 +64,17 @@ impl Supervisor {
         // A disconnected peer dials at least that often.
         let interval = config.transport.keep_alive.min(config.transport.backoff_limit);
         let listening = if members.id() < members.founders() { interval + interval / 4 } else { Duration::ZERO };
-        let (mut tasks, listener) = (JoinSet::new(), members.clone());
-        tasks.spawn(async move {
+        let (end, listener) = (CancellationToken::new(), members.clone());
+        let listen = async move {
             sleep(listening).await;
             listener.live().has_listened = true;
             listener.notify();
-        });
-        tasks.spawn(follow(members.clone(), config.addresses.clone(), peers.clone(), counters.clone()));
-        if members.has_file {
-            tasks.spawn(maintain(members.clone()));
-        }
-        Supervisor { members, policy, tasks }
+        };
+        let follow = follow(members.clone(), config.addresses.clone(), peers.clone(), counters.clone());
+        env::spawn(end.clone().run_until_cancelled_owned(listen));
+        env::spawn(end.clone().run_until_cancelled_owned(follow));
+        env::spawn(end.clone().run_until_cancelled_owned(maintain(members.clone())));
+        Supervisor { members, policy, tasks: end.drop_guard() }
     }
 
     /// Waits until the node may take steps.
@@ -103,8 +103,8 @@ impl Supervisor {
     }
 
     /// Saves the record for the last time.
-    pub async fn close(mut self) {
-        self.tasks.shutdown().await;
+    pub async fn close(self) {
+        drop(self.tasks);
         let (members, policy) = (self.members, self.policy);
         let close = move || {
             if policy.stops_when_refused && members.is_refused() {
@@ -181,7 +181,7 @@ async fn maintain(members: Arc<Members>) {
             if deleted.is_none() {
                 lock(&saver.saved)
                     .iter_mut()
-                    .filter(|saved| !saved.file.exists())
+                    .filter(|saved| !fs::exists(&saved.file))
                     .for_each(|saved| saved.record = None);
                 saver.save().unwrap_or_else(|error| tracing::error!("{error}"));
             }
@@ -209,20 +209,10 @@ impl Files {
 
     /// Returns a file that is gone or has been replaced.
     fn deleted(&mut self) -> Option<PathBuf> {
-        let is_deleted = |(file, known): &mut (&PathBuf, &mut Option<u64>)| match fs::metadata(&**file) {
-            Ok(metadata) => *known.get_or_insert(identity(&metadata)) != identity(&metadata),
+        let is_deleted = |(file, known): &mut (&PathBuf, &mut Option<u64>)| match fs::inode(file) {
+            Ok(inode) => *known.get_or_insert(inode) != inode,
             Err(error) => error.kind() == ErrorKind::NotFound && (known.is_some() || file.ends_with(disk::FILE)),
         };
         self.0.iter_mut().find_map(|mut entry| is_deleted(&mut entry).then(|| entry.0.clone()))
     }
-}
-
-#[cfg(unix)]
-fn identity(file: &fs::Metadata) -> u64 {
-    std::os::unix::fs::MetadataExt::ino(file)
-}
-
-#[cfg(not(unix))]
-fn identity(_: &fs::Metadata) -> u64 {
-    0
 }

@@ -20,6 +20,7 @@ use super::volatile::Volatile;
 use crate::crash_stop;
 use crate::event::Module;
 use crate::random::Random;
+use crate::runtime::env;
 use crate::runtime::host::{Members, Policy, Site, Supervisor, blocking};
 use crate::runtime::record::{Saving, Scribe, Tape};
 use crate::runtime::store::Owner;
@@ -28,7 +29,6 @@ use crate::runtime::{Core, Runnable, Store, Transport};
 use crate::step::MayPrecedeSave;
 use stateright::actor::Id;
 use std::any::TypeId;
-use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::num::NonZeroUsize;
 use std::ops::Range;
@@ -36,8 +36,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{mpsc, watch};
-use tokio::task::JoinHandle;
+use tokio::sync::{mpsc, oneshot, watch};
 use tracing::Instrument;
 
 /// The time between two reports of the transport's counters to the `metrics` facade.
@@ -74,7 +73,6 @@ struct Parts<A: Module> {
     save_timeout: Option<Duration>,
     host: Option<(Arc<Members>, Policy)>,
     cluster_label: Option<String>,
-    runs_in_virtual_time: bool,
 }
 
 impl<A: Module> Builder<A> {
@@ -95,7 +93,6 @@ impl<A: Module> Builder<A> {
             save_timeout: None,
             host: None,
             cluster_label: None,
-            runs_in_virtual_time: false,
         };
         Builder { parts, transport: OverTcp, store: Volatile }
     }
@@ -322,8 +319,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let may_have_run = host.as_ref().is_none_or(|(members, _)| members.is_admitted());
         let guards_restart = store.counts_starts() && !parts.allows_restart && may_have_run;
         let thread = format!("synod-store-{}", config.id);
-        let (committer, (incarnation, durable)) =
-            Committer::start(thread, store, parts.save_timeout, parts.runs_in_virtual_time).await?;
+        let (committer, (incarnation, durable)) = Committer::start(thread, store, parts.save_timeout).await?;
         let identity = Identity { cluster: config.cluster.clone(), node: id, incarnation };
         let early = parts.early.map(|may_precede_save| Early { may_precede_save, durable: durable.clone() });
         let started = if guards_restart && incarnation > 1 { can_restart(&actor, id) } else { Ok(()) }
@@ -375,10 +371,11 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             meters: Meters::new(&config.cluster, config.id),
         };
         let span = tracing::info_span!("node", cluster = %config.cluster, id = config.id, incarnation);
-        let running = tokio::spawn(run.run(supervisor).instrument(span.clone()));
+        let ((result, running), run) = (oneshot::channel(), Box::pin(run.run(supervisor).instrument(span.clone())));
+        env::spawn(async move { result.send(env::catching(run).await) });
         let (ended, outcome) = watch::channel(None);
         let traffic = TrafficMeters::new(&config.cluster, config.id, counters.clone());
-        tokio::spawn(watch_over(running, indications.clone(), traffic, ended).instrument(span));
+        env::spawn(watch_over(running, indications.clone(), traffic, ended).instrument(span));
         let shared = Shared {
             cluster: config.cluster,
             id: config.id,
@@ -457,14 +454,14 @@ fn first_step<A: Module>(
     let start = || Core::start(actor, Id::from(config.id), processes, durable);
     let started = catch_unwind(AssertUnwindSafe(start)).map_err(|panic| Error::Panicked(said(&*panic)))??;
     let durations = Durations { scale: config.timers.scale, special };
-    let seed = config.seed.unwrap_or_else(|| RandomState::new().hash_one(config.id));
+    let seed = config.seed.unwrap_or_else(env::random);
     let own = seed ^ Random::new(config.id as u64).next_number();
     Ok(Process::new(started, tape, early, durations, Random::new(own)))
 }
 
 /// Waits for the node's task to end, for any reason, and notifies all waiters.
 async fn watch_over<I>(
-    mut running: JoinHandle<Result<(), Error>>,
+    mut running: oneshot::Receiver<std::thread::Result<Result<(), Error>>>,
     indications: Arc<Queue<I>>,
     traffic: TrafficMeters,
     ended: watch::Sender<Outcome>,
@@ -481,12 +478,9 @@ async fn watch_over<I>(
     };
     traffic.tell();
     let outcome = match ended_how {
-        Ok(outcome) => outcome,
-        Err(error) => match error.try_into_panic() {
-            Ok(panic) => Err(Error::Panicked(said(&*panic))),
-            // Tasks are cancelled only when their runtime shuts down.
-            Err(_) => Err(Error::RuntimeEnded),
-        },
+        Ok(outcome) => outcome.unwrap_or_else(|panic| Err(Error::Panicked(said(&*panic)))),
+        // Tasks are cancelled only when their runtime shuts down.
+        Err(_) => Err(Error::RuntimeEnded),
     };
     match &outcome {
         Ok(()) => tracing::info!("shut down"),

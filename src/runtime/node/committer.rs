@@ -5,18 +5,18 @@
 //! looks like one that is slow for an hour. Restarting the process from the disk's contents would also be safe, since
 //! that is a crash, but it would fail pending requests that only need disk space.
 
-use super::clock_hold::ClockHold;
 use super::error::{Cause, Error, said};
 use super::suspension::{Failing, Trouble, Unresponsive};
 use crate::event::Module;
+use crate::runtime::env::thread;
 use crate::runtime::record::Tape;
 use crate::runtime::{Batch, Store};
+use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, TryRecvError};
-use std::sync::{Arc, mpsc};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::thread::JoinHandle;
+use std::time::Duration;
 use tokio::sync::{oneshot, watch};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 /// The delay before the first retry of a failed save. It doubles with each retry.
 const PAUSE: Duration = Duration::from_millis(50);
@@ -26,12 +26,11 @@ const PAUSE_MAX: Duration = Duration::from_secs(2);
 
 /// A store on a dedicated thread. When the committer is dropped, the thread exits after its current attempt.
 pub(super) struct Committer<A: Module> {
-    commits: mpsc::Sender<Commit<A>>,
+    commits: thread::Sender<Commit<A>>,
     trouble: watch::Sender<Trouble>,
     /// The time after which a store that has not responded counts as unresponsive.
     save_timeout: Option<Duration>,
-    runs_in_virtual_time: bool,
-    thread: Option<thread::JoinHandle<()>>,
+    thread: Option<JoinHandle<()>>,
     /// Never sent: dropped when the store is closed.
     closed: oneshot::Receiver<()>,
 }
@@ -54,10 +53,8 @@ impl<A: Module> Committer<A> {
         name: String,
         store: impl Store<A::Storage>,
         save_timeout: Option<Duration>,
-        runs_in_virtual_time: bool,
     ) -> Result<(Self, Past<A>), Error> {
-        let _hold = runs_in_virtual_time.then(ClockHold::new);
-        let (commits, work) = mpsc::channel();
+        let (commits, work) = thread::channel();
         let (started, start) = oneshot::channel();
         let (closing, closed) = oneshot::channel();
         let trouble = watch::Sender::new(None);
@@ -71,10 +68,9 @@ impl<A: Module> Committer<A> {
                 serve(store, &work, &tell);
             }
         };
-        let spawned = thread::Builder::new().name(name).spawn(serve);
+        let spawned = thread::spawn(name, serve);
         let thread = spawned.map_err(|error| Error::Store(Arc::new(error)))?;
-        let mut committer =
-            Committer { commits, trouble, save_timeout, runs_in_virtual_time, thread: Some(thread), closed };
+        let mut committer = Committer { commits, trouble, save_timeout, thread: Some(thread), closed };
         match start.await {
             Ok(Ok(past)) => Ok((committer, past)),
             Ok(Err(error)) => committer.close().await.and(Err(error)),
@@ -90,7 +86,6 @@ impl<A: Module> Committer<A> {
     /// Returns the batch once it is recorded and durable. A caller that does not wait for it has to
     /// [close](Self::close) the store.
     pub async fn commit(&mut self, work: Work<A>) -> Result<Work<A>, Error> {
-        let _hold = self.runs_in_virtual_time.then(ClockHold::new);
         let (durable, done) = oneshot::channel();
         // When the thread is gone, `durable` is gone too.
         let _ = self.commits.send(Commit { work, durable });
@@ -115,7 +110,6 @@ impl<A: Module> Committer<A> {
 
     /// Closes the store, and waits until that is done or overdue.
     pub async fn close(self) -> Result<(), Error> {
-        let _hold = self.runs_in_virtual_time.then(ClockHold::new);
         let Committer { commits, thread, closed, save_timeout, .. } = self;
         drop(commits);
         match save_timeout {
@@ -133,13 +127,13 @@ impl<A: Module> Committer<A> {
 }
 
 /// Returns the outcome of a thread that has nothing left to do.
-fn outcome(thread: thread::JoinHandle<()>) -> Result<(), Error> {
+fn outcome(thread: JoinHandle<()>) -> Result<(), Error> {
     thread.join().map_err(|panic| Error::Panicked(said(&*panic)))
 }
 
 fn serve<A: Module>(
     mut store: impl Store<A::Storage>,
-    commits: &mpsc::Receiver<Commit<A>>,
+    commits: &thread::Receiver<Commit<A>>,
     trouble: &watch::Sender<Trouble>,
 ) {
     while let Some(Commit { work: (batch, mut tape), durable }) = next(&mut store, commits) {
@@ -161,7 +155,7 @@ fn serve<A: Module>(
 
 /// Waits for the next batch. Meanwhile the store does its deferred work, and at least some before each batch, since a
 /// busy node is never idle. If that fails, the next batch gets the error and is the last one.
-fn next<A: Module>(store: &mut impl Store<A::Storage>, commits: &mpsc::Receiver<Commit<A>>) -> Option<Commit<A>> {
+fn next<A: Module>(store: &mut impl Store<A::Storage>, commits: &thread::Receiver<Commit<A>>) -> Option<Commit<A>> {
     loop {
         match store.catch_up() {
             Ok(true) => {}

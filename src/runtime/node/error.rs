@@ -166,7 +166,7 @@ impl<E> From<Error> for CallError<E> {
 }
 
 /// Returns the message of a panic.
-pub(super) fn said(panic: &(dyn Any + Send)) -> String {
+pub(in crate::runtime) fn said(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().copied().or(panic.downcast_ref::<String>().map(String::as_str));
     text.unwrap_or("(the panic payload is not a string)").to_string()
 }

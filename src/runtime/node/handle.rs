@@ -307,6 +307,7 @@ impl<R, I> Handle<R, I> {
     pub async fn resumed(&self) {
         let mut trouble = self.shared.trouble.clone();
         tokio::select! {
+            biased;
             _ = trouble.wait_for(Option::is_none) => {}
             _ = self.why() => {}
         }

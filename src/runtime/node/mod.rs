@@ -81,7 +81,6 @@
 
 mod builder;
 mod calls;
-mod clock_hold;
 mod committer;
 pub mod config;
 mod error;
@@ -99,8 +98,8 @@ mod transport_source;
 mod volatile;
 
 pub use builder::{Builder, REQUEST_LIMIT};
-pub(in crate::runtime) use clock_hold::ClockHold;
 pub use config::{Bounds, Config, ConfigError, TimerConfig};
+pub(super) use error::said as panic_message;
 pub use error::{CallError, Cause, Error};
 pub use handle::Handle;
 pub use indications::Indications;

@@ -2,10 +2,11 @@
 
 use super::error::Cause;
 use super::meters::Meters;
+use crate::runtime::env;
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
 use std::sync::Arc;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 use tokio::sync::watch;
 
 /// The details of a suspension: the node is paused because a transient failure prevents its storage from saving, or
@@ -27,7 +28,7 @@ pub(super) type Trouble = Option<Failing>;
 /// A save that has not succeeded yet.
 #[derive(Clone, Debug)]
 pub(super) struct Failing {
-    since: SystemTime,
+    since: Duration,
     attempts: u64,
     /// The error of the last attempt.
     pub cause: Cause,
@@ -36,18 +37,17 @@ pub(super) struct Failing {
 impl Failing {
     /// Counts one more failed attempt.
     pub fn again(before: Trouble, cause: Cause) -> Self {
-        let (since, attempts) = before.map_or((SystemTime::now(), 0), |before| (before.since, before.attempts));
+        let (since, attempts) = before.map_or((env::unix_time(), 0), |before| (before.since, before.attempts));
         Failing { since, attempts: attempts + 1, cause }
     }
 
     /// A save that has been running for this long, without failing.
     pub fn overdue(limit: Duration) -> Self {
-        Failing { since: SystemTime::now(), attempts: 0, cause: Arc::new(Unresponsive(limit)) }
+        Failing { since: env::unix_time(), attempts: 0, cause: Arc::new(Unresponsive(limit)) }
     }
 
     pub fn told(&self) -> Suspension {
-        let since = self.since.duration_since(UNIX_EPOCH).unwrap_or_default();
-        let since = u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
+        let since = u64::try_from(self.since.as_millis()).unwrap_or(u64::MAX);
         Suspension { since, attempts: self.attempts, why: self.cause.to_string() }
     }
 }

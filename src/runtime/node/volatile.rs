@@ -1,8 +1,7 @@
 //! Node storage for processes that save nothing.
 
-use crate::runtime::Store;
+use crate::runtime::{Store, env};
 use std::convert::Infallible;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The default node storage, for a process whose `Storage` is `()`. It stores nothing.
 ///
@@ -16,7 +15,7 @@ impl Store<()> for Volatile {
     type Error = Infallible;
 
     fn start(&mut self) -> Result<(u64, Option<()>), Infallible> {
-        let since_1970 = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+        let since_1970 = env::unix_time();
         Ok((u64::try_from(since_1970.as_micros()).unwrap_or(u64::MAX), None))
     }
 

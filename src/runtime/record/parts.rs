@@ -2,7 +2,7 @@
 
 use super::form::Head;
 use super::settings::Settings;
-use crate::runtime::store::disk::private_file;
+use crate::runtime::env::fs::private_file;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};

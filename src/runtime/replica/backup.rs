@@ -14,18 +14,18 @@ use crate::consensus::replicated_log::snapshot::Header as SnapshotHeader;
 use crate::consensus::replicated_log::{
     Ballot, Durable, DurableOf, Log, Payload, Piece, Position, Sessions, Snapshot, StateMachine, compaction,
 };
+use crate::runtime::env;
+use crate::runtime::env::fs::{self, File, Mode};
+use crate::runtime::env::thread::{blocking_recv, spawn_blocking};
 use crate::runtime::host::{Members, Site, lock};
 use crate::runtime::store::disk::{Changes, owner_of, replace_file};
 use crate::runtime::store::{Disk, Owner};
 use serde::{Deserialize, Serialize};
-use std::fs::File;
-use std::hash::{BuildHasher, RandomState};
 use std::io::{self, BufReader};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fmt, iter};
 use tokio::sync::mpsc;
-use tokio::task::spawn_blocking;
 
 /// The field of the member record with the [`Recovery`].
 const RECOVERY: &str = "recovery";
@@ -76,17 +76,17 @@ impl<C, O> Replica<C, O> {
     pub async fn backup(&self, file: impl Into<PathBuf>) -> Result<u64, Error> {
         let file = file.into();
         let failed = |error: &dyn fmt::Display| Error::Invalid(format!("cannot write {}: {error}", file.display()));
-        if file.exists() {
+        if fs::exists(&file) {
             return Err(failed(&"it already exists; choose another name"));
         }
         let export = Arc::new(Export::default());
         let (index, _) = self.call(Action::Read(Task::Export(export.clone()))).await?;
         let (version, types) = self.shared.formats.last_key_value().expect("a program has a format");
-        let (id, log_index) = (RandomState::new().hash_one(index), self.shared.status.borrow().last_log_index);
+        let (id, log_index) = (env::random(), self.shared.status.borrow().last_log_index);
         let header = Header::new(*version, index, Some(Provenance { id, log_index, types: types.clone() }));
-        let ((chunks, mut received), medium) = (mpsc::channel(2), Medium::File(file.clone()));
+        let ((chunks, mut received), medium) = (mpsc::channel(2), Medium(file.clone()));
         let writer = spawn_blocking(move || {
-            let next = || received.blocking_recv().unwrap_or(Some(Err("the backup was canceled".into())));
+            let next = || blocking_recv(&mut received).unwrap_or(Some(Err("the backup was canceled".into())));
             medium.replace(&header, &mut iter::from_fn(next))
         });
         loop {
@@ -109,7 +109,7 @@ impl<C, O> Replica<C, O> {
 }
 
 fn open_backup(file: &Path) -> Result<(Header, Provenance, Reader), MachineError> {
-    let (header, reader) = Reader::open(Box::new(BufReader::new(File::open(file)?)))?;
+    let (header, reader) = Reader::open(Box::new(BufReader::new(File::open(file, Mode::Read)?)))?;
     let provenance = header.backup.clone().ok_or("it is a replica's state file, not a backup")?;
     Ok((header, provenance, reader))
 }
@@ -162,7 +162,7 @@ pub(super) fn read_survivor<E: Consensus>(survivor: &Path, site: &Site, is_on_di
         let saved = Disk::<E::Storage, Changes>::read(&storage, &owner)?.ok_or("that replica has never run")?;
         let record = Members::read(&survivor.join(RECORD), owner)?.ok_or("it has no member record")?;
         for name in [STATE, INITIAL] {
-            match File::open(survivor.join(name)) {
+            match File::open(survivor.join(name), Mode::Read) {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {}
                 from => {
                     let mut from = from?;

@@ -7,12 +7,13 @@ use super::program::{ORIGIN, PROGRAM, Program};
 use super::state_file::Medium;
 use super::{Error, Options};
 use crate::runtime::Store;
+use crate::runtime::env::fs;
 use crate::runtime::host::{Members, Site};
 use crate::runtime::store::Disk;
 use crate::runtime::store::disk::{self, Changes};
 
 /// The member record.
-pub(super) const RECORD: &str = "replica.json";
+pub(in crate::runtime) const RECORD: &str = "replica.json";
 
 /// The journal of a machine in memory.
 pub(super) const STATE: &str = "replica.state";
@@ -21,12 +22,7 @@ pub(super) const STATE: &str = "replica.state";
 pub(super) const INITIAL: &str = "replica.initial";
 
 /// Describes the program, before its machine is loaded.
-pub(super) fn describe<A: Application>(
-    machine: &A,
-    options: &Options,
-    site: &Site,
-    founders: usize,
-) -> Result<Program, Error> {
+fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founders: usize) -> Result<Program, Error> {
     let mut checksum = crc32fast::Hasher::new();
     checksum.update(format!("{} {founders}", site.owner.algorithm).as_bytes());
     let hashed = machine.hash_initial_state(&mut checksum);
@@ -38,7 +34,7 @@ pub(super) fn describe<A: Application>(
 /// Refuses to create a directory if the machine is evidence that the replica had one. Changes nothing.
 pub(super) fn check_first_start(machine: &impl Application, options: &Options, site: &Site) -> Result<(), Error> {
     let path = site.directory.display();
-    if site.directory.join(disk::FILE).exists() {
+    if fs::exists(&site.directory.join(disk::FILE)) {
         return Err(Error::Invalid(format!(
             "{path} holds the storage of a plain node; give the replica a new directory"
         )));
@@ -48,7 +44,7 @@ pub(super) fn check_first_start(machine: &impl Application, options: &Options, s
         Ok(())
     } else if applied > 0 && options.seed.is_none() {
         Err(Error::LostState(format!("its machine has applied {applied} commands, but {path} has no {RECORD}")))
-    } else if site.directory.join(STATE).exists() {
+    } else if fs::exists(&site.directory.join(STATE)) {
         Err(Error::LostState(format!("{path} has the state of a machine, but no {RECORD}")))
     } else {
         Ok(())
@@ -66,7 +62,7 @@ pub(super) fn open<E: Consensus, A: Application>(
     // A restored log names the founders.
     let has_founders = |members: &Members| seed_of(members).is_none() || members.founders() == options.founders;
     let (mut store, members) = site.open::<E::Storage, Changes>(|it| has_seed(it) && has_founders(it))?;
-    let [state, initial] = [STATE, INITIAL].map(|name| Medium::File(site.directory.join(name)));
+    let [state, initial] = [STATE, INITIAL].map(|name| Medium(site.directory.join(name)));
     if !members.is_new() && !has_seed(&members) {
         let path = site.directory.display();
         return Err(Error::Invalid(format!("{path} holds another cluster's data; restore or recover into a new one")));
@@ -115,7 +111,7 @@ pub(super) fn open<E: Consensus, A: Application>(
 }
 
 /// Loads the machine from its state and initial files, if the program can take over from the `recorded` one.
-pub(super) fn load(
+fn load(
     machine: &mut impl Application,
     program: &mut Program,
     recorded: Option<Program>,

@@ -22,7 +22,6 @@ use std::collections::{BTreeMap, VecDeque};
 use std::future::pending;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval, timeout};
@@ -112,7 +111,7 @@ impl<O: Send + 'static> Driver<O> {
     /// Runs until the replica stops, closes everything, and then publishes the reason.
     pub async fn run(mut self, mut inputs: mpsc::UnboundedReceiver<Input<O>>) {
         let reason = self.serve(&mut inputs).await;
-        if matches!(reason, Error::Node(node::Error::ShutDown)) && !self.shared.has_crashed.load(Relaxed) {
+        if matches!(reason, Error::Node(node::Error::ShutDown)) {
             let _ = timeout(HANDOVER, self.hand_over()).await;
         }
         let stopped = self.node.shutdown().await.map_err(Error::from);
@@ -151,6 +150,16 @@ impl<O: Send + 'static> Driver<O> {
                 }
             };
             tokio::select! {
+                biased;
+                Ok(()) = view.changed() => self.follow(),
+                Ok(()) = members.changed() => {
+                    if shared.members.is_gone() {
+                        return Error::Removed;
+                    }
+                    self.compare_programs(0);
+                }
+                _ = retries.tick() => self.on_tick(),
+                _ = rounds.tick() => self.on_round(),
                 (first, result) = durable => {
                     submission = None;
                     // Refusals come before the next batch, which keeps calls in order.
@@ -161,13 +170,6 @@ impl<O: Send + 'static> Driver<O> {
                         Err(error) => return error.into(),
                     }
                 }
-                indication = indications.next() => match indication {
-                    Some(indication) => {
-                        self.on_indication(indication);
-                        self.drain();
-                    }
-                    None => return self.node.stopped().await.into(),
-                },
                 count = inputs.recv_many(&mut batch, 4096) => {
                     if count == 0 {
                         return node::Error::ShutDown.into();
@@ -175,16 +177,16 @@ impl<O: Send + 'static> Driver<O> {
                     if let Some(reason) = batch.drain(..).find_map(|input| self.on_input(input)) {
                         return reason;
                     }
+                    // A flood of calls must not starve the next branch.
+                    self.drain();
                 }
-                Ok(()) = view.changed() => self.follow(),
-                Ok(()) = members.changed() => {
-                    if shared.members.is_gone() {
-                        return Error::Removed;
+                indication = indications.next() => match indication {
+                    Some(indication) => {
+                        self.on_indication(indication);
+                        self.drain();
                     }
-                    self.compare_programs(0);
-                }
-                _ = retries.tick() => self.on_tick(),
-                _ = rounds.tick() => self.on_round(),
+                    None => return self.node.stopped().await.into(),
+                },
             }
         }
     }
@@ -233,9 +235,6 @@ impl<O: Send + 'static> Driver<O> {
         self.queue.retain(|_, call| !call.reply.is_closed());
         self.shared.subscribers.report_gaps();
         self.senders.status.report(&self.shared);
-        if self.shared.sandbox.is_some() && self.senders.program.common_version < self.senders.program.version() {
-            self.compare_programs(0);
-        }
     }
 
     fn on_round(&mut self) {
@@ -436,7 +435,7 @@ impl<O: Send + 'static> Driver<O> {
     /// Takes the origin and the common version from the programs of the peers. `seen` is the version of a command.
     fn compare_programs(&mut self, seen: u32) {
         let (members, program) = (&self.shared.members, &mut self.senders.program);
-        let peers = self.shared.sandbox.as_ref().map_or_else(|| members.of_peers(PROGRAM), |slot| slot.programs());
+        let peers = members.of_peers(PROGRAM);
         if let Some(origin) = vouched_origin(members, program, &peers) {
             members.set(ORIGIN, origin);
             self.readiness.origin = origin;

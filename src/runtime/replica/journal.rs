@@ -44,7 +44,7 @@ pub(super) struct Journaled<S> {
 
 impl<S: State> Journaled<S> {
     pub fn new(state: S) -> Self {
-        let file = Medium::Memory(Default::default());
+        let file = Medium::default();
         Journaled { state, index: 0, file, version: 0, lengths: None, min_growth: 0, pending: Vec::new() }
     }
 

@@ -21,7 +21,7 @@ use crate::quorum::{Majority, ProcessSet};
 use crate::runtime::host::{Policy, Site, blocking, lock};
 use crate::runtime::node::Builder;
 use crate::runtime::transport::Transport;
-use crate::runtime::{Handle, Node, node};
+use crate::runtime::{Handle, Node, env, node};
 use serde::{Serialize, de::DeserializeOwned};
 use std::marker::PhantomData;
 use std::sync::Arc;
@@ -74,14 +74,24 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
 pub(super) async fn start<C, A: Application>(machine: A, options: Options) -> Result<Replica<C, A::Output>, Error> {
     tokio::runtime::Handle::try_current().map_err(|_| node::Error::NoRuntime)?;
     options.check()?;
+    let (sandbox, id) = (options.sandbox.clone(), options.config.id);
+    let start = Box::pin(start_tasks(machine, options));
+    let (inputs, shared) = match sandbox {
+        Some(sandbox) => sandbox.start(id, start).await?,
+        None => start.await?,
+    };
+    Ok(Replica { inputs: Arc::new(inputs), shared, command: PhantomData })
+}
+
+async fn start_tasks<A: Application>(machine: A, options: Options) -> Result<(Inputs<A::Output>, Arc<Shared>), Error> {
     let Started { machine, node, shared, readiness, senders } = match options.engine {
         Engine::Raft => Box::pin(start_on::<Raft<StandIn>, A>(machine, options)).await?,
         Engine::MultiPaxos => Box::pin(start_on::<MultiPaxos<StandIn, Majority>, A>(machine, options)).await?,
     };
     let (sender, inputs) = mpsc::unbounded_channel();
     let applier = Applier::start(machine, shared.clone(), sender.clone());
-    tokio::spawn(Driver::new(node, shared.clone(), applier, readiness, senders).run(inputs));
-    Ok(Replica { inputs: Arc::new(Inputs(sender)), shared, command: PhantomData })
+    env::spawn(Driver::new(node, shared.clone(), applier, readiness, senders).run(inputs));
+    Ok((Inputs(sender), shared))
 }
 
 struct Started<A> {
@@ -96,45 +106,25 @@ async fn start_on<E: Consensus, A: Application>(machine: A, options: Options) ->
     let algorithm = format!("{} replica {}", E::NAME, if A::IS_ON_DISK { "on disk" } else { "in memory" });
     let mut site = Site::new(options.directory.clone(), RECORD, options.config.clone(), algorithm);
     site.founders = options.founders;
+    site.is_admitted = options.sandbox.is_some();
     site.extension = Some(&Exchanges);
     let place = Arc::new((options, site));
     let (options, site) = &*place;
-    let (machine, members, disk) = match &options.sandbox {
-        Some(_) => {
-            let open = |machine: &mut A, options: &Options, site: &Site| {
-                options.sandbox.as_ref().expect("it was checked").open(machine, options, site)
-            };
-            let (machine, members) = off_thread(machine, &place, open).await?;
-            (machine, members, None)
-        }
-        None => {
-            let tcp = site.bind().await?;
-            let (machine, ()) =
-                off_thread(machine, &place, |it, options, site| directory::check_first_start(it, options, site))
-                    .await?;
-            site.check_first_start().await?;
-            let (machine, (store, members)) = off_thread(machine, &place, directory::open::<E, A>).await?;
-            (machine, members, Some((store, tcp)))
-        }
-    };
+    let tcp = site.bind().await?;
+    let (machine, ()) =
+        off_thread(machine, &place, |it, options, site| directory::check_first_start(it, options, site)).await?;
+    site.check_first_start().await?;
+    let (machine, (store, members)) = off_thread(machine, &place, directory::open::<E, A>).await?;
     let (machine, stored) = off_thread(machine, &place, |it, _, _| it.applied().map_err(Error::machine)).await?;
     let (Some(origin), Some(program)) = (members.get(ORIGIN), members.get(PROGRAM)) else {
         return Err(Error::store(format!("{RECORD} in {} is not a replica's", options.directory.display())));
     };
-    let counters = disk.as_ref().map(|(_, tcp)| Transport::<Wire<E::Wire>>::counters(tcp)).unwrap_or_default();
+    let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
     let (shared, senders, views) = Shared::new(options, Arc::new(members), program, counters);
     shared.applied.store(stored, Relaxed);
     let readiness = Readiness { origin, stored, is_hung: false };
     let builder = builder::<E>(options, &shared, A::IS_ON_DISK, readiness, views);
-    let node = match (disk, &options.sandbox) {
-        (Some((store, tcp)), _) => {
-            builder.hosted(shared.members.clone(), store, tcp, Policy::REPLICA, |tcp| tcp).start().await?
-        }
-        (None, slot) => {
-            let builder = builder.supervised(shared.members.clone(), Policy::REPLICA).in_virtual_time();
-            slot.as_ref().expect("a replica has a directory or a sandbox").start(builder).await?
-        }
-    };
+    let node = builder.hosted(shared.members.clone(), store, tcp, Policy::REPLICA, |tcp| tcp).start().await?;
     Ok(Started { machine, node, shared, readiness, senders })
 }
 

@@ -2,7 +2,7 @@
 
 use super::backup::Seed;
 use super::format::Upgrades;
-use super::sandbox::Slot;
+use super::sandbox::Sandbox;
 use super::{COMMAND_LIMIT, Error, Upgrade};
 use crate::consensus::replicated_log::WINDOW;
 use crate::quorum::ProcessSet;
@@ -34,7 +34,7 @@ pub struct Options {
     pub(super) limits: Limits,
     pub(super) upgrades: Upgrades,
     pub(super) seed: Option<Seed>,
-    pub(super) sandbox: Option<Slot>,
+    pub(super) sandbox: Option<Sandbox>,
 }
 
 impl Options {
@@ -137,8 +137,6 @@ impl Options {
             FIXED_MEMBERS.to_string()
         } else if self.seed.is_some() && founders < count {
             "a replica that joins gets its state from the cluster; do not restore or recover it".to_string()
-        } else if self.seed.is_some() && self.sandbox.is_some() {
-            "a sandbox cannot restore or recover a cluster".to_string()
         } else if matches!(self.seed, Some(Seed::Survivor(_))) && count > 1 {
             format!("a recovered cluster begins with one replica, but there are {count} addresses")
         } else if self.limits.log < 4096 {

@@ -1,41 +1,21 @@
 //! A cluster in memory, for the tests of applications.
 
-use super::actor::{Indication, Request, Wire, Wrapper};
-use super::application::Application;
-use super::call::Input;
-use super::engine::Consensus;
-use super::program::{ORIGIN, PROGRAM, Program};
-use super::stand_in::StandIn;
-use super::state_file::Medium;
-use super::{Error, Options, Replica, directory};
-use crate::consensus::multi_paxos::MultiPaxos;
-use crate::consensus::raft::Raft;
-use crate::quorum::{Majority, ProcessSet};
-use crate::runtime::host::{Members, Site, lock};
-use crate::runtime::node::{self, Builder};
-use crate::runtime::transport::memory::{Hub, Memory, Taken};
-use crate::runtime::transport::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
-use crate::runtime::{Handle, store};
-use stateright::actor::Id;
-use std::any::Any;
-use std::collections::BTreeMap;
+use super::{Error, Options, Replica};
+use crate::quorum::ProcessSet;
+use crate::runtime::env::simulated::{Process, World, disk};
+use crate::runtime::env::{BoxFuture, lock};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::panic::AssertUnwindSafe;
-use std::pin::Pin;
-use std::sync::atomic::Ordering::Relaxed;
-use std::sync::{Arc, Mutex};
-use tokio::sync::{mpsc, watch};
+use std::path::PathBuf;
+use std::sync::Arc;
 
-type Starting = Pin<Box<dyn Future<Output = Result<Handle<Request, Indication>, node::Error>> + Send>>;
-
-/// Starts the node of a replica with engine `E`.
-type Starter<E> = Box<dyn Fn(Builder<Wrapper<E>>, Slot) -> Starting + Send + Sync>;
-
-/// A network and disks in memory, for testing an application under partitions and crashes.
+/// Up to 64 simulated machines, for testing an application under the partitions and crashes that the test chooses.
+/// `runtime::scenario` chooses them at random instead.
 ///
-/// Replicas that are opened with its [options](Self::options) use no socket and no file, and run under tokio's paused
-/// clock, so an election takes no real time. A replica that is opened again recovers what it had saved. Machines still
-/// run on threads, so a run is not deterministic. The clock stands still while a machine works.
+/// Replicas run the production code, down to the bytes on the simulated network and disks. Under tokio's paused clock
+/// an election takes no real time. One task or thread runs at a time, in a fixed order, unless a call of a state
+/// machine takes over a second of real time. The clock stands still while a state machine works.
 ///
 /// ```
 /// # use synod::runtime::replica::{MemoryStateMachine, Replicated, Sandbox};
@@ -63,56 +43,56 @@ type Starter<E> = Box<dyn Fn(Builder<Wrapper<E>>, Slot) -> Starting + Send + Syn
 /// # Ok(())
 /// # }
 /// ```
-#[derive(Clone, Debug)]
-pub struct Sandbox(Arc<AssertUnwindSafe<World>>);
-
-struct World {
-    replicas: usize,
-    /// A [`Starter`] for each engine.
-    starters: [Box<dyn Any + Send + Sync>; 2],
-    network: Mutex<Network>,
-    disks: Mutex<BTreeMap<usize, Files>>,
-}
-
-#[derive(Default)]
-struct Network {
-    running: ProcessSet,
-    /// The replicas on one side of the partition.
-    side: ProcessSet,
-}
-
 #[derive(Clone)]
-struct Files {
-    machine: [Medium; 2],
-    program: Option<Program>,
-}
-
-/// A replica's place in a sandbox.
-#[derive(Clone, Debug)]
-pub(super) struct Slot {
-    sandbox: Sandbox,
-    id: usize,
+pub struct Sandbox {
+    replicas: usize,
+    world: Arc<AssertUnwindSafe<Arc<World>>>,
 }
 
 impl Sandbox {
-    /// Creates the surroundings of a cluster with this number of replicas.
-    // `inline` leaves the code of the nodes to the programs that use a sandbox.
-    #[inline]
+    /// Creates the machines of a cluster with this number of founders.
     pub fn new(replicas: usize) -> Self {
-        let starters = [starter::<Raft<StandIn>>(), starter::<MultiPaxos<StandIn, Majority>>()];
-        let world = World { replicas, starters, network: Mutex::default(), disks: Mutex::default() };
-        Sandbox(Arc::new(AssertUnwindSafe(world)))
+        Sandbox { replicas, world: Arc::new(AssertUnwindSafe(World::new(0, false))) }
     }
 
-    /// Returns the options of replica `id`, which can be adjusted as usual.
+    /// Returns the options of replica `id`, which can be adjusted as usual. They treat the cluster as already founded,
+    /// so a majority is enough from the start. To test founding, open replicas with your own options in
+    /// [`run`](Self::run).
     pub fn options(&self, id: usize) -> Options {
-        let addresses = (0..self.0.replicas).map(|id| format!("replica-{id}:1"));
-        Options { sandbox: Some(Slot { sandbox: self.clone(), id }), ..Options::new("", id, addresses) }
+        let mut options = Options::new(self.directory(id), id, (0..self.replicas).map(|id| self.address(id)));
+        // Replicas reconnect promptly after `heal`.
+        options.config.transport.backoff_limit = options.config.transport.backoff;
+        Options { sandbox: Some(self.clone()), ..options }
     }
 
-    /// Cuts these replicas off from the others, in both directions. It replaces the previous partition.
+    /// Returns an address for machine `id`.
+    pub fn address(&self, id: usize) -> String {
+        format!("replica-{id}:1")
+    }
+
+    /// Returns a data directory on the simulated disk of machine `id`. Paths outside the sandbox are real files.
+    pub fn directory(&self, id: usize) -> PathBuf {
+        disk::volume(id).join("data")
+    }
+
+    /// Runs a future on machine `id`. A replica, CRDT, Dynamo node or plain node that it opens uses the simulated
+    /// network and disks, and keeps running afterwards. Its handle works anywhere in the test.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the future does, or if it [crashes](Self::crash) a replica that it has opened.
+    pub async fn run<T: Send + 'static>(&self, id: usize, future: impl Future<Output = T> + Send + 'static) -> T {
+        Process::start(&self.world, id).run(Box::pin(future)).await.expect("the future's process has crashed")
+    }
+
+    /// Cuts these machines off from the others, in both directions. It replaces the previous partition.
     pub fn partition(&self, side: impl IntoIterator<Item = usize>) {
-        lock(&self.0.network).side = side.into_iter().filter(|id| *id < ProcessSet::LIMIT).map(Id::from).collect();
+        let side = BTreeSet::from_iter(side);
+        let others = (0..ProcessSet::LIMIT).filter(|id| !side.contains(id));
+        let mut network = lock(&self.world.network);
+        let routes = others.flat_map(|other| side.iter().flat_map(move |id| [(*id, other), (other, *id)]));
+        network.change_cuts(|cuts| *cuts = routes.collect());
+        network.reset(|from, to| side.contains(&from) != side.contains(&to));
     }
 
     /// Ends the partition.
@@ -120,103 +100,39 @@ impl Sandbox {
         self.partition([]);
     }
 
-    /// Stops a replica as a crash would: it does not transfer leadership, and its machine is not flushed.
+    /// Stops a replica as a power loss would: it does not transfer leadership, its machine is not flushed, and writes
+    /// that it has not synced may be lost. A replica outside a sandbox is shut down.
     pub async fn crash<C, O>(&self, replica: &Replica<C, O>) {
-        replica.shared.has_crashed.store(true, Relaxed);
-        let _ = replica.inputs.0.send(Input::Stop(node::Error::ShutDown.into()));
-        replica.stopped().await;
+        match replica.shared.process.as_ref().filter(|_| replica.shared.end.borrow().is_none()) {
+            Some(process) => {
+                process.terminate().await;
+                process.world().lose_power(process.machine());
+                replica.shared.subscribers.close();
+            }
+            None => _ = replica.shutdown().await,
+        }
+    }
+
+    /// Deletes everything on the disk of machine `id`.
+    pub fn wipe(&self, id: usize) {
+        lock(&self.world.disk).replace(id, Vec::new());
+    }
+
+    /// Runs the start of replica `id` on its machine.
+    pub(super) async fn start<T: Send + 'static>(
+        &self,
+        id: usize,
+        start: BoxFuture<Result<T, Error>>,
+    ) -> Result<T, Error> {
+        if lock(&self.world.network).is_bound(&self.address(id)) {
+            return Err(Error::Invalid(format!("replica {id} is already running")));
+        }
+        self.run(id, start).await
     }
 }
 
-impl fmt::Debug for World {
+impl fmt::Debug for Sandbox {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("World").field("replicas", &self.replicas).finish_non_exhaustive()
-    }
-}
-
-fn starter<E: Consensus>() -> Box<dyn Any + Send + Sync> {
-    let hub = Hub::<Wire<E::Wire>>::new();
-    let stores = Mutex::new(BTreeMap::<usize, store::Memory<E::Storage>>::new());
-    let starter: Starter<E> = Box::new(move |builder, slot| {
-        let store = lock(&stores).entry(slot.id).or_default().clone();
-        Box::pin(builder.transport(Partitioned(hub.transport(), slot)).store(store).start())
-    });
-    Box::new(starter)
-}
-
-impl Slot {
-    /// Loads the machine from what an earlier replica in this slot has saved.
-    pub fn open(&self, machine: &mut impl Application, options: &Options, site: &Site) -> Result<Members, Error> {
-        if lock(&self.sandbox.0.network).running.contains(self.id.into()) {
-            return Err(Error::Invalid(format!("replica {} is already running", self.id)));
-        }
-        let new = || Files { machine: [(); 2].map(|()| Medium::Memory(Arc::default())), program: None };
-        let Files { machine: files, program: recorded } =
-            lock(&self.sandbox.0.disks).entry(self.id).or_insert_with(new).clone();
-        let mut program = directory::describe(machine, options, site, options.founders)?;
-        directory::load(machine, &mut program, recorded, files.clone(), options)?;
-        machine.flush().map_err(Error::machine)?;
-        let members = Members::in_memory(site.owner.clone(), options.founders, &options.config.addresses);
-        // An upgrade may change the checksum of the initial state, so a sandbox does not compare it between replicas.
-        members.set(ORIGIN, 0);
-        members.set(PROGRAM, &program);
-        lock(&self.sandbox.0.disks).insert(self.id, Files { machine: files, program: Some(program) });
-        Ok(members)
-    }
-
-    pub fn start<E: Consensus>(&self, builder: Builder<Wrapper<E>>) -> Starting {
-        let starter = self.sandbox.0.starters.iter().find_map(|starter| starter.downcast_ref::<Starter<E>>());
-        starter.expect("each engine has one")(builder, self.clone())
-    }
-
-    /// Returns the running replicas on this one's side of the partition.
-    pub fn reachable(&self) -> ProcessSet {
-        let Network { running, side } = *lock(&self.sandbox.0.network);
-        if side.contains(self.id.into()) { running.intersection(side) } else { running.difference(side) }
-    }
-
-    /// Returns the program with which each replica was last opened.
-    pub fn programs(&self) -> BTreeMap<usize, Program> {
-        lock(&self.sandbox.0.disks).iter().filter_map(|(id, files)| Some((*id, files.program.clone()?))).collect()
-    }
-}
-
-/// A transport whose outbox drops messages across the partition.
-struct Partitioned<T>(T, Slot);
-
-impl<W: Send + 'static> Transport<W> for Partitioned<Memory<W>> {
-    type Error = Taken;
-
-    async fn start(
-        self,
-        identity: Identity,
-        addresses: watch::Receiver<Addresses>,
-        inbox: mpsc::Sender<Inbound<W>>,
-    ) -> Result<impl Outbox<W>, Taken> {
-        let outbox = self.0.start(identity, addresses, inbox).await?;
-        lock(&self.1.sandbox.0.network).running.insert(self.1.id.into());
-        Ok(Running(outbox, self.1))
-    }
-
-    fn counters(&self) -> Arc<Counters> {
-        self.0.counters()
-    }
-}
-
-struct Running<T>(T, Slot);
-
-impl<W, T: Outbox<W>> Outbox<W> for Running<T> {
-    fn send(&mut self, to: Id, number: u64, message: W) {
-        if self.1.reachable().contains(to) {
-            self.0.send(to, number, message);
-        }
-    }
-
-    fn flush(&mut self) {}
-}
-
-impl<T> Drop for Running<T> {
-    fn drop(&mut self) {
-        lock(&self.1.sandbox.0.network).running.remove(self.1.id.into());
+        f.debug_struct("Sandbox").field("replicas", &self.replicas).finish_non_exhaustive()
     }
 }

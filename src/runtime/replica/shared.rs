@@ -8,10 +8,10 @@ use super::format::{Format, Upgrades};
 use super::options::Limits;
 use super::program::Program;
 use super::progress::Progress;
-use super::sandbox::Slot;
 use super::status::{Figures, Reporter, Status};
 use super::{Engine, Error, Options};
 use crate::quorum::ProcessSet;
+use crate::runtime::env::{self, simulated::Process};
 use crate::runtime::host::{Members, lock};
 use crate::runtime::node;
 use crate::runtime::transport::Counters;
@@ -35,7 +35,8 @@ pub(super) struct Shared {
     pub directory: PathBuf,
     pub upgrades: Upgrades,
     pub formats: BTreeMap<u32, Format>,
-    pub sandbox: Option<Slot>,
+    /// The replica's process, in a sandbox.
+    pub process: Option<Process>,
     pub members: Arc<Members>,
     counters: Arc<Counters>,
     pub subscribers: Isolated<Subscribers>,
@@ -50,8 +51,6 @@ pub(super) struct Shared {
     pub applied: Isolated<AtomicU64>,
     /// Whether a machine in memory may be taking a snapshot.
     pub is_saving: AtomicBool,
-    /// Whether the replica is to stop as in a crash.
-    pub has_crashed: AtomicBool,
     /// The reason why the replica has stopped, once it has.
     pub end: watch::Receiver<Option<Error>>,
     pub progress: Progress,
@@ -79,6 +78,16 @@ pub(super) struct Senders {
     pub end: watch::Sender<Option<Error>>,
 }
 
+/// The handles of a replica outlive its simulated process.
+impl Drop for Senders {
+    fn drop(&mut self) {
+        if env::is_killed() {
+            self.status.report_stop();
+            self.end.send_replace(Some(node::Error::ShutDown.into()));
+        }
+    }
+}
+
 impl Shared {
     pub fn new(
         options: &Options,
@@ -96,7 +105,7 @@ impl Shared {
             directory: members.directory().into(),
             upgrades: options.upgrades.clone(),
             formats: program.formats.clone(),
-            sandbox: options.sandbox.clone(),
+            process: Process::current(),
             members,
             counters,
             subscribers: Isolated(Subscribers::new(STREAM_BYTES)),
@@ -107,7 +116,6 @@ impl Shared {
             version: version.subscribe(),
             applied: Isolated(AtomicU64::new(0)),
             is_saving: AtomicBool::new(false),
-            has_crashed: AtomicBool::new(false),
             end: end.subscribe(),
             progress: Progress::new(),
             obstacle: Mutex::new(None),
@@ -127,9 +135,6 @@ impl Shared {
 
     /// Returns this replica, and those that it is connected to.
     pub fn reachable(&self) -> ProcessSet {
-        if let Some(slot) = &self.sandbox {
-            return slot.reachable();
-        }
         let peers = self.counters.reachable().into_iter().filter(|id| usize::from(*id) < ProcessSet::LIMIT);
         peers.chain([self.id.into()]).collect()
     }

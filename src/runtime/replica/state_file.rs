@@ -7,14 +7,12 @@
 use super::MachineError;
 use super::encoding::Blob;
 use super::format::Format;
-use crate::runtime::host::lock;
+use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::store::disk::replace_file;
 use serde::{Deserialize, Serialize};
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
+use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::iter;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex};
 
 const MAGIC: &[u8] = b"synod state\n";
 
@@ -126,28 +124,19 @@ impl Reader {
 
 const DAMAGED: &str = "it is truncated or damaged";
 
-/// A file, or its substitute in a sandbox.
-#[derive(Clone, Debug)]
-pub(super) enum Medium {
-    File(PathBuf),
-    Memory(Arc<Mutex<Vec<u8>>>),
-}
+/// The path of a file in this format.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Medium(pub PathBuf);
 
 impl Medium {
     /// Opens the file if it exists, and makes it durable: after a crash of the process it may be in the page cache.
     pub fn open(&self) -> Result<Option<(Header, Reader)>, MachineError> {
-        match self {
-            Medium::File(path) if !path.try_exists()? => Ok(None),
-            Medium::File(path) => {
-                let file = OpenOptions::new().read(true).write(true).open(path)?;
-                file.sync_data()?;
-                Reader::open(Box::new(BufReader::new(file))).map(Some)
-            }
-            Medium::Memory(bytes) => match lock(bytes).clone() {
-                bytes if bytes.is_empty() => Ok(None),
-                bytes => Reader::open(Box::new(io::Cursor::new(bytes))).map(Some),
-            },
-        }
+        let file = match File::open(&self.0, Mode::Write) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            file => file?,
+        };
+        file.sync_data()?;
+        Reader::open(Box::new(BufReader::new(file))).map(Some)
     }
 
     /// Replaces the file atomically and durably, and returns its length.
@@ -157,47 +146,27 @@ impl Medium {
         chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
     ) -> io::Result<u64> {
         let mut length = 0;
-        match self {
-            Medium::File(path) => replace_file(path, &mut |file| write(file, header, chunks).map(|it| length = it))?,
-            Medium::Memory(bytes) => {
-                let mut new = Vec::new();
-                length = write(&mut new, header, chunks)?;
-                *lock(bytes) = new;
-            }
-        }
+        replace_file(&self.0, &mut |file| write(file, header, chunks).map(|it| length = it))?;
         Ok(length)
     }
 
     /// Writes a frame at `position` durably, and drops what was there.
     pub fn append(&self, position: u64, content: &[u8]) -> io::Result<()> {
-        let append = |mut file: &File| {
-            file.set_len(position)?;
-            file.seek(SeekFrom::End(0))?;
-            write_frame(&mut file, content)?;
-            file.sync_data()
-        };
-        match self {
-            Medium::File(path) => {
-                let file = OpenOptions::new().write(true).open(path)?;
-                // After a failed sync, the page cache may show a frame that the disk lacks.
-                append(&file).inspect_err(|_| _ = file.set_len(position))
-            }
-            Medium::Memory(bytes) => write_frame(&mut *lock(bytes), content).map(drop),
-        }
+        let mut file = File::open(&self.0, Mode::Write)?;
+        let written = file.truncate(position).and_then(|()| write_frame(&mut file, content));
+        // After a failed sync, the page cache may show a frame that the disk lacks.
+        written.and_then(|_| file.sync_data()).inspect_err(|_| _ = file.truncate(position))
     }
 
     pub fn remove(&self) -> io::Result<()> {
-        match self {
-            Medium::File(path) if path.try_exists()? => fs::remove_file(path),
-            _ => Ok(()),
+        match fs::remove_file(&self.0) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            removed => removed,
         }
     }
 
     /// Adds the file's name to an error.
     pub fn named(&self, error: MachineError) -> MachineError {
-        match self {
-            Medium::File(path) => format!("{}: {error}", path.display()).into(),
-            Medium::Memory(_) => error,
-        }
+        format!("{}: {error}", self.0.display()).into()
     }
 }

@@ -5,8 +5,8 @@
 //! contain. Each incarnation has a random mark, so a copy cannot hide the rollback by reaching the same number of
 //! writes.
 
+use crate::runtime::env;
 use serde::{Deserialize, Serialize};
-use std::hash::{BuildHasher, RandomState};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The number of incarnations that are remembered. Of earlier ones only the order counts.
@@ -48,7 +48,7 @@ impl History {
         let record = past.last + 1;
         // Drop any earlier start that never became durable: no peer has seen it.
         past.beginnings.retain(|before| before.incarnation < incarnation);
-        past.beginnings.push(Moment { incarnation, mark: RandomState::new().hash_one(record) as u32, record });
+        past.beginnings.push(Moment { incarnation, mark: env::random() as u32, record });
         let forgotten = past.beginnings.len().saturating_sub(REMEMBERED);
         past.beginnings.drain(..forgotten);
         past.beginnings.clone()

@@ -90,7 +90,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
 }
 
 impl<A: Module, T, S> Builder<A, T, S> {
-    pub(in crate::runtime) fn supervised(mut self, members: Arc<Members>, policy: Policy) -> Self {
+    fn supervised(mut self, members: Arc<Members>, policy: Policy) -> Self {
         self.parts.config.addresses = members.peer_addresses();
         self.parts.host = Some((members, policy));
         self
@@ -99,12 +99,6 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// Makes the host reject peers with another label. Unlike a cluster name, it admits peers that have none.
     pub(in crate::runtime) fn cluster_label(mut self, label: String) -> Self {
         self.parts.cluster_label = Some(label);
-        self
-    }
-
-    /// Keeps tokio's paused clock from advancing while the storage thread works.
-    pub(in crate::runtime) fn in_virtual_time(mut self) -> Self {
-        self.parts.runs_in_virtual_time = true;
         self
     }
 }

@@ -1,11 +1,12 @@
 //! Answers to calls, which go to the runtime in batches. Waking each task from another thread would cost more than
 //! most commands do.
 
+use crate::runtime::env::Spawner;
 use crate::runtime::replica::call::{Call, Reply};
 use crate::runtime::replica::shared::Shared;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
-use tokio::runtime::Handle;
+use std::time::Duration;
+use tokio::time::Instant;
 
 /// The time after which a batch is sent although more answers follow.
 const DELAY: Duration = Duration::from_millis(1);
@@ -14,14 +15,14 @@ pub(super) struct Answers<O: Send + 'static> {
     batch: Vec<(Call<O>, Reply<O>)>,
     /// The time of the first answer in the batch.
     since: Instant,
-    runtime: Handle,
+    runtime: Spawner,
     shared: Arc<Shared>,
 }
 
 impl<O: Send + 'static> Answers<O> {
     /// Must be called on the replica's runtime.
     pub fn new(shared: Arc<Shared>) -> Self {
-        Answers { batch: Vec::new(), since: Instant::now(), runtime: Handle::current(), shared }
+        Answers { batch: Vec::new(), since: Instant::now(), runtime: Spawner::current(), shared }
     }
 
     pub fn add(&mut self, call: Call<O>, reply: Reply<O>) {

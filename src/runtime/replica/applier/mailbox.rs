@@ -1,14 +1,14 @@
 //! The channels between the driver and the machine's thread.
 
 use super::receiver::TIMEOUT;
-use crate::runtime::node::ClockHold;
+use crate::runtime::env::thread::Receiver;
 use crate::runtime::replica::call::{Call, Committed, Input};
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::transfer::Transfer;
 use stateright::actor::Id;
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::mpsc::RecvTimeoutError;
 use std::time::Duration;
 use tokio::sync::mpsc::UnboundedSender;
 
@@ -20,12 +20,8 @@ pub(super) enum Work<O> {
     Received(Id, Transfer),
 }
 
-/// Work, which in a sandbox stops the clock until it is done.
-pub(super) type Envelope<O> = (Work<O>, Option<ClockHold>);
-
 pub(super) struct Mailbox<O> {
-    inbox: mpsc::Receiver<Envelope<O>>,
-    hold: Option<ClockHold>,
+    inbox: Receiver<Work<O>>,
     /// Work that arrived while a snapshot was being received.
     pub deferred: VecDeque<Work<O>>,
     driver: UnboundedSender<Input<O>>,
@@ -36,8 +32,8 @@ pub(super) struct Mailbox<O> {
 }
 
 impl<O> Mailbox<O> {
-    pub fn new(inbox: mpsc::Receiver<Envelope<O>>, driver: UnboundedSender<Input<O>>, shared: Arc<Shared>) -> Self {
-        Mailbox { inbox, hold: None, deferred: VecDeque::new(), driver, shared, switch_timeout: TIMEOUT }
+    pub fn new(inbox: Receiver<Work<O>>, driver: UnboundedSender<Input<O>>, shared: Arc<Shared>) -> Self {
+        Mailbox { inbox, deferred: VecDeque::new(), driver, shared, switch_timeout: TIMEOUT }
     }
 
     pub fn send(&self, input: Input<O>) {
@@ -47,9 +43,6 @@ impl<O> Mailbox<O> {
 
     /// Waits for new work.
     pub fn receive(&mut self, timeout: Duration) -> Result<Work<O>, RecvTimeoutError> {
-        self.hold = None;
-        let (work, hold) = self.inbox.recv_timeout(timeout)?;
-        self.hold = hold;
-        Ok(work)
+        self.inbox.recv_timeout(timeout)
     }
 }

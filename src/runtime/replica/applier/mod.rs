@@ -16,12 +16,12 @@ use super::call::{Call, Committed, Input};
 use super::error::catch_panic;
 use super::shared::Shared;
 use super::transfer::Transfer;
-use crate::runtime::node::ClockHold;
+use crate::runtime::env;
 use answers::Answers;
-use mailbox::{Envelope, Mailbox, Work};
+use mailbox::{Mailbox, Work};
 use stateright::actor::Id;
+use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::{Arc, mpsc};
 use std::time::Duration;
 use tokio::sync::{mpsc::UnboundedSender, oneshot};
 use tokio::time::Instant;
@@ -35,7 +35,7 @@ pub(super) const HUNG_IN_SNAPSHOT: Duration = Duration::from_secs(60);
 
 /// The driver's end of the thread.
 pub(super) struct Applier<O> {
-    work: mpsc::Sender<Envelope<O>>,
+    work: env::thread::Sender<Work<O>>,
     ended: oneshot::Receiver<Result<(), Error>>,
     shared: Arc<Shared>,
     /// Commands that are not handed over yet, with their weight.
@@ -53,12 +53,12 @@ impl<O: Send + 'static> Applier<O> {
         shared: Arc<Shared>,
         driver: UnboundedSender<Input<O>>,
     ) -> Self {
-        let ((work, inbox), (end, ended)) = (mpsc::channel(), oneshot::channel());
+        let ((work, inbox), (end, ended)) = (env::thread::channel(), oneshot::channel());
         let (applied, report) = (shared.applied.load(Relaxed), driver.clone());
         shared.subscribers.skip_to(applied);
         let mailbox = Mailbox::new(inbox, driver.clone(), shared.clone());
         let answers = Answers::new(shared.clone());
-        let spawned = std::thread::Builder::new().name(format!("synod-machine-{}", shared.id)).spawn(move || {
+        let spawned = env::thread::spawn(format!("synod-machine-{}", shared.id), move || {
             let run = || thread::Thread::new(machine, mailbox, answers).run();
             let result = catch_panic(run).unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))));
             if let Err(error) = &result {
@@ -126,13 +126,12 @@ impl<O: Send + 'static> Applier<O> {
     /// Finishes the work that was handed over, and closes the machine.
     pub async fn close(mut self) -> Result<(), Error> {
         self.release();
-        let _hold = self.shared.sandbox.is_some().then(ClockHold::new);
         drop(self.work);
         self.ended.await.unwrap_or(Ok(()))
     }
 
     /// A send fails only after the thread has reported why it ended.
     fn send(&self, work: Work<O>) {
-        let _ = self.work.send((work, self.shared.sandbox.is_some().then(ClockHold::new)));
+        let _ = self.work.send(work);
     }
 }

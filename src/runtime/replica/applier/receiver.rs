@@ -1,12 +1,13 @@
 //! The receiving side of a state transfer.
 
 use super::mailbox::{Mailbox, Work};
+use crate::runtime::env;
 use crate::runtime::replica::call::Input;
 use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
 use stateright::actor::Id;
-use std::hash::{BuildHasher, RandomState};
 use std::sync::mpsc::RecvTimeoutError;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use tokio::time::Instant;
 
 /// The interval at which the request for an item is repeated. It doubles, up to the second value.
 const RETRY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(8));
@@ -22,7 +23,7 @@ pub(super) struct Receiver {
 
 impl Receiver {
     pub fn new(peer: Id) -> Self {
-        Receiver { peer, cursor: Cursor { transfer: RandomState::new().hash_one(peer), item: 0 } }
+        Receiver { peer, cursor: Cursor { transfer: env::random(), item: 0 } }
     }
 
     /// Blocks until the next item arrives. Returns `None` if the transfer is given up, or the replica stops.

@@ -4,7 +4,8 @@ use super::spool::Spool;
 use crate::runtime::replica::MachineError;
 use crate::runtime::replica::encoding::{Blob, Chunks};
 use crate::runtime::replica::transfer::{Cursor, Item};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use tokio::time::Instant;
 
 /// The time without a request after which a transfer to an unreachable peer is given up.
 const IDLE: Duration = Duration::from_secs(60);
@@ -22,8 +23,8 @@ pub(super) struct Sender {
 }
 
 impl Sender {
-    pub fn new(cursor: Cursor, begin: Item, chunks: Chunks<'static>, spool: Option<Spool>) -> Self {
-        Sender { last: (cursor, begin), requested: Instant::now(), chunks: Some(chunks), spool, sent: 0 }
+    pub fn new(cursor: Cursor, begin: Item, chunks: Chunks<'static>, spool: Spool) -> Self {
+        Sender { last: (cursor, begin), requested: Instant::now(), chunks: Some(chunks), spool: Some(spool), sent: 0 }
     }
 
     pub fn serves(&self, cursor: Cursor) -> bool {

@@ -1,10 +1,9 @@
 //! A bounded queue of commands in temporary files. It has several, so that space is freed while it is read.
 
+use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::replica::encoding::Blob;
-use crate::runtime::store::disk::private_file;
 use stateright::actor::Id;
 use std::collections::VecDeque;
-use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::path::{Path, PathBuf};
 
@@ -36,11 +35,10 @@ struct Segment {
 
 /// Removes the files of transfers that a crash has interrupted. The directory may also hold the machine's files.
 pub(super) fn remove_leftovers(directory: &Path) {
-    for file in fs::read_dir(directory).into_iter().flatten().flatten() {
-        let name = file.file_name();
+    for name in fs::list(directory).unwrap_or_default() {
         let numbers = name.to_str().and_then(|name| name.strip_prefix(PREFIX)?.strip_suffix(SUFFIX));
         if numbers.is_some_and(|numbers| numbers.split('-').all(|number| number.parse::<u64>().is_ok())) {
-            let _ = fs::remove_file(file.path());
+            let _ = fs::remove_file(&directory.join(name));
         }
     }
 }
@@ -91,8 +89,8 @@ impl Spool {
 
 impl Segment {
     fn create(path: PathBuf) -> io::Result<Self> {
-        let writer = BufWriter::new(private_file().write(true).create(true).truncate(true).open(&path)?);
-        Ok(Segment { writer, reader: BufReader::new(File::open(&path)?), path, bytes: 0, unread: 0 })
+        let writer = BufWriter::new(File::open(&path, Mode::Truncate)?);
+        Ok(Segment { writer, reader: BufReader::new(File::open(&path, Mode::Read)?), path, bytes: 0, unread: 0 })
     }
 
     fn push(&mut self, command: &Blob) -> io::Result<()> {
@@ -122,6 +120,7 @@ impl Drop for Segment {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::fs;
 
     fn command(number: u64) -> Blob {
         Blob::from(&number.to_le_bytes()[..])

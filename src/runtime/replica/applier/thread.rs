@@ -6,7 +6,7 @@ use super::receiver::Receiver;
 use super::sender::Sender;
 use super::spool::{self, Spool};
 use crate::consensus::replicated_log::SESSIONS;
-use crate::runtime::host::lock;
+use crate::runtime::env::{self, lock};
 use crate::runtime::replica::application::{Application, NoSpace, restore};
 use crate::runtime::replica::call::{Action, Call, Committed, Export, Input, Task};
 use crate::runtime::replica::encoding::{Blob, Chunks};
@@ -21,7 +21,8 @@ use std::iter;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::mpsc::RecvTimeoutError;
 use std::sync::{Arc, Weak};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use tokio::time::Instant;
 
 /// The time without work after which the machine is flushed, and after which a flush to a full disk is repeated.
 const IDLE: Duration = Duration::from_secs(1);
@@ -55,9 +56,7 @@ impl<A: Application> Thread<A> {
 
     /// Runs until the driver disconnects, or the machine fails.
     pub fn run(mut self) -> Result<(), Error> {
-        if self.shared.sandbox.is_none() {
-            spool::remove_leftovers(&self.shared.directory);
-        }
+        spool::remove_leftovers(&self.shared.directory);
         loop {
             match self.mailbox.deferred.pop_front().map_or_else(|| self.mailbox.receive(IDLE), Ok) {
                 Ok(Work::Committed(committed)) => self.on_committed(committed)?,
@@ -67,7 +66,7 @@ impl<A: Application> Thread<A> {
                 Ok(Work::Received(_, Transfer::Item(..))) => {}
                 Err(RecvTimeoutError::Timeout) if self.unflushed == 0 => {}
                 Err(RecvTimeoutError::Timeout) => self.flush().map_err(Error::machine)?,
-                Err(RecvTimeoutError::Disconnected) if self.shared.has_crashed.load(Relaxed) => return Ok(()),
+                Err(RecvTimeoutError::Disconnected) if env::is_killed() => return Ok(()),
                 Err(RecvTimeoutError::Disconnected) => return self.flush().map_err(Error::machine),
             }
             self.answers.send();
@@ -233,8 +232,7 @@ impl<A: Application> Thread<A> {
                 0 => Item::Begin(self.applied),
                 version => Item::BeginVersion(self.applied, version),
             };
-            let directory = self.shared.sandbox.is_none().then_some(self.shared.directory.as_path());
-            let spool = directory.map(|directory| Spool::new(directory, peer, self.shared.limits.spool()));
+            let spool = Spool::new(&self.shared.directory, peer, self.shared.limits.spool());
             let chunks = self.saving(|machine| machine.snapshot(size as usize))?;
             self.senders.insert(peer, Sender::new(cursor, begin, chunks, spool));
         }

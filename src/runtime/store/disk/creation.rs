@@ -1,10 +1,10 @@
 //! Creates new storage in its own directory, durably or not at all.
 
 use super::database::Contained;
-use super::directory::{create_private_directory, private_file, sync_directory};
+use super::directory::sync_directory;
 use super::medium::Medium;
 use super::{FILE, Fault, Owner, head, journal, locked};
-use std::fs;
+use crate::runtime::env::fs::{self, File, Mode, create_private_directory};
 use std::io;
 use std::path::{Path, PathBuf};
 use synod_platform::files::is_system_entry;
@@ -22,11 +22,10 @@ pub(super) fn create<T>(
     let mut made = Made::default();
     made.directory(directory)?;
     // Report the main file in preference to the others, since users recognize it.
-    if directory.join(FILE).exists() {
+    if fs::exists(&directory.join(FILE)) {
         return Err(Fault::NotEmpty { found: FILE.into() });
     }
-    for entry in fs::read_dir(directory)? {
-        let name = entry?.file_name();
+    for name in fs::list(directory)? {
         if !is_system_entry(&name) && name != UNFINISHED {
             return Err(Fault::NotEmpty { found: name.into() });
         }
@@ -59,14 +58,14 @@ struct Made {
 impl Made {
     /// Creates a directory, and those above it that do not exist.
     fn directory(&mut self, directory: &Path) -> io::Result<()> {
-        let is_missing = |directory: &&Path| !directory.as_os_str().is_empty() && !directory.exists();
+        let is_missing = |directory: &&Path| !directory.as_os_str().is_empty() && !fs::exists(directory);
         let missing: Vec<_> = directory.ancestors().take_while(is_missing).collect();
         for (height, directory) in missing.into_iter().enumerate().rev() {
             // The directories above may be shared with other users.
             match if height == 0 { create_private_directory(directory) } else { fs::create_dir(directory) } {
                 Ok(()) => self.directories.push(directory.into()),
                 // Another process was faster, or the name ends in "..".
-                Err(_) if directory.is_dir() => {}
+                Err(_) if fs::is_dir(directory) => {}
                 Err(error) => return Err(error),
             }
         }
@@ -76,14 +75,14 @@ impl Made {
     /// Creates and locks the unfinished file, or takes over the one that an interrupted creation has left.
     fn file(&mut self, directory: &Path) -> Result<Medium, Fault> {
         let path = directory.join(UNFINISHED);
-        let file = private_file().read(true).write(true).create(true).truncate(false).open(&path)?;
+        let file = File::open(&path, Mode::Create)?;
         let medium = locked(file, directory, true).map_err(|fault| match fault {
             Fault::InUse => Fault::NotEmpty { found: UNFINISHED.into() },
             fault => fault,
         })?;
         self.file = Some(path);
         // Another process may have finished this very file between the open and the lock.
-        if directory.join(FILE).exists() {
+        if fs::exists(&directory.join(FILE)) {
             return Err(Fault::NotEmpty { found: FILE.into() });
         }
         medium.set_len(0)?;
@@ -92,7 +91,7 @@ impl Made {
 
     fn rename(&mut self, path: PathBuf) -> io::Result<()> {
         if let Some(file) = &mut self.file {
-            fs::rename(&*file, &path)?;
+            fs::rename(file, &path)?;
             *file = path;
         }
         Ok(())
@@ -100,10 +99,10 @@ impl Made {
 
     /// Makes the names of the new directories and of the file in the last one durable.
     fn sync_names(&self, directory: &Path) -> io::Result<()> {
-        let directory = directory.canonicalize()?;
+        let directory = fs::canonicalize(directory)?;
         sync_directory(&directory)?;
         for made in &self.directories {
-            match made.canonicalize()?.parent().map_or(Ok(()), sync_directory) {
+            match fs::canonicalize(made)?.parent().map_or(Ok(()), sync_directory) {
                 // A user may be allowed to write to a directory, and not to read it.
                 Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {}
                 synced => synced?,

@@ -1,37 +1,12 @@
-//! Creates files and directories that only their owner can read, and makes the entries of a directory durable.
+//! Makes the entries of a directory durable, and replaces files atomically.
 
-use std::fs::{self, DirBuilder, File, OpenOptions};
+use crate::runtime::env::fs::{self, File, Mode};
 use std::io;
 use std::path::Path;
 
-/// Returns options that create a file which only its owner can read.
-pub(in crate::runtime) fn private_file() -> OpenOptions {
-    #[cfg_attr(not(unix), allow(unused_mut))]
-    let mut options = OpenOptions::new();
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    options
-}
-
-/// Creates a directory that only its owner can read.
-pub(in crate::runtime) fn create_private_directory(directory: &Path) -> io::Result<()> {
-    #[cfg_attr(not(unix), allow(unused_mut))]
-    let mut builder = DirBuilder::new();
-    #[cfg(unix)]
-    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
-    builder.create(directory)
-}
-
 /// Makes the names of the files in a directory durable. On systems other than Unix, the system does so itself.
 pub fn sync_directory(directory: &Path) -> io::Result<()> {
-    if cfg!(not(unix)) {
-        return Ok(());
-    }
-    match File::open(directory) {
-        // A user may be allowed to write to a directory, and not to read it.
-        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
-        opened => unless_impossible(opened?.sync_all()),
-    }
+    unless_impossible(fs::sync_dir(directory))
 }
 
 /// Replaces a file atomically and durably with what `write` writes.
@@ -41,9 +16,10 @@ pub(in crate::runtime) fn replace_file(
 ) -> io::Result<()> {
     let mut new = path.as_os_str().to_owned();
     new.push(".new");
-    let mut file = private_file().write(true).create(true).truncate(true).open(&new)?;
-    if let Err(error) = write(&mut file).and_then(|()| file.sync_all()).and_then(|()| fs::rename(&new, path)) {
-        let _ = fs::remove_file(&new);
+    let new = Path::new(&new);
+    let mut file = File::open(new, Mode::Truncate)?;
+    if let Err(error) = write(&mut file).and_then(|()| file.sync_all()).and_then(|()| fs::rename(new, path)) {
+        let _ = fs::remove_file(new);
         return Err(error);
     }
     sync_parent(path)

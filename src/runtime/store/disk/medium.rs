@@ -1,12 +1,12 @@
 //! The storage medium: a file, or a simulated file in tests. It holds both the [header](super::head) and the database.
 //! Sibling files may hold the [log](super::log) and the [pieces](super::pieces).
 
-use super::directory::{private_file, sync_directory};
+use super::directory::sync_directory;
 use super::head::{self, Boot};
+use crate::runtime::env::fs::{File, Mode};
 use redb::StorageBackend;
-use redb::backends::FileBackend;
 use std::collections::BTreeMap;
-use std::fs::{self, File};
+use std::fs;
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -33,14 +33,14 @@ pub(super) trait Ground: StorageBackend {
 /// A file in a directory.
 #[derive(Debug)]
 pub(super) struct InDirectory {
-    file: FileBackend,
+    file: Box<dyn StorageBackend>,
     directory: PathBuf,
     is_writable: bool,
 }
 
 impl InDirectory {
     pub fn new(file: File, directory: PathBuf, is_writable: bool) -> Result<Self, redb::Error> {
-        Ok(InDirectory { file: FileBackend::new(file)?, directory, is_writable })
+        Ok(InDirectory { file: file.into_backend()?, directory, is_writable })
     }
 }
 
@@ -74,7 +74,8 @@ impl Ground for InDirectory {
 
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium> {
         let path = self.directory.join(name);
-        let file = private_file().read(true).write(self.is_writable).create(wanted).truncate(false).open(path)?;
+        let writable = if wanted { Mode::Create } else { Mode::Write };
+        let file = File::open(path, if self.is_writable { writable } else { Mode::Read })?;
         // Also if it exists: the process that created it may have been killed before this sync.
         if wanted {
             sync_directory(&self.directory)?;

@@ -69,7 +69,7 @@ mod saving;
 mod tests;
 mod writing;
 
-pub(in crate::runtime) use directory::{create_private_directory, private_file, replace_file, sync_parent};
+pub(in crate::runtime) use directory::{replace_file, sync_parent};
 // Public for the key-value server alone.
 #[doc(hidden)]
 pub use directory::sync_directory;
@@ -77,6 +77,7 @@ pub use error::{Error, Fault};
 pub use form::{Changes, Form, Whole};
 
 use super::{History, Store};
+use crate::runtime::env::fs::{File, Mode};
 use database::Contained;
 use entry::Extent;
 use head::Boot;
@@ -89,7 +90,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::fmt::{self, Debug, Display, Formatter};
-use std::fs::{File, OpenOptions, TryLockError};
+use std::fs::TryLockError;
 use std::io;
 use std::marker::PhantomData;
 use std::path::{Path, PathBuf};
@@ -349,7 +350,7 @@ impl<S, F> Debug for Disk<S, F> {
 
 /// Opens and locks the store's file in a directory.
 fn existing(directory: &Path, is_writable: bool) -> Result<Medium, Fault> {
-    match OpenOptions::new().read(true).write(is_writable).open(directory.join(FILE)) {
+    match File::open(directory.join(FILE), if is_writable { Mode::Write } else { Mode::Read }) {
         Ok(file) => locked(file, directory, is_writable),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Err(Fault::Vanished),
         Err(error) => Err(error.into()),
@@ -373,7 +374,7 @@ fn locked(file: File, directory: &Path, is_writable: bool) -> Result<Medium, Fau
 pub fn owner_of(directory: impl AsRef<Path>) -> Result<Owner, Error> {
     let (directory, mut page) = (directory.as_ref(), Vec::new());
     let read = |file: File| io::Read::read_to_end(&mut io::Read::take(file, head::LENGTH), &mut page);
-    let head = match File::open(directory.join(FILE)).and_then(read) {
+    let head = match File::open(directory.join(FILE), Mode::Read).and_then(read) {
         Ok(_) => head::decode(&page),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Err(Fault::Vanished),
         Err(error) => Err(error.into()),

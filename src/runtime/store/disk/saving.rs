@@ -7,11 +7,11 @@ use super::pieces::{Pieces, Place};
 use super::record::{Kind, Sealed};
 use super::writing::{self, Writing};
 use super::{Disk, Fault, head, journal, medium, read};
+use crate::runtime::env;
 use crate::runtime::round_trip;
 use redb::Database;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use std::hash::{BuildHasher, RandomState};
 
 /// The least number of bytes of announced pieces that are written between two saves. The next save may have to wait for
 /// them.
@@ -119,7 +119,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Starts a log that has no records of the previous incarnation.
     fn begin_log(&mut self, database: &Database) -> Result<(), Fault> {
         self.note_format()?;
-        let key = RandomState::new().hash_one(self.extent.incarnation);
+        let key = env::random();
         let log = Log::begin(&self.medium, key, self.log.is_some())?;
         journal::name_log(database, log.name())?;
         self.log = Some(log);

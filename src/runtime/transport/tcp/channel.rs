@@ -1,11 +1,10 @@
 //! A plaintext or TLS connection, before Synod's handshake.
 
 use super::handshake::Failure;
+use crate::runtime::env::net::{OwnedWriteHalf, TcpStream};
 use crate::runtime::transport::Identity;
 use stateright::actor::Id;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::TcpStream;
-use tokio::net::tcp::OwnedWriteHalf;
 
 #[cfg(feature = "nodes-tls")]
 use super::tls::{Authenticated, Reloading, Secured};
@@ -19,7 +18,7 @@ pub(super) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {
 impl Stream for TcpStream {
     fn halves(self: Box<Self>) -> (Box<dyn AsyncRead + Send + Unpin>, Writer) {
         let (reader, writer) = self.into_split();
-        (Box::new(reader), Writer::Clear(writer))
+        (reader, Writer::Clear(writer))
     }
 }
 

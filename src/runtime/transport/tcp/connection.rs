@@ -18,6 +18,7 @@ use super::handshake::number;
 use super::peers::{Counted, Holds, Peer, Shared};
 use super::queue::Carries;
 use super::{receive, send};
+use crate::runtime::env;
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
 use std::fmt::Display;
@@ -82,10 +83,10 @@ where
         }
     };
     let ended = tokio::select! {
-        ended = inward => ended,
-        ended = outward => ended,
+        biased;
         () = peer.outlives(incarnation) => Ended::Outlived,
         () = shared.refused() => Ended::Outcast,
+        ended = env::race(inward, outward) => ended,
     };
     if let Ended::Refused(why) = ended {
         shared.refuse(format_args!("node {id} at {place}"), why);

@@ -7,6 +7,7 @@ use super::gossip;
 use super::handshake::{self, Failure, number};
 use super::peers::{Peer, Shared};
 use super::storage_ids::addressee;
+use crate::runtime::env::net::{TcpStream, lookup_host};
 use crate::runtime::transport::Addresses;
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
@@ -15,7 +16,6 @@ use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
-use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -53,6 +53,7 @@ async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &P
         }
         if pauses {
             tokio::select! {
+                biased;
                 () = sleep(backoff.pause()) => {}
                 // The peer has restarted, so it is reachable.
                 _ = latest.changed(), if leads => backoff.reset(),
@@ -69,12 +70,13 @@ async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &P
                     failures = 0;
                     let since = Instant::now();
                     let stays = tokio::select! {
-                        () = connection::serve(shared, peer, connection, &target) => true,
+                        biased;
                         _ = address.changed() => {
                             let (node, peer) = (shared.identity.number(), number(peer.id));
                             tracing::info!(node, peer, "peer address changed");
                             false
                         }
+                        () = connection::serve(shared, peer, connection, &target) => true,
                     };
                     // A peer that accepts connections and then drops them gets the same backoff as one that is down.
                     if since.elapsed() > settings.backoff_limit {
@@ -121,10 +123,10 @@ fn failed<W>(shared: &Shared<W>, peer: &Peer, target: &str, failures: u64, failu
 async fn connect<W>(shared: &Shared<W>, peer: &Peer, target: &str) -> Result<Connection, Failure> {
     let late = |_| Failure::from(io::Error::new(io::ErrorKind::TimedOut, "connection attempt timed out"));
     let handshake_timeout = shared.settings.handshake;
-    let addresses = timeout(handshake_timeout, tokio::net::lookup_host(target)).await.map_err(late)??;
+    let addresses = timeout(handshake_timeout, lookup_host(target)).await.map_err(late)??;
     let mut last = io::Error::new(io::ErrorKind::NotFound, "the host name resolves to no address").into();
     for address in addresses {
-        let attempt = async { greet(shared, peer, TcpStream::connect(address).await?).await };
+        let attempt = async { greet(shared, peer, TcpStream::connect_to(address).await?).await };
         match timeout(handshake_timeout, attempt).await.map_err(late).and_then(|answered| answered) {
             Ok(connection) => return Ok(connection),
             Err(failure) => last = failure,

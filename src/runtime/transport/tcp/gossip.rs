@@ -13,9 +13,9 @@ use super::handshake::{self, Answer, Failure, Hello, with_origin};
 use super::introduction;
 use super::peers::{Peer, Shared};
 use super::storage_ids::{self, Known, addressee};
+use crate::runtime::env::net::TcpStream;
 use crate::runtime::transport::Identity;
 use stateright::actor::Id;
-use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 
 /// The maximum size of a view, in bytes.
@@ -27,6 +27,7 @@ pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
     while !known.is_refused() {
         peer.has_common(false).await;
         tokio::select! {
+            biased;
             () = peer.has_common(true) => {}
             () = async {
                 sleep(shared.settings.keep_alive).await;
@@ -40,7 +41,7 @@ pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
 async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), Failure> {
     let identity = Identity { incarnation: storage_ids::incarnation(known.store, 0), ..shared.identity.clone() };
     let address = peer.address.borrow().clone();
-    let mut stream = shared.protection.connect(TcpStream::connect(address).await?, &identity, peer.id).await?.stream;
+    let mut stream = shared.protection.connect(TcpStream::connect(&address).await?, &identity, peer.id).await?.stream;
     let expected = (peer.id, addressee(peer.id, known.others.store_of(peer.id)));
     match handshake::present_to(&mut stream, &identity, expected, shared.origin(), shared.host()).await {
         Err(Failure::Connected) => {

@@ -7,13 +7,14 @@ use super::half_open::HalfOpen;
 use super::handshake::{self, Failure, Hello};
 use super::introduction;
 use super::peers::{Peer, Shared};
+use crate::runtime::env;
+use crate::runtime::env::net::{TcpListener, TcpStream};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::OwnedMutexGuard;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -23,12 +24,12 @@ const BREATH: Duration = Duration::from_millis(100);
 
 /// Accepts connections until the transport stops. The port is released before the inbox is dropped, which is how the
 /// node learns that it is free.
-pub(super) async fn accept<W: DeserializeOwned + Send + 'static>(shared: Arc<Shared<W>>, listener: TcpListener) {
+pub(super) async fn accept<W: DeserializeOwned + Send + 'static>(shared: Arc<Shared<W>>, mut listener: TcpListener) {
     let half_open = Arc::new(HalfOpen::new(shared.settings.half_open));
     loop {
         match listener.accept().await {
             Ok((stream, address)) => {
-                tokio::spawn(receive(shared.clone(), stream, address, half_open.clone()));
+                env::spawn(receive(shared.clone(), stream, address, half_open.clone()));
             }
             Err(error) => {
                 let times = shared.counters.failed_accept();
@@ -59,6 +60,7 @@ async fn receive<W: DeserializeOwned + Send>(
 async fn greet<W>(shared: &Shared<W>, stream: TcpStream, address: SocketAddr, half_open: Arc<HalfOpen>) -> Option<Met> {
     let (pass, crowded) = half_open.enter();
     let met = tokio::select! {
+        biased;
         met = timeout(shared.settings.handshake, meet(shared, stream)) => {
             met.unwrap_or(Err(Failure::Refused(Refusal::Slow)))
         }

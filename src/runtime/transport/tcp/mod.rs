@@ -102,6 +102,8 @@ pub(in crate::runtime) use storage_ids::START_TIMES;
 pub use storage_ids::{PeerRegistry, StoreNumber};
 
 use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
+use crate::runtime::env;
+use crate::runtime::env::net::TcpListener;
 use channel::Protection;
 use outbox::TcpOutbox;
 use peers::Shared;
@@ -110,7 +112,6 @@ use std::net::SocketAddr;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 use storage_ids::Known;
-use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -213,11 +214,11 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
         let end = CancellationToken::new();
         let shared = Shared::new((identity, self.known), self.settings, protection, self.counters, inbox, end.clone());
         let outbox = TcpOutbox::new(shared.clone(), addresses.clone());
-        tokio::spawn({
+        env::spawn({
             let (end, shared) = (end.clone(), shared.clone());
             async move { end.run_until_cancelled(listen::accept(shared, self.listener)).await }
         });
-        tokio::spawn(async move {
+        env::spawn(async move {
             let follow = async {
                 while addresses.changed().await.is_ok() {
                     dial::follow(&shared, &mut addresses);

@@ -6,13 +6,13 @@ use super::handshake::{Failure, number};
 use super::intake::Intake;
 use super::queue::Queue;
 use super::storage_ids::Known;
+use crate::runtime::env::{Spawner, thread};
 use crate::runtime::transport::counters::{Line, Refusal, worth_telling};
 use crate::runtime::transport::{Addresses, Counters, Identity, Inbound};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -31,7 +31,7 @@ pub(super) struct Shared<W> {
     pub(super) is_reported: AtomicBool,
     /// Cancelled when the transport ends: every task stops at its next await.
     pub(super) end: CancellationToken,
-    pub(super) runtime: Handle,
+    pub(super) runtime: Spawner,
     peers: Mutex<BTreeMap<Id, Arc<Peer>>>,
     /// The latest incarnation seen of each node, removed ones included: an id is never used again.
     newest: Mutex<BTreeMap<Id, watch::Sender<u64>>>,
@@ -71,7 +71,7 @@ impl<W> Shared<W> {
         end: CancellationToken,
     ) -> Arc<Self> {
         let (peers, newest) = (Mutex::default(), Mutex::default());
-        let (runtime, is_reported) = (Handle::current(), AtomicBool::new(false));
+        let (runtime, is_reported) = (Spawner::current(), AtomicBool::new(false));
         Arc::new(Shared {
             identity,
             known,
@@ -151,7 +151,7 @@ impl<W> Shared<W> {
             // The first contact is written to disk.
             None => {
                 let known = known.clone();
-                tokio::task::spawn_blocking(move || known.accepts(id, incarnation)).await.unwrap_or(false)
+                thread::spawn_blocking(move || known.accepts(id, incarnation)).await.unwrap_or(false)
             }
         };
         match known.others.store_of(id) {

@@ -16,11 +16,11 @@ use super::Settings;
 use super::control::Control;
 use super::frame::{CHUNK, HEADER};
 use super::in_flight::{BACKLOG, InFlight, Key, Repeats, Sent};
+use crate::runtime::env::net::OwnedWriteHalf;
 use crate::runtime::transport::counters::{Line, worth_telling};
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use tokio::net::tcp::OwnedWriteHalf;
 use tokio::sync::Notify;
 
 /// The bytes of large messages that may wait, as a multiple of `queue_bytes`.
@@ -531,7 +531,7 @@ mod tests {
         port.bind((Ipv4Addr::LOCALHOST, 0).into()).expect("a port is free");
         let port = port.listen(1).expect("it can listen");
         let dialled = socket().connect(port.local_addr().expect("it has one")).await.expect("it listens");
-        (dialled.into_split().1, port.accept().await.expect("somebody has dialled").0)
+        (OwnedWriteHalf::Real(dialled.into_split().1), port.accept().await.expect("somebody has dialled").0)
     }
 
     #[tokio::test]

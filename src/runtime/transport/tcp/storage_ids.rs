@@ -11,6 +11,7 @@
 use super::handshake::{self, BELOW, Failure, life, number};
 use super::peers::Shared;
 use super::{Error, Fingerprints, Introductions, Tcp};
+use crate::runtime::env::net::TcpStream;
 use crate::runtime::store::{History, Moment};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
@@ -20,7 +21,6 @@ use std::num::NonZeroU32;
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::timeout;
 

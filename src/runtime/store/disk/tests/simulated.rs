@@ -4,6 +4,7 @@ use super::super::FILE;
 use super::super::head::Boot;
 use super::super::medium::{Ground, LOG_FILE, Medium, PIECES_FILE};
 use crate::random::Random;
+use crate::runtime::env::simulated::content::{Change, Content};
 use redb::StorageBackend;
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -14,16 +15,13 @@ const NAMES: [&str; 3] = [FILE, PIECES_FILE, LOG_FILE];
 /// The length of the log that is there from the beginning: so short that few saves fill it.
 const LOG: usize = 128 << 10;
 
-/// The physical sector size: a loss of power may destroy all of a sector that is being written.
-const SECTOR: usize = 4096;
-
 /// One of the files of a disk. Clones are the same file.
 #[derive(Clone, Debug)]
 pub struct Simulated(Arc<Mutex<State>>, usize);
 
 #[derive(Clone, Debug)]
 struct State {
-    files: [Content; 3],
+    files: [File; 3],
     /// The number of changes and syncs.
     changes: usize,
     syncs: usize,
@@ -32,20 +30,9 @@ struct State {
 }
 
 #[derive(Clone, Debug, Default)]
-struct Content {
-    /// The content that is read: everything that was written.
-    image: Vec<u8>,
-    /// The content that survives a loss of power.
-    durable: Vec<u8>,
-    /// The changes since the last sync.
-    unsynced: Vec<Change>,
+struct File {
+    content: Content,
     exists: bool,
-}
-
-#[derive(Clone, Debug)]
-enum Change {
-    Write(usize, Vec<u8>),
-    Length(usize),
 }
 
 /// The faults of a disk.
@@ -72,10 +59,10 @@ impl Simulated {
     }
 
     fn read_in(boot: Boot, image: Vec<u8>) -> Self {
-        Self::of_files(boot, [Content::holding(image), Content::default(), Content::holding(vec![0; LOG])])
+        Self::of_files(boot, [File::holding(image), File::default(), File::holding(vec![0; LOG])])
     }
 
-    fn of_files(boot: Boot, files: [Content; 3]) -> Self {
+    fn of_files(boot: Boot, files: [File; 3]) -> Self {
         Simulated(Arc::new(Mutex::new(State { files, changes: 0, syncs: 0, faults: Faults::default(), boot })), 0)
     }
 
@@ -84,7 +71,7 @@ impl Simulated {
     }
 
     pub fn content(&self) -> Vec<u8> {
-        self.state().files[self.1].image.clone()
+        self.state().files[self.1].content.image.clone()
     }
 
     /// Returns the file with this name.
@@ -95,14 +82,14 @@ impl Simulated {
     /// Returns a disk of its own with the same content, all of it durable, but for this file.
     pub fn with(&self, name: &str, image: Vec<u8>) -> Self {
         let disk = self.at_rest();
-        disk.state().files[place(name)] = Content::holding(image);
+        disk.state().files[place(name)] = File::holding(image);
         disk
     }
 
     /// Returns a disk of its own with the same content, all of it durable.
     pub fn at_rest(&self) -> Self {
         let state = self.state();
-        Self::of_files(state.boot, state.files.each_ref().map(|file| file.with(file.image.clone())))
+        Self::of_files(state.boot, state.files.each_ref().map(|file| file.with(file.content.image.clone())))
     }
 
     /// Returns the number of changes and syncs.
@@ -139,11 +126,7 @@ impl Simulated {
         let boot = if state.boot == Boot::UNNAMED { Boot::UNNAMED } else { Boot(state.boot.0 + 1) };
         let files = NAMES.map(|name| {
             let file = &state.files[place(name)];
-            let mut image = file.reached(random);
-            if names.contains(&name) && random.below(2) == 0 {
-                file.tear(&mut image, random);
-            }
-            file.with(image)
+            file.with(file.content.after_power_loss(names.contains(&name), random))
         });
         Self::of_files(boot, files)
     }
@@ -153,73 +136,30 @@ fn place(name: &str) -> usize {
     NAMES.iter().position(|known| *known == name).expect("a store has no other file")
 }
 
-/// Writes the bytes that lie within the image.
-fn write(image: &mut [u8], at: usize, bytes: &[u8]) {
-    let end = image.len().min(at + bytes.len());
-    if at < end {
-        image[at..end].copy_from_slice(&bytes[..end - at]);
-    }
-}
-
-impl Content {
+impl File {
     fn holding(image: Vec<u8>) -> Self {
-        Content { durable: image.clone(), image, unsynced: Vec::new(), exists: true }
+        File { content: Content::holding(image), exists: true }
     }
 
     /// Returns the same file with this durable content.
     fn with(&self, image: Vec<u8>) -> Self {
-        Content { exists: self.exists, ..Content::holding(image) }
-    }
-
-    /// Returns the content on the disk, in which each unsynced sector may be missing.
-    fn reached(&self, random: &mut Random) -> Vec<u8> {
-        let mut image = self.durable.clone();
-        // Often none or nearly all of the sectors are lost, which is where errors are likely.
-        let odds = random.below(5);
-        for change in &self.unsynced {
-            match change {
-                Change::Length(length) if random.below(4) < odds => image.resize(*length, 0),
-                Change::Length(_) => {}
-                Change::Write(at, bytes) => {
-                    for (number, sector) in bytes.chunks(512).enumerate().filter(|_| random.below(4) < odds) {
-                        write(&mut image, at + number * 512, sector);
-                    }
-                }
-            }
-        }
-        image
-    }
-
-    /// Destroys some of the sectors that an unsynced write touches, including their bytes outside the write.
-    fn tear(&self, image: &mut [u8], random: &mut Random) {
-        for change in &self.unsynced {
-            let Change::Write(at, bytes) = change else { continue };
-            for sector in at / SECTOR..(at + bytes.len()).div_ceil(SECTOR) {
-                if random.below(2) == 0 {
-                    write(image, sector * SECTOR, &[[0, 0xa5][random.below(2)]; SECTOR]);
-                }
-            }
-        }
+        File { exists: self.exists, ..File::holding(image) }
     }
 }
 
 impl State {
     fn change(&mut self, file: usize, change: Change) -> io::Result<()> {
         self.count()?;
-        let Content { image, unsynced, .. } = &mut self.files[file];
-        match &change {
-            Change::Length(length) => image.resize(*length, 0),
-            Change::Write(at, bytes) => {
-                if let Some(room) = &mut self.faults.room {
-                    *room = room.checked_sub(bytes.len()).ok_or(io::ErrorKind::StorageFull)?;
-                }
-                if at + bytes.len() > image.len() {
-                    return Err(io::ErrorKind::UnexpectedEof.into());
-                }
-                write(image, *at, bytes);
+        let content = &mut self.files[file].content;
+        if let Change::Write(at, bytes) = &change {
+            if let Some(room) = &mut self.faults.room {
+                *room = room.checked_sub(bytes.len()).ok_or(io::ErrorKind::StorageFull)?;
+            }
+            if at + bytes.len() > content.image.len() {
+                return Err(io::ErrorKind::UnexpectedEof.into());
             }
         }
-        unsynced.push(change);
+        content.change(change);
         Ok(())
     }
 
@@ -253,14 +193,11 @@ impl Ground for Simulated {
 
 impl StorageBackend for Simulated {
     fn len(&self) -> io::Result<u64> {
-        Ok(self.state().files[self.1].image.len() as u64)
+        Ok(self.state().files[self.1].content.image.len() as u64)
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        let state = self.state();
-        let bytes = state.files[self.1].image.get(offset as usize..).and_then(|rest| rest.get(..out.len()));
-        out.copy_from_slice(bytes.ok_or(io::ErrorKind::UnexpectedEof)?);
-        Ok(())
+        self.state().files[self.1].content.read(offset as usize, out)
     }
 
     fn set_len(&self, len: u64) -> io::Result<()> {
@@ -277,20 +214,13 @@ impl StorageBackend for Simulated {
         state.syncs += 1;
         let fails = state.faults.failing_sync == Some(state.syncs);
         let mut random = Random::new(state.changes as u64);
-        let file = &mut state.files[self.1];
+        let file = &mut state.files[self.1].content;
         if fails {
-            file.durable = file.reached(&mut random);
-            file.unsynced.clear();
+            file.fail_sync(&mut random);
             // This kind of error is normally transient, but a failed sync must never be treated as transient.
             return Err(io::ErrorKind::StorageFull.into());
         }
-        let Content { durable, unsynced, .. } = file;
-        for change in unsynced.drain(..) {
-            match change {
-                Change::Length(length) => durable.resize(length, 0),
-                Change::Write(at, bytes) => write(durable, at, &bytes),
-            }
-        }
+        file.sync();
         Ok(())
     }
 }

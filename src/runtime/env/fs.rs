@@ -1,0 +1,178 @@
+//! Files and directories. The functions behave like their namesakes in `std::fs`.
+
+use super::simulated::file::{Location, OpenFile};
+use redb::StorageBackend;
+use redb::backends::FileBackend;
+use std::ffi::OsString;
+use std::fs::{self, DirBuilder, OpenOptions, TryLockError};
+use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::path::{Path, PathBuf};
+
+/// How a file is opened. Only its owner can read a file that is created.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Mode {
+    Read,
+    Write,
+    /// Like `Write`, and creates a missing file.
+    Create,
+    /// Like `Create`, and empties an existing file.
+    Truncate,
+}
+
+#[derive(Debug)]
+pub enum File {
+    Real(fs::File),
+    Simulated(OpenFile),
+}
+
+macro_rules! forward {
+    ($file:expr, $($call:tt)*) => {
+        match $file {
+            File::Real(file) => file.$($call)*,
+            File::Simulated(file) => file.$($call)*,
+        }
+    };
+}
+
+impl File {
+    pub fn open(path: impl AsRef<Path>, mode: Mode) -> io::Result<Self> {
+        let (creates, truncates) = (matches!(mode, Mode::Create | Mode::Truncate), mode == Mode::Truncate);
+        if let Some(location) = Location::of(path.as_ref()) {
+            return location.open(creates, truncates).map(File::Simulated);
+        }
+        let mut options = private_file();
+        options.read(true).write(mode != Mode::Read).create(creates).truncate(truncates).open(path).map(File::Real)
+    }
+
+    /// Sets the length, and moves to the end.
+    pub fn truncate(&mut self, length: u64) -> io::Result<()> {
+        match self {
+            File::Real(file) => file.set_len(length).and_then(|()| file.seek(SeekFrom::End(0))).map(drop),
+            File::Simulated(file) => file.truncate(length),
+        }
+    }
+
+    pub fn sync_data(&self) -> io::Result<()> {
+        forward!(self, sync_data())
+    }
+
+    pub fn sync_all(&self) -> io::Result<()> {
+        match self {
+            File::Real(file) => file.sync_all(),
+            File::Simulated(file) => file.sync_data(),
+        }
+    }
+
+    pub fn try_lock(&self) -> Result<(), TryLockError> {
+        forward!(self, try_lock())
+    }
+
+    /// Returns the file for access at arbitrary positions.
+    pub fn into_backend(self) -> Result<Box<dyn StorageBackend>, redb::Error> {
+        Ok(match self {
+            File::Real(file) => Box::new(FileBackend::new(file)?),
+            File::Simulated(file) => Box::new(file),
+        })
+    }
+}
+
+impl Read for File {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        forward!(self, read(buffer))
+    }
+}
+
+impl Write for File {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        forward!(self, write(bytes))
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// Returns options that create a real file which only its owner can read.
+pub fn private_file() -> OpenOptions {
+    #[cfg_attr(not(unix), allow(unused_mut))]
+    let mut options = OpenOptions::new();
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    options
+}
+
+pub fn read(path: &Path) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    File::open(path, Mode::Read)?.read_to_end(&mut bytes).map(|_| bytes)
+}
+
+pub fn exists(path: &Path) -> bool {
+    inode(path).is_ok()
+}
+
+pub fn is_dir(path: &Path) -> bool {
+    Location::of(path).map_or_else(|| path.is_dir(), |location| location.list().is_ok())
+}
+
+/// Returns a number that changes when the file is replaced, or 0 on systems other than Unix.
+pub fn inode(path: &Path) -> io::Result<u64> {
+    #[cfg(unix)]
+    let number = |metadata: fs::Metadata| std::os::unix::fs::MetadataExt::ino(&metadata);
+    #[cfg(not(unix))]
+    let number = |_| 0;
+    Location::of(path).map_or_else(|| fs::metadata(path).map(number), |location| location.inode())
+}
+
+pub fn canonicalize(path: &Path) -> io::Result<PathBuf> {
+    Location::of(path).map_or_else(|| path.canonicalize(), |_| Ok(path.into()))
+}
+
+/// Returns the names in a directory.
+pub fn list(path: &Path) -> io::Result<Vec<OsString>> {
+    let real = || fs::read_dir(path)?.map(|entry| Ok(entry?.file_name())).collect();
+    Location::of(path).map_or_else(real, |location| location.list())
+}
+
+pub fn create_dir(path: &Path) -> io::Result<()> {
+    Location::of(path).map_or_else(|| fs::create_dir(path), |location| location.create_dir())
+}
+
+/// Creates a directory that only its owner can read.
+pub fn create_private_directory(path: &Path) -> io::Result<()> {
+    #[cfg_attr(not(unix), allow(unused_mut))]
+    let mut builder = DirBuilder::new();
+    #[cfg(unix)]
+    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+    Location::of(path).map_or_else(|| builder.create(path), |location| location.create_dir())
+}
+
+pub fn remove_dir(path: &Path) -> io::Result<()> {
+    Location::of(path).map_or_else(|| fs::remove_dir(path), |location| location.remove())
+}
+
+pub fn remove_file(path: &Path) -> io::Result<()> {
+    Location::of(path).map_or_else(|| fs::remove_file(path), |location| location.remove())
+}
+
+/// Renames a file within its directory.
+pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    Location::of(from).map_or_else(|| fs::rename(from, to), |location| location.rename(to))
+}
+
+/// Makes the entries of a directory durable. Systems other than Unix do so themselves.
+pub fn sync_dir(path: &Path) -> io::Result<()> {
+    match Location::of(path) {
+        Some(location) => location.sync_dir(),
+        None if cfg!(not(unix)) => Ok(()),
+        None => match fs::File::open(path) {
+            // A user may be allowed to write to a directory, and not to read it.
+            Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
+            opened => opened?.sync_all(),
+        },
+    }
+}
+
+/// Waits for the lock of a directory. Some systems lock only regular files, and simulated blocking work is atomic.
+pub fn lock_dir(path: &Path) -> Option<fs::File> {
+    Location::of(path).is_none().then(|| fs::File::open(path).ok().filter(|directory| directory.lock().is_ok()))?
+}

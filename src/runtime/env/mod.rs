@@ -1,0 +1,85 @@
+//! The runtime's access to tasks, threads, files, sockets, the date and randomness.
+//!
+//! Each function uses the operating system, unless its caller runs in a [simulated process](simulated::Process).
+//! Monotonic time needs no function here: it is `tokio::time`, which a simulation pauses.
+//!
+//! A simulation is deterministic only if the code in it uses nothing else. In particular, every `select!` must be
+//! `biased`, and no effect may depend on the order of a hash map.
+
+pub(super) mod fs;
+pub(super) mod net;
+pub(super) mod simulated;
+pub(super) mod thread;
+
+use simulated::Process;
+use std::future::poll_fn;
+use std::hash::{BuildHasher, RandomState};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::pin::{Pin, pin};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::task::Poll;
+use std::time::{Duration, UNIX_EPOCH};
+
+pub(super) type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
+
+/// Spawns tasks in the environment in which it was created, from any thread.
+pub(super) enum Spawner {
+    Real(tokio::runtime::Handle),
+    Simulated(Process),
+}
+
+impl Spawner {
+    pub fn current() -> Self {
+        Process::current().map_or_else(|| Spawner::Real(tokio::runtime::Handle::current()), Spawner::Simulated)
+    }
+
+    pub fn spawn(&self, task: impl Future + Send + 'static) {
+        let task = Box::pin(async move { drop(task.await) }) as BoxFuture<()>;
+        match self {
+            Spawner::Real(runtime) => drop(runtime.spawn(task)),
+            Spawner::Simulated(process) => process.spawn(task),
+        }
+    }
+}
+
+pub(super) fn spawn(task: impl Future + Send + 'static) {
+    Spawner::current().spawn(task);
+}
+
+/// Returns the future's output, or its panic.
+pub(super) async fn catching<T>(mut future: impl Future<Output = T> + Unpin) -> std::thread::Result<T> {
+    poll_fn(|context| match catch_unwind(AssertUnwindSafe(|| Pin::new(&mut future).poll(context))) {
+        Ok(poll) => poll.map(Ok),
+        Err(panic) => Poll::Ready(Err(panic)),
+    })
+    .await
+}
+
+/// Returns the first output. The futures take turns in being polled first, so that neither can starve the other.
+pub(super) async fn race<T>(a: impl Future<Output = T> + Send, b: impl Future<Output = T> + Send) -> T {
+    let (a, b) = (pin!(a), pin!(b));
+    let mut futures: [Pin<&mut (dyn Future<Output = T> + Send)>; 2] = [a, b];
+    poll_fn(|context| {
+        futures.reverse();
+        futures.iter_mut().map(|future| future.as_mut().poll(context)).find(Poll::is_ready).unwrap_or(Poll::Pending)
+    })
+    .await
+}
+
+pub(super) fn random() -> u64 {
+    Process::current().map_or_else(|| RandomState::new().hash_one(0), |process| process.world().random())
+}
+
+/// Returns the time since the Unix epoch.
+pub(super) fn unix_time() -> Duration {
+    Process::current().map_or_else(|| UNIX_EPOCH.elapsed().unwrap_or_default(), |process| process.world().unix_time())
+}
+
+/// Returns `true` while a simulated process winds down after a crash. It must then leave real files alone.
+pub(super) fn is_killed() -> bool {
+    Process::current().is_some_and(|process| process.is_killed())
+}
+
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

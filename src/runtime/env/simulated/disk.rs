@@ -1,0 +1,131 @@
+//! The directory trees of all simulated machines. An entry is durable only once its directory is synced.
+
+use super::content::Content;
+use crate::random::Random;
+use crate::runtime::env::lock;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, LazyLock, Mutex, Weak};
+
+/// A simulated process finds simulated files below this path, and real ones elsewhere.
+pub(super) static ROOT: LazyLock<PathBuf> =
+    LazyLock::new(|| std::path::absolute("/synod-sandbox").unwrap_or_else(|_| "/synod-sandbox".into()));
+
+/// Node storage rewrites the headers of this file in place, and needs a disk that writes their sectors atomically.
+const NEVER_TORN: &str = "synod.store";
+
+/// Returns the mount point of a machine's disk.
+pub fn volume(machine: usize) -> PathBuf {
+    ROOT.join(machine.to_string())
+}
+
+#[derive(Clone)]
+pub(super) enum Entry {
+    Directory,
+    File(Arc<Mutex<Inode>>),
+}
+
+#[derive(Debug)]
+pub(super) struct Inode {
+    pub number: u64,
+    pub content: Content,
+    /// Alive while an open file holds the lock.
+    pub lock: Weak<()>,
+}
+
+/// An atomic change of entries in one directory.
+pub(super) type Update = Vec<(PathBuf, Option<Entry>)>;
+
+/// A copy of a volume: the bytes of each file, and `None` for each directory.
+pub type Image = Vec<(PathBuf, Option<Vec<u8>>)>;
+
+#[derive(Default)]
+pub struct Disk {
+    pub(super) entries: BTreeMap<PathBuf, Entry>,
+    durable: BTreeMap<PathBuf, Entry>,
+    unsynced: Vec<Update>,
+    inodes: u64,
+}
+
+fn apply(entries: &mut BTreeMap<PathBuf, Entry>, update: &Update) {
+    for (path, entry) in update {
+        match entry {
+            Some(entry) => entries.insert(path.clone(), entry.clone()),
+            None => entries.remove(path),
+        };
+    }
+}
+
+impl Disk {
+    pub(super) fn mount(&mut self, machine: usize) {
+        self.insert_durably(volume(machine), Entry::Directory);
+    }
+
+    pub(super) fn new_file(&mut self, bytes: Vec<u8>) -> Arc<Mutex<Inode>> {
+        self.inodes += 1;
+        Arc::new(Mutex::new(Inode { number: self.inodes, content: Content::holding(bytes), lock: Weak::new() }))
+    }
+
+    pub(super) fn update(&mut self, update: Update) {
+        apply(&mut self.entries, &update);
+        self.unsynced.push(update);
+    }
+
+    pub(super) fn sync(&mut self, directory: &Path) {
+        for update in self.unsynced.extract_if(.., |update| update[0].0.parent() == Some(directory)) {
+            apply(&mut self.durable, &update);
+        }
+    }
+
+    /// Each directory keeps some of its earliest unsynced updates, and each file some of its unsynced sectors.
+    pub(super) fn lose_power(&mut self, machine: usize, random: &mut Random) {
+        let (volume, mut stopped) = (volume(machine), BTreeSet::new());
+        for update in self.unsynced.extract_if(.., |update| update[0].0.starts_with(&volume)) {
+            let directory = update[0].0.parent().map(PathBuf::from);
+            if stopped.contains(&directory) || random.below(3) == 0 {
+                stopped.insert(directory);
+            } else {
+                apply(&mut self.durable, &update);
+            }
+        }
+        let survivor = |path: &Path, content: &Content| content.after_power_loss(!path.ends_with(NEVER_TORN), random);
+        self.replace(machine, image(&self.durable, machine, survivor));
+    }
+
+    pub fn copy(&self, machine: usize) -> Image {
+        image(&self.entries, machine, |_, content| content.image.clone())
+    }
+
+    /// Replaces everything on a volume, durably. An empty image wipes it.
+    pub fn replace(&mut self, machine: usize, image: Image) {
+        let volume = volume(machine);
+        self.entries.retain(|path, _| !path.starts_with(&volume));
+        self.durable.retain(|path, _| !path.starts_with(&volume));
+        self.unsynced.retain(|update| !update[0].0.starts_with(&volume));
+        self.mount(machine);
+        for (path, bytes) in image {
+            if path.parent().is_some_and(|parent| self.entries.contains_key(parent)) {
+                let entry = bytes.map_or(Entry::Directory, |bytes| Entry::File(self.new_file(bytes)));
+                self.insert_durably(path, entry);
+            }
+        }
+    }
+
+    fn insert_durably(&mut self, path: PathBuf, entry: Entry) {
+        self.entries.insert(path.clone(), entry.clone());
+        self.durable.insert(path, entry);
+    }
+}
+
+fn image(
+    entries: &BTreeMap<PathBuf, Entry>,
+    machine: usize,
+    mut read: impl FnMut(&Path, &Content) -> Vec<u8>,
+) -> Image {
+    let volume = volume(machine);
+    let copy = |(path, entry): (&PathBuf, &Entry)| match entry {
+        Entry::Directory => (path.clone(), None),
+        Entry::File(inode) => (path.clone(), Some(read(path, &lock(inode).content))),
+    };
+    entries.iter().filter(|(path, _)| path.starts_with(&volume)).map(copy).collect()
+}

@@ -1,0 +1,185 @@
+//! The file operations of a simulated process, with the faults of its machine.
+
+use super::content::Change;
+use super::disk::{Disk, Entry, Inode, ROOT};
+use super::{Process, thread};
+use crate::runtime::env::lock;
+use redb::StorageBackend;
+use std::ffi::OsString;
+use std::fs::TryLockError;
+use std::io::{self, ErrorKind, Read, Write};
+use std::path::Path;
+use std::sync::{Arc, Mutex, MutexGuard};
+
+impl Process {
+    /// Must precede each change of the disk. Fails if the process crashes instead, or the bytes do not fit.
+    fn begin_write(&self, bytes: usize) -> io::Result<()> {
+        let crashes = !self.is_killed()
+            && self.faults(|faults| {
+                let left = faults.crash_after;
+                faults.crash_after = left.and_then(|left| left.checked_sub(1));
+                left == Some(0)
+            });
+        if crashes || self.is_killed() {
+            self.kill();
+            return Err(io::Error::other("the process was killed"));
+        }
+        self.faults(|faults| {
+            if let Some(free) = &mut faults.free_bytes {
+                *free = free.checked_sub(bytes).ok_or(ErrorKind::StorageFull)?;
+            }
+            Ok(())
+        })
+    }
+
+    fn begin_sync(&self) -> io::Result<()> {
+        thread::sleep(self.disk_delay());
+        self.begin_write(0)
+    }
+}
+
+/// A simulated path, and the process that uses it.
+pub struct Location<'p> {
+    process: Process,
+    path: &'p Path,
+}
+
+impl<'p> Location<'p> {
+    pub fn of(path: &'p Path) -> Option<Self> {
+        Process::current().filter(|_| path.starts_with(&*ROOT)).map(|process| Location { process, path })
+    }
+
+    pub fn open(self, creates: bool, truncates: bool) -> io::Result<OpenFile> {
+        let inode = match self.entry() {
+            Ok(Entry::File(inode)) => inode,
+            Ok(Entry::Directory) => return Err(ErrorKind::IsADirectory.into()),
+            Err(error) if !creates => return Err(error),
+            Err(_) => {
+                let inode = self.disk().new_file(Vec::new());
+                self.create(Entry::File(inode.clone())).map(|()| inode)?
+            }
+        };
+        let file = OpenFile { process: self.process, inode, position: 0, lock: Arc::default() };
+        if truncates { file.set_len(0).map(|()| file) } else { Ok(file) }
+    }
+
+    pub fn inode(&self) -> io::Result<u64> {
+        Ok(if let Entry::File(inode) = self.entry()? { lock(&inode).number } else { 0 })
+    }
+
+    pub fn list(&self) -> io::Result<Vec<OsString>> {
+        let Entry::Directory = self.entry()? else { return Err(ErrorKind::NotADirectory.into()) };
+        let disk = self.disk();
+        let children = disk.entries.keys().filter(|path| path.parent() == Some(self.path));
+        Ok(children.filter_map(|path| path.file_name().map(OsString::from)).collect())
+    }
+
+    pub fn create_dir(&self) -> io::Result<()> {
+        if self.entry().is_ok() { Err(ErrorKind::AlreadyExists.into()) } else { self.create(Entry::Directory) }
+    }
+
+    pub fn remove(&self) -> io::Result<()> {
+        self.entry()?;
+        if self.list().is_ok_and(|names| !names.is_empty()) {
+            return Err(ErrorKind::DirectoryNotEmpty.into());
+        }
+        self.process.begin_write(0).map(|()| self.disk().update(vec![(self.path.into(), None)]))
+    }
+
+    pub fn rename(&self, to: &Path) -> io::Result<()> {
+        let update = vec![(self.path.into(), None), (to.into(), Some(self.entry()?))];
+        self.process.begin_write(0).map(|()| self.disk().update(update))
+    }
+
+    pub fn sync_dir(&self) -> io::Result<()> {
+        self.entry()?;
+        self.process.begin_sync().map(|()| self.disk().sync(self.path))
+    }
+
+    fn create(&self, entry: Entry) -> io::Result<()> {
+        if !self.path.parent().is_some_and(|parent| self.disk().entries.contains_key(parent)) {
+            return Err(ErrorKind::NotFound.into());
+        }
+        self.process.begin_write(1).map(|()| self.disk().update(vec![(self.path.into(), Some(entry))]))
+    }
+
+    fn entry(&self) -> io::Result<Entry> {
+        self.disk().entries.get(self.path).cloned().ok_or(ErrorKind::NotFound.into())
+    }
+
+    fn disk(&self) -> MutexGuard<'_, Disk> {
+        lock(&self.process.world().disk)
+    }
+}
+
+#[derive(Debug)]
+pub struct OpenFile {
+    process: Process,
+    inode: Arc<Mutex<Inode>>,
+    position: u64,
+    lock: Arc<()>,
+}
+
+impl OpenFile {
+    pub fn truncate(&mut self, length: u64) -> io::Result<()> {
+        self.set_len(length).map(|()| self.position = length)
+    }
+
+    pub fn try_lock(&self) -> Result<(), TryLockError> {
+        let mut inode = lock(&self.inode);
+        if inode.lock.strong_count() > 0 {
+            return Err(TryLockError::WouldBlock);
+        }
+        inode.lock = Arc::downgrade(&self.lock);
+        Ok(())
+    }
+}
+
+impl StorageBackend for OpenFile {
+    fn len(&self) -> io::Result<u64> {
+        Ok(lock(&self.inode).content.image.len() as u64)
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        lock(&self.inode).content.read(offset as usize, out)
+    }
+
+    fn set_len(&self, length: u64) -> io::Result<()> {
+        self.process.begin_write(0).map(|()| lock(&self.inode).content.change(Change::Length(length as usize)))
+    }
+
+    fn sync_data(&self) -> io::Result<()> {
+        self.process.begin_sync().map(|()| lock(&self.inode).content.sync())
+    }
+
+    fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
+        self.process.begin_write(bytes.len())?;
+        self.process.world().record(bytes);
+        let (content, end) = (&mut lock(&self.inode).content, offset as usize + bytes.len());
+        if end > content.image.len() {
+            content.change(Change::Length(end));
+        }
+        content.change(Change::Write(offset as usize, bytes.to_vec()));
+        Ok(())
+    }
+}
+
+impl Read for OpenFile {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = lock(&self.inode).content.image.get(self.position as usize..).unwrap_or_default().read(buffer)?;
+        self.position += count as u64;
+        Ok(count)
+    }
+}
+
+impl Write for OpenFile {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        StorageBackend::write(self, self.position, bytes)?;
+        self.position += bytes.len() as u64;
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
