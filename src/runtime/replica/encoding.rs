@@ -6,6 +6,7 @@
 
 use super::MachineError;
 use super::defaults::Truncated;
+use crate::random::Random;
 use crate::runtime::round_trip;
 use serde::de::{DeserializeOwned, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -68,6 +69,11 @@ pub(super) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, MachineErro
     };
     let name = std::any::type_name::<T>();
     Err(format!("cannot decode a {name} ({cause}); run a version of the program that knows all replicated data").into())
+}
+
+/// Returns a digest that ignores the order of the bytes, because that of a hash map differs between processes.
+pub(super) fn unordered_digest(bytes: &[u8]) -> u64 {
+    bytes.iter().fold(0, |sum, byte| sum.wrapping_add(Random::new((*byte).into()).next_number()))
 }
 
 impl From<&[u8]> for Blob {

@@ -95,6 +95,8 @@ mod journal;
 mod leadership;
 mod members;
 mod memory;
+#[cfg(feature = "simulation")]
+pub(super) mod observed;
 mod open;
 mod options;
 mod program;
@@ -115,6 +117,8 @@ mod transfer;
 pub use super::host::next_configuration;
 pub use applied::{Applied, Entry, Lagged};
 pub use backup::Recovery;
+#[cfg(feature = "simulation")]
+pub(super) use directory::RECORD;
 pub use disk::DiskStateMachine;
 pub use error::{Error, MachineError, Outcome};
 pub use format::Upgrade;

@@ -1,0 +1,149 @@
+//! A replica whose state machine reports to the oracle of a [scenario](crate::runtime::scenario).
+
+use super::application::{Application, restore};
+use super::disk::OnDisk;
+use super::encoding::{self, Chunks, Parts};
+use super::format::{Format, Upgrades};
+use super::journal::Journaled;
+use super::memory::{Checkable, Ordinary};
+use super::state_file::{Header, Medium};
+use super::{DiskStateMachine, Error, MachineError, MemoryStateMachine, Options, Replica, open};
+use crate::consensus::replicated_log::StateMachine;
+use crate::runtime::env::{BoxFuture, fs};
+use serde::{Serialize, de::DeserializeOwned};
+use std::any::Any;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+const CHUNK: usize = 1 << 16;
+
+/// A unique number, and the encoding of the application's command.
+pub type Command = (u64, Vec<u8>);
+
+/// Opens a replica of a new machine.
+pub type Opener = Arc<dyn Fn(Options, Observer) -> BoxFuture<Result<Replica<Command, Output>, Error>> + Send + Sync>;
+
+/// The output of every command and query.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Output {
+    pub index: u64,
+    /// A digest of the state at that index.
+    pub state: u64,
+}
+
+pub struct Observer {
+    /// Called with the number and the output of each command that is applied.
+    pub on_apply: Box<dyn Fn(u64, Output) + Send>,
+    /// The simulated file that stands for the files of a machine on disk.
+    pub file: PathBuf,
+    /// The file that is read if that one does not exist.
+    pub survivor: Option<PathBuf>,
+}
+
+pub fn in_memory<M: MemoryStateMachine>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener {
+    opener(move || Journaled::new(Ordinary(new())))
+}
+
+pub fn checkable<M>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener
+where
+    M: StateMachine<Command: DeserializeOwned, Part: Serialize + DeserializeOwned>,
+{
+    opener(move || Journaled::new(Checkable::new(new())))
+}
+
+pub fn on_disk<M: DiskStateMachine>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener {
+    opener(move || OnDisk(new()))
+}
+
+pub fn encode<C: Serialize + DeserializeOwned>(command: &C) -> Vec<u8> {
+    encoding::encode(command).unwrap_or_else(|error| panic!("cannot encode the command: {error}"))
+}
+
+fn opener<A: Application>(new: impl Fn() -> A + Send + Sync + 'static) -> Opener {
+    Arc::new(move |options, observer| {
+        let machine = Observed::new(new(), observer).map_err(Error::machine);
+        Box::pin(async { open::start(machine?, options).await })
+    })
+}
+
+struct Observed<A> {
+    machine: A,
+    observer: Observer,
+}
+
+impl<A: Application> Observed<A> {
+    fn new(mut machine: A, observer: Observer) -> Result<Self, MachineError> {
+        let survivor = observer.survivor.as_ref().filter(|_| !fs::exists(&observer.file));
+        if let Some((header, mut reader)) = Medium(survivor.unwrap_or(&observer.file).clone()).open()? {
+            restore(&mut machine, (header.index, 0), &Upgrades::default(), &mut reader.chunks())?;
+        }
+        Ok(Observed { machine, observer })
+    }
+
+    fn output(&self) -> Result<Output, MachineError> {
+        let add = |sum: u64, part: Result<Vec<u8>, _>| part.map(|it| sum.wrapping_add(encoding::unordered_digest(&it)));
+        let state = encoding::parts(self.machine.snapshot(CHUNK)?).try_fold(0, add)?;
+        Ok(Output { index: self.machine.applied()?, state })
+    }
+}
+
+impl<A: Application> Application for Observed<A> {
+    type Output = Output;
+
+    const IS_ON_DISK: bool = A::IS_ON_DISK;
+
+    fn format() -> Format {
+        A::format()
+    }
+
+    fn hash_initial_state(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
+        self.machine.hash_initial_state(checksum)
+    }
+
+    fn has_initial_state(&self, file: &Medium, upgrades: &Upgrades) -> Result<bool, MachineError> {
+        self.machine.has_initial_state(file, upgrades)
+    }
+
+    fn load(&mut self, file: Medium, upgrades: &Upgrades, min_growth: u64) -> Result<(), MachineError> {
+        self.machine.load(file, upgrades, min_growth)
+    }
+
+    fn applied(&self) -> Result<u64, MachineError> {
+        self.machine.applied()
+    }
+
+    fn apply(&mut self, index: u64, command: &[u8]) -> Result<Output, MachineError> {
+        let (number, command) = postcard::from_bytes(command)?;
+        self.machine.apply(index, command)?;
+        self.output().inspect(|output| (self.observer.on_apply)(number, *output))
+    }
+
+    fn flush(&mut self) -> Result<(), MachineError> {
+        self.machine.flush()?;
+        if A::IS_ON_DISK {
+            let header = Header::new(0, self.machine.applied()?, None);
+            Medium(self.observer.file.clone()).replace(&header, &mut self.machine.snapshot(CHUNK)?)?;
+        }
+        Ok(())
+    }
+
+    fn checkpoint(&mut self) -> Result<(), MachineError> {
+        self.machine.checkpoint()
+    }
+
+    fn read(&self, _: &[u8]) -> Result<Option<Output>, MachineError> {
+        self.output().map(Some)
+    }
+
+    fn state(&self) -> &dyn Any {
+        self.machine.state()
+    }
+
+    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError> {
+        self.machine.snapshot(size)
+    }
+
+    fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
+        self.machine.restore(index, parts)
+    }
+}

@@ -1,0 +1,146 @@
+//! The workload and the oracle of Dynamo: nodes converge, and keep a value until a client that has read it writes.
+
+use super::cluster::Cluster;
+use super::member::Mistake;
+use super::service::{Exit, Service};
+use crate::event::Data;
+use crate::replication::dynamo::{Context, Dynamo};
+use crate::runtime::dynamo::Client;
+use crate::runtime::env::lock;
+use crate::runtime::{Config, host};
+use serde::{Serialize, de::DeserializeOwned};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::{self, Display};
+use std::sync::Mutex;
+use std::time::Duration;
+use tokio::time::timeout;
+
+const KEYS: usize = 16;
+const NODES: usize = 7;
+const FOUNDERS: usize = 3;
+
+pub(super) struct Store<V> {
+    value: fn(u64) -> V,
+    writes: Mutex<BTreeMap<(usize, V), Write>>,
+}
+
+#[derive(Default)]
+struct Write {
+    is_acknowledged: bool,
+    /// Whether a client that had read the value has tried to replace it.
+    may_be_replaced: bool,
+}
+
+impl<V> Store<V> {
+    pub fn new(value: fn(u64) -> V) -> Self {
+        Store { value, writes: Mutex::default() }
+    }
+}
+
+/// A node that is paused, or waits for its founders, does not answer.
+async fn bounded<T>(call: impl Future<Output = Result<T, impl Display>>) -> Result<T, String> {
+    timeout(Duration::from_secs(5), call).await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
+}
+
+impl<V: Data + Serialize + DeserializeOwned> Cluster<Store<V>> {
+    async fn get(&self, node: &Client<usize, V>, key: usize) -> Result<(BTreeSet<V>, Context), String> {
+        let (values, context) = bounded(node.get(key)).await?;
+        if let Some(foreign) = values.iter().find(|it| !lock(&self.service.writes).contains_key(&(key, (*it).clone())))
+        {
+            self.run.fail(format!("a foreign value was read: {foreign:?}"));
+        }
+        Ok((values.into_iter().collect(), context))
+    }
+}
+
+impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
+    type Handle = Client<usize, V>;
+
+    const RECORD: &str = host::FILE;
+    const ADDRESSES: Option<usize> = Some(NODES);
+    const MIN_MEMBERS: usize = 3;
+
+    fn founders(&self) -> usize {
+        FOUNDERS
+    }
+
+    /// A write is on two nodes.
+    fn tolerates_loss(cluster: &Cluster<Self>, _: usize) -> bool {
+        let is_founded = (0..FOUNDERS).all(|id| cluster.member(id, |member| member.has_served));
+        is_founded && cluster.those(|member| member.is_damaged).is_empty()
+    }
+
+    fn unrelated(&self) -> Self {
+        Store::new(self.value)
+    }
+
+    async fn open(cluster: &Cluster<Self>, config: Config, _: Option<Mistake>) -> Result<Self::Handle, Exit> {
+        let (dynamo, directory) = (Dynamo::new(NODES, 0..FOUNDERS, (3, 2, 2)), cluster.directory(config.id));
+        Ok(Client::open(dynamo.expect("the settings are valid"), config, directory).await?)
+    }
+
+    async fn stopped(node: &Self::Handle) -> Exit {
+        node.stopped().await.into()
+    }
+
+    async fn shutdown(node: &Self::Handle) {
+        let _ = node.shutdown().await;
+    }
+
+    /// A change is complete once two nodes know it, since one may lose its volume.
+    async fn change(cluster: &Cluster<Self>, id: usize, adds: bool) -> Result<(), String> {
+        let mut informed = 0;
+        for (_, node) in cluster.serving() {
+            let status = bounded(node.status()).await;
+            informed += usize::from(status.is_ok_and(|status| status.members.contains(&id.into()) == adds));
+        }
+        let (_, node) = cluster.pick().ok_or("no node runs")?;
+        if adds {
+            bounded(node.join(id)).await?
+        } else {
+            bounded(node.leave(id)).await?
+        }
+        if informed >= 2 { Ok(()) } else { Err("the change has not spread".into()) }
+    }
+
+    async fn call(cluster: &Cluster<Self>) {
+        let (Some((id, node)), Cluster { run, service, .. }) = (cluster.pick(), cluster) else { return };
+        let (key, value) = (run.world.below(KEYS), (service.value)(run.next_number()));
+        let Ok(read) = cluster.get(&node, key).await else { return };
+        let (values, context) = if run.one_in(3) { Default::default() } else { read };
+        for old in values {
+            lock(&service.writes).entry((key, old)).or_default().may_be_replaced = true;
+        }
+        if run.one_in(8) {
+            return drop(timeout(run.deadline(), node.delete(key, context)).await);
+        }
+        lock(&service.writes).insert((key, value.clone()), Write::default());
+        if let Ok(Ok(())) = timeout(run.deadline(), node.put(key, value.clone(), context)).await {
+            run.count_acknowledgment();
+            cluster.member(id, |member| member.has_served = true);
+            lock(&service.writes).entry((key, value)).or_default().is_acknowledged = true;
+        }
+    }
+
+    async fn verify(cluster: &Cluster<Self>, members: &[(usize, Self::Handle)]) -> Result<(), String> {
+        for key in 0..KEYS {
+            let mut reads = BTreeSet::new();
+            for (_, node) in members {
+                reads.insert(cluster.get(node, key).await?.0);
+            }
+            let values = reads.first().filter(|_| reads.len() == 1).ok_or(format!("the nodes differ in key {key}"))?;
+            for ((_, value), write) in lock(&cluster.service.writes).iter().filter(|((other, _), _)| *other == key) {
+                if write.is_acknowledged && !write.may_be_replaced && !values.contains(value) {
+                    return Err(format!("the acknowledged value {value:?} of key {key} is lost"));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+impl<V> Display for Store<V> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Dynamo")
+    }
+}

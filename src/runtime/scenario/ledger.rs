@@ -1,0 +1,122 @@
+//! The oracle of a replicated state machine.
+//!
+//! Every command has a unique number, and every machine reports what it applies. Calls are linearizable if all replicas
+//! apply one sequence, and no call takes effect before an index that a finished call has seen.
+
+use crate::runtime::replica::observed::Output;
+use std::collections::BTreeMap;
+
+#[derive(Default)]
+pub(super) struct Ledger {
+    /// The number of the command at each index, and the digest of the state after it.
+    log: BTreeMap<u64, (u64, u64)>,
+    commands: BTreeMap<u64, Command>,
+    /// The highest index that a finished call has seen.
+    pub seen: u64,
+}
+
+#[derive(Clone, Copy)]
+struct Command {
+    /// The value of `seen` when it was proposed.
+    after: u64,
+    index: Option<u64>,
+    is_refused: bool,
+}
+
+impl Ledger {
+    /// Returns the ledger of a new cluster that must begin with the commands up to `index`. With `may_have_more`, any
+    /// other proposals may follow.
+    pub fn fork(&self, index: u64, may_have_more: bool) -> Self {
+        let mut commands = self.commands.clone();
+        commands.retain(|_, command| {
+            (command.after, command.index) = (0, command.index.filter(|known| *known <= index));
+            may_have_more || command.index.is_some()
+        });
+        Ledger { log: self.log.range(..=index).map(|(index, entry)| (*index, *entry)).collect(), commands, seen: index }
+    }
+
+    pub fn propose(&mut self, number: u64) {
+        self.commands.insert(number, Command { after: self.seen, index: None, is_refused: false });
+    }
+
+    pub fn apply(&mut self, number: u64, Output { index, state, .. }: Output) -> Result<(), String> {
+        let command = self.commands.get_mut(&number).ok_or(format!("a foreign command was applied: {number}"))?;
+        let (first, (other, other_state)) =
+            (*command.index.get_or_insert(index), *self.log.entry(index).or_insert((number, state)));
+        if other != number {
+            Err(format!("the logs differ: index {index} has the commands {other} and {number}"))
+        } else if first != index {
+            Err(format!("a command was applied twice: {number}, at the indices {first} and {index}"))
+        } else if command.is_refused {
+            Err(format!("a refused command was applied: {number}"))
+        } else if index <= command.after {
+            Err(format!("a write is not linearizable: {number} has index {index}, not after {}", command.after))
+        } else {
+            compare_states(index, state, other_state)
+        }
+    }
+
+    /// The caller has learned that the command was applied, and perhaps its output. Returns its index.
+    pub fn acknowledge(&mut self, number: u64, output: Option<Output>) -> Result<u64, String> {
+        let index = self.commands[&number].index.ok_or(format!("an acknowledged command was not applied: {number}"))?;
+        self.seen = self.seen.max(index);
+        match output.filter(|output| output.index != index) {
+            Some(output) => Err(format!("a call got another's output: that of index {}, not {index}", output.index)),
+            None => Ok(index),
+        }
+    }
+
+    /// The caller has learned that the command is never applied.
+    pub fn refuse(&mut self, number: u64) -> Result<(), String> {
+        let command = self.commands.get_mut(&number).expect("it was proposed");
+        command.is_refused = true;
+        command.index.map_or(Ok(()), |_| Err(format!("a refused command was applied: {number}")))
+    }
+
+    /// A read has returned, which began when `seen` had this value.
+    pub fn read(&mut self, seen: u64, Output { index, state, .. }: Output) -> Result<(), String> {
+        if index < seen {
+            return Err(format!("a read misses acknowledged commands: it has index {index}, not {seen}"));
+        }
+        self.seen = self.seen.max(index);
+        self.log.get(&index).map_or(Ok(()), |(_, other)| compare_states(index, state, *other))
+    }
+}
+
+fn compare_states(index: u64, state: u64, other: u64) -> Result<(), String> {
+    let hint = "check that `apply` is deterministic, and that a snapshot has the whole state";
+    if state == other { Ok(()) } else { Err(format!("the states differ: at index {index}; {hint}")) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(index: u64, state: u64) -> Output {
+        Output { index, state, ..Output::default() }
+    }
+
+    #[test]
+    fn each_violation_is_reported() {
+        let violations: [(&str, fn(&mut Ledger) -> Result<(), String>); 11] = [
+            ("foreign", |it| it.apply(9, at(6, 0))),
+            ("logs differ", |it| it.apply(2, at(5, 0))),
+            ("twice", |it| it.apply(1, at(6, 0))),
+            ("refused", |it| it.refuse(1)),
+            ("refused", |it| it.refuse(2).and(it.apply(2, at(6, 0)))),
+            ("linearizable", |it| it.apply(2, at(4, 0))),
+            ("states differ", |it| it.apply(1, at(5, 1))),
+            ("states differ", |it| it.read(5, at(5, 1))),
+            ("misses", |it| it.read(5, at(4, 0))),
+            ("not applied", |it| it.acknowledge(2, None).map(drop)),
+            ("output", |it| it.acknowledge(1, Some(at(4, 0))).map(drop)),
+        ];
+        for (text, violate) in violations {
+            let mut ledger = Ledger::default();
+            ledger.propose(1);
+            ledger.apply(1, at(5, 0)).and(ledger.acknowledge(1, Some(at(5, 0)))).unwrap();
+            ledger.propose(2);
+            assert!(violate(&mut ledger).unwrap_err().contains(text), "{text}");
+        }
+    }
+}

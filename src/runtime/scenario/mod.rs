@@ -1,0 +1,159 @@
+//! Deterministic simulation of a service on the production runtime, under random faults and a random operator.
+//!
+//! A [`Scenario`] runs clusters on the simulated machines of a [`Sandbox`](super::replica::Sandbox). One seed gives one
+//! run. `docs/use/simulation-testing.md` lists the faults, the operator's actions and the oracles.
+//!
+//! ```
+//! use synod::runtime::{replica::MemoryStateMachine, scenario::Scenario};
+//!
+//! #[derive(Default, serde::Serialize, serde::Deserialize)]
+//! struct Counter(u64);
+//!
+//! impl MemoryStateMachine for Counter {
+//!     type Command = u64;
+//!     type Output = ();
+//! #   type Query = ();
+//! #   type Answer = ();
+//! #   fn query(&self, (): ()) {}
+//!
+//!     fn apply(&mut self, _index: u64, amount: u64) {
+//!         self.0 += amount;
+//!     }
+//! }
+//!
+//! # #[tokio::main(flavor = "current_thread", start_paused = true)]
+//! # async fn main() {
+//! // In a `#[tokio::test(start_paused = true)]`:
+//! Scenario::in_memory(Counter::default, |number| number % 10).check(0..2).await;
+//! # }
+//! ```
+
+mod cluster;
+mod dynamo;
+mod ledger;
+mod member;
+mod operator;
+mod plan;
+mod replica;
+mod run;
+mod service;
+mod set;
+
+pub use run::Report;
+
+use super::env::BoxFuture;
+use super::replica::{DiskStateMachine, MemoryStateMachine, observed};
+use crate::consensus::replicated_log::StateMachine;
+use crate::event::Data;
+use plan::Step;
+use run::Run;
+use serde::{Serialize, de::DeserializeOwned};
+use service::Service;
+use std::fmt;
+use std::sync::Arc;
+
+/// A service with its workload, which can be simulated from any seed. See [the module](self) for an example.
+///
+/// Each constructor takes a function that makes a command or a value from a number, which counts up from 1.
+#[must_use]
+pub struct Scenario(Box<dyn Fn(Arc<Run>, Vec<Step>) -> BoxFuture<()> + Send + Sync>);
+
+impl Scenario {
+    /// Simulates replicas of a [`MemoryStateMachine`]. `initial` returns its initial state.
+    pub fn in_memory<M: MemoryStateMachine>(
+        initial: impl Fn() -> M + Send + Sync + 'static,
+        command: impl Fn(u64) -> M::Command + Send + Sync + 'static,
+    ) -> Self {
+        Self::of_replicas(observed::in_memory(initial), command)
+    }
+
+    /// Simulates replicas of a [`StateMachine`]. `initial` returns its initial state.
+    pub fn checkable<M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>>(
+        initial: impl Fn() -> M + Send + Sync + 'static,
+        command: impl Fn(u64) -> M::Command + Send + Sync + 'static,
+    ) -> Self {
+        Self::of_replicas(observed::checkable(initial), command)
+    }
+
+    /// Simulates replicas of a [`DiskStateMachine`]. `empty` must return a new machine, which shares no files.
+    ///
+    /// The machine's own files are outside the simulation, so their recovery is not tested. Each flush saves a snapshot
+    /// on the simulated disk instead, which the next start restores into a new machine.
+    pub fn on_disk<M: DiskStateMachine>(
+        empty: impl Fn() -> M + Send + Sync + 'static,
+        command: impl Fn(u64) -> M::Command + Send + Sync + 'static,
+    ) -> Self {
+        Self::of_replicas(observed::on_disk(empty), command)
+    }
+
+    /// Simulates [replicas](super::crdt::Replica) of an observed-remove set. The elements must be distinct.
+    pub fn or_set<V: Data + Serialize + DeserializeOwned>(element: fn(u64) -> V) -> Self {
+        Self::of(move |_| set::Set::new(element))
+    }
+
+    /// Simulates [Dynamo](super::dynamo) with N = 3 and R = W = 2. The values must be distinct.
+    pub fn dynamo<V: Data + Serialize + DeserializeOwned>(value: fn(u64) -> V) -> Self {
+        Self::of(move |_| dynamo::Store::new(value))
+    }
+
+    /// Simulates each seed, and returns the reports.
+    ///
+    /// # Panics
+    ///
+    /// Panics at the first failure, after dropping each of the operator's steps that the failure does not need. The
+    /// message has the seed and the remaining events. Also panics as [`run`](Self::run) does.
+    pub async fn check(&self, seeds: impl IntoIterator<Item = u64>) -> Vec<Report> {
+        let mut reports = Vec::new();
+        for seed in seeds {
+            let report = self.run(seed).await;
+            assert!(report.failure().is_none(), "{}", self.shrink(seed, report).await);
+            reports.push(report);
+        }
+        reports
+    }
+
+    /// Simulates one seed.
+    ///
+    /// # Panics
+    ///
+    /// Panics unless tokio's clock is paused, as in a `#[tokio::test(start_paused = true)]`.
+    pub async fn run(&self, seed: u64) -> Report {
+        self.run_plan(seed, plan::generate(seed)).await
+    }
+
+    async fn run_plan(&self, seed: u64, plan: Vec<Step>) -> Report {
+        Run::simulate(seed, |run| self.0(run, plan)).await
+    }
+
+    async fn shrink(&self, seed: u64, mut report: Report) -> Report {
+        let mut plan = plan::generate(seed);
+        for size in [16, 4, 1] {
+            for start in (0..plan.len()).step_by(size).rev() {
+                let shorter = [&plan[..start], &plan[plan.len().min(start + size)..]].concat();
+                let attempt = self.run_plan(seed, shorter.clone()).await;
+                if attempt.kind() == report.kind() {
+                    (plan, report) = (shorter, attempt);
+                }
+            }
+        }
+        report
+    }
+
+    fn of<S: Service>(new: impl Fn(&Run) -> S + Send + Sync + 'static) -> Self {
+        Scenario(Box::new(move |run, plan| Box::pin(operator::operate(new(&run), run, plan))))
+    }
+
+    fn of_replicas<C: Serialize + DeserializeOwned>(
+        opener: observed::Opener,
+        command: impl Fn(u64) -> C + Send + Sync + 'static,
+    ) -> Self {
+        let command: replica::Workload = Arc::new(move |number| observed::encode(&command(number)));
+        Self::of(move |run| replica::Replicas::new(run, opener.clone(), command.clone()))
+    }
+}
+
+impl fmt::Debug for Scenario {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Scenario").finish_non_exhaustive()
+    }
+}

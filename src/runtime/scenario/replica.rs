@@ -1,0 +1,289 @@
+//! The workload and the operations of a [`Replica`].
+
+use super::cluster::Cluster;
+use super::ledger::Ledger;
+use super::member::Mistake;
+use super::run::{OPERATOR, Run};
+use super::service::{Exit, Service};
+use crate::runtime::Config;
+use crate::runtime::env::lock;
+use crate::runtime::env::simulated::{disk, thread};
+use crate::runtime::replica::observed::{Command, Observer, Opener, Output};
+use crate::runtime::replica::{self, Engine, Error, Options, Outcome, Replica, Session};
+use std::collections::BTreeMap;
+use std::fmt;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::time::timeout;
+
+/// The file of a machine on disk, beside the replica's directory.
+const MACHINE: &str = "machine";
+
+pub(super) type Workload = Arc<dyn Fn(u64) -> Vec<u8> + Send + Sync>;
+
+type Handle = Replica<Command, Output>;
+
+pub(super) struct Replicas {
+    opener: Opener,
+    command: Workload,
+    engine: Engine,
+    founders: usize,
+    log_bytes: u64,
+    origin: Origin,
+    ledger: Arc<Mutex<Ledger>>,
+    /// The highest index that each member has acknowledged.
+    acknowledged: Mutex<BTreeMap<usize, u64>>,
+    /// The last backup, with its index.
+    backup: Mutex<Option<(PathBuf, u64)>>,
+    /// The sessions that no client is using, each with its command whose outcome is unknown.
+    sessions: Mutex<Vec<(Session, Option<Command>)>>,
+}
+
+enum Origin {
+    Empty,
+    Backup(PathBuf),
+    Survivor(PathBuf),
+}
+
+impl Replicas {
+    pub fn new(run: &Run, opener: Opener, command: Workload) -> Self {
+        let engine = if run.one_in(4) { Engine::MultiPaxos } else { Engine::Raft };
+        let founders = [1, 2, 3, 3, 3, 5][run.world.below(6)];
+        let log_bytes = [4 << 10, 4 << 10, 16 << 10, 16 << 20][run.world.below(4)];
+        let (origin, (ledger, acknowledged, backup, sessions)) = (Origin::Empty, Default::default());
+        Replicas { opener, command, engine, founders, log_bytes, origin, ledger, acknowledged, backup, sessions }
+    }
+
+    fn with(&self, founders: usize, origin: Origin, ledger: Ledger) -> Self {
+        let (opener, command, ledger) = (self.opener.clone(), self.command.clone(), Arc::new(Mutex::new(ledger)));
+        let (acknowledged, backup, sessions) = Default::default();
+        Replicas { opener, command, founders, origin, ledger, acknowledged, backup, sessions, ..*self }
+    }
+}
+
+impl Cluster<Replicas> {
+    fn options(&self, config: Config, mistake: Option<Mistake>) -> Options {
+        let (Replicas { engine, founders, log_bytes, origin, .. }, id) = (&self.service, config.id);
+        let other = if *engine == Engine::Raft { Engine::MultiPaxos } else { Engine::Raft };
+        let engine = if mistake == Some(Mistake::Engine) { other } else { *engine };
+        let options = Options::from_config(self.directory(id), config).engine(engine).log_bytes(*log_bytes);
+        match origin {
+            _ if id >= *founders && mistake == Some(Mistake::NoJoin) => options,
+            _ if id >= *founders => options.join(*founders),
+            Origin::Empty => options,
+            Origin::Backup(file) => options.restore(file),
+            Origin::Survivor(directory) => options.recover_with_data_loss(directory),
+        }
+    }
+
+    fn observer(&self, id: usize) -> Observer {
+        let (run, ledger) = (self.run.clone(), self.service.ledger.clone());
+        // In an old copy the member may be the only voter, and then commits alone until a peer reaches it.
+        let is_checked = !self.member(id, |member| member.is_old_copy);
+        let on_apply = Box::new(move |number, output| {
+            if is_checked {
+                run.check(lock(&ledger).apply(number, output));
+            }
+            if run.one_in(500) {
+                thread::sleep(run.world.up_to(Duration::from_secs(6)));
+            }
+        });
+        let survivor = match &self.service.origin {
+            Origin::Survivor(directory) if id == 0 => Some(directory.with_file_name(MACHINE)),
+            _ => None,
+        };
+        Observer { on_apply, file: self.directory(id).with_file_name(MACHINE), survivor }
+    }
+
+    fn new_command(&self) -> Command {
+        let number = self.run.next_number();
+        lock(&self.service.ledger).propose(number);
+        (number, (self.service.command)(number))
+    }
+
+    /// Returns whether the result says that the command was applied.
+    fn on_result(&self, id: usize, number: u64, result: &Result<Output, Error>) -> bool {
+        let is_applied = result.as_ref().err().is_none_or(|error| error.outcome() == Outcome::Applied);
+        if is_applied {
+            self.run.count_acknowledgment();
+            self.member(id, |member| member.has_served = true);
+            let index = lock(&self.service.ledger).acknowledge(number, result.as_ref().ok().copied());
+            self.run.check(index.map(|index| _ = lock(&self.service.acknowledged).insert(id, index)));
+        }
+        is_applied
+    }
+
+    async fn propose(&self, id: usize, replica: &Handle) -> Result<(), Error> {
+        let command = self.new_command();
+        let (number, result) = (command.0, replica.propose(command).await);
+        self.on_result(id, number, &result);
+        if result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
+            self.run.check(lock(&self.service.ledger).refuse(number));
+        }
+        result.map(drop)
+    }
+
+    async fn read(&self, replica: &Handle) -> Result<(), Error> {
+        let seen = lock(&self.service.ledger).seen;
+        let output = replica.read(Command::default()).await?;
+        self.run.check(lock(&self.service.ledger).read(seen, output));
+        Ok(())
+    }
+
+    /// After an unknown outcome, a client retries, skips the command, or goes on without skipping it.
+    async fn propose_once(&self, id: usize, replica: &Handle) -> Option<()> {
+        let idle = lock(&self.service.sessions).pop();
+        let (mut session, pending) = match idle {
+            Some(idle) => idle,
+            None => (timeout(self.run.deadline(), replica.open_session()).await.ok()?.ok()?, None),
+        };
+        let pending = pending.filter(|_| !self.run.one_in(3));
+        if pending.is_none() && (self.run.one_in(2) || self.service.log_bytes < 1 << 20) {
+            session.skip();
+        }
+        let (command, mut stored) = (pending.unwrap_or_else(|| self.new_command()), session.clone());
+        let result = timeout(self.run.deadline(), replica.propose_once(&mut session, command.clone())).await;
+        let is_applied = result.as_ref().is_ok_and(|result| self.on_result(id, command.0, result));
+        if matches!(result, Ok(Ok(_))) && self.run.one_in(400) {
+            // The response was lost on its way to the client.
+            let retry = replica.propose_once(&mut stored, command.clone()).await;
+            if self.on_result(id, command.0, &retry) && retry.is_err() {
+                self.run.fail(format!("a retry lost its output: command {} at {}", command.0, self.name(id)));
+            }
+        }
+        lock(&self.service.sessions).push((session, (!is_applied).then_some(command)));
+        Some(())
+    }
+
+    async fn back_up(&self, replica: &Handle) {
+        let file = disk::volume(OPERATOR).join(format!("backup-{}", self.run.next_number()));
+        let seen = lock(&self.service.ledger).seen;
+        match replica.backup(&file).await {
+            Ok(index) if index < seen => self.run.fail(format!("a backup misses commands: it has {index} of {seen}")),
+            Ok(index) => *lock(&self.service.backup) = Some((file, index)),
+            Err(_) => {}
+        }
+    }
+}
+
+impl Service for Replicas {
+    type Handle = Handle;
+
+    const RECORD: &str = replica::RECORD;
+    const ADDRESSES: Option<usize> = None;
+    const MIN_MEMBERS: usize = 1;
+
+    fn founders(&self) -> usize {
+        self.founders
+    }
+
+    fn can_change_members(&self) -> bool {
+        self.engine == Engine::Raft
+    }
+
+    fn tolerates_loss(cluster: &Cluster<Self>, id: usize) -> bool {
+        cluster.those(|member| member.is_healthy()).iter().any(|other| *other != id)
+    }
+
+    fn unrelated(&self) -> Self {
+        self.with(self.founders.max(2), Origin::Empty, Ledger::default())
+    }
+
+    fn successor(cluster: &Cluster<Self>) -> Option<Self> {
+        let (service, run, ledger) = (&cluster.service, &cluster.run, lock(&cluster.service.ledger));
+        let survivor = run.pick(&cluster.those(|member| member.has_served && !member.is_damaged));
+        Some(match (lock(&service.backup).clone().filter(|_| survivor.is_none() || !run.one_in(3)), survivor) {
+            (Some((file, index)), _) => {
+                service.with(1 + run.world.below(3), Origin::Backup(file), ledger.fork(index, false))
+            }
+            (None, Some(id)) => {
+                let index = lock(&service.acknowledged).get(&id).copied().unwrap_or(0);
+                service.with(1, Origin::Survivor(cluster.directory(id)), ledger.fork(index, true))
+            }
+            (None, None) => service.unrelated(),
+        })
+    }
+
+    async fn open(cluster: &Cluster<Self>, config: Config, mistake: Option<Mistake>) -> Result<Handle, Exit> {
+        let observer = cluster.observer(config.id);
+        Ok((cluster.service.opener)(cluster.options(config, mistake), observer).await?)
+    }
+
+    async fn stopped(replica: &Handle) -> Exit {
+        replica.stopped().await.into()
+    }
+
+    async fn shutdown(replica: &Handle) {
+        let _ = replica.shutdown().await;
+    }
+
+    async fn change(cluster: &Cluster<Self>, id: usize, adds: bool) -> Result<(), String> {
+        let mut others = cluster.serving();
+        others.retain(|(other, _)| cluster.member(*other, |member| member.is_added));
+        let (_, replica) = cluster.run.pick(&others).ok_or("no member runs")?;
+        let changed = if adds { replica.add_voter(id, cluster.address(id)).await } else { replica.remove(id).await };
+        if changed.is_ok() && !adds && cluster.run.one_in(2) {
+            cluster.member(id, |member| member.is_retired = true);
+            cluster.member(id, |member| member.kill());
+        }
+        changed.map_err(|error| error.to_string())
+    }
+
+    async fn maintain(cluster: &Cluster<Self>) {
+        let Some((id, replica)) = cluster.pick() else { return };
+        let kind = cluster.run.world.below(3);
+        cluster.run.note(format!(
+            "{} {}",
+            ["back up", "take a snapshot on", "move the leader from"][kind],
+            cluster.name(id)
+        ));
+        match kind {
+            0 => cluster.back_up(&replica).await,
+            1 => _ = replica.snapshot().await,
+            _ => _ = replica.transfer_leadership(cluster.run.world.below(cluster.size())).await,
+        }
+    }
+
+    async fn call(cluster: &Cluster<Self>) {
+        let Some((id, replica)) = cluster.pick() else { return };
+        let propose = || timeout(cluster.run.deadline(), cluster.propose(id, &replica));
+        match cluster.run.world.below(4) {
+            0 => _ = timeout(cluster.run.deadline(), cluster.read(&replica)).await,
+            1 => _ = cluster.propose_once(id, &replica).await,
+            2 => _ = tokio::join!(propose(), propose(), propose(), propose()),
+            _ => _ = propose().await,
+        }
+    }
+
+    async fn verify(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
+        let mut verdict = Ok(());
+        for (id, replica) in members {
+            let served = async { cluster.propose(*id, replica).await.and(cluster.read(replica).await) };
+            verdict = verdict.and(served.await.map_err(|error| format!("{}: {error}", cluster.name(*id))));
+        }
+        verdict
+    }
+}
+
+impl From<Error> for Exit {
+    fn from(error: Error) -> Self {
+        match error {
+            Error::Node(error) => error.into(),
+            Error::Removed => Exit::Removed,
+            Error::LostState(evidence) => Exit::LostState(evidence),
+            error => Exit::Failed(error.to_string()),
+        }
+    }
+}
+
+impl fmt::Display for Replicas {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let origin = match self.origin {
+            Origin::Empty => "",
+            Origin::Backup(_) => " from a backup",
+            Origin::Survivor(_) => " from a survivor",
+        };
+        write!(f, "{:?} with log_bytes {}{origin}", self.engine, self.log_bytes)
+    }
+}

@@ -1,0 +1,152 @@
+//! One simulated run, and its report.
+
+use crate::runtime::env::simulated::{Process, World};
+use crate::runtime::env::{BoxFuture, lock};
+use std::fmt::{self, Display};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+/// The machine of the operator and the clients, which has no faults.
+pub(super) const OPERATOR: usize = 0;
+
+/// The simulated time after which a run counts as hung.
+const LIMIT: Duration = Duration::from_secs(3600);
+
+/// The result of a simulated run. Reports are equal if the runs had the same steps, packets and writes. `Display`
+/// lists the faults and the operator's actions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Report {
+    seed: u64,
+    failure: Option<String>,
+    events: Vec<String>,
+    elapsed: Duration,
+    acknowledged: u64,
+    trace: u32,
+}
+
+impl Report {
+    /// Returns the first violation, if there was one.
+    pub fn failure(&self) -> Option<&str> {
+        self.failure.as_deref()
+    }
+
+    /// Returns the simulated time.
+    pub fn elapsed(&self) -> Duration {
+        self.elapsed
+    }
+
+    /// Returns the number of writes that were acknowledged.
+    pub fn acknowledged(&self) -> u64 {
+        self.acknowledged
+    }
+
+    /// Returns the failure without its details.
+    pub(super) fn kind(&self) -> Option<&str> {
+        self.failure()?.split(':').next()
+    }
+}
+
+impl Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "seed {}, after {:.1?}: {}", self.seed, self.elapsed, self.failure().unwrap_or("passed"))?;
+        self.events.iter().try_for_each(|event| write!(f, "\n{event}"))
+    }
+}
+
+pub(super) struct Run {
+    pub world: Arc<World>,
+    pub clusters: AtomicU64,
+    numbers: AtomicU64,
+    acknowledged: AtomicU64,
+    events: Mutex<Vec<String>>,
+    processes: Mutex<Vec<Process>>,
+}
+
+impl Run {
+    /// Runs the operator until it is done or an oracle fails.
+    pub async fn simulate(seed: u64, operator: impl FnOnce(Arc<Run>) -> BoxFuture<()>) -> Report {
+        let before = Instant::now();
+        std::thread::sleep(Duration::from_micros(50));
+        assert!(before.elapsed().is_zero(), "a scenario needs a paused clock; use #[tokio::test(start_paused = true)]");
+        let (clusters, numbers, acknowledged, events, processes) = Default::default();
+        let run = Arc::new(Run { world: World::new(seed, true), clusters, numbers, acknowledged, events, processes });
+        let (operator, watched) = (operator(run.clone()), run.clone());
+        let watch = async move {
+            tokio::select! {
+                biased;
+                () = operator => {}
+                () = watched.failed() => {}
+            }
+            watched.report(seed)
+        };
+        let report = run.start(OPERATOR).run(Box::pin(watch)).await.unwrap_or_else(|| run.report(seed));
+        let processes = std::mem::take(&mut *lock(&run.processes));
+        processes.iter().for_each(Process::kill);
+        for process in processes {
+            process.terminate().await;
+        }
+        report
+    }
+
+    pub fn start(&self, machine: usize) -> Process {
+        let process = Process::start(&self.world, machine);
+        lock(&self.processes).push(process.clone());
+        process
+    }
+
+    pub fn note(&self, event: impl Display) {
+        if self.world.failure.get().is_none() {
+            lock(&self.events).push(format!("{:>9.3} s  {event}", self.world.elapsed().as_secs_f64()));
+        }
+    }
+
+    /// Ends the run if an oracle has failed. Its message has the kind of the failure before the first colon.
+    pub fn check(&self, verdict: Result<(), String>) {
+        verdict.unwrap_or_else(|failure| self.fail(failure));
+    }
+
+    pub fn fail(&self, failure: String) {
+        self.world.failure.get_or_init(|| failure);
+    }
+
+    pub fn next_number(&self) -> u64 {
+        self.numbers.fetch_add(1, Relaxed) + 1
+    }
+
+    pub fn count_acknowledgment(&self) {
+        self.acknowledged.fetch_add(1, Relaxed);
+    }
+
+    pub fn one_in(&self, odds: usize) -> bool {
+        self.world.below(odds) == 0
+    }
+
+    pub fn pick<T: Clone>(&self, items: &[T]) -> Option<T> {
+        items.get(self.world.below(items.len().max(1))).cloned()
+    }
+
+    /// Returns the time after which a client cancels its call. Some are shorter than a call takes.
+    pub fn deadline(&self) -> Duration {
+        self.world.up_to(Duration::from_millis([20, 1000, 4000, 15_000][self.world.below(4)]))
+    }
+
+    async fn failed(&self) {
+        while self.world.failure.get().is_none() && self.world.elapsed() < LIMIT {
+            sleep(Duration::from_millis(500)).await;
+        }
+        self.fail("a call or a shutdown hangs".into());
+    }
+
+    fn report(&self, seed: u64) -> Report {
+        Report {
+            seed,
+            failure: self.world.failure.get().cloned(),
+            events: lock(&self.events).clone(),
+            elapsed: self.world.elapsed(),
+            acknowledged: self.acknowledged.load(Relaxed),
+            trace: self.world.trace(),
+        }
+    }
+}
