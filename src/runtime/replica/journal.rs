@@ -7,7 +7,7 @@ use super::MachineError;
 use super::application::{Application, NoSpace};
 use super::encoding::{self, Blob, Chunks, Parts};
 use super::format::{Format, Upgrades};
-use super::state_file::{Header, Medium, OVERHEAD, Reader};
+use super::state_file::{Header, Medium, Reader, SECTOR};
 use std::any::Any;
 use std::io::{self, ErrorKind};
 use std::iter;
@@ -57,8 +57,9 @@ impl<S: State> Journaled<S> {
     fn replay(&mut self, upgrades: &Upgrades) -> Result<(), MachineError> {
         let Some((header, mut reader)) = self.file.open()? else { return Ok(()) };
         (self.state, self.index) = (self.read_snapshot(&header, &mut reader, upgrades)?, header.index);
-        let snapshot = reader.position;
-        while let Some(frame) = reader.frame()? {
+        let (snapshot, mut end) = (reader.position, reader.position);
+        while let Some(frame) = reader.commands()? {
+            end = reader.position;
             for command in encoding::parts(iter::once(Ok(frame[..].into()))) {
                 let stored = Blob::from(&command?[..]);
                 let command = upgrades.command(header.version, &stored)?;
@@ -66,7 +67,8 @@ impl<S: State> Journaled<S> {
                 self.state.apply(self.index, command.bytes())?;
             }
         }
-        self.lengths = (header.version == self.version).then_some((reader.position, snapshot));
+        let may_append = header.version == self.version && reader.position >= end.next_multiple_of(SECTOR);
+        self.lengths = may_append.then_some((reader.position, snapshot));
         Ok(())
     }
 
@@ -135,11 +137,11 @@ impl<S: State> Application for Journaled<S> {
             None if self.index == 0 => Ok(()),
             Some(_) if added == 0 => Ok(()),
             Some((length, snapshot)) if length + added - snapshot < snapshot.max(self.min_growth) => {
-                match self.file.append(length, &self.pending) {
+                let length = match self.file.append(length, &self.pending) {
                     Err(error) if error.kind() == ErrorKind::NotFound => return self.checkpoint(),
                     appended => appended.map_err(|error| self.failed(error))?,
-                }
-                self.lengths = Some((length + OVERHEAD + added, snapshot));
+                };
+                self.lengths = Some((length, snapshot));
                 self.pending.clear();
                 Ok(())
             }

@@ -3,12 +3,15 @@
 //! A file begins with the line `synod state`, and continues with frames: a length and a CRC-32 (four bytes each,
 //! little-endian), and that many bytes. The first frame is the [`Header`] in JSON. The chunks of a snapshot follow, and
 //! an empty frame ends them. In a journal, each further frame holds commands.
+//!
+//! A power loss may destroy a whole sector that is being written. Empty frames therefore fill the last sector of each
+//! write to a journal, so that the next write touches no sector with durable data.
 
 use super::MachineError;
 use super::encoding::Blob;
 use super::format::Format;
 use crate::runtime::env::fs::{self, File, Mode};
-use crate::runtime::store::disk::replace_file;
+use crate::runtime::store::disk::{replace_file, sync_parent};
 use serde::{Deserialize, Serialize};
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::iter;
@@ -19,7 +22,10 @@ const MAGIC: &[u8] = b"synod state\n";
 const FORMAT: u32 = 1;
 
 /// The bytes of a frame before its content.
-pub(super) const OVERHEAD: u64 = 8;
+const OVERHEAD: u64 = 8;
+
+/// The bytes that an interrupted write may destroy together.
+pub(super) const SECTOR: u64 = 4096;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Header {
@@ -60,7 +66,17 @@ pub(super) fn write(
         bytes += write_frame(&mut to, chunk.map_err(io::Error::other)?.bytes())?;
     }
     bytes += write_frame(&mut to, &[])?;
+    if header.backup.is_none() {
+        bytes = fill_sector(&mut to, bytes)?;
+    }
     to.flush().map(|()| bytes)
+}
+
+/// Writes empty frames from `position` to the end of its sector or just beyond, and returns the new position.
+fn fill_sector(to: &mut dyn Write, position: u64) -> io::Result<u64> {
+    let frames = (position.next_multiple_of(SECTOR) - position).div_ceil(OVERHEAD);
+    let empty = [[0; 4], checksum([0; 4], &[])];
+    to.write_all(&empty.as_flattened().repeat(frames as usize)).map(|()| position + frames * OVERHEAD)
 }
 
 fn write_frame(to: &mut dyn Write, content: &[u8]) -> io::Result<u64> {
@@ -106,8 +122,13 @@ impl Reader {
         iter::from_fn(move || next().transpose()).fuse()
     }
 
+    /// Returns the next frame of a journal that is not empty.
+    pub fn commands(&mut self) -> io::Result<Option<Vec<u8>>> {
+        iter::from_fn(|| self.frame().transpose()).find(|frame| !frame.as_ref().is_ok_and(Vec::is_empty)).transpose()
+    }
+
     /// Returns the next frame, or `None` if it is missing, incomplete or damaged.
-    pub fn frame(&mut self) -> io::Result<Option<Vec<u8>>> {
+    fn frame(&mut self) -> io::Result<Option<Vec<u8>>> {
         let (mut head, mut content) = ([[0; 4]; 2], Vec::new());
         match self.from.read_exact(head.as_flattened_mut()) {
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
@@ -135,7 +156,7 @@ impl Medium {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             file => file?,
         };
-        file.sync_data()?;
+        file.sync_data().and_then(|()| sync_parent(&self.0))?;
         Reader::open(Box::new(BufReader::new(file))).map(Some)
     }
 
@@ -150,12 +171,13 @@ impl Medium {
         Ok(length)
     }
 
-    /// Writes a frame at `position` durably, and drops what was there.
-    pub fn append(&self, position: u64, content: &[u8]) -> io::Result<()> {
+    /// Writes a frame at `position` durably, and drops what was there. Returns the new length.
+    pub fn append(&self, position: u64, content: &[u8]) -> io::Result<u64> {
         let mut file = File::open(&self.0, Mode::Write)?;
         let written = file.truncate(position).and_then(|()| write_frame(&mut file, content));
+        let length = written.and_then(|bytes| fill_sector(&mut file, position + bytes));
         // After a failed sync, the page cache may show a frame that the disk lacks.
-        written.and_then(|_| file.sync_data()).inspect_err(|_| _ = file.truncate(position))
+        length.and_then(|length| file.sync_data().map(|()| length)).inspect_err(|_| _ = file.truncate(position))
     }
 
     pub fn remove(&self) -> io::Result<()> {
