@@ -13,6 +13,7 @@
 
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
 use super::members::Roster;
+use super::retries::LastCommands;
 use super::stand_in::{Command, Image, Output, Tagged};
 use super::transfer::Transfer;
 use crate::consensus::raft;
@@ -69,6 +70,7 @@ pub(super) enum Indication {
         image: Option<Image>,
         commands: Vec<Tagged>,
         answers: Vec<raft::Indication<Output>>,
+        last_commands: LastCommands,
     },
     /// The machine must reach this index, which that of the peer has.
     Behind(Id, u64),
@@ -227,7 +229,8 @@ impl<E: Consensus> Wrapper<E> {
             let commands = machine.commands_after(state.indicated);
             let first = machine.index + 1 - commands.len() as u64;
             let image = machine.image.clone().filter(|image| image.index > state.indicated);
-            out.indicate(id, Indication::Step { first, image, commands, answers });
+            let last_commands = machine.last_commands.clone();
+            out.indicate(id, Indication::Step { first, image, commands, answers, last_commands });
             state.indicated = machine.index;
         }
         machine.release(state.readiness.stored);

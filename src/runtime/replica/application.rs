@@ -33,6 +33,13 @@ pub(super) trait Application: Send + 'static {
 
     fn applied(&self) -> Result<u64, MachineError>;
     fn apply(&mut self, index: u64, command: &[u8]) -> Result<Self::Output, MachineError>;
+    fn clone_output(output: &Self::Output) -> Option<Self::Output>;
+
+    /// Applies the commands since the last snapshot to a copy of it, if they include the `needed` index.
+    fn recompute_outputs(&self, _needed: u64, _each: &mut dyn FnMut(u64, Self::Output)) -> Result<(), MachineError> {
+        Ok(())
+    }
+
     fn flush(&mut self) -> Result<(), MachineError>;
 
     /// Stores the state so that a restart needs no earlier command.

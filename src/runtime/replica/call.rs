@@ -26,6 +26,8 @@ pub(super) enum Action {
         session: u64,
         serial: u64,
         command: Command,
+        /// Whether equal commands can have their bytes in different orders.
+        is_unordered: bool,
     },
     OpenSession,
     /// A task that waits until the machine has applied every acknowledged command.

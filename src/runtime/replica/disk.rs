@@ -53,6 +53,14 @@ pub trait DiskStateMachine: Send + 'static {
         index: u64,
         parts: impl Iterator<Item = Result<Self::Part, MachineError>>,
     ) -> Result<(), MachineError>;
+
+    /// Returns a copy of an output, which the replica keeps for a [retry](super::Replica::propose_once). An application
+    /// that uses sessions should return `Some(output.clone())`.
+    ///
+    /// Without a copy, only the first attempt at each replica gets the output.
+    fn clone_output(_output: &Self::Output) -> Option<Self::Output> {
+        None
+    }
 }
 
 pub(super) struct OnDisk<M>(pub M);
@@ -76,6 +84,10 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
 
     fn flush(&mut self) -> Result<(), MachineError> {
         self.0.flush()
+    }
+
+    fn clone_output(output: &M::Output) -> Option<M::Output> {
+        M::clone_output(output)
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<M::Output>, MachineError> {

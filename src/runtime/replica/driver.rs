@@ -11,6 +11,7 @@ use super::engine::View;
 use super::leadership::Transfers;
 use super::options::Limits;
 use super::program::{ORIGIN, PROGRAM, vouched_origin};
+use super::retries::LastCommands;
 use super::shared::{Senders, Shared};
 use super::stand_in::{Command, Output};
 use super::{Engine, Error};
@@ -301,7 +302,7 @@ impl<O: Send + 'static> Driver<O> {
                 (Action::Propose(command), _) => {
                     requests.push(raft::Request::ProposeAll { number, commands: vec![command.clone()] });
                 }
-                (&Action::ProposeOnce { session, serial, ref command }, _) => {
+                (&Action::ProposeOnce { session, serial, ref command, .. }, _) => {
                     requests.push(raft::Request::ProposeOnce { number, session, serial, command: command.clone() });
                 }
                 (Action::OpenSession, _) => requests.push(raft::Request::Open { number }),
@@ -353,12 +354,13 @@ impl<O: Send + 'static> Driver<O> {
 
     fn on_indication(&mut self, indication: Indication) {
         match indication {
-            Indication::Step { first, image, commands, answers } => {
+            Indication::Step { first, image, commands, answers, last_commands } => {
                 let seen = commands.iter().map(|command| command.version).max().unwrap_or(0);
                 if seen > self.senders.program.common_version {
                     self.compare_programs(seen);
                 }
-                self.on_step(Committed { first, image, commands, proposals: Vec::new(), reads: Vec::new() }, answers);
+                let committed = Committed { first, image, commands, proposals: Vec::new(), reads: Vec::new() };
+                self.on_step(committed, answers, &last_commands);
             }
             Indication::Behind(peer, index) => {
                 self.shared.note(format!("this replica is fetching a snapshot from replica {}", usize::from(peer)));
@@ -374,7 +376,7 @@ impl<O: Send + 'static> Driver<O> {
         }
     }
 
-    fn on_step(&mut self, mut committed: Committed<O>, answers: Vec<raft::Indication<Output>>) {
+    fn on_step(&mut self, mut committed: Committed<O>, answers: Vec<raft::Indication<Output>>, last: &LastCommands) {
         for answer in answers {
             if self.reconfiguring.take_if(|number| *number == answer.number()).is_some() {
                 self.reconciler.iter_mut().for_each(Reconciler::on_response);
@@ -386,9 +388,14 @@ impl<O: Send + 'static> Driver<O> {
                 continue;
             };
             match answer {
-                raft::Indication::Applied { output: Output::Index(index), .. } => {
-                    committed.proposals.push((index, call))
-                }
+                raft::Indication::Applied { output: Output::Index(index), .. } => match &call.action {
+                    Action::ProposeOnce { command: Command::Tagged(command), is_unordered, .. }
+                        if last.differs(index, command, *is_unordered, &self.shared.upgrades) =>
+                    {
+                        call.answer(Err(Error::NotARetry))
+                    }
+                    _ => committed.proposals.push((index, call)),
+                },
                 raft::Indication::Answered { .. } => committed.reads.push(call),
                 raft::Indication::Opened { session, .. } => self.shared.answer(call, Ok((session, None))),
                 raft::Indication::Applied { output: Output::Member(result), .. } => {
@@ -401,6 +408,8 @@ impl<O: Send + 'static> Driver<O> {
                 raft::Indication::Refused { reason, .. } => {
                     call.answer(Err(Error::Invalid(format!("the request was refused: {reason:?}"))));
                 }
+                // A snapshot has covered the entry. Only another attempt shows whether it had this command.
+                _ if matches!(call.action, Action::ProposeOnce { .. }) => call.answer(Ok((0, None))),
                 _ => call.answer(Err(Error::OutputLost)),
             }
         }

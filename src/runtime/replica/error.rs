@@ -25,8 +25,8 @@ pub enum Error {
     /// The command was handed to the consensus algorithm, and then the call failed with this error. The command may
     /// have been applied, or may be applied later, at most once.
     Unknown(Box<Error>),
-    /// The command was applied. Its output is not known here: this replica caught up from a snapshot, or has already
-    /// returned the output to an earlier attempt in the same session.
+    /// The command was applied. Its output is not known here: this replica caught up from a snapshot, or no longer
+    /// has the output for a [retry](super::Replica::propose_once).
     OutputLost,
     /// This replica has lost data that it had acknowledged: its directory is empty, incomplete, deleted or an old
     /// copy.
@@ -42,6 +42,9 @@ pub enum Error {
     Removed,
     /// The underlying node failed to start, or has stopped.
     Node(node::Error),
+    /// An earlier call in the [session](super::Session), whose outcome was unknown, has applied a different command.
+    /// This one was not applied. The session has moved on, so the call can be repeated.
+    NotARetry,
 }
 
 /// Whether the command of a failed call was applied. The three cases (no, yes, unknown) are exhaustive.
@@ -93,6 +96,9 @@ impl Display for Error {
             Error::Machine(error) => write!(f, "the state machine failed: {error}"),
             Error::QueryPanicked(message) => write!(f, "the query panicked: {message}"),
             Error::SessionExpired => f.write_str("the session has expired or has moved on; open a new one"),
+            Error::NotARetry => {
+                f.write_str("the session has applied an earlier command instead; propose this one again")
+            }
             Error::Removed => f.write_str("this replica was removed from the cluster; use another"),
             Error::Node(error) => error.fmt(f),
         }

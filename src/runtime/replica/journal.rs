@@ -21,6 +21,8 @@ pub(super) trait State: Sized + Send + 'static {
 
     fn format() -> Format;
     fn apply(&mut self, index: u64, command: &[u8]) -> Result<Self::Output, MachineError>;
+    fn clone_output(output: &Self::Output) -> Option<Self::Output>;
+
     fn read(&self, query: &[u8]) -> Result<Option<Self::Output>, MachineError>;
     fn value(&self) -> &dyn Any;
     fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError>;
@@ -69,6 +71,16 @@ impl<S: State> Journaled<S> {
         }
         let may_append = header.version == self.version && reader.position >= end.next_multiple_of(SECTOR);
         self.lengths = may_append.then_some((reader.position, snapshot));
+        Ok(())
+    }
+
+    fn write_snapshot(&mut self) -> Result<(), MachineError> {
+        // After a failure it is unknown which file has the name.
+        self.lengths = None;
+        let header = Header::new(self.version, self.index, None);
+        let length = self.file.replace(&header, &mut self.state.snapshot(CHUNK)?);
+        self.lengths = length.map(|length| Some((length, length))).map_err(|error| self.failed(error))?;
+        self.pending.clear();
         Ok(())
     }
 
@@ -126,9 +138,33 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn apply(&mut self, index: u64, command: &[u8]) -> Result<S::Output, MachineError> {
+        if self.index == 0 && self.lengths.is_none() {
+            // The outputs of the first commands can then be recomputed. The next flush reports a failure.
+            let _ = self.write_snapshot();
+        }
         let output = self.state.apply(index, command)?;
         self.index = index;
         encoding::append(&mut self.pending, command).map(|()| output)
+    }
+
+    fn clone_output(output: &S::Output) -> Option<S::Output> {
+        S::clone_output(output)
+    }
+
+    fn recompute_outputs(&self, needed: u64, each: &mut dyn FnMut(u64, S::Output)) -> Result<(), MachineError> {
+        let is_useful = |(header, _): &(Header, _)| self.lengths.is_some() && header.index < needed;
+        let Some((header, mut reader)) = self.file.open()?.filter(is_useful) else { return Ok(()) };
+        let mut state = self.state.restored(&mut encoding::parts(reader.chunks()))?;
+        let length = self.lengths.map_or(0, |(length, _)| length);
+        let mut pending = Some(self.pending.clone());
+        // After a damaged frame, the pending commands would get the wrong indices.
+        let frames = iter::from_fn(|| {
+            reader.commands().transpose().or_else(|| pending.take_if(|_| reader.position == length).map(Ok))
+        });
+        for (index, command) in (header.index + 1..).zip(encoding::parts(frames.map(|frame| Ok(frame?[..].into())))) {
+            each(index, state.apply(index, &command?)?);
+        }
+        Ok(())
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {
@@ -150,15 +186,7 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn checkpoint(&mut self) -> Result<(), MachineError> {
-        if self.index > 0 {
-            // After a failure it is unknown which file has the name.
-            self.lengths = None;
-            let header = Header::new(self.version, self.index, None);
-            let length = self.file.replace(&header, &mut self.state.snapshot(CHUNK)?);
-            self.lengths = length.map(|length| Some((length, length))).map_err(|error| self.failed(error))?;
-            self.pending.clear();
-        }
-        Ok(())
+        if self.index > 0 { self.write_snapshot() } else { Ok(()) }
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<S::Output>, MachineError> {

@@ -31,6 +31,15 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
 
     /// Answers a query. A panic fails only that call.
     fn query(&self, query: Self::Query) -> Self::Answer;
+
+    /// Returns a copy of an output, which the replica keeps for a [retry](super::Replica::propose_once). An application
+    /// that uses sessions should return `Some(output.clone())`.
+    ///
+    /// Without a copy, the replica recomputes the output by applying its journal to a second instance of the machine.
+    /// Calls wait meanwhile. That fails if it has taken a snapshot since, or if such replays have recently been slow.
+    fn clone_output(_output: &Self::Output) -> Option<Self::Output> {
+        None
+    }
 }
 
 pub(super) struct Ordinary<M>(pub M);
@@ -44,6 +53,10 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
 
     fn apply(&mut self, index: u64, command: &[u8]) -> Result<M::Output, MachineError> {
         Ok(self.0.apply(index, encoding::decode(command)?))
+    }
+
+    fn clone_output(output: &M::Output) -> Option<M::Output> {
+        M::clone_output(output)
     }
 
     fn read(&self, _: &[u8]) -> Result<Option<M::Output>, MachineError> {
@@ -102,6 +115,10 @@ where
 
     fn apply(&mut self, _: u64, command: &[u8]) -> Result<M::Output, MachineError> {
         Ok(self.current.apply(&encoding::decode(command)?))
+    }
+
+    fn clone_output(output: &M::Output) -> Option<M::Output> {
+        Some(output.clone())
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<M::Output>, MachineError> {

@@ -103,6 +103,7 @@ mod program;
 mod progress;
 mod reconfigure;
 mod replicated;
+mod retries;
 mod sandbox;
 mod session;
 mod shared;

@@ -29,6 +29,8 @@ pub struct Output {
     pub index: u64,
     /// A digest of the state at that index.
     pub state: u64,
+    /// Whether the application's output can be cloned.
+    pub has_copy: bool,
 }
 
 pub struct Observer {
@@ -83,7 +85,7 @@ impl<A: Application> Observed<A> {
     fn output(&self) -> Result<Output, MachineError> {
         let add = |sum: u64, part: Result<Vec<u8>, _>| part.map(|it| sum.wrapping_add(encoding::unordered_digest(&it)));
         let state = encoding::parts(self.machine.snapshot(CHUNK)?).try_fold(0, add)?;
-        Ok(Output { index: self.machine.applied()?, state })
+        Ok(Output { index: self.machine.applied()?, state, has_copy: false })
     }
 }
 
@@ -114,8 +116,18 @@ impl<A: Application> Application for Observed<A> {
 
     fn apply(&mut self, index: u64, command: &[u8]) -> Result<Output, MachineError> {
         let (number, command) = postcard::from_bytes(command)?;
-        self.machine.apply(index, command)?;
-        self.output().inspect(|output| (self.observer.on_apply)(number, *output))
+        let has_copy = A::clone_output(&self.machine.apply(index, command)?).is_some();
+        let output = Output { has_copy, ..self.output()? };
+        (self.observer.on_apply)(number, output);
+        Ok(output)
+    }
+
+    fn clone_output(output: &Output) -> Option<Output> {
+        output.has_copy.then_some(*output)
+    }
+
+    fn recompute_outputs(&self, needed: u64, each: &mut dyn FnMut(u64, Output)) -> Result<(), MachineError> {
+        self.machine.recompute_outputs(needed, &mut |index, _| each(index, Output { index, ..Output::default() }))
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {

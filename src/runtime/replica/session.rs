@@ -1,8 +1,9 @@
 //! Client sessions, in which a command can be retried after an unknown outcome.
 
 use super::call::Action;
+use super::encoding::Blob;
 use super::handle::encode;
-use super::{Error, Replica};
+use super::{Error, Outcome, Replica};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -43,21 +44,41 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// Like [`propose`](Self::propose), but a failed or canceled call can be repeated, on any replica: the command is
     /// applied at most once, and the retry returns its output.
     ///
-    /// The session moves on once the command is known to be applied. Until then each call is a retry, and must pass the
-    /// same command; to propose another, call [`Session::skip`] first.
+    /// The session moves on once the command is known to be applied. Until then each call is a retry. To propose
+    /// another command, call [`Session::skip`] first. Commands with a hash map or hash set have no fixed encoding, so
+    /// two of them count as the same if they differ only in the order of their bytes.
+    ///
+    /// A replica that has already returned the output needs a copy for a retry; see
+    /// [`clone_output`](super::MemoryStateMachine::clone_output).
     ///
     /// # Errors
     ///
-    /// Those of [`propose`](Self::propose), whose outcome describes this attempt alone, and [`Error::SessionExpired`].
-    /// A retry gets [`Error::OutputLost`] from a replica that has restarted or caught up from a snapshot since.
+    /// Those of [`propose`](Self::propose), whose outcome describes this attempt alone, [`Error::SessionExpired`], and
+    /// [`Error::NotARetry`]. A retry gets [`Error::OutputLost`] from a replica that has restarted or caught up from a
+    /// snapshot since.
     pub async fn propose_once(&self, session: &mut Session, command: C) -> Result<O, Error> {
-        let Session { id, serial } = *session;
-        let command = encode(command)?;
-        let command = self.tag(command, id).await?;
-        let result = self.call(Action::ProposeOnce { session: id, serial, command }).await;
-        if matches!(result, Ok(_) | Err(Error::OutputLost)) {
-            session.skip();
-        }
-        result?.1.ok_or(Error::OutputLost)
+        let (Session { id, serial }, bytes) = (session.clone(), encode(command)?);
+        let (command, mut is_unordered, mut is_submitted) = (self.tag(bytes.clone(), id).await?, false, false);
+        let result = loop {
+            match self.call(Action::ProposeOnce { session: id, serial, command: command.clone(), is_unordered }).await {
+                Ok((0, _)) => {}
+                Ok((_, output)) => break output.ok_or(Error::OutputLost),
+                Err(Error::NotARetry) if !is_unordered && has_several_encodings::<C>(&bytes) => is_unordered = true,
+                Err(Error::NotARetry) => break Err(Error::NotARetry),
+                Err(error) if is_submitted && error.outcome() == Outcome::NotApplied => {
+                    return Err(Error::Unknown(error.into()));
+                }
+                Err(error) => return Err(error),
+            }
+            is_submitted = true;
+        };
+        session.skip();
+        result
     }
+}
+
+/// Each new hash map has its own order. Even two entries keep theirs 40 times only once in 10^12.
+fn has_several_encodings<C: Serialize + DeserializeOwned>(command: &Blob) -> bool {
+    let again = || postcard::to_stdvec(&command.decode::<C>().ok()?).ok();
+    (0..40).any(|_| again().is_some_and(|again| again != command.bytes()))
 }

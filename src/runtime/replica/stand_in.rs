@@ -3,6 +3,7 @@
 
 use super::encoding::Blob;
 use super::members::{Role, Roster};
+use super::retries::LastCommands;
 use crate::consensus::replicated_log::StateMachine;
 use crate::consensus::replicated_log::operations::fitting;
 use serde::{Deserialize, Serialize};
@@ -68,7 +69,7 @@ pub(super) enum Part {
     /// The first part, with the index of the last command. For a machine in memory, only commit 28eb5bf0 writes it, and
     /// the chunks of the whole state follow.
     Head(u64, Arc<Roster>),
-    /// A chunk of such a state.
+    /// A chunk of such a state. In a snapshot without one it holds the [`LastCommands`], and commit 5302dc45 ignores it.
     Chunk(Blob),
     /// Plain commands of the backlog. They matter only to the replica that took the snapshot: another installs it only
     /// once its machine has stored them all.
@@ -97,12 +98,21 @@ pub(super) struct StandIn {
     /// The last commands, until they are indicated and the machine has stored them.
     backlog: VecDeque<Tagged>,
     pub backlog_bytes: u64,
+    pub last_commands: LastCommands,
 }
 
 impl StandIn {
     pub fn new(is_on_disk: bool, founders: usize) -> Self {
         let (roster, backlog) = (Arc::new(Roster::new(founders)), VecDeque::new());
-        StandIn { is_on_disk, index: 0, roster, image: None, backlog, backlog_bytes: 0 }
+        StandIn {
+            is_on_disk,
+            index: 0,
+            roster,
+            image: None,
+            backlog,
+            backlog_bytes: 0,
+            last_commands: LastCommands::default(),
+        }
     }
 
     /// Returns the commands of the backlog after this index.
@@ -138,6 +148,9 @@ impl StateMachine for StandIn {
             }
         });
         self.index += 1;
+        if let Command::Tagged(command @ Tagged { session: 1.., .. }) = command {
+            self.last_commands.record(self.index, command);
+        }
         Output::Index(self.index)
     }
 
@@ -156,7 +169,8 @@ impl StateMachine for StandIn {
         } else {
             Part::MemoryHead(index, roster, self.image.is_some())
         };
-        let chunks = self.image.iter().flat_map(|image| image.chunks.iter().cloned().map(Part::Chunk));
+        let chunks =
+            self.image.clone().map_or_else(|| Vec::from_iter(self.last_commands.encode()), |image| image.chunks);
         let backlog = iter::from_fn(|| {
             let count = fitting(CHUNK, backlog.iter(), |command| command.bytes.weight()).count();
             let is_plain = backlog.range(..count).all(Tagged::is_plain);
@@ -165,7 +179,7 @@ impl StateMachine for StandIn {
                 false => Part::TaggedBacklog(backlog.drain(..count).collect()),
             })
         });
-        iter::once(head).chain(chunks).chain(backlog).collect()
+        iter::once(head).chain(chunks.into_iter().map(Part::Chunk)).chain(backlog).collect()
     }
 
     fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Part>) {
@@ -184,6 +198,7 @@ impl StateMachine for StandIn {
                 Part::TaggedBacklog(commands) => commands.iter().for_each(|command| self.push(command.clone())),
             }
         }
+        self.last_commands = chunks.first().filter(|_| !has_image).and_then(|it| it.decode().ok()).unwrap_or_default();
         self.image = has_image.then(|| Image { index: self.index - self.backlog.len() as u64, chunks });
     }
 }

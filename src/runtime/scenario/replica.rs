@@ -139,20 +139,26 @@ impl Cluster<Replicas> {
             None => (timeout(self.run.deadline(), replica.open_session()).await.ok()?.ok()?, None),
         };
         let pending = pending.filter(|_| !self.run.one_in(3));
-        if pending.is_none() && (self.run.one_in(2) || self.service.log_bytes < 1 << 20) {
+        if pending.is_none() && self.run.one_in(2) {
             session.skip();
         }
         let (command, mut stored) = (pending.unwrap_or_else(|| self.new_command()), session.clone());
         let result = timeout(self.run.deadline(), replica.propose_once(&mut session, command.clone())).await;
         let is_applied = result.as_ref().is_ok_and(|result| self.on_result(id, command.0, result));
-        if matches!(result, Ok(Ok(_))) && self.run.one_in(400) {
+        if let Ok(Ok(output)) = result
+            && self.run.one_in(4)
+        {
             // The response was lost on its way to the client.
             let retry = replica.propose_once(&mut stored, command.clone()).await;
-            if self.on_result(id, command.0, &retry) && retry.is_err() {
+            if self.on_result(id, command.0, &retry) && retry.is_err() && output.has_copy {
                 self.run.fail(format!("a retry lost its output: command {} at {}", command.0, self.name(id)));
             }
         }
-        lock(&self.service.sessions).push((session, (!is_applied).then_some(command)));
+        if let Ok(Err(Error::NotARetry)) = result {
+            self.run.check(lock(&self.service.ledger).refuse(command.0));
+        }
+        let is_pending = !is_applied && !matches!(result, Ok(Err(Error::NotARetry)));
+        lock(&self.service.sessions).push((session, is_pending.then_some(command)));
         Some(())
     }
 

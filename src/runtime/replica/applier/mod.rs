@@ -5,6 +5,7 @@
 
 mod answers;
 mod mailbox;
+mod outputs;
 mod receiver;
 mod sender;
 mod spool;

@@ -2,10 +2,10 @@
 
 use super::answers::Answers;
 use super::mailbox::{Mailbox, Work};
+use super::outputs::Outputs;
 use super::receiver::Receiver;
 use super::sender::Sender;
 use super::spool::{self, Spool};
-use crate::consensus::replicated_log::SESSIONS;
 use crate::runtime::env::{self, lock};
 use crate::runtime::replica::application::{Application, NoSpace, restore};
 use crate::runtime::replica::call::{Action, Call, Committed, Export, Input, Task};
@@ -40,8 +40,7 @@ pub(super) struct Thread<A: Application> {
     unflushed: u64,
     /// The time of the last flush, if it has found the disk full.
     full_since: Option<Instant>,
-    /// The index and the output of the last command of each session, unless a caller has taken it.
-    outputs: BTreeMap<u64, (u64, A::Output)>,
+    outputs: Outputs<A>,
     answers: Answers<A::Output>,
     shared: Arc<Shared>,
     mailbox: Mailbox<A::Output>,
@@ -49,7 +48,7 @@ pub(super) struct Thread<A: Application> {
 
 impl<A: Application> Thread<A> {
     pub fn new(machine: A, mailbox: Mailbox<A::Output>, answers: Answers<A::Output>) -> Self {
-        let (shared, (senders, exports, outputs)) = (mailbox.shared.clone(), Default::default());
+        let (shared, outputs, (senders, exports)) = (mailbox.shared.clone(), Outputs::new(), Default::default());
         let applied = shared.applied.load(Relaxed);
         Thread { senders, exports, machine, applied, unflushed: 0, full_since: None, outputs, answers, shared, mailbox }
     }
@@ -100,8 +99,13 @@ impl<A: Application> Thread<A> {
             let output = self.apply(command.version, &command.bytes).map_err(Error::machine)?;
             let is_awaited = |call: &Call<_>| command.session == 0 || !call.reply.is_closed();
             match proposals.next_if(|(proposed, call)| *proposed == index && is_awaited(call)) {
-                Some((_, call)) => self.answers.add(call, Ok((index, Some(output)))),
-                None if command.session > 0 => self.keep_output(command.session, output),
+                Some((_, call)) => {
+                    if command.session > 0 {
+                        self.outputs.keep(command.session, index, A::clone_output(&output));
+                    }
+                    self.answers.add(call, Ok((index, Some(output))));
+                }
+                None if command.session > 0 => self.outputs.keep(command.session, index, Some(output)),
                 None => self.answers.send_if_due(),
             }
             if self.unflushed >= self.shared.limits.in_flight() / 4 {
@@ -113,22 +117,13 @@ impl<A: Application> Thread<A> {
         reads.into_iter().try_for_each(|call| self.perform(call)).map_err(Error::machine)
     }
 
-    fn keep_output(&mut self, session: u64, output: A::Output) {
-        self.outputs.insert(session, (self.applied, output));
-        if self.outputs.len() as u64 > SESSIONS {
-            let oldest = self.outputs.iter().min_by_key(|(_, (index, _))| *index).map(|(session, _)| *session);
-            self.outputs.remove(&oldest.expect("there are some"));
-        }
-    }
-
     /// Answers a proposal whose command was applied earlier.
     fn answer_retry(&mut self, index: u64, call: Call<A::Output>) {
         let session = match call.action {
             Action::ProposeOnce { session, .. } if !call.reply.is_closed() => Some(session),
             _ => None,
         };
-        let session = session.filter(|session| self.outputs.get(session).is_some_and(|(kept, _)| *kept == index));
-        let output = session.and_then(|session| self.outputs.remove(&session)).map(|(_, output)| output);
+        let output = session.and_then(|session| self.outputs.get(session, index, &self.machine));
         self.answers.add(call, Ok((index, output)));
     }
 

@@ -1,0 +1,56 @@
+//! The output of each session's last command, for a retry.
+
+use crate::consensus::replicated_log::SESSIONS;
+use crate::runtime::replica::application::Application;
+use std::collections::BTreeMap;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// A replay that takes longer than this is repeated only so often that it has a tenth of the machine's time.
+const SLOW_REPLAY: Duration = Duration::from_secs(1);
+
+pub(super) struct Outputs<A: Application> {
+    /// Each session's index, and its output unless a caller has taken the only copy.
+    sessions: BTreeMap<u64, (u64, Option<A::Output>)>,
+    next_replay: Instant,
+}
+
+impl<A: Application> Outputs<A> {
+    pub fn new() -> Self {
+        Outputs { sessions: BTreeMap::new(), next_replay: Instant::now() }
+    }
+
+    pub fn keep(&mut self, session: u64, index: u64, output: Option<A::Output>) {
+        self.sessions.insert(session, (index, output));
+        if self.sessions.len() as u64 > SESSIONS {
+            let oldest = self.sessions.iter().min_by_key(|(_, (index, _))| *index).map(|(session, _)| *session);
+            self.sessions.remove(&oldest.expect("there are some"));
+        }
+    }
+
+    pub fn get(&mut self, session: u64, index: u64, machine: &A) -> Option<A::Output> {
+        if self.sessions.get(&session).filter(|(kept, _)| *kept == index)?.1.is_none() {
+            self.replay(index, machine);
+        }
+        let (_, kept) = self.sessions.get_mut(&session)?;
+        kept.as_ref().and_then(A::clone_output).or_else(|| kept.take())
+    }
+
+    /// One replay recovers the outputs of all sessions, since many clients often lose their responses together.
+    fn replay(&mut self, needed: u64, machine: &A) {
+        let start = Instant::now();
+        if start < self.next_replay {
+            return;
+        }
+        let mut slots = BTreeMap::from_iter(self.sessions.values_mut().map(|(index, output)| (*index, output)));
+        let replayed = machine.recompute_outputs(needed, &mut |index, output| {
+            if let Some(slot) = slots.remove(&index) {
+                *slot = Some(output);
+            }
+        });
+        replayed.unwrap_or_else(|error| tracing::warn!("cannot recompute the output of a retry: {error}"));
+        if start.elapsed() > SLOW_REPLAY {
+            self.next_replay = start + 10 * start.elapsed();
+        }
+    }
+}

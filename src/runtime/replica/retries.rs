@@ -1,0 +1,50 @@
+//! The digest of each session's last command, which distinguishes a retry from another command.
+
+use super::encoding::{Blob, unordered_digest};
+use super::format::Upgrades;
+use super::stand_in::Tagged;
+use crate::consensus::replicated_log::SESSIONS;
+use imbl::OrdMap;
+use serde::{Deserialize, Serialize};
+
+/// Replicated, and cheap to clone.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) struct LastCommands(OrdMap<u64, Digest>);
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+struct Digest {
+    index: u64,
+    version: u32,
+    ordered: u32,
+    unordered: u64,
+}
+
+impl LastCommands {
+    pub fn record(&mut self, index: u64, Tagged { bytes, version, session }: &Tagged) {
+        let (ordered, unordered) = (crc32fast::hash(bytes.bytes()), unordered_digest(bytes.bytes()));
+        self.0.insert(*session, Digest { index, version: *version, ordered, unordered });
+        // The engine also counts a retry as a use of its session, so more sessions are kept than it has.
+        if self.0.len() as u64 > 4 * SESSIONS {
+            let mut by_age = Vec::from_iter(self.0.iter().map(|(session, digest)| (digest.index, *session)));
+            by_age.sort_unstable();
+            by_age.iter().take(SESSIONS as usize).for_each(|(_, session)| _ = self.0.remove(session));
+        }
+    }
+
+    /// Returns whether the session's command at `index` is known to be another than this one.
+    pub fn differs(&self, index: u64, command: &Tagged, ignores_order: bool, upgrades: &Upgrades) -> bool {
+        let Some(last) = self.0.get(&command.session).filter(|last| last.index == index) else { return false };
+        let convert = || {
+            let current = upgrades.command(command.version, &command.bytes).ok()?;
+            upgrades.downgrade(last.version, current.into_owned()).ok()?
+        };
+        let same_version = if last.version == command.version { Some(command.bytes.clone()) } else { convert() };
+        same_version.as_ref().map(Blob::bytes).is_none_or(|bytes| {
+            unordered_digest(bytes) != last.unordered || !ignores_order && crc32fast::hash(bytes) != last.ordered
+        })
+    }
+
+    pub fn encode(&self) -> Option<Blob> {
+        (!self.0.is_empty()).then(|| postcard::to_stdvec(self).expect("it is plain data")[..].into())
+    }
+}
