@@ -38,7 +38,7 @@ pub(super) struct Shared {
     /// The replica's process, in a sandbox.
     pub process: Option<Process>,
     pub members: Arc<Members>,
-    counters: Arc<Counters>,
+    pub counters: Arc<Counters>,
     pub subscribers: Isolated<Subscribers>,
     /// A permit for each byte that may be in flight.
     pub room: Arc<Semaphore>,

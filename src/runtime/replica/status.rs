@@ -1,5 +1,6 @@
 //! The status of a replica, as a channel and as metrics.
 
+use super::engine::View;
 use super::shared::Shared;
 use super::stand_in::StandIn;
 use crate::consensus::replicated_log::DurableOf;
@@ -7,9 +8,11 @@ use crate::runtime::host::lock;
 use metrics::{Label, gauge};
 use serde::Serialize;
 use stateright::actor::Id;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
 use tokio::sync::watch;
+use tokio::time::Instant;
 
 /// The role of a replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -33,7 +36,8 @@ pub enum Role {
 ///
 /// The log also has entries that are not commands, so its indices are higher than those of commands. Each number is
 /// also a gauge of the `metrics` facade, with the labels `cluster` and `node`: `synod_replica_term`, and so on. The
-/// role is `synod_replica_is_leader`, and `synod_replica_follower_lag` has the label `peer`.
+/// role is `synod_replica_is_leader`. `synod_replica_follower_lag` and `synod_replica_last_contact_seconds` have the
+/// label `peer`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Status {
@@ -55,6 +59,9 @@ pub struct Status {
     pub version: u32,
     /// On the leader, the number of log entries that each other member has not acknowledged.
     pub follower_lag: BTreeMap<usize, u64>,
+    /// The time since the last message, in whole seconds: on the leader from each other member, and elsewhere from the
+    /// leader. It is zero while they exchange heartbeats, and counts from the change of leader at the earliest.
+    pub last_contact: BTreeMap<usize, Duration>,
 }
 
 /// The engine's part of the status. It is updated after each batch, without allocating.
@@ -79,17 +86,20 @@ impl Figures {
 pub(super) struct Reporter {
     channel: watch::Sender<Status>,
     labels: Vec<Label>,
+    /// The number of messages from each peer in [`Status::last_contact`], and the time when it last changed.
+    contacts: BTreeMap<usize, (u64, Instant)>,
 }
 
 impl Reporter {
     pub fn new(channel: watch::Sender<Status>, cluster: &str, id: usize) -> Self {
         Reporter {
             channel,
+            contacts: BTreeMap::new(),
             labels: vec![Label::new("cluster", cluster.to_string()), Label::new("node", id.to_string())],
         }
     }
 
-    pub fn report(&self, shared: &Shared) {
+    pub fn report(&mut self, shared: &Shared) {
         let (view, figures) = (shared.view.borrow().clone(), lock(&shared.figures));
         let last = figures.status.last_log_index;
         let others = figures.matched.iter().filter(|(id, _)| *id != shared.id.into());
@@ -101,15 +111,31 @@ impl Reporter {
             applied_index: shared.applied.load(Relaxed),
             version: *shared.version.borrow(),
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
+            last_contact: self.last_contact(shared, &view),
             ..figures.status.clone()
         };
         drop(figures);
         self.publish(status);
     }
 
+    fn last_contact(&mut self, shared: &Shared, view: &View) -> BTreeMap<usize, Duration> {
+        let own = Id::from(shared.id);
+        let is_expected = |peer: &Id| *peer != own && [Some(own), Some(*peer)].contains(&view.leader);
+        let contact = |peer: Id| {
+            let (id, count) = (usize::from(peer), shared.counters.received_from(peer));
+            (
+                id,
+                self.contacts.get(&id).copied().filter(|(known, _)| *known == count).unwrap_or((count, Instant::now())),
+            )
+        };
+        self.contacts = view.configuration.members().iter().filter(is_expected).map(contact).collect();
+        self.contacts.iter().map(|(id, (_, time))| (*id, Duration::from_secs(time.elapsed().as_secs()))).collect()
+    }
+
     pub fn report_stop(&self) {
         let last = self.channel.borrow().clone();
-        self.publish(Status { role: Role::Stopped, leader: None, follower_lag: BTreeMap::new(), ..last });
+        let (follower_lag, last_contact) = Default::default();
+        self.publish(Status { role: Role::Stopped, leader: None, follower_lag, last_contact, ..last });
     }
 
     fn publish(&self, status: Status) {
@@ -125,11 +151,15 @@ impl Reporter {
             gauge!(name, self.labels.clone()).set(value as f64);
         }
         let before = self.channel.borrow().clone();
+        let labels = |peer: &usize| [&self.labels[..], &[Label::new("peer", peer.to_string())]].concat();
         // A former leader resets its gauges.
-        for peer in before.follower_lag.keys().chain(status.follower_lag.keys()) {
-            let labels = [&self.labels[..], &[Label::new("peer", peer.to_string())]].concat();
-            gauge!("synod_replica_follower_lag", labels)
-                .set(status.follower_lag.get(peer).map_or(0.0, |lag| *lag as f64));
+        for peer in BTreeSet::from_iter(before.follower_lag.keys().chain(status.follower_lag.keys())) {
+            let lag = status.follower_lag.get(peer).copied().unwrap_or(0);
+            gauge!("synod_replica_follower_lag", labels(peer)).set(lag as f64);
+        }
+        for peer in BTreeSet::from_iter(before.last_contact.keys().chain(status.last_contact.keys())) {
+            let silence = status.last_contact.get(peer).copied().unwrap_or_default();
+            gauge!("synod_replica_last_contact_seconds", labels(peer)).set(silence);
         }
         if status != before {
             self.channel.send_replace(status);

@@ -119,6 +119,11 @@ impl Counters {
         self.lines().iter().filter(|(_, line)| reached(line)).map(|(id, _)| *id).collect()
     }
 
+    /// Returns the number of messages that have arrived from a peer.
+    pub(in crate::runtime) fn received_from(&self, peer: Id) -> u64 {
+        self.lines().get(&peer).map_or(0, |line| line.received.messages())
+    }
+
     /// Returns whether no connected peer has messages to get or a query to answer. An answer that meets a closed
     /// socket resets the connection, which loses what is still on it.
     pub(in crate::runtime) fn is_drained(&self) -> bool {
