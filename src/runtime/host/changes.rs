@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The address of each added or moved node, and `None` for each removed one. Unchanged founders are omitted.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Changes {
     nodes: BTreeMap<usize, Option<String>>,
@@ -42,6 +42,11 @@ impl Changes {
     /// Returns whether the node was removed.
     pub fn removes(&self, id: usize) -> bool {
         self.of(id) == Some(&None)
+    }
+
+    /// Returns the founders and the added nodes, unless they were removed.
+    pub(super) fn members(&self, founders: usize) -> impl Iterator<Item = usize> {
+        (0..founders).chain(self.nodes.range(founders..).map(|(id, _)| *id)).filter(|id| !self.removes(*id))
     }
 
     /// Gives a node an address, or removes it.

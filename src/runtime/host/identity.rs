@@ -1,8 +1,8 @@
 //! What hosts say about themselves when they connect, and which nodes they reject as foreign.
 
 use super::Members;
-use super::record::Stage;
-use crate::runtime::transport::tcp::{Introductions, StoreNumber};
+use super::decisions::Credentials;
+use crate::runtime::transport::tcp::Introductions;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -16,13 +16,10 @@ const LABEL: &str = "cluster_label";
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Introduction {
     algorithm: String,
-    founders: usize,
-    cluster: Option<u64>,
-    store: StoreNumber,
+    #[serde(flatten)]
+    credentials: Credentials,
     #[serde(default)]
     generation: u64,
-    /// Whether the sender dials an edited address, at which it has not met the receiver yet. It may be mistyped.
-    is_address_new: bool,
     application: Map<String, Value>,
 }
 
@@ -45,7 +42,9 @@ impl Members {
 
     /// A member that joined after a founder had left can learn the cluster's ID only in this way.
     pub(super) fn adopt_cluster_of(&self, peer: usize) {
-        let Some((store, cluster)) = self.live().introductions.get(&peer).map(|it| (it.store, it.cluster)) else {
+        let Some(Credentials { store, cluster, .. }) =
+            self.live().introductions.get(&peer).map(|it| it.credentials.clone())
+        else {
             return;
         };
         let mut record = self.record();
@@ -59,12 +58,12 @@ impl Members {
         let mut record = self.record();
         if theirs.generation > record.generations.get(&peer).copied().unwrap_or(0) {
             record.generations.insert(peer, theirs.generation);
-            if record.stores.get(&peer).is_some_and(|former| *former != theirs.store) {
+            if record.stores.get(&peer).is_some_and(|former| *former != theirs.credentials.store) {
                 tracing::warn!(
                     node = self.id(),
                     "node {peer} has lost its storage, and has started with a replacement"
                 );
-                record.stores.insert(peer, theirs.store);
+                record.stores.insert(peer, theirs.credentials.store);
                 record.seen.remove(&peer);
             }
         }
@@ -72,38 +71,27 @@ impl Members {
 
     fn objection(&self, peer: usize, theirs: &Introduction) -> Option<String> {
         let (record, algorithm) = (self.record(), &self.owner.algorithm);
-        let is_recorded = record.stores.get(&peer) == Some(&theirs.store);
         let labels = theirs.application.get(LABEL).zip(record.application.get(LABEL));
         if let Some((there, here)) = labels.filter(|(there, here)| there != here) {
             Some(format!("it belongs to the cluster {there}, and this node to {here}"))
-        } else if record.founders == 0 || theirs.founders == 0 {
-            // Without a founding, nodes have never had to agree on more than the cluster's name.
-            None
-        } else if theirs.algorithm != *algorithm {
+        } else if record.founders > 0 && theirs.credentials.founders > 0 && theirs.algorithm != *algorithm {
+            // Without a founding, nodes have never had to agree on that name.
             Some(format!("it runs {:?}, and this node {algorithm:?}", theirs.algorithm))
-        } else if theirs.founders != record.founders {
-            let (there, here) = (theirs.founders, record.founders);
-            Some(format!("its cluster was founded by {there} nodes, and this node's by {here}"))
-        } else if !is_recorded && theirs.cluster.zip(record.cluster).is_some_and(|(there, here)| there != here) {
-            Some("it belongs to another cluster of the same name; check the addresses".to_string())
         } else {
             let are_founders = peer.max(self.id()) < record.founders;
-            self.extension?.objection(&record.application, &theirs.application, are_founders)
+            let of_program = || self.extension?.objection(&record.application, &theirs.application, are_founders);
+            record.objection(self.id(), peer, &theirs.credentials).or_else(of_program)
         }
     }
 }
 
 impl Introductions for Members {
     fn introduce(&self, peer: Id) -> Vec<u8> {
-        let has_connected = self.live().connected.contains(&peer.into());
         let record = self.record();
         let introduction = Introduction {
             algorithm: self.owner.algorithm.clone(),
-            founders: record.founders,
-            cluster: record.cluster,
-            store: record.store,
+            credentials: record.credentials(self.id(), peer.into()),
             generation: record.generation,
-            is_address_new: !has_connected && record.edited.contains_key(&peer.into()),
             application: record.application.clone(),
         };
         serde_json::to_vec(&introduction).expect("it is plain data")
@@ -133,14 +121,31 @@ impl Introductions for Members {
         objection.is_none()
     }
 
-    fn may_have_replaced(&self, introduction: Option<&[u8]>) -> bool {
-        let theirs = introduction.and_then(|bytes| serde_json::from_slice::<Introduction>(bytes).ok());
-        if theirs.is_some_and(|theirs| theirs.is_address_new || theirs.algorithm != self.owner.algorithm) {
-            return false;
+    fn reached(&self, peer: Id) {
+        let store = self.live().introductions.get(&peer.into()).map(|theirs| theirs.credentials.store);
+        let mut record = self.record();
+        if record.stores.get(&peer.into()).is_none_or(|known| Some(*known) == store) {
+            record.unconfirmed.remove(&peer.into());
         }
+    }
+
+    fn may_be_misdialed(&self, introduction: &[u8]) -> bool {
+        serde_json::from_slice::<Introduction>(introduction).is_ok_and(|theirs| theirs.credentials.is_address_new)
+    }
+
+    fn may_have_replaced(&self, peer: Id, introduction: Option<&[u8]>) -> bool {
+        let theirs = introduction.and_then(|bytes| serde_json::from_slice::<Introduction>(bytes).ok());
         let is_first_run = self.live().is_first_run;
         let record = self.record();
-        record.stage != Stage::Admitted || is_first_run && record.stores.is_empty()
+        let is_alike = |theirs: Introduction| {
+            theirs.algorithm == self.owner.algorithm
+                && theirs.application.get(LABEL).zip(record.application.get(LABEL)).is_none_or(|(a, b)| a == b)
+        };
+        theirs.is_none_or(is_alike) && record.may_have_replaced(peer.into(), is_first_run)
+    }
+
+    fn needs_gossip(&self) -> bool {
+        !self.is_admitted() && self.id() >= self.founders()
     }
 
     fn is_replacement(&self) -> bool {

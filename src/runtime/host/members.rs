@@ -53,6 +53,10 @@ pub(super) struct Live {
     gossip: Option<View>,
     /// The nodes whose removal is complete.
     gone: ProcessSet,
+    /// The voters in the node's log, with the version of the membership at that point.
+    voters: Option<(u64, ProcessSet)>,
+    /// The same from the newest view that includes this node.
+    heard_voters: Option<(u64, ProcessSet)>,
     /// The configuration in the node's log, if it has one.
     pub configuration: Option<Configuration>,
     /// The last introduction that was accepted from each node.
@@ -82,6 +86,9 @@ pub(in crate::runtime) struct View {
     pub leaving: BTreeMap<usize, String>,
     #[serde(default)]
     pub gone: ProcessSet,
+    /// Empty unless the sender's log has reached this version. Earlier releases send `None`.
+    #[serde(default)]
+    pub voters: Option<ProcessSet>,
 }
 
 /// What a program adds to the exchanges between hosts. `own` holds its fields of the member record.
@@ -154,15 +161,14 @@ impl Members {
     /// Fails if the file cannot be written. The next call tries again.
     pub fn save(&self) -> io::Result<()> {
         let mut saved = lock(&self.saved);
-        let may_be_admitted = {
+        let (may_be_admitted, voters) = {
             let live = self.live();
-            live.has_listened && live.refused_by.is_none()
+            (live.has_listened && live.refused_by.is_none(), live.heard_voters.map(|(_, voters)| voters))
         };
         let record = {
             let mut record = self.record();
-            let is_waiting = matches!(record.stage, Stage::Waiting | Stage::Suspected);
-            if is_waiting && may_be_admitted && record.awaited(self.id()).is_empty() {
-                record.stage = Stage::Admitted;
+            if may_be_admitted {
+                record.try_admit(self.id(), voters);
             }
             record.identify_cluster(self.id());
             record.clone()
@@ -243,6 +249,7 @@ impl Members {
         let gone: ProcessSet = changes.iter().map(|(id, _)| id).filter(is_gone).map(Id::from).collect();
         let mut live = self.live();
         live.configuration = Some(configuration);
+        live.voters = Some((changes.version(), configuration.voters()));
         if is_committed && live.gone.union(gone) != live.gone {
             live.gone = live.gone.union(gone);
             drop(live);
@@ -268,7 +275,8 @@ impl Members {
 
     /// Returns the peers whose first contact the node still waits for.
     pub(in crate::runtime) fn awaited(&self) -> Vec<usize> {
-        self.record().awaited(self.id())
+        let voters = self.live().heard_voters.map(|(_, voters)| voters);
+        self.record().awaited(self.id(), voters)
     }
 
     /// Returns a channel that reports changes of the members, of this node's standing, and of the connected peers.
@@ -277,13 +285,16 @@ impl Members {
     }
 
     /// Takes a peer's view of the membership.
-    pub(in crate::runtime) fn hear(&self, view: View) {
+    pub(in crate::runtime) fn hear(&self, from: Id, view: View) {
         let leaving = view.leaving.iter().map(|(id, address)| (*id, Some(address)));
         let is_valid = |(id, address): (usize, Option<&String>)| {
             id < ProcessSet::LIMIT && address.is_none_or(|address| no_address(address).is_none())
         };
         if view.founders != self.founders() || !view.changes.iter().chain(leaving).all(is_valid) {
             return;
+        }
+        if !self.is_admitted() {
+            self.hear_voters(from, &view);
         }
         let mut live = self.live();
         let is_gone = view.gone.contains(self.owner.node) && view.changes.removes(self.id());
@@ -295,6 +306,29 @@ impl Members {
             drop(live);
             self.notify();
         }
+    }
+
+    /// Takes the voters on which the admission of a later member depends.
+    fn hear_voters(&self, from: Id, view: &View) {
+        let others = || view.changes.members(view.founders).filter(|id| *id != self.id()).map(Id::from).collect();
+        let voters = view.voters.unwrap_or_else(others);
+        if voters.is_empty() || view.changes.of(self.id()).is_none() {
+            return;
+        }
+        if self.record().is_lost_voter(self.id(), voters) {
+            return self.refused_by(from);
+        }
+        let newest = &mut self.live().heard_voters;
+        if newest.is_none_or(|(version, _)| version <= view.version) {
+            *newest = Some((view.version, voters));
+            self.notify();
+        }
+    }
+
+    /// Returns the members, including gossiped ones, and the removed nodes that may still vote.
+    pub(in crate::runtime) fn ids(&self) -> Vec<usize> {
+        let record = self.with_gossip();
+        record.changes.members(record.founders).chain(record.leaving.into_keys()).collect()
     }
 
     pub(super) fn record(&self) -> MutexGuard<'_, Record> {
@@ -339,7 +373,7 @@ impl PeerRegistry for Members {
     fn meet(&self, peer: Id, store: StoreNumber) -> bool {
         let (peer, mut saved) = (usize::from(peer), lock(&self.saved));
         let mut met = self.record().clone();
-        if saved.is_none() || *met.stores.entry(peer).or_insert(store) != store {
+        if saved.is_none() || !met.meet(peer, store) {
             return false;
         }
         if let Err(error) = write(&mut saved, met) {
@@ -374,20 +408,21 @@ impl PeerRegistry for Members {
             return None;
         }
         let Record { founders, version, changes, leaving, application, .. } = self.with_gossip();
-        let view = View { founders, version, changes, leaving, gone: self.live().gone };
+        let voters = self.live().voters.filter(|(known, _)| *known == version).unwrap_or_default().1;
+        let view = View { founders, version, changes, leaving, gone: self.live().gone, voters: Some(voters) };
         match self.extension {
             Some(extension) => extension.encode_view(&application, &view),
             None => serde_json::to_vec(&view).ok(),
         }
     }
 
-    fn merge_membership(&self, _: Id, view: &[u8]) {
+    fn merge_membership(&self, from: Id, view: &[u8]) {
         let view = match self.extension {
             Some(extension) => extension.decode_view(&self.record().application, view),
             None => serde_json::from_slice(view).ok(),
         };
         if let Some(view) = view {
-            self.hear(view);
+            self.hear(from, view);
         }
     }
 }

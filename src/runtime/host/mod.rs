@@ -46,6 +46,7 @@
 //! nothing](super::node::Builder::replaceable), or a copy of the log of a group's leader.
 
 mod changes;
+mod decisions;
 mod fallback;
 mod identity;
 mod members;

@@ -4,21 +4,20 @@
 //! `Replica` wrote up to commit 28eb5bf0 is converted when it is read.
 
 use super::Changes;
-use crate::quorum::majority;
 use crate::runtime::env::{self, fs};
 use crate::runtime::store::Moment;
 use crate::runtime::store::disk::replace_file;
 use crate::runtime::transport::tcp::{START_TIMES, StoreNumber};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::path::Path;
 
 const FORMAT: u32 = 1;
 
 /// How far the node's first start has come.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Stage {
     /// The storage may be incomplete, and no peer has seen it.
@@ -31,7 +30,7 @@ pub(super) enum Stage {
     Admitted,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Record {
     format: u32,
     #[serde(default)]
@@ -61,6 +60,12 @@ pub(super) struct Record {
     /// and those of members that it no longer lists.
     #[serde(default)]
     pub edited: BTreeMap<usize, String>,
+    /// The peers whose configured address was edited, until this node has reached them there.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unconfirmed: BTreeSet<usize>,
+    /// Whether a peer has refused this storage before its admission.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub was_refused: bool,
     /// The storage IDs of the peers.
     pub stores: BTreeMap<usize, StoreNumber>,
     /// The generations of those peers' storage, where they are not 0.
@@ -107,6 +112,8 @@ impl Record {
             changes,
             leaving: BTreeMap::new(),
             edited: BTreeMap::new(),
+            unconfirmed: BTreeSet::new(),
+            was_refused: false,
             stores: BTreeMap::new(),
             generations: BTreeMap::new(),
             seen: BTreeMap::new(),
@@ -140,6 +147,9 @@ impl Record {
             };
             self.edited.extend(wanted.map(|address| (id, address)));
         }
+        let changed =
+            (0..).zip(self.configured.iter().zip(configured)).filter(|(_, (old, new))| old != new && !new.is_empty());
+        self.unconfirmed.extend(changed.map(|(id, _)| id));
         self.configured = configured.to_vec();
     }
 
@@ -157,26 +167,6 @@ impl Record {
         self.edited.retain(|id, _| changes.of(*id) == self.changes.of(*id));
         (self.changes, self.version) = (changes.clone(), changes.version());
         true
-    }
-
-    /// Returns the peers that have yet to record the storage of node `own`; none once it may be admitted.
-    pub fn awaited(&self, own: usize) -> Vec<usize> {
-        let (is_founder, addresses) = (own < self.founders, self.addresses());
-        let count = if is_founder { self.founders } else { addresses.len() };
-        let peers = (0..count).filter(|peer| *peer != own && (is_founder || !addresses[*peer].is_empty()));
-        let (met, awaited): (Vec<_>, Vec<_>) = peers.partition(|peer| self.seen.contains_key(peer));
-        let has_majority = met.len() >= majority(met.len() + awaited.len());
-        if self.stage == Stage::Admitted || !is_founder && has_majority { Vec::new() } else { awaited }
-    }
-
-    /// Derives the cluster's ID, if node `own` has recorded the storage IDs of all founders.
-    pub fn identify_cluster(&mut self, own: usize) {
-        let store = |id| if id == own { Some(self.store) } else { self.stores.get(&id).copied() };
-        // FNV-1a, on whole storage IDs. It must be the same in every release.
-        let mix = |hash: u64, id| Some((hash ^ u64::from(store(id)?.get())).wrapping_mul(0x100_0000_01b3));
-        if self.cluster.is_none() && self.founders > 0 {
-            self.cluster = (0..self.founders).try_fold(0xcbf2_9ce4_8422_2325, mix);
-        }
     }
 
     /// Reads the file, if it exists.

@@ -3,6 +3,7 @@
 //! The directory holds the member record, and the storage in `log/`. The record is written first, and says whether the
 //! storage is complete, which makes the creation atomic.
 
+use super::decisions::may_create;
 use super::record::{Record, Stage};
 use super::{Changes, Extension, Members, micros};
 use crate::runtime::Config;
@@ -88,12 +89,18 @@ impl Site {
 
     /// Refuses to create a directory if a peer has evidence that the node had one. Changes nothing.
     pub async fn check_first_start(&self) -> Result<(), Error> {
-        if self.is_replaceable || self.is_admitted || self.has_record() || fs::exists(&self.directory.join(disk::FILE))
-        {
+        if self.is_replaceable || self.has_record() || fs::exists(&self.directory.join(disk::FILE)) {
             return Ok(());
         }
-        if let Some(peer) = knowing_peer(&self.config).await {
-            let path = self.directory.display();
+        let path = self.directory.display();
+        if !may_create(self.config.found, !self.is_static && self.config.id >= self.founders) {
+            return Err(Error::LostState(format!(
+                "{path} has no storage, and the options say that this is not its first start"
+            )));
+        }
+        if !self.is_admitted
+            && let Some(peer) = knowing_peer(&self.config).await
+        {
             return Err(Error::LostState(format!("node {peer} has seen it with storage, but {path} has none")));
         }
         let founders = &self.config.addresses[..self.founders];

@@ -2,7 +2,6 @@
 //! files.
 
 use super::fallback::Fallback;
-use super::record::Stage;
 use super::{Members, Site, lock};
 use crate::quorum::ProcessSet;
 use crate::runtime::Config;
@@ -63,7 +62,8 @@ impl Supervisor {
         members.live().is_first_run = incarnation == 1 || !is_admitted;
         // A disconnected peer dials at least that often.
         let interval = config.transport.keep_alive.min(config.transport.backoff_limit);
-        let listening = if members.id() < members.founders() { interval + interval / 4 } else { Duration::ZERO };
+        let may_be_wiped_founder = members.id() < members.founders() && config.found != Some(true);
+        let listening = if may_be_wiped_founder { interval + interval / 4 } else { Duration::ZERO };
         let (end, listener) = (CancellationToken::new(), members.clone());
         let listen = async move {
             sleep(listening).await;
@@ -108,7 +108,7 @@ impl Supervisor {
         let (members, policy) = (self.members, self.policy);
         let close = move || {
             if policy.stops_when_refused && members.is_refused() {
-                members.suspect();
+                members.record().on_refusal(members.id());
             }
             if members.deleted().is_none() {
                 members.save().unwrap_or_else(|error| tracing::error!("{error}"));
@@ -116,16 +116,6 @@ impl Supervisor {
             *lock(&members.saved) = None;
         };
         let _ = timeout(CLOSING, spawn_blocking(close)).await;
-    }
-}
-
-impl Members {
-    /// Makes a sole founder listen for its former peers at the next start too, although it was admitted.
-    fn suspect(&self) {
-        let mut record = self.record();
-        if record.founders == 1 && self.id() == 0 && record.stores.is_empty() && record.stage == Stage::Admitted {
-            record.stage = Stage::Suspected;
-        }
     }
 }
 

@@ -6,8 +6,9 @@
 //! addresses = ["10.0.0.1:7400", "10.0.0.2:7400", "orders-3.example:7400"]
 //!
 //! # Everything below is optional. The values shown are the defaults, except for
-//! # `data`, `seed`, `listen`, `record.directory` and `transport.tls`.
+//! # `data`, `found`, `seed`, `listen`, `record.directory` and `transport.tls`.
 //! data = "/var/lib/orders"        # directory of the node storage; default: none
+//! found = false                   # whether an empty directory is a first start; default: ask the peers
 //! seed = 7                        # for random choices and timer durations; default: new at each start
 //! batch = 256                     # maximum steps that are made durable together
 //! listen = "0.0.0.0:7400"         # address to bind; default: this node's entry in `addresses`
@@ -89,6 +90,13 @@ pub struct Config {
     /// The directory of the node storage, for programs that open one.
     #[serde(default)]
     pub data: Option<PathBuf>,
+    /// Whether an empty directory means a first start, for a node that creates its own directory.
+    ///
+    /// Set it to `true` for the first start, and to `false` afterwards: the node then reports an empty directory as
+    /// [lost](super::Error::LostState), whatever its peers can tell. By default it relies on its peers, which [cannot
+    /// detect every loss](crate::runtime::host).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub found: Option<bool>,
     /// The seed for random choices and timer durations. Without it, each start uses a new seed.
     #[serde(default)]
     pub seed: Option<u64>,
@@ -161,6 +169,7 @@ impl Config {
             id,
             addresses: addresses.into_iter().map(Into::into).collect(),
             data: None,
+            found: None,
             seed: None,
             batch: batch(),
             listen: None,

@@ -367,7 +367,7 @@ impl<O: Send + 'static> Driver<O> {
                 self.applier.behind(peer, index);
             }
             Indication::Received(peer, Note::Transfer(message)) => self.applier.received(peer, message),
-            Indication::Received(_, Note::Roster(roster)) => self.shared.members.hear(roster.view()),
+            Indication::Received(peer, Note::Roster(roster)) => self.shared.members.hear(peer, roster.view()),
             Indication::Foreign(peer) => self.shared.note(format!(
                 "replica {} was created with another initial state, engine or number of founders, and is ignored; a \
                  replica that is added later needs Options::join, and the program of a member",
@@ -449,8 +449,7 @@ impl<O: Send + 'static> Driver<O> {
             members.set(ORIGIN, origin);
             self.readiness.origin = origin;
         }
-        let addresses = members.peer_addresses();
-        let ids = (0..addresses.len()).filter(|id| !addresses[*id].is_empty());
+        let ids = members.ids().into_iter();
         let common = program.common_version_of(self.shared.id, ids, &peers).max(seen.min(program.version()));
         if common > program.common_version {
             program.common_version = common;

@@ -90,8 +90,8 @@ impl Display for Error {
             Error::LostState(evidence) => write!(
                 f,
                 "this replica has lost data: {evidence}; start it on its current directory if that still exists, \
-                 or else remove it from the cluster and add a replica with a new ID (without a majority, see \
-                 Options::recover_with_data_loss)"
+                 or else remove it from the cluster and add a replica with a new ID (without a majority or with \
+                 Multi-Paxos, see Options::restore and Options::recover_with_data_loss)"
             ),
             Error::Machine(error) => write!(f, "the state machine failed: {error}"),
             Error::QueryPanicked(message) => write!(f, "the query panicked: {message}"),

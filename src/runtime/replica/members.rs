@@ -99,7 +99,7 @@ impl Roster {
     /// Returns the roster as gossip.
     pub fn view(&self) -> View {
         let (leaving, gone) = Default::default();
-        View { founders: self.founders, version: self.version, changes: self.addresses(), leaving, gone }
+        View { founders: self.founders, version: self.version, changes: self.addresses(), leaving, gone, voters: None }
     }
 
     pub fn is_removed(&self, id: usize) -> bool {

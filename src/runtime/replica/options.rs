@@ -79,6 +79,19 @@ impl Options {
         Options { founders, ..self }
     }
 
+    /// Declares the first start of a founder. The cluster starts as soon as all founders have connected.
+    pub fn found(mut self) -> Self {
+        self.config.found = Some(true);
+        self
+    }
+
+    /// Declares that the cluster exists. A founder with an empty directory then fails with [`Error::LostState`], even
+    /// if no peer can reach it. Use it in production for every start after the first.
+    pub fn never_found(mut self) -> Self {
+        self.config.found = Some(false);
+        self
+    }
+
     /// Sets how long a call waits while the replica makes no progress. The default is 10 s.
     pub fn timeout(self, timeout: Duration) -> Self {
         Options { timeout, ..self }

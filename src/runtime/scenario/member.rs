@@ -18,6 +18,7 @@ pub(super) struct Member<H> {
     pub is_removed: bool,
     /// Whether it is no longer restarted.
     pub is_retired: bool,
+    has_opened: bool,
     pub has_served: bool,
     /// Whether its volume was wiped or replaced. Only then may it report lost state.
     pub is_damaged: bool,
@@ -50,6 +51,7 @@ impl<H> Member<H> {
             is_added: is_founder,
             is_removed: false,
             is_retired: false,
+            has_opened: false,
             has_served: false,
             is_damaged: false,
             is_old_copy: false,
@@ -95,7 +97,7 @@ pub(super) async fn supervise<S: Service>(cluster: Arc<Cluster<S>>, id: usize) {
 async fn serve<S: Service>(cluster: Arc<Cluster<S>>, id: usize, mistake: Option<Mistake>) -> Exit {
     match S::open(&cluster, config(&cluster, id, mistake.as_ref()), mistake).await {
         Ok(handle) => {
-            cluster.member(id, |member| member.handle = Some(handle.clone()));
+            cluster.member(id, |member| (member.handle, member.has_opened) = (Some(handle.clone()), true));
             S::stopped(&handle).await
         }
         Err(exit) => exit,
@@ -111,6 +113,7 @@ fn config<S: Service>(cluster: &Cluster<S>, id: usize, mistake: Option<&Mistake>
         let removed = cluster.those(|member| member.is_removed).into_iter().filter(|other| *other != id);
         removed.for_each(|other| config.addresses[other].clear());
     }
+    config.found = cluster.service.declares_first_start().then(|| !cluster.member(id, |member| member.has_opened));
     match mistake {
         Some(Mistake::ClusterName) => config.cluster = format!("mistyped-{id}"),
         Some(Mistake::Address(peer, address)) => config.addresses[*peer].clone_from(address),

@@ -118,10 +118,7 @@ impl<S: Service> Target<S> {
                 let end = Instant::now() + self.duration;
                 self.degrade("pause", |it, _| it.paused_until = it.paused_until.max(Some(end))).await;
             }
-            Action::Isolate => {
-                let others = (0..MACHINES).map(|other| cluster.machine(other));
-                self.cut("isolate", others.flat_map(|other| [(machine, other), (other, machine)]).collect()).await;
-            }
+            Action::Isolate => self.isolate().await,
             Action::CutOneWay => {
                 let from = self.random.below(cluster.size());
                 let event = format!("drop the packets from {} to", cluster.name(from));
@@ -193,6 +190,12 @@ impl<S: Service> Target<S> {
         lock(network).change_cuts(|cuts| routes.iter().for_each(|route| _ = cuts.remove(route)));
     }
 
+    async fn isolate(&self) {
+        let (cluster, machine) = (&self.cluster, self.cluster.machine(self.id));
+        let others = (0..MACHINES).map(|other| cluster.machine(other));
+        self.cut("isolate", others.flat_map(|other| [(machine, other), (other, machine)]).collect()).await;
+    }
+
     async fn hide_name(&self) {
         let (network, address) = (&self.cluster.run.world.network, self.cluster.address(self.id));
         lock(network).unresolved.insert(address.clone());
@@ -220,15 +223,17 @@ impl<S: Service> Target<S> {
         }
     }
 
-    /// A machine that returns with a new volume often has a new address too.
+    /// A machine that returns with a new volume is often unreachable at first.
     async fn wipe(&mut self) {
         self.note("wipe the volume of");
         self.cluster.member(self.id, |member| {
             (member.next_volume, member.is_damaged, member.is_old_copy) = (Some(Vec::new()), true, false);
             member.kill();
         });
-        if self.random.below(2) == 0 {
-            self.hide_name().await;
+        match self.random.below(3) {
+            0 => self.hide_name().await,
+            1 => self.isolate().await,
+            _ => {}
         }
     }
 
@@ -255,20 +260,31 @@ impl<S: Service> Target<S> {
             self.cluster.member(self.id, |member| member.mistake = mistake);
             self.cluster.member(self.id, Member::kill);
         };
-        // A node that is admitted without its peers has founded a cluster with those options, for good.
-        let is_alone = self.cluster.service.founders() == 1 && self.id == 0 || S::ADDRESSES.is_some();
-        if !is_alone || self.cluster.member(self.id, |member| member.has_served && !member.is_damaged) {
-            restart_with(Some(mistake.clone()));
-            self.last(&format!("make the mistake {mistake:?} in the options of")).await;
-            restart_with(None);
+        let (cluster, id) = (&self.cluster, self.id);
+        if !cluster.member(id, |member| member.has_served && !member.is_damaged)
+            && !matches!(mistake, Mistake::Address(..))
+        {
+            // A node that is admitted without its peers would found a cluster with those options, for good.
+            let is_alone = cluster.service.founders() == 1 && id == 0 || S::ADDRESSES.is_some();
+            // Under another name or engine, a node that still waits replaces the storage that its peers have recorded.
+            let replaces_storage = mistake != Mistake::NoJoin && cluster.member(id, |member| member.starts > 0);
+            if is_alone || replaces_storage && !S::tolerates_loss(cluster, id) {
+                return;
+            }
+            cluster.member(id, |member| member.is_damaged |= replaces_storage);
         }
+        restart_with(Some(mistake.clone()));
+        self.last(&format!("make the mistake {mistake:?} in the options of")).await;
+        restart_with(None);
     }
 
     /// Gives a node of a running foreign cluster the address of this member.
     async fn misdirect(mut self, foreign: Arc<Cluster<S>>) {
         let (count, peer) = (foreign.size(), self.id);
         let id = self.random.below(count);
-        if peer < count && foreign.last_seen(id, peer).is_some() {
+        // At a spare address, the two clusters can be told apart once both have used one ID.
+        let is_spare = S::ADDRESSES.is_some() && peer >= count && self.cluster.last_seen(peer, id).is_some();
+        if foreign.last_seen(id, if is_spare { (id + 1) % count } else { peer }).is_some() {
             let mistake = Mistake::Address(peer, self.cluster.address(peer));
             Target { cluster: foreign, id, ..self }.misconfigure(mistake).await;
         }

@@ -24,6 +24,11 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
         true
     }
 
+    /// Returns whether the operator says in the options which start is a member's first.
+    fn declares_first_start(&self) -> bool {
+        true
+    }
+
     /// Returns whether the guarantees cover the loss of this member's storage now.
     fn tolerates_loss(cluster: &Cluster<Self>, id: usize) -> bool;
 

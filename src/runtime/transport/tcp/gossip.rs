@@ -21,9 +21,15 @@ use tokio::time::{sleep, timeout};
 /// The maximum size of a view, in bytes.
 const LIMIT: usize = 64 << 10;
 
-/// Exchanges views with the peer whenever there has been no common connection for a keepalive interval.
+/// Exchanges views with the peer whenever there has been no common connection for a keepalive interval. A node
+/// that waits for its admission does so anyway, since it has no log from which to learn the members.
 pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
     let Some(known) = shared.known.as_ref().filter(|known| known.others.membership().is_some()) else { return };
+    while !known.is_refused() && shared.host().is_some_and(|host| host.needs_gossip()) {
+        let was_connected = *peer.common.borrow() > 0;
+        let _ = timeout(shared.settings.handshake, dial(shared, known, peer)).await;
+        let _ = timeout(shared.settings.keep_alive, peer.has_common(!was_connected)).await;
+    }
     while !known.is_refused() {
         peer.has_common(false).await;
         tokio::select! {

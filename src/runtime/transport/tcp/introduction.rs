@@ -22,9 +22,18 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Returns whether the node with this introduction belongs to the cluster.
     fn accepts(&self, peer: Id, introduction: &[u8]) -> bool;
 
+    /// Notes that this node has dialed `peer`, and has accepted its introduction.
+    fn reached(&self, peer: Id);
+
+    /// Returns whether the caller may have dialed this node by mistake, so that its expectations prove nothing.
+    fn may_be_misdialed(&self, introduction: &[u8]) -> bool;
+
+    /// Returns whether this node needs the views of its peers even while it is connected to them.
+    fn needs_gossip(&self) -> bool;
+
     /// Returns whether this node may have just replaced one that the caller knew, even if the caller seems to belong to
     /// another cluster. Earlier releases send no introduction.
-    fn may_have_replaced(&self, introduction: Option<&[u8]>) -> bool;
+    fn may_have_replaced(&self, peer: Id, introduction: Option<&[u8]>) -> bool;
 
     /// Returns whether this node's storage may rightly take the place of storage that its peers have recorded.
     fn is_replacement(&self) -> bool;
@@ -40,7 +49,7 @@ where
 {
     let theirs = receive(stream, LIMIT).await?;
     send(stream, &host.introduce(peer)).await?;
-    if host.accepts(peer, &theirs) { Ok(()) } else { Err(Failure::Refused(Refusal::Cluster)) }
+    host.accepts(peer, &theirs).then(|| host.reached(peer)).ok_or(Failure::Refused(Refusal::Cluster))
 }
 
 /// On the accepting side: takes the offer, and returns the caller's introduction.

@@ -165,8 +165,11 @@ async fn check_cluster<W>(
 ) -> Result<(), Failure> {
     let (Some(known), Some(host)) = (&shared.known, shared.host()) else { return Ok(()) };
     let theirs = if is_offered { Some(introduction::take(host, stream, id).await?) } else { None };
-    if known.is_other_storage(hello.to) && host.may_have_replaced(theirs.as_deref()) {
+    let is_other = known.is_other_storage(hello.to);
+    let is_misdialed = is_other && theirs.as_deref().is_some_and(|theirs| host.may_be_misdialed(theirs));
+    if is_other && !is_misdialed && host.may_have_replaced(id, theirs.as_deref()) {
         known.refused_by(id);
     }
-    if theirs.is_none_or(|theirs| host.accepts(id, &theirs)) { Ok(()) } else { Err(Failure::Refused(Refusal::Cluster)) }
+    let is_accepted = theirs.is_none_or(|theirs| host.accepts(id, &theirs));
+    if is_accepted && !is_misdialed { Ok(()) } else { Err(Failure::Refused(Refusal::Cluster)) }
 }

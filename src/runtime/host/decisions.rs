@@ -1,0 +1,125 @@
+//! The host's decisions on founding, identity and lost state. They are pure functions of the member record, and
+//! `model.rs` checks them exhaustively.
+
+use super::record::{Record, Stage};
+use crate::quorum::{ProcessSet, majority};
+use crate::runtime::transport::tcp::StoreNumber;
+use serde::{Deserialize, Serialize};
+
+/// What a node shows of its record when it connects.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Credentials {
+    pub founders: usize,
+    pub cluster: Option<u64>,
+    pub store: StoreNumber,
+    /// Whether the sender dials an edited address, at which it has not met the receiver yet. It may be mistyped.
+    pub is_address_new: bool,
+    /// In a cluster without founders, the storage IDs that the sender knows, apart from replaceable storage.
+    #[serde(default)]
+    pub stores: Vec<(usize, StoreNumber)>,
+}
+
+/// Returns whether a node may create storage, given [`Config::found`](crate::runtime::Config::found).
+pub(super) fn may_create(found: Option<bool>, is_joining: bool) -> bool {
+    found != Some(false) || is_joining
+}
+
+impl Record {
+    pub fn credentials(&self, own: usize, peer: usize) -> Credentials {
+        let (founders, cluster, store) = (self.founders, self.cluster, self.store);
+        Credentials {
+            founders,
+            cluster,
+            store,
+            is_address_new: self.unconfirmed.contains(&peer),
+            stores: self.known_stores(own),
+        }
+    }
+
+    /// Returns why node `own` takes the peer for a node of another cluster.
+    pub fn objection(&self, own: usize, peer: usize, theirs: &Credentials) -> Option<String> {
+        let is_foreign = if self.founders == 0 || theirs.founders == 0 {
+            are_unrelated(&self.known_stores(own), &theirs.stores)
+        } else if theirs.founders != self.founders {
+            let (there, here) = (theirs.founders, self.founders);
+            return Some(format!("its cluster was founded by {there} nodes, and this node's by {here}"));
+        } else {
+            let is_recorded = self.stores.get(&peer) == Some(&theirs.store);
+            !is_recorded && theirs.cluster.zip(self.cluster).is_some_and(|(there, here)| there != here)
+        };
+        is_foreign.then(|| "it belongs to another cluster of the same name; check the addresses".to_string())
+    }
+
+    /// A peer expects other storage at this node's address. Returns whether that is evidence of a loss even if the peer
+    /// seems foreign: a node that has lost its storage has also lost the identity of its cluster.
+    pub fn may_have_replaced(&self, peer: usize, is_first_run: bool) -> bool {
+        let has_no_identity = self.founders == 0 && !self.stores.contains_key(&peer);
+        self.stage != Stage::Admitted || is_first_run && self.stores.is_empty() || has_no_identity
+    }
+
+    /// Records the peer's storage. Returns `false` if another is recorded.
+    pub fn meet(&mut self, peer: usize, store: StoreNumber) -> bool {
+        *self.stores.entry(peer).or_insert(store) == store
+    }
+
+    /// Returns the peers that have yet to record the storage of node `own`; none once it may be admitted. A later
+    /// member needs the `voters` of a membership that includes it.
+    pub fn awaited(&self, own: usize, voters: Option<ProcessSet>) -> Vec<usize> {
+        let is_founder = own < self.founders;
+        let peers = match voters {
+            _ if self.stage == Stage::Admitted => return Vec::new(),
+            _ if is_founder => Vec::from_iter(0..self.founders),
+            Some(voters) => voters.iter().map(usize::from).collect(),
+            None => (0..).zip(self.addresses()).filter(|(_, address)| !address.is_empty()).map(|(id, _)| id).collect(),
+        };
+        let peers = peers.into_iter().filter(|peer| *peer != own);
+        let (met, awaited): (Vec<_>, Vec<_>) = peers.partition(|peer| self.seen.contains_key(peer));
+        if !is_founder && met.len() >= majority(met.len() + awaited.len()) { Vec::new() } else { awaited }
+    }
+
+    /// Returns whether these voters prove a loss. A later member votes only after it has been admitted.
+    pub fn is_lost_voter(&self, own: usize, voters: ProcessSet) -> bool {
+        own >= self.founders && self.stage == Stage::Waiting && voters.contains(own.into())
+    }
+
+    /// Admits node `own` if enough peers have recorded its storage.
+    pub fn try_admit(&mut self, own: usize, voters: Option<ProcessSet>) {
+        let is_member = own < self.founders || voters.is_some_and(|voters| !self.is_lost_voter(own, voters));
+        if matches!(self.stage, Stage::Waiting | Stage::Suspected) && is_member && self.awaited(own, voters).is_empty()
+        {
+            (self.stage, self.was_refused) = (Stage::Admitted, false);
+        }
+    }
+
+    /// Notes that a peer has refused node `own`. A sole founder then listens for its former peers at the next start
+    /// too, although it was admitted.
+    pub fn on_refusal(&mut self, own: usize) {
+        self.was_refused = self.stage == Stage::Waiting;
+        if self.founders == 1 && own == 0 && self.stores.is_empty() && self.stage == Stage::Admitted {
+            self.stage = Stage::Suspected;
+        }
+    }
+
+    /// Derives the cluster's ID, if node `own` has recorded the storage IDs of all founders.
+    pub fn identify_cluster(&mut self, own: usize) {
+        let store = |id| if id == own { Some(self.store) } else { self.stores.get(&id).copied() };
+        // FNV-1a, on whole storage IDs. It must be the same in every release.
+        let mix = |hash: u64, id| Some((hash ^ u64::from(store(id)?.get())).wrapping_mul(0x100_0000_01b3));
+        if self.cluster.is_none() && self.founders > 0 {
+            self.cluster = (0..self.founders).try_fold(0xcbf2_9ce4_8422_2325, mix);
+        }
+    }
+
+    fn known_stores(&self, own: usize) -> Vec<(usize, StoreNumber)> {
+        let peers = self.stores.iter().filter(|(id, _)| self.generations.get(id).is_none_or(|it| *it == 0));
+        let all = peers.map(|(id, store)| (*id, *store)).chain((self.generation == 0).then_some((own, self.store)));
+        if self.founders == 0 { all.collect() } else { Vec::new() }
+    }
+}
+
+/// Without founders, a cluster is identified by the storage that its nodes have met. Two nodes that have both met peers
+/// belong to different clusters if they agree on no storage, and disagree on some.
+fn are_unrelated(ours: &[(usize, StoreNumber)], theirs: &[(usize, StoreNumber)]) -> bool {
+    let shares_id = ours.iter().any(|(id, _)| theirs.iter().any(|(other, _)| id == other));
+    ours.len() > 1 && theirs.len() > 1 && shares_id && !ours.iter().any(|known| theirs.contains(known))
+}
