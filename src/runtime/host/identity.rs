@@ -2,12 +2,13 @@
 
 use super::Members;
 use super::decisions::Credentials;
-use crate::runtime::transport::tcp::Introductions;
+use crate::runtime::transport::tcp::{Introductions, JoinHandler};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// The field of the program that has its label for the cluster.
 const LABEL: &str = "cluster_label";
@@ -24,6 +25,10 @@ pub(super) struct Introduction {
 }
 
 impl Members {
+    pub(in crate::runtime) fn set_join_handler(&self, handler: Arc<dyn JoinHandler>) {
+        self.live().join_handler = Some(handler);
+    }
+
     pub(in crate::runtime) fn set_cluster_label(&self, label: String) {
         self.set(LABEL, label);
     }
@@ -154,5 +159,9 @@ impl Introductions for Members {
 
     fn has_volatile_peers(&self) -> bool {
         self.is_static
+    }
+
+    fn join_handler(&self) -> Option<Arc<dyn JoinHandler>> {
+        self.live().join_handler.clone()
     }
 }

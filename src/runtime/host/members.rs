@@ -11,7 +11,7 @@ use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::node::config::no_address;
 use crate::runtime::store::{Moment, Owner};
-use crate::runtime::transport::tcp::{PeerRegistry, StoreNumber};
+use crate::runtime::transport::tcp::{JoinHandler, PeerRegistry, StoreNumber};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -21,7 +21,7 @@ use std::fmt::Debug;
 use std::io;
 use std::panic::RefUnwindSafe;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard};
 use tokio::sync::watch;
 
 /// The member record of a node, and what the node has heard since it started.
@@ -75,6 +75,7 @@ pub(super) struct Live {
     pub has_listened: bool,
     /// Whether no earlier incarnation has been admitted.
     pub is_first_run: bool,
+    pub join_handler: Option<Arc<dyn JoinHandler>>,
 }
 
 /// A node's view of the membership, as it is gossiped.

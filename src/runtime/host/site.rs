@@ -44,6 +44,8 @@ pub(in crate::runtime) struct Site {
     pub is_replaceable: bool,
     /// Whether new storage is admitted at once, because it cannot be the successor of lost storage.
     pub is_admitted: bool,
+    /// Whether storage that was never admitted may be replaced, because the cluster has assigned another ID.
+    pub discards_unused: bool,
     file: PathBuf,
     config: Config,
 }
@@ -54,8 +56,19 @@ impl Site {
         let directory = std::path::absolute(Path::new(".").join(&directory)).unwrap_or(directory);
         let owner = Owner { cluster: config.cluster.clone(), node: config.id.into(), algorithm };
         let (file, founders) = (directory.join(file), config.addresses.len());
-        let (extension, is_static, is_replaceable, is_admitted) = Default::default();
-        Site { file, directory, owner, founders, extension, is_static, is_replaceable, is_admitted, config }
+        let (extension, is_static, is_replaceable, is_admitted, discards_unused) = Default::default();
+        Site {
+            file,
+            directory,
+            owner,
+            founders,
+            extension,
+            is_static,
+            is_replaceable,
+            is_admitted,
+            discards_unused,
+            config,
+        }
     }
 
     /// Returns the directory of the storage. Storage that was created without a host is not in a subdirectory.
@@ -79,8 +92,14 @@ impl Site {
         site.complete(&members).map(|()| members)
     }
 
-    pub async fn bind(&self) -> Result<Tcp, Error> {
-        Tcp::bind(self.config.port()).await.map_err(|error| Error::Transport(Arc::new(error)))
+    pub async fn bind(config: &Config) -> Result<Tcp, Error> {
+        Tcp::bind(config.port()).await.map_err(|error| Error::Transport(Arc::new(error)))
+    }
+
+    /// Returns whether the directory has neither storage nor a record, or its creation was interrupted.
+    pub fn is_vacant(directory: &Path, record: &str) -> io::Result<bool> {
+        let has_storage = fs::exists(&Self::storage_in(directory).join(disk::FILE));
+        Ok(Record::read(&directory.join(record))?.map_or(!has_storage, |record| record.stage == Stage::Creating))
     }
 
     pub fn has_record(&self) -> bool {
@@ -98,7 +117,9 @@ impl Site {
                 "{path} has no storage, and the options say that this is not its first start"
             )));
         }
+        // A node with an assigned ID must be refused after it has a record, so that it requests another ID next time.
         if !self.is_admitted
+            && !self.discards_unused
             && let Some(peer) = knowing_peer(&self.config).await
         {
             return Err(Error::LostState(format!("node {peer} has seen it with storage, but {path} has none")));
@@ -132,6 +153,7 @@ impl Site {
             _ => None,
         };
         let members = Members::read(&self.file, self.owner.clone()).map_err(failed)?;
+        let is_other_node = other_owner.is_some_and(|id| id != self.owner.node);
         let stage = members.as_ref().map(|members| members.record().stage);
         let (store, members) = match (members, stage) {
             (_, Some(stage)) if is_missing && stage != Stage::Creating => {
@@ -139,7 +161,7 @@ impl Site {
             }
             (Some(members), Some(Stage::Suspected | Stage::Admitted)) => (opened.map_err(failed)?, members),
             // Peers would never accept that node again with other storage.
-            (Some(members), _) if other_owner.is_some_and(|id| id != self.owner.node) && members.has_met_peers() => {
+            (Some(members), _) if is_other_node && members.has_met_peers() && !self.discards_unused => {
                 (opened.map_err(failed)?, members)
             }
             (Some(members), Some(Stage::Waiting)) if other_owner.is_none() && fits(&members) => {
@@ -217,6 +239,11 @@ impl Members {
     /// Returns whether the storage was just created, and is still empty.
     pub(in crate::runtime) fn is_new(&self) -> bool {
         self.record().stage == Stage::Creating
+    }
+
+    /// Returns whether a peer has refused the storage before its admission, in an earlier run.
+    pub(in crate::runtime) fn was_refused(&self) -> bool {
+        self.record().was_refused
     }
 
     fn has_met_peers(&self) -> bool {

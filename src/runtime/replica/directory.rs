@@ -28,7 +28,7 @@ fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founder
     let hashed = machine.hash_initial_state(&mut checksum);
     hashed.map_err(|error| Error::Invalid(format!("cannot encode the initial state: {error}")))?;
     let formats = options.upgrades.formats(A::format()).map_err(Error::Invalid)?;
-    Ok(Program { initial: checksum.finalize(), formats, common_version: 0, seed: None })
+    Ok(Program { initial: checksum.finalize(), formats, common_version: 0, seed: None, assigns_ids: true })
 }
 
 /// Refuses to create a directory if the machine is evidence that the replica had one. Changes nothing.

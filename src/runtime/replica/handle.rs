@@ -154,6 +154,11 @@ pub(super) fn encode<C: Serialize + DeserializeOwned>(command: C) -> Result<Blob
 }
 
 impl<C, O> Replica<C, O> {
+    /// Returns this replica's ID, which the cluster may have [assigned](super::Options::join_through).
+    pub fn id(&self) -> usize {
+        self.shared.id
+    }
+
     /// Returns the leader's ID as known to this replica, which may be out of date.
     pub fn leader(&self) -> Option<usize> {
         self.shared.end.borrow().is_none().then(|| self.shared.view.borrow().leader.map(usize::from))?

@@ -1,6 +1,7 @@
 //! The desired membership of the cluster. It is replicated, so any replica can request a change, and the current leader
 //! reconciles Raft's configuration with it.
 
+use super::join::Join;
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::host::{Changes, View};
@@ -61,9 +62,23 @@ impl Roster {
         Roster { founders, version: 0, changes: BTreeMap::new() }
     }
 
+    pub fn next_id(&self) -> usize {
+        self.changes.keys().map(|id| id + 1).fold(self.founders, usize::max)
+    }
+
+    /// Returns the roster after a join, or why that cannot be.
+    pub fn joined(&self, join: &Join) -> Result<Self, String> {
+        if join.version != self.version {
+            return Err("the members have changed meanwhile".into());
+        }
+        let mut roster = self.clone();
+        roster.change(self.next_id(), Role::Voter(join.address.clone()))?;
+        join.replaces.map_or(Ok(()), |lost| roster.change(lost, Role::Removed)).map(|()| roster)
+    }
+
     /// Gives a replica a role, or returns why that cannot be.
     pub fn change(&mut self, id: usize, role: Role) -> Result<(), String> {
-        let next = self.changes.keys().map(|id| id + 1).fold(self.founders, usize::max);
+        let next = self.next_id();
         let is_removal = role == Role::Removed;
         if self.is_removed(id) && !is_removal {
             return Err(format!("replica {id} was removed, and IDs are never reused; the next ID is {next}"));

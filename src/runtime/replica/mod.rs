@@ -91,6 +91,7 @@ mod engine;
 mod error;
 mod format;
 mod handle;
+mod join;
 mod journal;
 mod leadership;
 mod members;

@@ -3,6 +3,7 @@
 use super::actor::{Body, Indication, Readiness, Request, State, Wire, Wrapper};
 use super::application::Application;
 use super::applier::Applier;
+use super::call::Input;
 use super::directory::{self, RECORD};
 use super::disk::{DiskStateMachine, OnDisk};
 use super::driver::Driver;
@@ -14,13 +15,14 @@ use super::memory::Checkable;
 use super::program::{Exchanges, ORIGIN, PROGRAM};
 use super::shared::{Senders, Shared};
 use super::stand_in::StandIn;
-use super::{Engine, Error, Options, Replica};
+use super::{Engine, Error, Options, Replica, join};
 use crate::consensus::multi_paxos::MultiPaxos;
 use crate::consensus::raft::{Raft, StateMachine};
 use crate::quorum::{Majority, ProcessSet};
 use crate::runtime::host::{Policy, Site, blocking, lock};
 use crate::runtime::node::Builder;
 use crate::runtime::transport::Transport;
+use crate::runtime::transport::tcp::Tcp;
 use crate::runtime::{Handle, Node, env, node};
 use serde::{Serialize, de::DeserializeOwned};
 use std::marker::PhantomData;
@@ -80,18 +82,35 @@ pub(super) async fn start<C, A: Application>(machine: A, options: Options) -> Re
         Some(sandbox) => sandbox.start(id, start).await?,
         None => start.await?,
     };
-    Ok(Replica { inputs: Arc::new(inputs), shared, command: PhantomData })
+    Ok(Replica { inputs, shared, command: PhantomData })
 }
 
-async fn start_tasks<A: Application>(machine: A, options: Options) -> Result<(Inputs<A::Output>, Arc<Shared>), Error> {
+async fn start_tasks<A: Application>(
+    machine: A,
+    given: Options,
+) -> Result<(Arc<Inputs<A::Output>>, Arc<Shared>), Error> {
+    let tcp = Site::bind(&given.config).await?;
+    let options = if given.may_be_assigned() { Box::pin(join::resolve(&given)).await? } else { given.clone() };
+    options.check()?;
     let Started { machine, node, shared, readiness, senders } = match options.engine {
-        Engine::Raft => Box::pin(start_on::<Raft<StandIn>, A>(machine, options)).await?,
-        Engine::MultiPaxos => Box::pin(start_on::<MultiPaxos<StandIn, Majority>, A>(machine, options)).await?,
+        Engine::Raft => Box::pin(start_on::<Raft<StandIn>, A>(machine, options, tcp)).await?,
+        Engine::MultiPaxos => Box::pin(start_on::<MultiPaxos<StandIn, Majority>, A>(machine, options, tcp)).await?,
     };
     let (sender, inputs) = mpsc::unbounded_channel();
     let applier = Applier::start(machine, shared.clone(), sender.clone());
     env::spawn(Driver::new(node, shared.clone(), applier, readiness, senders).run(inputs));
-    Ok((Inputs(sender), shared))
+    let (inputs, watched) = (Arc::new(Inputs(sender.clone())), shared.clone());
+    shared.members.set_join_handler(Arc::new(join::Server(Arc::downgrade(&inputs), Arc::downgrade(&shared))));
+    if given.replaces_lost {
+        env::spawn(async move {
+            tokio::select! {
+                biased;
+                _ = watched.stopped() => {}
+                Some(error) = join::watch(&given, &watched.members) => drop(sender.send(Input::Stop(error))),
+            }
+        });
+    }
+    Ok((inputs, shared))
 }
 
 struct Started<A> {
@@ -102,15 +121,15 @@ struct Started<A> {
     senders: Senders,
 }
 
-async fn start_on<E: Consensus, A: Application>(machine: A, options: Options) -> Result<Started<A>, Error> {
+async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tcp: Tcp) -> Result<Started<A>, Error> {
     let algorithm = format!("{} replica {}", E::NAME, if A::IS_ON_DISK { "on disk" } else { "in memory" });
     let mut site = Site::new(options.directory.clone(), RECORD, options.config.clone(), algorithm);
     site.founders = options.founders;
     site.is_admitted = options.sandbox.is_some();
+    site.discards_unused = options.discards_unused;
     site.extension = Some(&Exchanges);
     let place = Arc::new((options, site));
     let (options, site) = &*place;
-    let tcp = site.bind().await?;
     let (machine, ()) =
         off_thread(machine, &place, |it, options, site| directory::check_first_start(it, options, site)).await?;
     site.check_first_start().await?;

@@ -34,6 +34,11 @@ pub struct Options {
     pub(super) limits: Limits,
     pub(super) upgrades: Upgrades,
     pub(super) seed: Option<Seed>,
+    /// The members through which the replica joins, if the cluster assigns its ID.
+    pub(super) contacts: Option<Vec<String>>,
+    pub(super) replaces_lost: bool,
+    /// Whether the cluster has just assigned the ID.
+    pub(super) discards_unused: bool,
     pub(super) sandbox: Option<Sandbox>,
 }
 
@@ -61,6 +66,9 @@ impl Options {
             limits: Limits { log: 16 << 20 },
             upgrades: Upgrades::default(),
             seed: None,
+            contacts: None,
+            replaces_lost: false,
+            discards_unused: false,
             sandbox: None,
         }
     }
@@ -77,6 +85,25 @@ impl Options {
     /// part in the cluster, this setting is ignored. Until then, it can be added or corrected.
     pub fn join(self, founders: usize) -> Self {
         Options { founders, ..self }
+    }
+
+    /// Makes a new replica join as a voter through any of these running members. The cluster assigns its ID, so the
+    /// options need only its own address: `Options::new(directory, 0, [address]).join_through([member])`. Raft only.
+    ///
+    /// The first `open` needs a live majority, and fails with [`Error::Unavailable`] after the
+    /// [timeout](Self::timeout). Later starts take the ID from the directory. With TLS, the certificates of this
+    /// replica and of the members must be valid for every ID.
+    pub fn join_through(self, members: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        Options { contacts: Some(members.into_iter().map(Into::into).collect()), ..self }
+    }
+
+    /// Lets a replica with an empty directory replace the member that has its address, under a new ID. That needs a
+    /// live majority without it, as [`join_through`](Self::join_through) does. Raft only.
+    ///
+    /// A founder that finds no running cluster starts as a founder. If it learns later that it was wiped, it stops,
+    /// and is replaced at its next start. A directory that has data is never discarded.
+    pub fn replace_if_wiped(self) -> Self {
+        Options { replaces_lost: true, ..self }
     }
 
     /// Declares the first start of a founder. The cluster starts as soon as all founders have connected.
@@ -131,6 +158,21 @@ impl Options {
         Options { seed: Some(Seed::Survivor(survivor.into())), ..self }
     }
 
+    pub(super) fn address(&self) -> &str {
+        &self.config.addresses[self.config.id]
+    }
+
+    /// Returns whether the replica's ID may differ from the configured one.
+    pub(super) fn may_be_assigned(&self) -> bool {
+        self.contacts.is_some() || self.replaces_lost
+    }
+
+    /// Returns the addresses at which the replica looks for its cluster.
+    pub(super) fn contacts(&self) -> impl Iterator<Item = &String> {
+        let all = self.contacts.as_ref().unwrap_or(&self.config.addresses);
+        all.iter().filter(|address| !address.is_empty() && *address != self.address())
+    }
+
     pub(super) fn check(&self) -> Result<(), Error> {
         let Config { id, addresses, transport, .. } = &self.config;
         let (count, founders, message) = (addresses.len(), self.founders, COMMAND_LIMIT * 4);
@@ -146,9 +188,13 @@ impl Options {
             format!("the number of addresses ({count}) must be at most {}", ProcessSet::LIMIT)
         } else if !(1..=count).contains(&founders) {
             format!("the number of founders ({founders}) must be between 1 and the number of addresses ({count})")
-        } else if founders < count && self.engine == Engine::MultiPaxos {
+        } else if (founders < count || self.may_be_assigned()) && self.engine == Engine::MultiPaxos {
             FIXED_MEMBERS.to_string()
-        } else if self.seed.is_some() && founders < count {
+        } else if let Some(reason) = self.contacts().find_map(|it| no_address(it)) {
+            reason
+        } else if self.may_be_assigned() && self.contacts().next().is_none() {
+            "a replica that joins or is replaced needs the address of another member".to_string()
+        } else if self.seed.is_some() && (founders < count || self.contacts.is_some()) {
             "a replica that joins gets its state from the cluster; do not restore or recover it".to_string()
         } else if matches!(self.seed, Some(Seed::Survivor(_))) && count > 1 {
             format!("a recovered cluster begins with one replica, but there are {count} addresses")

@@ -27,6 +27,9 @@ pub(super) struct Program {
     pub common_version: u32,
     /// The ID of the backup or the recovery that founded the cluster, on its founders.
     pub seed: Option<u64>,
+    /// Whether its release of Synod knows [joins](super::join).
+    #[serde(default)]
+    pub assigns_ids: bool,
 }
 
 fn last_two<S: Serializer>(formats: &BTreeMap<u32, Format>, serializer: S) -> Result<S::Ok, S::Error> {

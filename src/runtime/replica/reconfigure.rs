@@ -127,7 +127,7 @@ impl<C, O> Replica<C, O> {
         }
     }
 
-    fn objection(&self, id: usize, role: &Role) -> Option<String> {
+    pub(super) fn objection(&self, id: usize, role: &Role) -> Option<String> {
         if self.shared.engine == Engine::MultiPaxos {
             return Some(FIXED_MEMBERS.to_string());
         }

@@ -2,6 +2,7 @@
 //! application's machine has not stored yet. That machine runs on [another thread](super::applier).
 
 use super::encoding::Blob;
+use super::join::Join;
 use super::members::{Role, Roster};
 use super::retries::LastCommands;
 use crate::consensus::replicated_log::StateMachine;
@@ -20,6 +21,7 @@ pub(super) enum Command {
     Plain(Blob),
     Member(usize, Role),
     Tagged(Tagged),
+    Join(Box<Join>),
 }
 
 /// A command of the application.
@@ -52,6 +54,7 @@ impl Command {
     pub fn weight(&self) -> u64 {
         match self {
             Command::Plain(bytes) | Command::Tagged(Tagged { bytes, .. }) => bytes.weight(),
+            Command::Join(join) => (size_of::<Join>() + join.address.len()) as u64,
             Command::Member(_, role) => (size_of::<Command>() + role.address().map_or(0, str::len)) as u64,
         }
     }
@@ -143,6 +146,7 @@ impl StateMachine for StandIn {
         self.push(match command {
             Command::Plain(bytes) => Tagged::plain(bytes),
             Command::Tagged(command) => command.clone(),
+            Command::Join(join) => return Output::Member(self.roster.joined(join).map(|new| self.roster = new.into())),
             Command::Member(id, role) => {
                 return Output::Member(Arc::make_mut(&mut self.roster).change(*id, role.clone()));
             }

@@ -127,6 +127,7 @@ fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake
     let (is_wanted, is_damaged) = cluster.member(id, |member| (member.is_wanted, member.is_damaged));
     match exit {
         Exit::Stopped => {}
+        Exit::Removed | Exit::LostState(_) if is_damaged && cluster.service.is_orchestrated() => {}
         Exit::Removed if is_wanted => run.fail(format!("a healthy node stopped: {name} reports its removal")),
         Exit::Removed => cluster.member(id, |member| member.is_retired = true),
         Exit::Failed(error) if mistake.is_some() || error.contains(&ErrorKind::StorageFull.to_string()) => {}

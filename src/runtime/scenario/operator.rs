@@ -136,6 +136,7 @@ impl<S: Service> Target<S> {
             Action::Shrink => self.shrink(),
             Action::Replace if self.grow() => self.shrink(),
             Action::Wipe if S::tolerates_loss(&cluster, id) => self.wipe().await,
+            Action::OldCopy | Action::WrongOptions if cluster.service.is_orchestrated() => {}
             Action::OldCopy => self.bring_back_old_copy().await,
             Action::WrongOptions => {
                 let mistake = [Mistake::ClusterName, Mistake::Engine, Mistake::NoJoin][self.random.below(3)].clone();
@@ -217,7 +218,11 @@ impl<S: Service> Target<S> {
 
     fn shrink(&self) {
         let remaining = self.cluster.those(Member::is_healthy).into_iter().filter(|id| *id != self.id).count();
-        if remaining >= S::MIN_MEMBERS && self.cluster.service.can_change_members() {
+        // Under an orchestrator the founders are the contacts, and a member that has yet to join would return.
+        let is_settled =
+            self.id >= self.cluster.service.founders() && self.cluster.member(self.id, |it| it.is_healthy());
+        let may_leave = is_settled || !self.cluster.service.is_orchestrated();
+        if remaining >= S::MIN_MEMBERS && may_leave && self.cluster.service.can_change_members() {
             self.note("remove");
             self.cluster.member(self.id, |member| member.is_wanted = false);
         }

@@ -30,6 +30,7 @@ pub(super) struct Replicas {
     engine: Engine,
     founders: usize,
     log_bytes: u64,
+    deployment: Deployment,
     origin: Origin,
     ledger: Arc<Mutex<Ledger>>,
     /// The highest index that each member has acknowledged.
@@ -38,6 +39,16 @@ pub(super) struct Replicas {
     backup: Mutex<Option<(PathBuf, u64)>>,
     /// The sessions that no client is using, each with its command whose outcome is unknown.
     sessions: Mutex<Vec<(Session, Option<Command>)>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Deployment {
+    /// The options do not say whether a start is the first.
+    Default,
+    /// The options say `found`, and later `never_found`.
+    Declared,
+    /// The options say `replace_if_wiped`, and never change.
+    Orchestrated,
 }
 
 enum Origin {
@@ -51,8 +62,21 @@ impl Replicas {
         let engine = if run.one_in(4) { Engine::MultiPaxos } else { Engine::Raft };
         let founders = [1, 2, 3, 3, 3, 5][run.world.below(6)];
         let log_bytes = [4 << 10, 4 << 10, 16 << 10, 16 << 20][run.world.below(4)];
+        let deployment = [Deployment::Default, Deployment::Declared, Deployment::Orchestrated][run.world.below(3)];
         let (origin, (ledger, acknowledged, backup, sessions)) = (Origin::Empty, Default::default());
-        Replicas { opener, command, engine, founders, log_bytes, origin, ledger, acknowledged, backup, sessions }
+        Replicas {
+            opener,
+            command,
+            engine,
+            founders,
+            log_bytes,
+            deployment,
+            origin,
+            ledger,
+            acknowledged,
+            backup,
+            sessions,
+        }
     }
 
     fn with(&self, founders: usize, origin: Origin, ledger: Ledger) -> Self {
@@ -68,7 +92,11 @@ impl Cluster<Replicas> {
         let other = if *engine == Engine::Raft { Engine::MultiPaxos } else { Engine::Raft };
         let engine = if mistake == Some(Mistake::Engine) { other } else { *engine };
         let options = Options::from_config(self.directory(id), config).engine(engine).log_bytes(*log_bytes);
+        let options = if self.service.is_orchestrated() { options.replace_if_wiped() } else { options };
         match origin {
+            _ if id >= *founders && self.service.is_orchestrated() => {
+                options.join_through((0..*founders).map(|id| self.address(id)))
+            }
             _ if id >= *founders && mistake == Some(Mistake::NoJoin) => options,
             _ if id >= *founders => options.join(*founders),
             Origin::Empty => options,
@@ -162,6 +190,17 @@ impl Cluster<Replicas> {
         Some(())
     }
 
+    /// Checks that a member has added itself, or removes it under the ID that it was assigned.
+    async fn change_by_address(&self, replica: &Handle, id: usize, adds: bool) -> Result<(), Error> {
+        self.read(replica).await?;
+        match (replica.members().into_iter().find(|member| member.address == self.address(id)), adds) {
+            (Some(member), true) if member.is_voter => Ok(()),
+            (_, true) => Err(Error::Unavailable("it does not vote".into())),
+            (Some(member), false) => replica.remove(member.id).await,
+            (None, false) => Ok(()),
+        }
+    }
+
     async fn back_up(&self, replica: &Handle) {
         let file = disk::volume(OPERATOR).join(format!("backup-{}", self.run.next_number()));
         let seen = lock(&self.service.ledger).seen;
@@ -188,8 +227,21 @@ impl Service for Replicas {
         self.engine == Engine::Raft
     }
 
+    fn declares_first_start(&self) -> bool {
+        self.deployment != Deployment::Default && !self.is_orchestrated()
+    }
+
+    fn is_orchestrated(&self) -> bool {
+        self.deployment == Deployment::Orchestrated && self.founders > 1 && self.can_change_members()
+    }
+
+    /// Without `never_found`, founders that have all lost their volumes found a second cluster.
     fn tolerates_loss(cluster: &Cluster<Self>, id: usize) -> bool {
-        cluster.those(|member| member.is_healthy()).iter().any(|other| *other != id)
+        let service = &cluster.service;
+        let has_witness =
+            cluster.those(|it| !it.is_damaged).iter().any(|other| *other != id && *other < service.founders);
+        let would_return = service.is_orchestrated() && !cluster.member(id, |member| member.is_wanted);
+        (has_witness || service.declares_first_start()) && !would_return
     }
 
     fn unrelated(&self) -> Self {
@@ -228,7 +280,11 @@ impl Service for Replicas {
         let mut others = cluster.serving();
         others.retain(|(other, _)| cluster.member(*other, |member| member.is_added));
         let (_, replica) = cluster.run.pick(&others).ok_or("no member runs")?;
-        let changed = if adds { replica.add_voter(id, cluster.address(id)).await } else { replica.remove(id).await };
+        let changed = match (cluster.service.is_orchestrated(), adds) {
+            (true, _) => cluster.change_by_address(&replica, id, adds).await,
+            (false, true) => replica.add_voter(id, cluster.address(id)).await,
+            (false, false) => replica.remove(id).await,
+        };
         if changed.is_ok() && !adds && cluster.run.one_in(2) {
             cluster.member(id, |member| member.is_retired = true);
             cluster.member(id, |member| member.kill());
@@ -276,6 +332,7 @@ impl From<Error> for Exit {
     fn from(error: Error) -> Self {
         match error {
             Error::Node(error) => error.into(),
+            Error::Unavailable(_) => Exit::Stopped,
             Error::Removed => Exit::Removed,
             Error::LostState(evidence) => Exit::LostState(evidence),
             error => Exit::Failed(error.to_string()),
@@ -290,6 +347,8 @@ impl fmt::Display for Replicas {
             Origin::Backup(_) => " from a backup",
             Origin::Survivor(_) => " from a survivor",
         };
-        write!(f, "{:?} with log_bytes {}{origin}", self.engine, self.log_bytes)
+        let declared = if self.declares_first_start() { ", never_found" } else { "" };
+        let options = if self.is_orchestrated() { ", replace_if_wiped" } else { declared };
+        write!(f, "{:?} (log_bytes {}{options}){origin}", self.engine, self.log_bytes)
     }
 }

@@ -29,6 +29,11 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
         true
     }
 
+    /// Returns whether the options never change, and members join and replace themselves under IDs of the cluster.
+    fn is_orchestrated(&self) -> bool {
+        false
+    }
+
     /// Returns whether the guarantees cover the loss of this member's storage now.
     fn tolerates_loss(cluster: &Cluster<Self>, id: usize) -> bool;
 

@@ -61,7 +61,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         adapt(&mut site);
         let tcp = match tcp {
             Some(tcp) => tcp,
-            None => site.bind().await?,
+            None => host::Site::bind(&self.parts.config).await?,
         };
         site.check_first_start().await?;
         let (store, members) = host::blocking(move || {

@@ -35,6 +35,9 @@ const CONTINUES: u8 = 0x80;
 /// The character between the cluster name and the [origin](super::fingerprints) in a [`Hello`].
 const BEFORE_ORIGIN: char = '\0';
 
+/// The sender and the receiver of a [join](super::join).
+pub(super) const NO_NODE: u64 = u64::MAX;
+
 /// The message of the node that dials.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Hello {
@@ -46,6 +49,10 @@ pub struct Hello {
 }
 
 impl Hello {
+    pub(super) fn is_join(&self) -> bool {
+        (self.from, self.to) == (NO_NODE, NO_NODE)
+    }
+
     /// Returns `true` if the node only asks whether its storage ID is known.
     pub(super) fn is_query(&self) -> bool {
         self.incarnation > 0 && life(self.incarnation) == 0
@@ -154,10 +161,11 @@ pub async fn listen<S>(stream: &mut S, identity: &Identity) -> Result<Hello, Fai
 where
     S: AsyncRead + Unpin,
 {
-    listen_for_offer(stream, identity).await.map(|(hello, _)| hello)
+    let (hello, _) = listen_for_offer(stream, identity).await?;
+    if hello.is_join() { Err(Failure::Refused(Refusal::Node)) } else { Ok(hello) }
 }
 
-/// Like [`listen`]. Also returns whether the node offers an introduction.
+/// Like [`listen`], but accepts a join too. Also returns whether the node offers an introduction.
 pub(super) async fn listen_for_offer<S>(stream: &mut S, identity: &Identity) -> Result<(Hello, bool), Failure>
 where
     S: AsyncRead + Unpin,
@@ -167,7 +175,7 @@ where
     let origin = hello.cluster.strip_prefix(&identity.cluster);
     if !origin.is_some_and(|origin| origin.is_empty() || origin.starts_with(BEFORE_ORIGIN)) {
         Err(Failure::Refused(Refusal::Cluster))
-    } else if life(hello.to) != number(identity.node) || hello.from == number(identity.node) {
+    } else if !hello.is_join() && life(hello.to) != number(identity.node) || hello.from == number(identity.node) {
         let names_store = life(hello.incarnation) != hello.incarnation;
         Err(if names_store { Failure::Mistaken { node: identity.number() } } else { Failure::Refused(Refusal::Node) })
     } else {

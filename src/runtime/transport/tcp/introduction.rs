@@ -6,9 +6,11 @@
 //! handshake continues.
 
 use super::handshake::{self, Answer, Failure};
+use crate::runtime::env::BoxFuture;
 use crate::runtime::transport::counters::Refusal;
 use stateright::actor::Id;
 use std::fmt::Debug;
+use std::sync::Arc;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
 /// The maximum size of an introduction, in bytes.
@@ -40,6 +42,13 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
 
     /// Returns whether peers may lack durable storage, and so use their start time as their incarnation.
     fn has_volatile_peers(&self) -> bool;
+
+    fn join_handler(&self) -> Option<Arc<dyn JoinHandler>>;
+}
+
+/// Serves the [requests](super::join) of nodes that have no ID yet.
+pub(in crate::runtime) trait JoinHandler: Debug + Send + Sync {
+    fn respond(&self, request: Vec<u8>) -> BoxFuture<Vec<u8>>;
 }
 
 /// On the dialing side: exchanges introductions, after the other node has taken the offer.

@@ -5,8 +5,8 @@ use super::connection::{self, Connection};
 use super::gossip;
 use super::half_open::HalfOpen;
 use super::handshake::{self, Failure, Hello};
-use super::introduction;
 use super::peers::{Peer, Shared};
+use super::{introduction, join};
 use crate::runtime::env;
 use crate::runtime::env::net::{TcpListener, TcpStream};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
@@ -91,6 +91,7 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
     stream.set_nodelay(true)?;
     let Channel { mut stream, proof } = shared.protection.accept(stream).await?;
     match recognise(shared, &mut stream, &proof).await {
+        Ok(Caller::Answered) => Err(Failure::Connected),
         Ok(Caller::Gossip(id)) => gossip::answer(shared, &mut stream, id).await.and(Err(Failure::Connected)),
         Ok(Caller::Peer(Known { peer, incarnation, turn, end })) => {
             handshake::welcome(&mut stream, &shared.identity).await?;
@@ -110,6 +111,8 @@ enum Caller {
     /// It has sent a query, and may go on to [gossip]. It need not be a peer.
     Gossip(Id),
     Peer(Known),
+    /// It has made a request to [join], and has its response.
+    Answered,
 }
 
 /// A peer whose connection holds the lock for receiving its messages.
@@ -123,6 +126,9 @@ struct Known {
 /// Checks that the remote side is a peer in its latest incarnation, and needs a connection.
 async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Caller, Failure> {
     let (hello, is_offered) = handshake::listen_for_offer(stream, &shared.identity).await?;
+    if hello.is_join() {
+        return join::answer(shared, stream, proof).await.map(|()| Caller::Answered);
+    }
     let Hello { from, to, incarnation, .. } = hello;
     let id = usize::try_from(from).map(Id::from).map_err(|_| Failure::Refused(Refusal::Stranger))?;
     if !proof.allows(&shared.identity, id) {

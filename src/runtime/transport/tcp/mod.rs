@@ -78,6 +78,7 @@ pub mod handshake;
 mod in_flight;
 mod intake;
 mod introduction;
+mod join;
 mod listen;
 mod outbox;
 mod peers;
@@ -94,7 +95,7 @@ pub mod tls;
 pub use error::Error;
 pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
-pub(in crate::runtime) use introduction::Introductions;
+pub(in crate::runtime) use introduction::{Introductions, JoinHandler};
 pub use settings::{Settings, TlsFiles};
 #[doc(hidden)]
 pub use storage_ids::PeerRegistry as Acquaintances;

@@ -1,0 +1,54 @@
+//! Requests from a node that has no ID yet. A connection carries one request and its response, which the hosts encode.
+//!
+//! The caller sends a [`Hello`] from and to no node, which earlier releases reject. With TLS, both sides must have a
+//! certificate that is valid for every ID. They prove that for the highest one.
+
+use super::channel::{Proof, Stream};
+use super::handshake::{self, Answer, Failure, Hello, NO_NODE};
+use super::peers::Shared;
+use super::{Settings, Tcp, introduction};
+use crate::quorum::ProcessSet;
+use crate::runtime::env::net::TcpStream;
+use crate::runtime::transport::Identity;
+use crate::runtime::transport::counters::Refusal;
+use tokio::time::timeout;
+
+/// The maximum size of a request or a response, in bytes.
+const LIMIT: usize = 64 << 10;
+
+const HIGHEST_ID: usize = ProcessSet::LIMIT - 1;
+
+impl Tcp {
+    /// Sends a request to the host at `address`, and returns its response.
+    pub(in crate::runtime) async fn request_join(
+        settings: &Settings,
+        cluster: &str,
+        address: &str,
+        request: &[u8],
+    ) -> Result<Vec<u8>, String> {
+        let identity = Identity { cluster: cluster.into(), node: HIGHEST_ID.into(), incarnation: 0 };
+        let protection = super::protection(settings, &identity).map_err(|error| error.to_string())?;
+        let exchange = async {
+            let stream = TcpStream::connect(address).await?;
+            let stream = &mut protection.connect(stream, &identity, identity.node).await?.stream;
+            handshake::say(stream, &Hello { cluster: cluster.into(), from: NO_NODE, to: NO_NODE, incarnation: 0 })
+                .await?;
+            if let Answer::Refused(why) = handshake::hear(stream).await? {
+                return Err(Failure::RefusedByPeer(why));
+            }
+            introduction::send(stream, request).await?;
+            introduction::receive(stream, LIMIT).await
+        };
+        timeout(settings.handshake, exchange).await.map_err(|_| "no response")?.map_err(|failure| failure.to_string())
+    }
+}
+
+pub(super) async fn answer<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<(), Failure> {
+    if !proof.allows(&shared.identity, HIGHEST_ID.into()) {
+        return Err(Failure::Refused(Refusal::Identity));
+    }
+    let handler = shared.host().and_then(|host| host.join_handler()).ok_or(Failure::Refused(Refusal::Node))?;
+    handshake::say(stream, &Answer::Connected).await?;
+    let response = handler.respond(introduction::receive(stream, LIMIT).await?).await;
+    introduction::send(stream, &response).await
+}
