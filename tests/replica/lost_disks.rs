@@ -58,6 +58,9 @@ async fn an_old_copy_is_refused(engine: Engine) {
     cluster.stop(1).await;
     cluster.stop(2).await;
     copy(&cluster.path(2), &cluster.path(9));
+    // The copy then starts with a lower incarnation than its peer has seen.
+    cluster.start(2).await;
+    cluster.stop(2).await;
     cluster.start(2).await;
     cluster[2].propose(push(7)).await.unwrap();
     cluster.stop(2).await;

@@ -144,9 +144,10 @@ async fn greet<W>(shared: &Shared<W>, peer: &Peer, stream: TcpStream) -> Result<
         handshake::present_to(&mut channel.stream, &shared.identity, looked_for, shared.origin(), shared.host())
             .await?;
     shared.check_store(peer.id, incarnation).await?;
+    // This comes first, because an old copy may have a low incarnation, and must learn why it is rejected.
+    shared.compare(&mut channel.stream, peer, incarnation).await?;
     if !peer.is_current(incarnation) {
         return Err(Failure::Refused(Refusal::Incarnation));
     }
-    shared.compare(&mut channel.stream, peer, incarnation).await?;
     Ok(Connection { stream: channel.stream, incarnation, turn: None, knows_control: Some(knows_control) })
 }
