@@ -9,11 +9,15 @@
 //!
 //! An empty directory looks the same after a lost disk as at the first start, and only peers can distinguish the two. A
 //! new node therefore takes no step until it is *admitted*: a founder (an initial member) once all other founders have
-//! recorded its storage ID, and a later member once a majority of the others have. A founder also listens for 1.25
-//! keepalive intervals first, in case members that its configuration does not list remember it.
+//! recorded its storage ID, and a later member once a majority of the voters have.
+//!
+//! Peers cannot detect every loss, so production deployments should set [`Config::found`](super::Config::found).
+//! Without it, a founder listens for 1.25 keepalive intervals first, in case members that it does not list remember it.
+//! That wait guarantees nothing.
 //!
 //! Until its admission a node has promised nothing, so the first start can be interrupted at any point, and repeated
-//! with another ID, cluster name, algorithm or list of founders.
+//! with another ID, cluster name, algorithm or list of founders. The first three replace its storage, so peers that
+//! have met it must be corrected likewise.
 //!
 //! A node whose application opens the storage itself, instead of calling [`open`](super::node::Builder::open), is
 //! admitted at once, and its cluster has no identity. Only peers that have met it can detect the loss of its disk.
@@ -22,7 +26,8 @@
 //!
 //! The cluster's ID is a hash of its founders' storage IDs. Before two nodes record anything about each other, they
 //! compare that ID, their algorithm and their number of founders. A node of another cluster is rejected, even if that
-//! cluster has the same name, and both nodes keep running.
+//! cluster has the same name, and both nodes keep running. In a cluster without founders, such as that of a CRDT, nodes
+//! compare the storage IDs that they have met instead.
 //!
 //! # Lost disks
 //!
@@ -30,6 +35,7 @@
 //!
 //! | the directory | is detected |
 //! | --- | --- |
+//! | is empty, and `found` is `false` | when it is opened |
 //! | is empty | by any peer that knew it, unless all other founders have lost theirs too |
 //! | is empty, and the node was the only founder | when a later member dials it, before its next restart |
 //! | is an old copy | by any peer that has seen a later state; peers record that once a second |
@@ -50,6 +56,8 @@ mod decisions;
 mod fallback;
 mod identity;
 mod members;
+#[cfg(all(test, checkers))]
+mod model;
 mod reconciler;
 mod record;
 mod replacement;

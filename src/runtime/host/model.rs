@@ -1,0 +1,241 @@
+//! A model of three hosts and a foreign node, which calls the host's [decisions](super::decisions).
+//!
+//! The handshake is the transport's, restated here as one step that can break off after each of its effects. An admitted
+//! node is assumed to vote. Old copies are not modeled: `History` detects them.
+
+use super::Changes;
+use super::decisions::{Credentials, may_create};
+use super::record::{Record, Stage};
+use crate::check::check_model;
+use crate::quorum::{ProcessSet, majority};
+use crate::runtime::store::Moment;
+use crate::runtime::transport::tcp::StoreNumber;
+use stateright::{Model, Property};
+use std::collections::BTreeSet;
+
+const NODES: usize = 3;
+
+/// The index of the foreign node, which has the ID 1 and dials node 0.
+const FOREIGN: usize = NODES;
+
+const SEEN: Moment = Moment { incarnation: 1, mark: 0, record: 0 };
+
+const ONE_CLUSTER: &str = "at most one cluster acknowledges writes";
+const NO_AMNESIA: &str = "a node that forgot a vote never votes";
+const NO_FALSE_ALARM: &str = "no healthy node is stopped";
+const FOUNDED: &str = "founding completes";
+
+/// The settings, and the decisions that a mutant can replace.
+#[derive(Clone, Copy)]
+struct Hosts {
+    founders: usize,
+    wipes: u32,
+    /// The option of every start after the first.
+    found: Option<bool>,
+    /// Whether the foreign node's address for node 0 was edited. Otherwise node 0 has taken over a stale address.
+    is_mistyped: bool,
+    /// The only property to check, if not all are.
+    only: Option<&'static str>,
+    may_create: fn(Option<bool>, bool) -> bool,
+    credentials: fn(&Record, usize, usize) -> Credentials,
+    meet: fn(&mut Record, usize, StoreNumber) -> bool,
+    try_admit: fn(&mut Record, usize, Option<ProcessSet>),
+}
+
+const THREE_FOUNDERS: Hosts = Hosts {
+    founders: 3,
+    wipes: 1,
+    found: None,
+    is_mistyped: true,
+    only: None,
+    may_create,
+    credentials: Record::credentials,
+    meet: Record::meet,
+    try_admit: Record::try_admit,
+};
+
+const GROWN_FROM_ONE: Hosts = Hosts { founders: 1, found: Some(false), ..THREE_FOUNDERS };
+
+#[derive(Clone, Debug, PartialEq, Hash)]
+struct State {
+    nodes: Vec<Node>,
+    wipes: u32,
+    voters: ProcessSet,
+    /// The clusters in which a majority of the founders has been admitted.
+    serving: BTreeSet<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Hash)]
+struct Node {
+    record: Record,
+    is_stopped: bool,
+    is_wiped: bool,
+    forgot_vote: bool,
+}
+
+#[derive(Debug, PartialEq)]
+enum Action {
+    Dial {
+        from: usize,
+        to: usize,
+        effects: usize,
+    },
+    /// The node tries its admission, with the current voters or with the first ones.
+    Save {
+        node: usize,
+        is_stale: bool,
+    },
+    Wipe(usize),
+}
+
+fn store(number: usize) -> StoreNumber {
+    StoreNumber::new(1 + number as u32).unwrap()
+}
+
+impl Node {
+    fn votes(&self) -> bool {
+        self.record.stage == Stage::Admitted && !self.is_stopped
+    }
+}
+
+impl Hosts {
+    fn node(&self, number: usize) -> Node {
+        let mut record = Record::new(Stage::Waiting, self.founders, &[], Changes::default());
+        record.store = store(number);
+        Node { record, is_stopped: false, is_wiped: false, forgot_vote: false }
+    }
+
+    fn dial(&self, [caller, callee]: [&mut Node; 2], (from, to): (usize, usize), effects: usize) {
+        let (ours, theirs) =
+            ((self.credentials)(&caller.record, from, to), (self.credentials)(&callee.record, to, from));
+        let is_accepted = callee.record.objection(to, from, &ours).is_none();
+        if caller.record.stores.get(&to).is_some_and(|expected| *expected != theirs.store) {
+            let is_credible = is_accepted && callee.record.stores.get(&from).is_none_or(|known| *known == ours.store);
+            callee.is_stopped = !ours.is_address_new && (is_credible || callee.record.may_have_replaced(from, true));
+        } else if is_accepted {
+            caller.is_stopped = !(self.meet)(&mut callee.record, from, ours.store);
+            let continues = !caller.is_stopped && effects > 1 && caller.record.objection(from, to, &theirs).is_none();
+            if continues && (self.meet)(&mut caller.record, to, theirs.store) && effects > 2 {
+                // Either side can be the only one that completes the handshake: the other dials too.
+                caller.record.seen.insert(to, SEEN);
+            }
+        }
+    }
+
+    fn save(&self, state: &mut State, id: usize, voters: ProcessSet) {
+        let record = &mut state.nodes[id].record;
+        (self.try_admit)(record, id, Some(voters));
+        record.identify_cluster(id);
+        let cluster = record.cluster;
+        if state.nodes[id].votes() {
+            state.voters.insert(id.into());
+        }
+        let founders =
+            state.nodes[..self.founders].iter().filter(|node| node.votes() && node.record.cluster == cluster);
+        let has_majority = founders.count() >= majority(self.founders);
+        state.serving.extend(cluster.filter(|_| has_majority));
+    }
+}
+
+impl Model for Hosts {
+    type State = State;
+    type Action = Action;
+
+    fn init_states(&self) -> Vec<State> {
+        let mut nodes = Vec::from_iter((0..=FOREIGN).map(|number| self.node(number)));
+        let foreign = &mut nodes[FOREIGN].record;
+        (foreign.stage, foreign.stores) = (Stage::Admitted, [(0, store(90)), (2, store(92))].into());
+        foreign.identify_cluster(1);
+        foreign.unconfirmed.extend(self.is_mistyped.then_some(0));
+        vec![State { nodes, wipes: 0, voters: ProcessSet::all(self.founders), serving: BTreeSet::new() }]
+    }
+
+    fn actions(&self, state: &State, actions: &mut Vec<Action>) {
+        let running = || (0..NODES).filter(|node| !state.nodes[*node].is_stopped);
+        for node in running() {
+            let callers = running().filter(|from| *from != node).chain((node == 0).then_some(FOREIGN));
+            actions.extend(callers.flat_map(|from| [1, 2, 3].map(|effects| Action::Dial { from, to: node, effects })));
+            actions.extend([false, true].map(|is_stale| Action::Save { node, is_stale }));
+            actions.extend((state.wipes < self.wipes).then_some(Action::Wipe(node)));
+        }
+    }
+
+    fn next_state(&self, before: &State, action: Action) -> Option<State> {
+        let mut state = before.clone();
+        match action {
+            Action::Dial { from, to, effects } => {
+                let ids = (if from == FOREIGN { 1 } else { from }, to);
+                self.dial(state.nodes.get_disjoint_mut([from, to]).unwrap(), ids, effects);
+            }
+            Action::Save { node, is_stale } => {
+                self.save(&mut state, node, if is_stale { ProcessSet::all(self.founders) } else { before.voters });
+            }
+            Action::Wipe(id) => {
+                state.wipes += 1;
+                let forgot_vote = before.nodes[id].forgot_vote || before.nodes[id].votes();
+                let is_stopped = !(self.may_create)(self.found, id >= self.founders);
+                state.nodes[id] =
+                    Node { is_stopped, is_wiped: true, forgot_vote, ..self.node(10 * state.wipes as usize) };
+            }
+        }
+        (state != *before).then_some(state)
+    }
+
+    fn properties(&self) -> Vec<Property<Self>> {
+        let mut all: Vec<Property<Self>> = vec![
+            Property::always(ONE_CLUSTER, |_, it: &State| it.serving.len() <= 1),
+            Property::always(NO_AMNESIA, |_, it: &State| !it.nodes.iter().any(|node| node.forgot_vote && node.votes())),
+            Property::always(NO_FALSE_ALARM, |_, it: &State| {
+                it.nodes.iter().all(|node| node.is_wiped || !node.is_stopped)
+            }),
+            Property::sometimes("a cluster serves", |_, it: &State| !it.serving.is_empty()),
+            match self.wipes == 0 || self.only == Some(FOUNDED) {
+                true => Property::eventually(FOUNDED, |_, it: &State| it.nodes.iter().all(Node::votes)),
+                false => Property::sometimes("a wiped voter is stopped", |_, it: &State| {
+                    it.nodes.iter().any(|node| node.forgot_vote && node.is_stopped)
+                }),
+            },
+        ];
+        all.retain(|property| self.only.is_none_or(|only| only == property.name));
+        all
+    }
+}
+
+fn assert_violated(hosts: Hosts, property: &'static str) {
+    check_model(&Hosts { only: Some(property), ..hosts }).violated(property);
+}
+
+#[test]
+fn the_decisions_are_safe_with_a_wipe_and_complete_the_founding_without_one() {
+    for hosts in [THREE_FOUNDERS, Hosts { founders: 2, ..THREE_FOUNDERS }, GROWN_FROM_ONE] {
+        for wipes in [0, 1] {
+            check_model(&Hosts { wipes, ..hosts }).verified();
+        }
+    }
+}
+
+#[test]
+fn the_documented_limits_have_counterexamples() {
+    assert_violated(Hosts { found: None, ..GROWN_FROM_ONE }, ONE_CLUSTER);
+    assert_violated(Hosts { founders: 2, wipes: 2, ..THREE_FOUNDERS }, NO_AMNESIA);
+    assert_violated(Hosts { is_mistyped: false, ..THREE_FOUNDERS }, NO_FALSE_ALARM);
+    assert_violated(THREE_FOUNDERS, FOUNDED);
+}
+
+#[test]
+fn mutants_are_caught() {
+    let admit_after_one_peer = |record: &mut Record, _, _| {
+        if !record.seen.is_empty() {
+            record.stage = Stage::Admitted;
+        }
+    };
+    assert_violated(Hosts { try_admit: admit_after_one_peer, ..THREE_FOUNDERS }, NO_AMNESIA);
+    assert_violated(Hosts { try_admit: admit_after_one_peer, ..GROWN_FROM_ONE }, NO_AMNESIA);
+    let ignore_voters = |record: &mut Record, own, _| record.try_admit(own, None);
+    assert_violated(Hosts { try_admit: ignore_voters, wipes: 0, ..GROWN_FROM_ONE }, FOUNDED);
+    assert_violated(Hosts { may_create: |_, _| true, ..GROWN_FROM_ONE }, ONE_CLUSTER);
+    let forget_storage = |_: &mut Record, _, _| true;
+    assert_violated(Hosts { meet: forget_storage, ..THREE_FOUNDERS }, NO_AMNESIA);
+    let hide_edit = |record: &Record, own, peer| Credentials { is_address_new: false, ..record.credentials(own, peer) };
+    assert_violated(Hosts { credentials: hide_edit, ..THREE_FOUNDERS }, NO_FALSE_ALARM);
+}
