@@ -6,6 +6,7 @@ use synod::runtime::node;
 use synod::runtime::replica::{COMMAND_LIMIT, Engine, Error, Options, Outcome};
 
 on_both_engines!(
+    start_paused = true;
     commands_in_flight_survive_their_leader,
     ten_thousand_proposals_and_large_commands,
     cancelled_calls_apply_at_most_once,
@@ -14,7 +15,7 @@ on_both_engines!(
 );
 
 async fn commands_in_flight_survive_their_leader(engine: Engine) {
-    let mut cluster = Cluster::new(engine).started().await;
+    let mut cluster = Cluster::simulated(engine).started().await;
     let mut results = Vec::new();
     for first in [0, 1000] {
         let leader = cluster.leader().await;
@@ -34,7 +35,7 @@ async fn commands_in_flight_survive_their_leader(engine: Engine) {
 }
 
 async fn ten_thousand_proposals_and_large_commands(engine: Engine) {
-    let cluster = Cluster::new(engine).started().await;
+    let cluster = Cluster::simulated(engine).started().await;
     let follower = (cluster.leader().await + 1) % 3;
     let mut stream = cluster[follower].applied();
     let _never_read = cluster[0].applied();
@@ -50,7 +51,7 @@ async fn ten_thousand_proposals_and_large_commands(engine: Engine) {
 }
 
 async fn cancelled_calls_apply_at_most_once(engine: Engine) {
-    let mut cluster = Cluster::new(engine);
+    let mut cluster = Cluster::simulated(engine);
     cluster.log_bytes = 64 << 10;
     let cluster = cluster.started().await;
     let mut proposals = cluster.propose(0, 0..2000, 1000);
@@ -64,7 +65,7 @@ async fn cancelled_calls_apply_at_most_once(engine: Engine) {
 }
 
 async fn without_a_quorum_errors_tell_the_truth(engine: Engine) {
-    let mut cluster = Cluster::new(engine);
+    let mut cluster = Cluster::simulated(engine);
     cluster.timeout = Duration::from_millis(200);
     let mut cluster = cluster.started().await;
     let leader = cluster.leader().await;
@@ -94,7 +95,7 @@ async fn without_a_quorum_errors_tell_the_truth(engine: Engine) {
 }
 
 async fn snapshots_serve_a_lagging_follower_and_a_restart(engine: Engine) {
-    let mut cluster = Cluster::new(engine);
+    let mut cluster = Cluster::simulated(engine);
     cluster.log_bytes = 16 << 10;
     let mut cluster = cluster.started().await;
     cluster.stop(2).await;

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 use synod::consensus::raft::StateMachine;
 use synod::runtime::Config;
-use synod::runtime::replica::{Engine, Error, Options, Outcome, Replica};
+use synod::runtime::replica::{Engine, Error, Options, Outcome, Replica, Sandbox};
 pub use synod_tests::ports::free_address;
 use tempfile::TempDir;
 use tokio::task::JoinSet;
@@ -61,6 +61,7 @@ pub struct Cluster {
     pub timeout: Duration,
     pub log_bytes: u64,
     pub scale: f64,
+    pub sandbox: Option<Sandbox>,
     founders: usize,
     engine: Engine,
     directory: TempDir,
@@ -76,10 +77,16 @@ impl Cluster {
             timeout: FOREVER,
             log_bytes: 16 << 20,
             scale: 0.5,
+            sandbox: None,
             founders: 3,
             engine,
             directory,
         }
+    }
+
+    /// Like `new`, in a sandbox. All replicas run on one machine, so it has no partitions.
+    pub fn simulated(engine: Engine) -> Self {
+        Cluster { sandbox: Some(Sandbox::new(3)), ..Cluster::new(engine) }
     }
 
     pub fn of_one(engine: Engine) -> Self {
@@ -98,7 +105,7 @@ impl Cluster {
     }
 
     pub fn path(&self, id: usize) -> PathBuf {
-        self.directory.path().join(id.to_string())
+        self.sandbox.as_ref().map_or_else(|| self.directory.path().join(id.to_string()), |it| it.directory(id))
     }
 
     pub fn config(&self, id: usize) -> Config {
@@ -115,7 +122,8 @@ impl Cluster {
     }
 
     pub async fn open(&self, options: Options) -> Result<Handle, Error> {
-        Replica::open(List::default(), options).await
+        let open = Replica::open(List::default(), options);
+        if let Some(sandbox) = &self.sandbox { sandbox.run(0, open).await } else { open.await }
     }
 
     pub async fn start(&mut self, id: usize) {

@@ -5,7 +5,7 @@ use synod::runtime::replica::{Engine, Error};
 
 /// Returns a cluster whose election timeouts are so long that a busy machine causes no election.
 async fn stable() -> Cluster {
-    let mut cluster = Cluster::new(Engine::Raft);
+    let mut cluster = Cluster::simulated(Engine::Raft);
     cluster.scale = 4.0;
     cluster.started().await
 }
@@ -14,7 +14,7 @@ async fn transfer(cluster: &Cluster, to: usize) {
     cluster[cluster.leader().await].transfer_leadership(to).await.unwrap();
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn leadership_moves_to_any_voter_under_load() {
     bounded(async {
         let cluster = stable().await;
@@ -29,7 +29,7 @@ async fn leadership_moves_to_any_voter_under_load() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_impossible_transfer_is_refused() {
     bounded(async {
         let mut cluster = stable().await;
@@ -44,7 +44,7 @@ async fn an_impossible_transfer_is_refused() {
         assert!(matches!(cluster[0].transfer_leadership(2).await, Err(Error::Unavailable(_))));
         cluster[0].propose(push(2)).await.unwrap();
 
-        let mut cluster = Cluster::new(Engine::MultiPaxos);
+        let mut cluster = Cluster::simulated(Engine::MultiPaxos);
         cluster.start(0).await;
         assert!(matches!(cluster[0].transfer_leadership(1).await, Err(Error::Invalid(_))));
     })
@@ -52,10 +52,10 @@ async fn an_impossible_transfer_is_refused() {
 }
 
 /// The election timers of replicas 1 and 2 outlast the test, so only a transfer can make one of them the leader.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_leader_that_shuts_down_hands_over() {
     bounded(async {
-        let mut cluster = Cluster::new(Engine::Raft);
+        let mut cluster = Cluster::simulated(Engine::Raft);
         cluster.scale = 4.0;
         cluster.start(0).await;
         cluster.scale = 1000.0;

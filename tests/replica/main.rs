@@ -1,17 +1,18 @@
-//! The replica handle, on real nodes: TCP on loopback, and temporary directories.
+//! The replica handle, in a sandbox or on real nodes: TCP on loopback, and temporary directories.
 
 /// Runs an `async fn(Engine)` once on each engine.
 macro_rules! on_both_engines {
-    ($($test:ident),* $(,)?) => {$(
+    ($($test:ident),* $(,)?) => { on_both_engines!(start_paused = false; $($test),*); };
+    (start_paused = $paused:tt; $($test:ident),* $(,)?) => {$(
         mod $test {
             use synod::runtime::replica::Engine;
 
-            #[tokio::test]
+            #[tokio::test(start_paused = $paused)]
             async fn raft() {
                 crate::cluster::bounded(super::$test(Engine::Raft)).await
             }
 
-            #[tokio::test]
+            #[tokio::test(start_paused = $paused)]
             async fn multi_paxos() {
                 crate::cluster::bounded(super::$test(Engine::MultiPaxos)).await
             }
@@ -25,11 +26,14 @@ mod calls;
 mod cluster;
 mod earlier;
 mod identity;
+mod joining;
 #[cfg(target_os = "linux")]
 mod kills;
 mod leadership;
 mod lost_disks;
 mod members;
 mod on_disk;
+mod orchestrated;
 mod ordinary;
+mod sessions;
 mod upgrades;

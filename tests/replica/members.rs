@@ -10,10 +10,10 @@ fn roles(cluster: &Cluster, id: usize) -> Vec<(usize, bool)> {
     members.iter().map(|member| (member.id, member.is_voter)).collect()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn members_and_their_addresses_survive_restarts() {
     bounded(async {
-        let mut cluster = Cluster::new(Engine::Raft);
+        let mut cluster = Cluster::simulated(Engine::Raft);
         cluster.log_bytes = 16 << 10;
         let mut cluster = cluster.started().await;
         cluster.addresses.push(free_address());
@@ -41,10 +41,10 @@ async fn members_and_their_addresses_survive_restarts() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_replica_that_was_down_finds_a_leader_that_joined_meanwhile() {
     bounded(async {
-        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        let mut cluster = Cluster::simulated(Engine::Raft).started().await;
         cluster.stop(2).await;
         cluster.addresses.push(free_address());
         cluster.start(3).await;
@@ -59,10 +59,10 @@ async fn a_replica_that_was_down_finds_a_leader_that_joined_meanwhile() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_voter_that_never_starts_blocks_nothing() {
     bounded(async {
-        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        let mut cluster = Cluster::simulated(Engine::Raft).started().await;
         cluster.addresses.push(free_address());
         cluster.stop(0).await;
         cluster.timeout = Duration::from_millis(500);
@@ -87,18 +87,18 @@ async fn a_voter_that_never_starts_blocks_nothing() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn multi_paxos_refuses_membership_changes() {
-    let mut cluster = Cluster::new(Engine::MultiPaxos);
+    let mut cluster = Cluster::simulated(Engine::MultiPaxos);
     cluster.start(0).await;
     assert!(matches!(cluster[0].remove(1).await, Err(Error::Invalid(_))));
     assert_eq!(roles(&cluster, 0), [(0, true), (1, true), (2, true)]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_replica_that_was_down_forms_a_majority_with_one_that_joined_meanwhile() {
     bounded(async {
-        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        let mut cluster = Cluster::simulated(Engine::Raft).started().await;
         cluster.stop(2).await;
         cluster.addresses.push(free_address());
         cluster.start(3).await;
@@ -116,10 +116,10 @@ async fn a_replica_that_was_down_forms_a_majority_with_one_that_joined_meanwhile
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_removed_follower_and_a_removed_leader_stop() {
     bounded(async {
-        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        let mut cluster = Cluster::simulated(Engine::Raft).started().await;
         let leader = cluster.leader().await;
         let [follower, last] = [(leader + 1) % 3, (leader + 2) % 3];
         for gone in [follower, leader] {
@@ -133,10 +133,10 @@ async fn a_removed_follower_and_a_removed_leader_stop() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_forgotten_or_wrong_join_can_be_corrected() {
     bounded(async {
-        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        let mut cluster = Cluster::simulated(Engine::Raft).started().await;
         cluster[0].propose(push(1)).await.unwrap();
         cluster.addresses.push(free_address());
         cluster[0].add_learner(3, &cluster.addresses[3]).await.unwrap();
@@ -155,10 +155,10 @@ async fn a_forgotten_or_wrong_join_can_be_corrected() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_removal_that_leaves_no_majority_is_refused_and_waits_if_it_is_forced() {
     bounded(async {
-        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        let mut cluster = Cluster::simulated(Engine::Raft).started().await;
         cluster.stop(2).await;
         cluster[0].propose(push(1)).await.unwrap();
         let (removed, demoted) = tokio::join!(cluster[0].remove(1), cluster[0].add_learner(1, &cluster.addresses[1]));

@@ -125,7 +125,7 @@ async fn a_retry_in_a_session_is_applied_once_and_gets_its_output() {
         assert_eq!(replicas[first].propose_once(&mut session, add(2.0)).await.unwrap(), Sum(3.0));
         replicas[first].propose(add(4.0)).await.unwrap();
         assert_eq!(replicas[second].propose_once(&mut restored(), add(2.0)).await.unwrap(), Sum(3.0));
-        assert!(matches!(replicas[first].propose_once(&mut restored(), add(2.0)).await, Err(Error::OutputLost)));
+        assert_eq!(replicas[first].propose_once(&mut restored(), add(2.0)).await.unwrap(), Sum(3.0));
         replicas[first].propose_once(&mut session, add(8.0)).await.unwrap();
         assert!(matches!(replicas[first].propose_once(&mut restored(), add(2.0)).await, Err(Error::SessionExpired)));
         assert_eq!(settled(&replicas[second]).await, 15.0);
@@ -159,6 +159,47 @@ async fn the_status_and_the_metrics_show_roles_indices_and_lag() {
     replicas[current].status().wait_for(|status| status.role == Role::Learner).await.unwrap();
     replicas[current].shutdown().await.unwrap();
     assert_eq!(replicas[current].status().borrow().role, Role::Stopped);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_idle_leader_shows_the_time_since_the_last_contact() {
+    let recorder = metrics_util::debugging::DebuggingRecorder::new();
+    let _guard = metrics::set_default_local_recorder(&recorder);
+    for engine in [Engine::Raft, Engine::MultiPaxos] {
+        let sandbox = Sandbox::new(3);
+        let replicas = three(|id| sandbox.options(id).engine(engine)).await;
+        let leader = leader(&replicas).await;
+        let [live, dead] = [(leader + 1) % 3, (leader + 2) % 3];
+        sandbox.crash(&replicas[dead]).await;
+        sleep(Duration::from_millis(12_500)).await;
+        let contacts = |id: usize| replicas[id].status().borrow().last_contact.clone();
+        assert_eq!(contacts(leader), [(live, Duration::ZERO), (dead, Duration::from_secs(12))].into(), "{engine:?}");
+        assert_eq!(contacts(live), [(leader, Duration::ZERO)].into());
+        assert_eq!((replicas[dead].leader(), replicas[dead].status().borrow().role), (None, Role::Stopped));
+        let gauges = recorder.snapshotter().snapshot().into_vec();
+        let mut silences = gauges.iter().filter(|(key, ..)| key.key().name() == "synod_replica_last_contact_seconds");
+        assert!(silences.any(|(.., value)| *value == metrics_util::debugging::DebugValue::Gauge(12.0.into())));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_sandbox_works_on_the_real_clock_with_a_blocked_machine_and_real_backups() {
+    static RELEASED: std::sync::OnceLock<()> = std::sync::OnceLock::new();
+    let (sandbox, directory) = (Sandbox::new(3), tempfile::tempdir().unwrap());
+    let (file, long) = (directory.path().join("backup"), Duration::from_secs(300));
+    let replicas = three(|id| sandbox.options(id).timeout(long)).await;
+    let blocked = replicas[0].read_stale(|sums| {
+        RELEASED.wait();
+        total(sums)
+    });
+    let others = async {
+        replicas[1].propose(add(1.0)).await.unwrap();
+        RELEASED.set(()).unwrap();
+    };
+    assert_eq!(tokio::join!(blocked, others).0.unwrap(), (0, 0.0));
+    replicas[0].backup(&file).await.unwrap();
+    let restored = Replicated::open(Sums::default(), Sandbox::new(1).options(0).timeout(long).restore(file)).await;
+    assert_eq!(restored.unwrap().read(total).await.unwrap(), 1.0);
 }
 
 #[tokio::test]

@@ -77,6 +77,10 @@ impl DiskStateMachine for Chain {
         Ok(MemoryStateMachine::apply(self, index, command))
     }
 
+    fn clone_output(output: &u64) -> Option<u64> {
+        Some(*output)
+    }
+
     fn flush(&mut self) -> Result<(), MachineError> {
         Ok(())
     }
@@ -89,7 +93,11 @@ impl DiskStateMachine for Chain {
         Ok(Box::new(std::iter::once(Ok(self.clone()))))
     }
 
-    fn restore(&mut self, _: u64, parts: impl Iterator<Item = Result<Chain, MachineError>>) -> Result<(), MachineError> {
+    fn restore(
+        &mut self,
+        _: u64,
+        parts: impl Iterator<Item = Result<Chain, MachineError>>,
+    ) -> Result<(), MachineError> {
         *self = parts.collect::<Result<Vec<_>, _>>()?.remove(0);
         Ok(())
     }

@@ -72,6 +72,7 @@ impl Sandbox {
 
     /// Returns a data directory on the simulated disk of machine `id`. Paths outside the sandbox are real files.
     pub fn directory(&self, id: usize) -> PathBuf {
+        lock(&self.world.disk).mount(id);
         disk::volume(id).join("data")
     }
 

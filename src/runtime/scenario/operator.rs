@@ -101,8 +101,12 @@ impl<S: Service> Target<S> {
             }
             Action::PowerLoss => self.cut_power(id),
             Action::PowerLossEverywhere => cluster.those(|it| !it.is_retired).iter().for_each(|id| self.cut_power(*id)),
-            Action::CrashAtWrite => self.crash_at_write(),
+            Action::CrashAtWrite => {
+                self.sometimes_kill();
+                self.crash_at_write();
+            }
             Action::FullDisk => {
+                self.sometimes_kill();
                 let free = self.scaled(23);
                 self.degrade(&format!("leave {free} bytes free on"), |it, on| it.free_bytes = on.then_some(free)).await;
             }
@@ -120,7 +124,7 @@ impl<S: Service> Target<S> {
             }
             Action::Isolate => self.isolate().await,
             Action::CutOneWay => {
-                let from = self.random.below(cluster.size());
+                let from = (id + 1 + self.random.below(cluster.size().max(2) - 1)) % cluster.size().max(2);
                 let event = format!("drop the packets from {} to", cluster.name(from));
                 self.cut(&event, vec![(cluster.machine(from), machine)]).await;
             }
@@ -161,6 +165,14 @@ impl<S: Service> Target<S> {
     fn scaled(&mut self, bits: usize) -> usize {
         let bound = 2 << self.random.below(bits);
         self.random.below(bound)
+    }
+
+    /// Lets the next fault hit the recovery.
+    fn sometimes_kill(&mut self) {
+        if self.random.below(3) == 0 {
+            self.note("kill");
+            self.cluster.member(self.id, Member::kill);
+        }
     }
 
     fn cut_power(&self, id: usize) {

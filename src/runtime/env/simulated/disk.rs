@@ -57,7 +57,7 @@ fn apply(entries: &mut BTreeMap<PathBuf, Entry>, update: &Update) {
 }
 
 impl Disk {
-    pub(super) fn mount(&mut self, machine: usize) {
+    pub fn mount(&mut self, machine: usize) {
         self.insert_durably(volume(machine), Entry::Directory);
     }
 

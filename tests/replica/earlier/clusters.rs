@@ -1,0 +1,94 @@
+//! The clusters of three that commit 5302dc45 has written open whole.
+//!
+//! With `log_bytes(4096)`, the number 0 was pushed in the session with ID 2, and then 1 to 41. A backup followed. Each
+//! replica of a map set its ID to 7. The process then exited without a shutdown.
+
+use crate::cluster::free_address;
+use serde::{Deserialize, Serialize};
+use std::fs;
+use std::path::Path;
+use std::time::Duration;
+use synod::runtime::replica::{MemoryStateMachine, Options, Replicated};
+use synod::runtime::{Config, crdt::Map};
+
+#[derive(Default, Serialize, Deserialize)]
+struct List(Vec<u64>);
+
+impl MemoryStateMachine for List {
+    type Command = u64;
+    type Output = ();
+    type Query = ();
+    type Answer = Vec<u64>;
+
+    fn apply(&mut self, _: u64, number: u64) {
+        self.0.push(number);
+    }
+
+    fn query(&self, (): ()) -> Vec<u64> {
+        self.0.clone()
+    }
+}
+
+fn unpack(from: &Path, to: &Path) {
+    if from.is_dir() {
+        fs::create_dir_all(to).unwrap();
+        from.read_dir().unwrap().map(Result::unwrap).for_each(|it| unpack(&it.path(), &to.join(it.file_name())));
+    } else if from.extension().is_some_and(|extension| extension == "od") {
+        fs::write(to.with_extension(""), synod_tests::od::bytes(&fs::read_to_string(from).unwrap())).unwrap();
+    } else {
+        fs::copy(from, to).unwrap();
+    }
+}
+
+fn fixture() -> (tempfile::TempDir, [String; 3]) {
+    let directory = tempfile::tempdir().unwrap();
+    unpack(&Path::new(env!("CARGO_MANIFEST_DIR")).join("data/earlier/5302dc45"), directory.path());
+    (directory, [(); 3].map(|()| free_address()))
+}
+
+async fn open(options: Options) -> Replicated<List> {
+    Replicated::open(List::default(), options.timeout(Duration::from_secs(300))).await.unwrap()
+}
+
+#[tokio::test]
+async fn replicas_keep_their_commands_and_sessions() {
+    let (directory, addresses) = fixture();
+    let open = |id| open(Options::new(directory.path().join(format!("replica/{id}")), id, &addresses).never_found());
+    for next in [42, 43] {
+        let replicas = [open(0).await, open(1).await, open(2).await];
+        let mut session = serde_json::from_str(r#"{"id": 2, "serial": 1}"#).unwrap();
+        let _ = replicas[0].propose_once(&mut session, 0).await;
+        assert_eq!(serde_json::to_value(session).unwrap()["serial"], 2);
+        replicas[0].propose(next).await.unwrap();
+        for replica in &replicas {
+            assert_eq!(replica.read(()).await.unwrap(), Vec::from_iter(0..=next));
+        }
+        for replica in &replicas {
+            replica.shutdown().await.unwrap();
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_backup_is_restored() {
+    let (directory, addresses) = fixture();
+    let options =
+        Options::new(directory.path().join("new"), 0, &addresses[..1]).restore(directory.path().join("backup"));
+    assert_eq!(open(options).await.read(()).await.unwrap(), Vec::from_iter(0..42));
+}
+
+#[tokio::test]
+async fn maps_keep_their_entries_and_reconnect() {
+    let (directory, addresses) = fixture();
+    let path = |id| directory.path().join(format!("map/{id}"));
+    let open = |id| Map::<u64, u64>::open(Default::default(), Config::new(id, &addresses), path(id));
+    let maps = <[_; 3]>::from(tokio::try_join!(open(0), open(1), open(2)).unwrap());
+    maps[0].insert(3, 7).await.unwrap();
+    for map in &maps {
+        while map.get(&3).await.unwrap().is_none() {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        let value = map.read().await.unwrap();
+        assert!((0..4).all(|key| value.get(&key) == Some(&7)));
+    }
+}
