@@ -52,7 +52,8 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
     ///
     /// See [`Builder::open`](node::Builder::open). Peers refuse a replica that has lost its directory, because it would
     /// give new edits the numbers of old ones. To replace it, start a replica under an ID that was never used. List
-    /// spare addresses for that from the first start.
+    /// spare addresses for that from the first start. Until it reaches a peer, such a replica accepts edits that are
+    /// then lost, unless [`Config::found`] is `false`.
     pub async fn open(initial: T, config: Config, directory: impl Into<PathBuf>) -> Result<Self, node::Error> {
         let actor = Stack::new(crdt::Replica::on_log(initial), Logged::new(config.addresses.len()));
         let node =

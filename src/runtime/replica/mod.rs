@@ -62,7 +62,8 @@
 //! # Lost disks
 //!
 //! A replica that has lost its directory, or runs on an old copy, has forgotten its votes and must not participate
-//! again. Its [host](super::host) detects that, and it fails with [`Error::LostState`].
+//! again. Its [host](super::host) detects that, and it fails with [`Error::LostState`]. In production,
+//! use [`Options::never_found`] after the first start.
 //!
 //! | what is lost | remedy |
 //! | --- | --- |
@@ -74,7 +75,7 @@
 //!
 //! The engines are the model-checked actors, unchanged. They provide ordering, deduplication of proposals, reads, log
 //! compaction and joint consensus. The code of this module, including snapshot transfer, is tested
-//! on real nodes and is not model-checked.
+//! in `runtime::scenario` and on real nodes, and is not model-checked.
 
 mod actor;
 mod application;

@@ -80,7 +80,7 @@ impl Options {
 
     /// Makes a new replica join a running cluster, which was first started with `founders` replicas.
     ///
-    /// The addresses must name all current members and this replica; removed members have an empty string. A member
+    /// The addresses must name all current members and this replica; other entries do not matter. A member
     /// must [add](super::Replica::add_voter) the replica, before or after it is opened. Once the replica has taken
     /// part in the cluster, this setting is ignored. Until then, it can be added or corrected.
     pub fn join(self, founders: usize) -> Self {
