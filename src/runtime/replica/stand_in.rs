@@ -72,7 +72,7 @@ pub(super) enum Part {
     /// The first part, with the index of the last command. For a machine in memory, only commit 28eb5bf0 writes it, and
     /// the chunks of the whole state follow.
     Head(u64, Arc<Roster>),
-    /// A chunk of such a state. In a snapshot without one it holds the [`LastCommands`], and commit 5302dc45 ignores it.
+    /// A chunk of such a state. In a snapshot without one it holds the [`LastCommands`], which commit 5302dc45 ignores.
     Chunk(Blob),
     /// Plain commands of the backlog. They matter only to the replica that took the snapshot: another installs it only
     /// once its machine has stored them all.

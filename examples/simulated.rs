@@ -1,0 +1,28 @@
+//! Tests a state machine under random faults: `cargo test -p synod-examples --test simulated`
+
+use synod::runtime::replica::MemoryStateMachine;
+
+#[derive(Default, serde::Serialize, serde::Deserialize)]
+struct Total(u64);
+
+impl MemoryStateMachine for Total {
+    type Command = u64;
+    type Output = u64;
+    type Query = ();
+    type Answer = u64;
+
+    fn apply(&mut self, _index: u64, amount: u64) -> u64 {
+        self.0 += amount;
+        self.0
+    }
+
+    fn query(&self, (): ()) -> u64 {
+        self.0
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_total_survives_faults() {
+    let command = |number: u64| number % 10;
+    synod::runtime::scenario::Scenario::in_memory(Total::default, command).check(0..3).await;
+}
