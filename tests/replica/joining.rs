@@ -51,7 +51,9 @@ async fn concurrent_replicas_get_distinct_ids_and_keep_them() {
         b.propose(push(1)).await.unwrap();
         a.shutdown().await.unwrap();
         cluster.stop(0).await;
-        let again = cluster.open(joining(&cluster, 3, 0)).await.unwrap();
+        b.add_voter(a.id(), "new-9:1").await.unwrap();
+        let moved = Options::from_config(cluster.path(3), alone(&cluster, 9)).join_through([&cluster.addresses[0]]);
+        let again = cluster.open(moved).await.unwrap();
         assert_eq!((again.id(), again.read(Command::List).await.unwrap()), (a.id(), vec![1]));
     })
     .await

@@ -48,3 +48,23 @@ impl LastCommands {
         (!self.0.is_empty()).then(|| postcard::to_stdvec(self).expect("it is plain data")[..].into())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Snapshots hold this digest. The value is the first of SplitMix64 from the seed 0.
+    #[test]
+    fn the_unordered_digest_is_stable() {
+        assert_eq!(unordered_digest(&[0]), 0xe220_a839_7b1d_cdaf);
+    }
+
+    #[test]
+    fn only_the_oldest_sessions_are_dropped() {
+        let command = |session, byte: u8| Tagged { bytes: [byte][..].into(), version: 0, session };
+        let (mut last, count) = (LastCommands::default(), 4 * SESSIONS + 1);
+        (1..=count).for_each(|session| last.record(session, &command(session, 1)));
+        let is_known = |&session: &u64| last.differs(session, &command(session, 2), false, &Upgrades::default());
+        assert!((1..=count).filter(is_known).eq(SESSIONS + 1..=count));
+    }
+}

@@ -24,14 +24,19 @@ pub(in crate::runtime::replica) async fn resolve(options: &Options) -> Result<Op
             join(options, None).await
         };
     };
+    let mut addresses = stored.configured();
     // Storage that was never admitted is empty, and may be discarded.
     let is_discardable = options.replaces_lost && !stored.is_admitted();
     if is_discardable && (stored.was_refused() || is_superseded(options, stored.id()).await) {
         join(options, Some(stored.id())).await
     } else if options.contacts.is_none() && stored.id() == options.config.id {
         Ok(options.clone())
-    } else if stored.configured().get(stored.id()).is_some_and(|address| address == options.address()) {
-        Ok(assigned(options, stored.id(), stored.founders(), stored.configured()))
+    } else if let Some(own) = addresses.get_mut(stored.id())
+        && (own == options.address() || options.contacts.is_some())
+    {
+        // The replica may have moved.
+        *own = options.address().into();
+        Ok(assigned(options, stored.id(), stored.founders(), addresses))
     } else {
         let (path, id, address) = (options.directory.display(), stored.id(), options.address());
         Err(Error::Invalid(format!("{path} belongs to replica {id}, whose address is not {address}")))

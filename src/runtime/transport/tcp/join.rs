@@ -39,7 +39,10 @@ impl Tcp {
             introduction::send(stream, request).await?;
             introduction::receive(stream, LIMIT).await
         };
-        timeout(settings.handshake, exchange).await.map_err(|_| "no response")?.map_err(|failure| failure.to_string())
+        timeout(settings.handshake, exchange).await.map_err(|_| "no response")?.map_err(|failure| match failure {
+            Failure::RefusedByPeer(Refusal::Node) => "it is not a replica that can assign IDs".to_string(),
+            failure => failure.to_string(),
+        })
     }
 }
 
