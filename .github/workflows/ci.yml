@@ -52,8 +52,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [workspace, models, systems, soaks, coverage, nodes, scenarios, storage, specs, proofs, packages, tool,
-               minimum-rust, platforms, fuzz, mutants paxos, load paxos]
+        part: [workspace, models, stateright, systems, soaks, coverage, nodes, scenarios, storage, specs, proofs,
+               packages, tool, minimum-rust, platforms, fuzz, mutants paxos, load paxos]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
