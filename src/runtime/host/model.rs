@@ -1,7 +1,7 @@
 //! A model of three hosts and a foreign node, which calls the host's [decisions](super::decisions).
 //!
 //! The handshake is the transport's, restated here as one step that can break off after each of its effects. An
-//! admitted node is assumed to vote. Old copies are not modeled: `History` detects them.
+//! admitted node is assumed to vote. Restarts, old copies and clusters without founders are left to the scenarios.
 
 use super::Changes;
 use super::decisions::{Credentials, may_create};

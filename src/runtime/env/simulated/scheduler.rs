@@ -166,7 +166,10 @@ impl Future for Executor {
 /// The end of the runtime kills all processes.
 impl Drop for Executor {
     fn drop(&mut self) {
-        while !self.is_done {
+        if self.is_done {
+            return;
+        }
+        loop {
             let mut tasks = lock(&self.world.scheduler.tasks);
             let Some((id, task)) = tasks.by_id.pop_first() else { return tasks.has_executor = false };
             drop(tasks);
