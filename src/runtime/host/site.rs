@@ -222,6 +222,11 @@ impl Site {
 
     /// Creates the directory if it is missing, and excludes other processes until the storage has its own lock.
     fn lock_directory(&self) -> io::Result<Option<File>> {
+        // An earlier start may have been killed between creating a directory or a record and syncing its name. A
+        // directory that was there before may be on a file system that cannot sync.
+        if let Some(last) = self.directory.ancestors().find(|it| fs::exists(it)) {
+            let _ = (sync_parent(last), disk::sync_directory(last));
+        }
         let missing = self.directory.ancestors().take_while(|it| !fs::exists(it));
         for (height, missing) in Vec::from_iter(missing).into_iter().enumerate().rev() {
             let created = if height == 0 { fs::create_private_directory(missing) } else { fs::create_dir(missing) };
