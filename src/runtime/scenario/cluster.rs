@@ -106,7 +106,7 @@ impl<S: Service> Cluster<S> {
         self.run.world.faults(self.machine(id), |faults| *faults = healthy);
     }
 
-    /// Stops everything for good.
+    /// Stops everything permanently.
     pub async fn stop(&self) {
         self.control.terminate().await;
         for id in 0..self.size() {

@@ -281,7 +281,7 @@ impl<S: Service> Target<S> {
         if !cluster.member(id, |member| member.has_served && !member.is_damaged)
             && !matches!(mistake, Mistake::Address(..))
         {
-            // A node that is admitted without its peers would found a cluster with those options, for good.
+            // A node that is admitted without its peers would permanently found a cluster with those options.
             let is_alone = cluster.service.founders() == 1 && id == 0 || S::ADDRESSES.is_some();
             // Under another name or engine, a node that still waits replaces the storage that its peers have recorded.
             let replaces_storage = mistake != Mistake::NoJoin && cluster.member(id, |member| member.starts > 0);
