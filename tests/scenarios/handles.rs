@@ -1,11 +1,14 @@
-//! One table of the host's protections, for each handle that runs in a sandbox.
+//! One table of the host's protections, for each durable handle.
+//!
+//! The clients of Spanner and GFS need the real clock, so their servers run here without writes.
 
 use crate::machines::Chain;
 use std::time::Duration;
 use synod::crdt::or_set::{Edit, OrSet};
 use synod::replication::dynamo::{Context, Dynamo};
 use synod::runtime::replica::{Engine, Options, Replicated, Sandbox};
-use synod::runtime::{Config, crdt, dynamo};
+use synod::runtime::{Config, clock::ClockSource, commit, crdt, dynamo, gfs, map_reduce, spanner};
+use tokio::sync::Mutex;
 use tokio::time::{sleep, timeout};
 
 const SETTLE: Duration = Duration::from_secs(5);
@@ -15,44 +18,72 @@ enum Kind {
     Replica(Engine),
     Set,
     Dynamo,
+    Spanner,
+    Gfs,
+    Commit,
+    MapReduce,
 }
 
-const KINDS: [Kind; 4] = [Kind::Replica(Engine::Raft), Kind::Replica(Engine::MultiPaxos), Kind::Set, Kind::Dynamo];
+const KINDS: [Kind; 8] = [
+    Kind::Replica(Engine::Raft),
+    Kind::Replica(Engine::MultiPaxos),
+    Kind::Set,
+    Kind::Dynamo,
+    Kind::Spanner,
+    Kind::Gfs,
+    Kind::Commit,
+    Kind::MapReduce,
+];
 
 enum Handle {
     Replica(Replicated<Chain>),
     Set(crdt::Replica<OrSet<u64>>),
     Dynamo(dynamo::Client<usize, u64>),
+    Spanner(spanner::Server),
+    Gfs(Mutex<Option<gfs::Server>>),
+    Commit(synod::runtime::Handle<synod::commit::Request, synod::commit::Indication>),
+    MapReduce(map_reduce::ProcessHandle),
 }
 
 macro_rules! on_any {
-    ($handle:expr, $inner:ident => $call:expr) => {
+    ($handle:expr, $inner:ident => $call:expr, $gfs:ident => $on_gfs:expr) => {
         match $handle {
             Handle::Replica($inner) => $call,
             Handle::Set($inner) => $call,
             Handle::Dynamo($inner) => $call,
+            Handle::Spanner($inner) => $call,
+            Handle::Commit($inner) => $call,
+            Handle::MapReduce($inner) => $call,
+            Handle::Gfs(server) => {
+                let mut $gfs = server.lock().await;
+                $on_gfs
+            }
         }
     };
 }
 
 impl Handle {
-    async fn writes(&self, value: u64) -> bool {
+    async fn serves(&self, value: u64) -> bool {
         let write = async {
             match self {
                 Handle::Replica(replica) => replica.propose((value, String::new())).await.is_ok(),
                 Handle::Set(set) => set.edit(Edit::Add(value)).await.is_ok(),
                 Handle::Dynamo(node) => node.put(0, value, Context::default()).await.is_ok(),
+                _ => self.failure().await.is_none(),
             }
         };
         timeout(SETTLE, write).await.unwrap_or(false)
     }
 
     async fn shutdown(&self) {
-        on_any!(self, it => it.shutdown().await.unwrap())
+        on_any!(self, it => it.shutdown().await.unwrap(), it => it.take().unwrap().shutdown().await.unwrap())
     }
 
     async fn failure(&self) -> Option<String> {
-        timeout(Duration::from_secs(1), async { on_any!(self, it => it.stopped().await.to_string()) }).await.ok()
+        let stopped = async {
+            on_any!(self, it => it.stopped().await.to_string(), it => it.as_mut().unwrap().stopped().await.to_string())
+        };
+        timeout(Duration::from_secs(1), stopped).await.ok()
     }
 }
 
@@ -65,7 +96,8 @@ async fn open(
 ) -> Result<Handle, String> {
     let mut config = Config::new(machine % 3, (0..3).map(|id| sandbox.address(machine / 3 * 3 + id)));
     adjust(&mut config);
-    let directory = sandbox.directory(machine);
+    let (directory, spare) = (sandbox.directory(machine), sandbox.address(9));
+    let clock = ClockSource::system(Duration::from_millis(2));
     let open = async move {
         Ok::<_, Box<dyn std::error::Error + Send + Sync>>(match kind {
             Kind::Replica(engine) => {
@@ -76,6 +108,23 @@ async fn open(
             Kind::Dynamo => {
                 Handle::Dynamo(dynamo::Client::open(Dynamo::new(3, 0..3, (3, 2, 2))?, config, directory).await?)
             }
+            Kind::Spanner => {
+                let layout = synod::transaction::spanner::Config::new(1, 3, |_: &u8| 0)?;
+                Handle::Spanner(
+                    spanner::Server::open::<u8, u8>(layout, spanner::Options::new(config, clock), directory).await?,
+                )
+            }
+            Kind::Gfs => {
+                let address = |control| gfs::Address::new(control, "127.0.0.1:0");
+                let mut settings = synod::replication::gfs::Settings::default();
+                (settings.replicas, settings.min_replicas) = (1, 1);
+                let cluster = gfs::Cluster::new(config.cluster, settings).masters(config.addresses.iter().map(address));
+                let cluster =
+                    config.found.into_iter().fold(cluster.chunk_servers([address(&spare)]), gfs::Cluster::found);
+                Handle::Gfs(Some(cluster.open_server(config.id, None, directory, clock).await?).into())
+            }
+            Kind::Commit => Handle::Commit(commit::open_two_phase(config, directory).await?),
+            Kind::MapReduce => Handle::MapReduce(map_reduce::Options::default().open(config, directory).await?),
         })
     };
     sandbox.run(machine, open).await.map_err(|error| error.to_string())
@@ -87,7 +136,7 @@ async fn start(kind: Kind, machines: impl IntoIterator<Item = usize>) -> (Sandbo
         handles.push(open(&sandbox, kind, machine, |config| config.found = Some(true)).await.unwrap());
     }
     for (value, handle) in (0..).zip(&handles) {
-        assert!(handle.writes(value).await, "{kind:?}");
+        assert!(handle.serves(value).await, "{kind:?}");
     }
     sleep(SETTLE).await;
     (sandbox, handles)
@@ -100,7 +149,8 @@ fn assert_lost(kind: Kind, error: Option<String>) {
 
 #[tokio::test(start_paused = true)]
 async fn a_wiped_node_is_refused_by_its_peers_or_by_its_options() {
-    for kind in KINDS {
+    // A node of MapReduce has promised nothing, and may return empty.
+    for kind in KINDS.into_iter().filter(|kind| !matches!(kind, Kind::MapReduce)) {
         let (sandbox, handles) = start(kind, 0..3).await;
         let never_found = |config: &mut Config| config.found = Some(false);
         handles[0].shutdown().await;
@@ -113,7 +163,7 @@ async fn a_wiped_node_is_refused_by_its_peers_or_by_its_options() {
         sandbox.heal();
         sleep(SETTLE).await;
         assert_lost(kind, wiped.failure().await);
-        assert!(handles[1].writes(9).await, "{kind:?}");
+        assert!(handles[1].serves(9).await, "{kind:?}");
     }
 }
 
@@ -123,7 +173,7 @@ async fn nothing_is_acknowledged_into_deleted_files() {
         let (sandbox, handles) = start(kind, 0..3).await;
         sandbox.wipe(0);
         sleep(Duration::from_secs(2)).await;
-        assert!(!handles[0].writes(9).await, "{kind:?}");
+        assert!(!handles[0].serves(9).await, "{kind:?}");
     }
 }
 
@@ -153,5 +203,25 @@ async fn a_foreign_set_at_a_spare_address_is_not_merged() {
         assert_eq!(handle.failure().await, None);
         let Handle::Set(set) = handle else { unreachable!() };
         assert!(set.read().await.unwrap().iter().eq(&elements));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_founder_that_restarts_under_a_wrong_name_before_its_admission_can_be_corrected() {
+    for kind in KINDS.into_iter().filter(|kind| !matches!(kind, Kind::Set | Kind::MapReduce)) {
+        let sandbox = Sandbox::new(3);
+        let mut handles = vec![open(&sandbox, kind, 0, |_| {}).await.unwrap()];
+        for name in ["synod", "synod", "mistyped"] {
+            let waiting = open(&sandbox, kind, 1, |config| config.cluster = name.into()).await.unwrap();
+            sleep(SETTLE).await;
+            waiting.shutdown().await;
+        }
+        for machine in [1, 2] {
+            handles.push(open(&sandbox, kind, machine, |_| {}).await.unwrap());
+        }
+        sleep(SETTLE).await;
+        for handle in &handles {
+            assert!(handle.serves(9).await, "{kind:?}");
+        }
     }
 }

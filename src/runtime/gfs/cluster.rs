@@ -47,6 +47,7 @@ pub struct Cluster {
     pub(super) clients: Vec<Address>,
     pub(super) capacity: u64,
     pub(super) scrub_rate: u64,
+    pub(super) found: Option<bool>,
 }
 
 impl Cluster {
@@ -54,7 +55,7 @@ impl Cluster {
     pub fn new(name: impl Into<String>, settings: Settings) -> Self {
         let (masters, shadows, chunk_servers, clients) = Default::default();
         let (name, capacity, scrub_rate) = (name.into(), u64::MAX, 4 << 20);
-        Cluster { name, settings, masters, shadows, chunk_servers, clients, capacity, scrub_rate }
+        Cluster { name, settings, masters, shadows, chunk_servers, clients, capacity, scrub_rate, found: None }
     }
 
     /// Sets the replicas of the master. It works while a majority of them is up.
@@ -87,6 +88,12 @@ impl Cluster {
     /// finds damage only when a replica is read.
     pub fn scrub_rate(self, bytes_per_second: u64) -> Self {
         Cluster { scrub_rate: bytes_per_second, ..self }
+    }
+
+    /// Declares whether this is the first start of a master or shadow, like
+    /// [`Config::found`](crate::runtime::Config::found).
+    pub fn found(self, is_first_start: bool) -> Self {
+        Cluster { found: Some(is_first_start), ..self }
     }
 
     pub(super) fn addresses(&self) -> impl Iterator<Item = &Address> {

@@ -14,7 +14,7 @@ pub(super) struct Credentials {
     pub store: StoreNumber,
     /// Whether the sender dials an edited address, at which it has not met the receiver yet. It may be mistyped.
     pub is_address_new: bool,
-    /// In a cluster without founders, the storage IDs that the sender knows, apart from replaceable storage.
+    /// The storage IDs that the sender knows, apart from replaceable storage.
     #[serde(default)]
     pub stores: Vec<(usize, StoreNumber)>,
 }
@@ -45,7 +45,9 @@ impl Record {
             return Some(format!("its cluster was founded by {there} nodes, and this node's by {here}"));
         } else {
             let is_recorded = self.stores.get(&peer) == Some(&theirs.store);
-            !is_recorded && theirs.cluster.zip(self.cluster).is_some_and(|(there, here)| there != here)
+            // Founders derive different IDs if one of them replaces its storage during the founding.
+            let is_related = is_recorded || self.known_stores(own).iter().any(|known| theirs.stores.contains(known));
+            !is_related && theirs.cluster.zip(self.cluster).is_some_and(|(there, here)| there != here)
         };
         is_foreign.then(|| "it belongs to another cluster of the same name; check the addresses".to_string())
     }
@@ -100,6 +102,16 @@ impl Record {
         }
     }
 
+    /// Continues the identity of storage that has taken no step. Peers may have recorded it, and may have been admitted
+    /// because it has recorded them.
+    pub fn inherit(&mut self, mut unused: Record) {
+        unused.stores.retain(|peer, _| {
+            self.configured.get(*peer).zip(unused.configured.get(*peer)).is_none_or(|(new, old)| new == old)
+        });
+        (self.store, self.stores) = (unused.store, unused.stores);
+        self.waiting_incarnation = unused.waiting_incarnation;
+    }
+
     /// Derives the cluster's ID, if node `own` has recorded the storage IDs of all founders.
     pub fn identify_cluster(&mut self, own: usize) {
         let store = |id| if id == own { Some(self.store) } else { self.stores.get(&id).copied() };
@@ -112,8 +124,7 @@ impl Record {
 
     fn known_stores(&self, own: usize) -> Vec<(usize, StoreNumber)> {
         let peers = self.stores.iter().filter(|(id, _)| self.generations.get(id).is_none_or(|it| *it == 0));
-        let all = peers.map(|(id, store)| (*id, *store)).chain((self.generation == 0).then_some((own, self.store)));
-        if self.founders == 0 { all.collect() } else { Vec::new() }
+        peers.map(|(id, store)| (*id, *store)).chain((self.generation == 0).then_some((own, self.store))).collect()
     }
 }
 

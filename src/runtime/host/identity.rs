@@ -2,6 +2,7 @@
 
 use super::Members;
 use super::decisions::Credentials;
+use super::record::Stage;
 use crate::runtime::transport::tcp::{Introductions, JoinHandler};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -151,6 +152,10 @@ impl Introductions for Members {
 
     fn needs_gossip(&self) -> bool {
         !self.is_admitted() && self.id() >= self.founders()
+    }
+
+    fn is_waiting(&self) -> bool {
+        self.record().stage == Stage::Waiting
     }
 
     fn is_replacement(&self) -> bool {

@@ -16,8 +16,7 @@
 //! That wait guarantees nothing.
 //!
 //! Until its admission a node has promised nothing, so the first start can be interrupted at any point, and repeated
-//! with another ID, cluster name, algorithm or list of founders. The first three replace its storage, so peers that
-//! have met it must be corrected likewise.
+//! with another cluster name, algorithm or list of founders. Its ID can change until it has met a peer.
 //!
 //! A node whose application opens the storage itself, instead of calling [`open`](super::node::Builder::open), is
 //! admitted at once, and its cluster has no identity. Only peers that have met it can detect the loss of its disk.
@@ -26,8 +25,8 @@
 //!
 //! The cluster's ID is a hash of its founders' storage IDs. Before two nodes record anything about each other, they
 //! compare that ID, their algorithm and their number of founders. A node of another cluster is rejected, even if that
-//! cluster has the same name, and both nodes keep running. In a cluster without founders, such as that of a CRDT, nodes
-//! compare the storage IDs that they have met instead.
+//! cluster has the same name, and both nodes keep running. Two nodes that have met the same storage belong to the same
+//! cluster. A cluster without founders, such as that of a CRDT, has no other identity.
 //!
 //! # Lost disks
 //!

@@ -23,6 +23,7 @@ const SEEN: Moment = Moment { incarnation: 1, mark: 0, record: 0 };
 const ONE_CLUSTER: &str = "at most one cluster acknowledges writes";
 const NO_AMNESIA: &str = "a node that forgot a vote never votes";
 const NO_FALSE_ALARM: &str = "no healthy node is stopped";
+const JOINABLE: &str = "a new member accepts every healthy voter";
 const FOUNDED: &str = "founding completes";
 
 /// The settings, and the decisions that a mutant can replace.
@@ -122,6 +123,14 @@ impl Hosts {
         }
     }
 
+    /// Returns whether a new member that has met the voter `first` accepts the voter `second`.
+    fn newcomer_accepts(&self, state: &State, first: usize, second: usize) -> bool {
+        let (mut newcomer, met) = (self.node(80).record, &state.nodes[first].record);
+        newcomer.meet(first, met.store);
+        newcomer.cluster = met.cluster;
+        newcomer.objection(NODES, second, &(self.credentials)(&state.nodes[second].record, second, NODES)).is_none()
+    }
+
     fn save(&self, state: &mut State, id: usize, voters: ProcessSet) {
         let record = &mut state.nodes[id].record;
         (self.try_admit)(record, id, Some(voters));
@@ -188,6 +197,13 @@ impl Model for Hosts {
             Property::always(NO_FALSE_ALARM, |_, it: &State| {
                 it.nodes.iter().all(|node| node.is_wiped || !node.is_stopped)
             }),
+            Property::always(JOINABLE, |hosts: &Hosts, it: &State| {
+                let voters = || (0..NODES).filter(|id| it.nodes[*id].votes() && !it.nodes[*id].is_wiped);
+                let have_met = |first: &usize, second: usize| it.nodes[second].record.stores.contains_key(first);
+                voters().all(|second| {
+                    voters().all(|first| !have_met(&first, second) || hosts.newcomer_accepts(it, first, second))
+                })
+            }),
             Property::sometimes("a cluster serves", |_, it: &State| !it.serving.is_empty()),
             match self.wipes == 0 || self.only == Some(FOUNDED) {
                 true => Property::eventually(FOUNDED, |_, it: &State| it.nodes.iter().all(Node::votes)),
@@ -238,4 +254,6 @@ fn mutants_are_caught() {
     assert_violated(Hosts { meet: forget_storage, ..THREE_FOUNDERS }, NO_AMNESIA);
     let hide_edit = |record: &Record, own, peer| Credentials { is_address_new: false, ..record.credentials(own, peer) };
     assert_violated(Hosts { credentials: hide_edit, ..THREE_FOUNDERS }, NO_FALSE_ALARM);
+    let hide_stores = |record: &Record, own, peer| Credentials { stores: Vec::new(), ..record.credentials(own, peer) };
+    assert_violated(Hosts { credentials: hide_stores, ..THREE_FOUNDERS }, JOINABLE);
 }

@@ -66,6 +66,9 @@ pub(super) struct Record {
     /// Whether a peer has refused this storage before its admission.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_refused: bool,
+    /// The last incarnation that may have begun before the admission.
+    #[serde(default)]
+    pub waiting_incarnation: u64,
     /// The storage IDs of the peers.
     pub stores: BTreeMap<usize, StoreNumber>,
     /// The generations of those peers' storage, where they are not 0.
@@ -114,6 +117,7 @@ impl Record {
             edited: BTreeMap::new(),
             unconfirmed: BTreeSet::new(),
             was_refused: false,
+            waiting_incarnation: 0,
             stores: BTreeMap::new(),
             generations: BTreeMap::new(),
             seen: BTreeMap::new(),

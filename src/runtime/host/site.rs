@@ -155,7 +155,7 @@ impl Site {
         let members = Members::read(&self.file, self.owner.clone()).map_err(failed)?;
         let is_other_node = other_owner.is_some_and(|id| id != self.owner.node);
         let stage = members.as_ref().map(|members| members.record().stage);
-        let (store, members) = match (members, stage) {
+        let (mut store, members) = match (members, stage) {
             (_, Some(stage)) if is_missing && stage != Stage::Creating => {
                 return Err(Error::LostState(format!("the log in {path} is missing")));
             }
@@ -174,14 +174,28 @@ impl Site {
                 return Err(Error::LostState(format!("{} is missing", self.file.display())));
             }
             (None, _) if !is_missing && opened.is_err() => return Err(failed(opened.expect_err("it has failed"))),
-            _ => {
+            (unused, _) => {
                 drop(opened);
                 let members = self.new_members(Stage::Creating);
+                if let Some(unused) = unused.filter(|_| !is_other_node && !self.discards_unused) {
+                    members.record().inherit(unused.record().clone());
+                }
                 members.save().and_then(|()| remove_storage(&self.directory.join(LOG))).map_err(failed)?;
                 (Disk::create(self.directory.join(LOG), &self.owner).map_err(failed)?, members)
             }
         };
+        let mut record = members.record();
+        if record.stage <= Stage::Waiting && self.must_wait(&record) {
+            // Peers reject an incarnation below one that they have seen.
+            store.skip_incarnations(record.waiting_incarnation);
+            record.waiting_incarnation = store.incarnation() + 1;
+        }
+        drop(record);
         Ok((store, self.configured(members)))
+    }
+
+    fn must_wait(&self, record: &Record) -> bool {
+        !self.is_admitted && (!self.is_static || self.config.id < record.founders)
     }
 
     fn configured(&self, mut members: Members) -> Members {
@@ -193,8 +207,7 @@ impl Site {
     /// Saves the record, which makes new storage permanent.
     pub fn complete(&self, members: &Members) -> Result<(), Error> {
         let mut record = members.record();
-        let must_wait = !self.is_admitted && (!self.is_static || self.config.id < record.founders);
-        record.stage = record.stage.max(if must_wait { Stage::Waiting } else { Stage::Admitted });
+        record.stage = record.stage.max(if self.must_wait(&record) { Stage::Waiting } else { Stage::Admitted });
         drop(record);
         members.save().map_err(failed)
     }

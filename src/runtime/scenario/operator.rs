@@ -278,17 +278,11 @@ impl<S: Service> Target<S> {
             self.cluster.member(self.id, Member::kill);
         };
         let (cluster, id) = (&self.cluster, self.id);
-        if !cluster.member(id, |member| member.has_served && !member.is_damaged)
-            && !matches!(mistake, Mistake::Address(..))
-        {
-            // A node that is admitted without its peers would permanently found a cluster with those options.
-            let is_alone = cluster.service.founders() == 1 && id == 0 || S::ADDRESSES.is_some();
-            // Under another name or engine, a node that still waits replaces the storage that its peers have recorded.
-            let replaces_storage = mistake != Mistake::NoJoin && cluster.member(id, |member| member.starts > 0);
-            if is_alone || replaces_storage && !S::tolerates_loss(cluster, id) {
-                return;
-            }
-            cluster.member(id, |member| member.is_damaged |= replaces_storage);
+        let is_new = !cluster.member(id, |member| member.has_served && !member.is_damaged);
+        // A node that is admitted without its peers would permanently found a cluster with those options.
+        let is_alone = cluster.service.founders() == 1 && id == 0 || S::ADDRESSES.is_some();
+        if is_new && is_alone && !matches!(mistake, Mistake::Address(..)) {
+            return;
         }
         restart_with(Some(mistake.clone()));
         self.last(&format!("make the mistake {mistake:?} in the options of")).await;

@@ -268,6 +268,11 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         self.extent.incarnation
     }
 
+    /// Makes the next incarnation greater than `last`.
+    pub(in crate::runtime) fn skip_incarnations(&mut self, last: u64) {
+        self.extent.incarnation = self.extent.incarnation.max(last);
+    }
+
     /// Returns the storage's history, which grows as it is used. Peers use it to detect a rollback to an old copy.
     pub fn history(&self) -> History {
         self.history.clone()

@@ -37,6 +37,9 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// another cluster. Earlier releases send no introduction.
     fn may_have_replaced(&self, peer: Id, introduction: Option<&[u8]>) -> bool;
 
+    /// Returns whether this node has yet to take its first step.
+    fn is_waiting(&self) -> bool;
+
     /// Returns whether this node's storage may rightly take the place of storage that its peers have recorded.
     fn is_replacement(&self) -> bool;
 

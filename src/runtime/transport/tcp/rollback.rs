@@ -35,7 +35,7 @@ impl Known {
     where
         S: AsyncRead + AsyncWrite + Unpin,
     {
-        say(stream, &Meeting { now: self.history.now(), seen: self.others.last_seen(peer) }).await?;
+        say(stream, &Meeting { now: self.position(), seen: self.others.last_seen(peer) }).await?;
         let Meeting { now, seen } = hear(stream).await?;
         let remembers = seen.is_none_or(|seen| self.history.contains(&seen));
         say(stream, &remembers).await?;
@@ -55,7 +55,7 @@ impl Known {
 
     /// Returns a frame with the position of this node's storage, if it differs from the last one sent, `told`.
     pub(super) fn news(&self, told: &mut Option<Moment>) -> Option<Vec<u8>> {
-        let now = self.history.now();
+        let now = self.position();
         let is_news = now != *told;
         *told = now;
         let mut bytes = Vec::new();

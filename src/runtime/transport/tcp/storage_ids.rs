@@ -101,6 +101,13 @@ impl Known {
         Known { store, history, others, fingerprints, host: None, is_refused }
     }
 
+    /// Returns the position that peers record. Storage that has promised nothing may be created again, so it reports
+    /// the position that every history contains.
+    pub(super) fn position(&self) -> Option<Moment> {
+        let is_waiting = self.host.as_ref().is_some_and(|host| host.is_waiting());
+        self.history.now().map(|now| if is_waiting { Moment { incarnation: 0, mark: 0, record: 0 } } else { now })
+    }
+
     /// Records that a peer has rejected this node's storage.
     pub(super) fn refused_by(&self, peer: Id) {
         self.is_refused.send_replace(true);
