@@ -1,12 +1,13 @@
 //! Backups, restores, and recovery from a lost majority.
 
-use crate::cluster::{Cluster, Command, List, bounded, free_address, push, until};
+use crate::cluster::{Cluster, Command, List, free_address, push, simulated, until};
 use crate::on_disk::{Disk, Stored};
 use std::fs;
 use std::sync::Arc;
 use synod::runtime::replica::{Engine, Error, Options, Outcome, Replica};
 
 on_both_engines!(
+    simulated;
     a_backup_taken_under_load_founds_a_new_cluster,
     a_survivor_recovers_what_it_has,
     a_machine_on_disk_is_restored_and_recovered,
@@ -53,9 +54,9 @@ async fn a_backup_taken_under_load_founds_a_new_cluster(engine: Engine) {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_damaged_backup_is_refused_and_the_start_can_be_repeated() {
-    bounded(async {
+    simulated(async {
         let (mut old, new) = (Cluster::of_one(Engine::Raft), Cluster::of_one(Engine::Raft));
         old.start(0).await;
         old.fill(0, 0..10, 0).await;
@@ -127,9 +128,9 @@ async fn a_machine_on_disk_is_restored_and_recovered(engine: Engine) {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn replicas_whose_directories_are_deleted_refuse_commands_and_can_write_a_backup() {
-    bounded(async {
+    simulated(async {
         let old = Cluster::new(Engine::Raft).started().await;
         old[0].propose(push(0)).await.unwrap();
         for id in 0..3 {
@@ -142,6 +143,7 @@ async fn replicas_whose_directories_are_deleted_refuse_commands_and_can_write_a_
                 Ok(_) => acknowledged += 1,
                 Err(error) => break error,
             }
+            tokio::time::sleep(std::time::Duration::from_millis(100)).await;
         };
         assert!(matches!(&error, Error::LostState(why) if why.contains("deleted while in use")), "{error}");
         assert_eq!((error.outcome(), old[0].backup(old.path(8)).await.unwrap()), (Outcome::NotApplied, acknowledged));

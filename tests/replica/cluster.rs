@@ -209,3 +209,8 @@ pub async fn until<T>(mut happened: impl FnMut() -> Option<T>) -> T {
 pub async fn bounded(test: impl Future<Output = ()>) {
     tokio::time::timeout(FOREVER / 2, test).await.expect("the test hangs")
 }
+
+/// Runs a test on a simulated network and clock. Its temporary directories are real, so that it can tamper with them.
+pub async fn simulated(test: impl Future<Output = ()> + Send + 'static) {
+    bounded(Sandbox::new(1).run(0, test)).await
+}

@@ -1,6 +1,6 @@
 //! Clusters that share a name or addresses, and first starts with wrong options.
 
-use crate::cluster::{Cluster, Command, List, bounded, free_address, push};
+use crate::cluster::{Cluster, Command, List, free_address, push, simulated};
 use std::fs;
 use std::time::Duration;
 use synod::runtime::replica::{Engine, Error, Options, Replica};
@@ -28,9 +28,9 @@ async fn grown() -> Cluster {
     cluster
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_wiped_sole_founder_stops_when_a_member_reaches_it() {
-    bounded(async {
+    simulated(async {
         let mut cluster = grown().await;
         cluster.stop(0).await;
         fs::remove_dir_all(cluster.path(0)).unwrap();
@@ -54,9 +54,9 @@ async fn a_wiped_sole_founder_stops_when_a_member_reaches_it() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_replica_of_another_cluster_of_the_same_name_harms_nobody() {
-    bounded(async {
+    simulated(async {
         let (mut ours, mut theirs) = (Cluster::new(Engine::Raft), Cluster::new(Engine::Raft));
         for id in 0..3 {
             theirs.replicas.insert(id, theirs.open(disguised(&theirs, id, &ours, &theirs.addresses)).await.unwrap());
@@ -88,9 +88,9 @@ async fn a_replica_of_another_cluster_of_the_same_name_harms_nobody() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_mistyped_address_does_not_stop_a_new_cluster_of_one() {
-    bounded(async {
+    simulated(async {
         let (mut theirs, ours) = (grown().await, Cluster::of_one(Engine::Raft));
         theirs.stop_all().await;
         let alone = ours.open(disguised(&ours, 0, &theirs, &ours.addresses[..1])).await.unwrap();
@@ -103,9 +103,9 @@ async fn a_mistyped_address_does_not_stop_a_new_cluster_of_one() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_first_start_can_be_repeated_with_any_option_corrected() {
-    bounded(async {
+    simulated(async {
         let mut cluster = Cluster::new(Engine::Raft);
         cluster.timeout = Duration::from_millis(200);
         cluster.start(0).await;

@@ -1,12 +1,12 @@
 //! A replica that has forgotten its promises is refused.
 
-use crate::cluster::{Cluster, List, bounded, push};
+use crate::cluster::{Cluster, List, push, simulated};
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
 use synod::runtime::replica::{Engine, Error, Outcome, Replica};
 
-on_both_engines!(a_wiped_directory_is_no_first_start, an_old_copy_is_refused);
+on_both_engines!(simulated; a_wiped_directory_is_no_first_start, an_old_copy_is_refused);
 
 fn assert_lost(error: Error) {
     assert!(matches!(error, Error::LostState(_)), "{error}");
@@ -78,9 +78,9 @@ async fn an_old_copy_is_refused(engine: Engine) {
 }
 
 /// Two empty directories of three may be two lost disks, so they must not form a cluster.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_new_cluster_waits_for_all_founders() {
-    bounded(async {
+    simulated(async {
         let mut cluster = Cluster::new(Engine::Raft);
         cluster.timeout = Duration::from_secs(2);
         cluster.start(0).await;
@@ -94,9 +94,9 @@ async fn a_new_cluster_waits_for_all_founders() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_incomplete_directory_is_refused() {
-    bounded(async {
+    simulated(async {
         let mut cluster = Cluster::new(Engine::Raft);
         cluster.start(0).await;
         cluster.stop(0).await;
@@ -110,9 +110,9 @@ async fn an_incomplete_directory_is_refused() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_replica_with_another_initial_state_is_ignored() {
-    bounded(async {
+    simulated(async {
         let mut cluster = Cluster::new(Engine::Raft);
         cluster.start(0).await;
         cluster.start(1).await;

@@ -3,18 +3,20 @@
 /// Runs an `async fn(Engine)` once on each engine.
 macro_rules! on_both_engines {
     ($($test:ident),* $(,)?) => { on_both_engines!(start_paused = false; $($test),*); };
-    (start_paused = $paused:tt; $($test:ident),* $(,)?) => {$(
+    (simulated; $($test:ident),* $(,)?) => { on_both_engines!(@simulated, true; $($test),*); };
+    (start_paused = $paused:tt; $($test:ident),* $(,)?) => { on_both_engines!(@bounded, $paused; $($test),*); };
+    (@$run:ident, $paused:tt; $($test:ident),*) => {$(
         mod $test {
             use synod::runtime::replica::Engine;
 
             #[tokio::test(start_paused = $paused)]
             async fn raft() {
-                crate::cluster::bounded(super::$test(Engine::Raft)).await
+                crate::cluster::$run(super::$test(Engine::Raft)).await
             }
 
             #[tokio::test(start_paused = $paused)]
             async fn multi_paxos() {
-                crate::cluster::bounded(super::$test(Engine::MultiPaxos)).await
+                crate::cluster::$run(super::$test(Engine::MultiPaxos)).await
             }
         }
     )*};

@@ -1,6 +1,6 @@
 //! Applications that change.
 
-use crate::cluster::{Cluster, bounded, free_address};
+use crate::cluster::{Cluster, free_address, simulated};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::marker::PhantomData;
@@ -91,9 +91,9 @@ fn assert_invalid<T: std::fmt::Debug>(result: Result<T, Error>, reason: &str) {
     assert!(matches!(&result, Err(Error::Invalid(text)) if text.contains(reason)), "{result:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_changed_encoding_or_initial_state_is_refused_and_loses_nothing() {
-    bounded(async {
+    simulated(async {
         let cluster = Cluster::of_one(Engine::Raft);
         let options = || cluster.options(0);
         let old = open::<First>(options()).await.unwrap();
@@ -119,9 +119,9 @@ async fn a_changed_encoding_or_initial_state_is_refused_and_loses_nothing() {
     .await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn replicas_whose_encodings_differ_do_not_talk() {
-    bounded(async {
+    simulated(async {
         let mut cluster = Cluster::new(Engine::Raft);
         cluster.timeout = Duration::from_millis(200);
         let first = open::<First>(cluster.options(0)).await.unwrap();
@@ -135,7 +135,7 @@ async fn replicas_whose_encodings_differ_do_not_talk() {
     .await
 }
 
-on_both_engines!(replicas_are_upgraded_one_at_a_time);
+on_both_engines!(simulated; replicas_are_upgraded_one_at_a_time);
 
 async fn replicas_are_upgraded_one_at_a_time(engine: Engine) {
     let mut cluster = Cluster::new(engine);
