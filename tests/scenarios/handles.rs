@@ -180,6 +180,10 @@ async fn nothing_is_acknowledged_into_deleted_files() {
 #[tokio::test(start_paused = true)]
 async fn a_mistyped_address_stops_neither_a_running_cluster_nor_a_new_node() {
     for (kind, is_new) in KINDS.into_iter().flat_map(|kind| [(kind, false), (kind, true)]) {
+        if is_new && matches!(kind, Kind::MapReduce) {
+            // That is how a node of MapReduce is replaced.
+            continue;
+        }
         let (sandbox, mut handles) = start(kind, 0..if is_new { 3 } else { 6 }).await;
         if is_new {
             handles.push(open(&sandbox, kind, 4, |_| {}).await.unwrap());

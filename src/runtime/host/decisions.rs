@@ -17,6 +17,9 @@ pub(super) struct Credentials {
     /// The storage IDs that the sender knows, apart from replaceable storage.
     #[serde(default)]
     pub stores: Vec<(usize, StoreNumber)>,
+    /// The IDs of the replaceable storage that it knows.
+    #[serde(default)]
+    pub replaceable: Vec<(usize, StoreNumber)>,
 }
 
 /// Returns whether a node may create storage, given [`Config::found`](crate::runtime::Config::found).
@@ -32,21 +35,27 @@ impl Record {
             cluster,
             store,
             is_address_new: self.unconfirmed.contains(&peer),
-            stores: self.known_stores(own),
+            stores: self.known_stores(own, false),
+            replaceable: self.known_stores(own, true),
         }
     }
 
     /// Returns why node `own` takes the peer for a node of another cluster.
     pub fn objection(&self, own: usize, peer: usize, theirs: &Credentials) -> Option<String> {
         let is_foreign = if self.founders == 0 || theirs.founders == 0 {
-            are_unrelated(&self.known_stores(own), &theirs.stores)
+            // All replaceable storage may be new, so it counts only against an edited address.
+            let is_edited = theirs.is_address_new || self.unconfirmed.contains(&peer);
+            let all = [false, true].map(|is_replaceable| self.known_stores(own, is_replaceable));
+            are_unrelated(&all[0], &theirs.stores)
+                || is_edited && are_unrelated(&all.concat(), &[&theirs.stores[..], &theirs.replaceable].concat())
         } else if theirs.founders != self.founders {
             let (there, here) = (theirs.founders, self.founders);
             return Some(format!("its cluster was founded by {there} nodes, and this node's by {here}"));
         } else {
             let is_recorded = self.stores.get(&peer) == Some(&theirs.store);
             // Founders derive different IDs if one of them replaces its storage during the founding.
-            let is_related = is_recorded || self.known_stores(own).iter().any(|known| theirs.stores.contains(known));
+            let is_related =
+                is_recorded || self.known_stores(own, false).iter().any(|known| theirs.stores.contains(known));
             !is_related && theirs.cluster.zip(self.cluster).is_some_and(|(there, here)| there != here)
         };
         is_foreign.then(|| "it belongs to another cluster of the same name; check the addresses".to_string())
@@ -122,9 +131,10 @@ impl Record {
         }
     }
 
-    fn known_stores(&self, own: usize) -> Vec<(usize, StoreNumber)> {
-        let peers = self.stores.iter().filter(|(id, _)| self.generations.get(id).is_none_or(|it| *it == 0));
-        peers.map(|(id, store)| (*id, *store)).chain((self.generation == 0).then_some((own, self.store))).collect()
+    fn known_stores(&self, own: usize, is_replaceable: bool) -> Vec<(usize, StoreNumber)> {
+        let peers = self.stores.iter().map(|(id, store)| (*id, *store, self.generations.get(id).map_or(0, |it| *it)));
+        let all = peers.chain([(own, self.store, self.generation)]);
+        all.filter(|(.., generation)| (*generation > 0) == is_replaceable).map(|(id, store, _)| (id, store)).collect()
     }
 }
 
