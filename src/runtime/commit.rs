@@ -15,6 +15,8 @@
 //! Each function creates its directory at the first start, and fails like [`open`](super::node::Builder::open). For
 //! other settings, call `Node::builder(process).config(config).open_as::<Changes>(directory, name)`.
 
+use super::codec::Format;
+use super::host::Site;
 use super::node::Error;
 use super::store::disk::Changes;
 use super::{Config, Handle, Node};
@@ -55,5 +57,7 @@ where
     V: Data + Serialize + DeserializeOwned,
 {
     let process = two_phase_locking::process(placement, control);
-    Node::builder(process).config(config).open_as::<Changes>(directory, "sharded").await
+    let adapt =
+        |site: &mut Site| (site.founders, site.types) = (site.config.addresses.len(), Some(Format::of::<K, V>()));
+    Node::builder(process).config(config).open_with::<Changes>(directory.into(), "sharded".into(), None, adapt).await
 }

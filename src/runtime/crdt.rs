@@ -13,13 +13,12 @@
 //! ```
 
 use super::node::{self, CallError};
-use super::store::disk::Changes;
 use super::{Config, Handle, Node, env};
 use crate::broadcast::durable_causal::Logged;
 use crate::crdt::last_writer::LastWriter;
 use crate::crdt::{self, Indication, Mergeable, Put, Refusal, Request};
 use crate::event::Data;
-use crate::stack::Stack;
+use crate::stack::{Either, Stack};
 use crate::time::vector::VectorClock;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
@@ -56,8 +55,8 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
     /// then lost, unless [`Config::found`] is `false`.
     pub async fn open(initial: T, config: Config, directory: impl Into<PathBuf>) -> Result<Self, node::Error> {
         let actor = Stack::new(crdt::Replica::on_log(initial), Logged::new(config.addresses.len()));
-        let node =
-            Node::builder(actor).config(config).open_with::<Changes>(directory.into(), "crdt".into(), None, |_| {});
+        let builder = Node::builder(actor).config(config);
+        let node = builder.open_encoded::<(), Either<T::Update, T::Part>>(directory.into(), "crdt", 0);
         let (node, (sender, version)) = (node.await?, watch::channel(VectorClock::default()));
         let mut indications = node.indications();
         env::spawn(async move {
@@ -78,7 +77,8 @@ impl<T: Mergeable> Replica<T> {
     ///
     /// # Errors
     ///
-    /// Fails if the type refuses the edit, or the node has stopped.
+    /// Fails if the type refuses the edit, or the node has stopped. A value that could not be read back stops the
+    /// node before it is stored or sent.
     pub async fn edit(&self, edit: T::Edit) -> Result<(), Error> {
         self.call(|number| Request::Edit { number, edit }).await.map(drop)
     }

@@ -16,7 +16,6 @@
 //! `examples/cart.rs` is a complete program, and `docs/systems/dynamo.md` is the guide.
 
 use super::node::{self, CallError, Peers};
-use super::store::disk::Changes;
 use super::{Config, Handle, Node};
 use crate::event::Data;
 use crate::replication::dynamo::{self, Context, Dynamo, Indication, Request, Status};
@@ -60,9 +59,7 @@ where
         let are_first = dynamo.founders().map(usize::from).eq(0..founders) && founders <= config.addresses.len();
         let builder = Node::builder(dynamo).config(config).reserve_ids(processes);
         let founders = if are_first { founders } else { 0 };
-        let node =
-            builder.open_with::<Changes>(directory.into(), "dynamo".into(), None, |site| site.founders = founders);
-        node.await.map(Self::new)
+        builder.open_encoded::<K, V>(directory.into(), "dynamo", founders).await.map(Self::new)
     }
 
     /// Creates the client of a running node. The application must make no other calls to that node.
@@ -78,6 +75,7 @@ where
     ///
     /// Fails if too few replicas respond, or the node is overloaded.
     pub async fn get(&self, key: K) -> Result<(Vec<V>, Context), Error> {
+        self.admit(&key)?;
         match self.call(|number| Request::Get { number, key }).await? {
             Indication::Values(_, values, context) => Ok((values, context)),
             _ => unreachable!("a read returns values"),
@@ -89,7 +87,9 @@ where
     /// # Errors
     ///
     /// See [`dynamo::Error`]. After `Unavailable` the write may still take effect, and a retry may store it twice.
+    /// A value that could not be read back is refused with [`node::Error::Encoding`].
     pub async fn put(&self, key: K, value: V, context: Context) -> Result<(), Error> {
+        self.admit(&key).and(self.admit(&value))?;
         self.call(|number| Request::Put { number, key, value, context }).await.map(drop)
     }
 
@@ -99,6 +99,7 @@ where
     ///
     /// See [`put`](Self::put).
     pub async fn delete(&self, key: K, context: Context) -> Result<(), Error> {
+        self.admit(&key)?;
         self.call(|number| Request::Delete { number, key, context }).await.map(drop)
     }
 
@@ -149,6 +150,11 @@ where
     /// Waits until the node stops, and returns the reason.
     pub async fn stopped(&self) -> node::Error {
         self.node.stopped().await
+    }
+
+    /// A node without a host may have neither a disk nor TCP.
+    fn admit<T: Serialize + DeserializeOwned>(&self, value: &T) -> Result<(), node::Error> {
+        self.node.host().map_or(Ok(()), |host| host.encoding().admit(value))
     }
 
     async fn call(&self, request: impl FnOnce(u64) -> Request<K, V>) -> Result<Indication<V>, Error> {

@@ -17,17 +17,44 @@ const DEPTH: usize = 32;
 pub(super) const FIELDS: &str = "struct";
 pub(super) const VARIANTS: &str = "enum";
 
-/// Passes each sample to `visit`. Returns the nodes of the type by their paths.
-pub(super) fn trace<T: DeserializeOwned>(mut visit: impl FnMut(T)) -> BTreeMap<String, String> {
+/// The strings that are tried in turn, for types that parse one.
+const STRINGS: [&str; 9] = [
+    "1",
+    "2000-01-01T00:00:00Z",
+    "2000-01-01T00:00:00",
+    "2000-01-01",
+    "00:00:00",
+    "https://example.org/",
+    "user@example.org",
+    "1.0.0",
+    "00000000-0000-4000-8000-000000000000",
+];
+
+pub(super) struct Trace {
+    /// The nodes of the type by their paths.
+    pub shape: BTreeMap<String, String>,
+    /// Whether a part of the type needs a self-describing encoding.
+    pub needs_names: bool,
+}
+
+/// Passes each sample to `visit`.
+pub(super) fn trace<T: DeserializeOwned>(mut visit: impl FnMut(T)) -> Trace {
     let mut tracer = Tracer { targets: VecDeque::from([String::new()]), ..Tracer::default() };
     while tracer.shape.len() < NODES
         && let Some(target) = tracer.targets.pop_front()
     {
         (tracer.target, tracer.path, tracer.ancestors) = (target, String::new(), Vec::new());
         // What was seen before a failure is recorded.
-        let _ = catch_unwind(AssertUnwindSafe(|| T::deserialize(&mut tracer).map(&mut visit)));
+        let sample = catch_unwind(AssertUnwindSafe(|| T::deserialize(&mut tracer).map(&mut visit)));
+        if let Some(path) = tracer.last_string.take().filter(|_| !matches!(sample, Ok(Ok(())))) {
+            let rejected = tracer.rejected.entry(path).or_default();
+            *rejected += 1;
+            if *rejected < STRINGS.len() {
+                tracer.targets.push_front(tracer.target.clone());
+            }
+        }
     }
-    tracer.shape
+    Trace { shape: tracer.shape, needs_names: tracer.needs_names }
 }
 
 #[derive(Default)]
@@ -39,6 +66,11 @@ struct Tracer {
     path: String,
     /// The types of the enums and collections above `path`.
     ancestors: Vec<&'static str>,
+    /// The path of the last node, if that is a string.
+    last_string: Option<String>,
+    /// The number of strings that were rejected at each path.
+    rejected: BTreeMap<String, usize>,
+    needs_names: bool,
 }
 
 impl Tracer {
@@ -59,6 +91,7 @@ impl Tracer {
     }
 
     fn child<T>(&mut self, index: usize, visit: impl FnOnce(&mut Self) -> Result<T, Error>) -> Result<T, Error> {
+        self.last_string = None;
         if self.path.matches('/').count() >= DEPTH {
             return Err(Error::custom("too deep"));
         }
@@ -122,8 +155,6 @@ impl<'d> de::Deserializer<'d> for &mut Tracer {
         deserialize_f32 "f32" visit_f32 1.0;
         deserialize_f64 "f64" visit_f64 1.0;
         deserialize_char "char" visit_char '1';
-        deserialize_str "string" visit_str "1";
-        deserialize_string "string" visit_str "1";
         deserialize_bytes "bytes" visit_bytes &[1; 16];
         deserialize_byte_buf "bytes" visit_bytes &[1; 16];
     }
@@ -131,7 +162,19 @@ impl<'d> de::Deserializer<'d> for &mut Tracer {
     serde::forward_to_deserialize_any!(<V: Visitor<'d>> identifier ignored_any);
 
     fn deserialize_any<V: Visitor<'d>>(self, _: V) -> Result<V::Value, Error> {
+        self.needs_names = true;
         Err(Error::custom("the encoding does not describe itself"))
+    }
+
+    fn deserialize_str<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
+        self.record("string", &[]);
+        self.last_string = Some(self.path.clone());
+        visitor
+            .visit_borrowed_str(STRINGS.get(self.rejected.get(&self.path).map_or(0, |it| *it)).unwrap_or(&STRINGS[0]))
+    }
+
+    fn deserialize_string<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
+        self.deserialize_str(visitor)
     }
 
     fn deserialize_unit<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {

@@ -72,8 +72,8 @@ fn errors_name_the_line_and_the_key() {
         (
             "bacth = 1",
             "configuration, line 4, bacth: unknown field `bacth`, expected one of `cluster`, `id`, `addresses`, \
-                       `data`, `found`, `seed`, `batch`, `listen`, `queues`, `timers`, `record`, `transport`, \
-                       `application`",
+                       `data`, `found`, `encoding`, `seed`, `batch`, `listen`, `queues`, `timers`, `record`, \
+                       `transport`, `application`",
         ),
         (
             "\n[queues]\nrequests = -1",
@@ -243,7 +243,7 @@ fn the_documented_example_parses_and_shows_the_defaults() {
     let mut expected = Config::new(0, config.addresses.clone());
     (expected.cluster, expected.data, expected.seed) = ("orders".to_string(), Some("/var/lib/orders".into()), Some(7));
     expected.listen = Some("0.0.0.0:7400".to_string());
-    expected.found = Some(false);
+    (expected.found, expected.encoding) = (Some(false), Some(synod::runtime::Encoding::Cbor));
     expected.record.folder = Some("/var/log/orders".into());
     expected.transport.tls.clone_from(&config.transport.tls);
     let tls = config.transport.tls.as_ref().expect("it is shown");

@@ -1,14 +1,12 @@
 //! Applications with mistakes.
 
-use crate::cluster::{Cluster, Command, bounded, push};
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use std::marker::PhantomData;
+use crate::cluster::{Cluster, Command, bounded, push, simulated};
+use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use synod::consensus::raft::StateMachine;
-use synod::event::Data;
 use synod::runtime::replica::{Engine, Error, Replica};
 
-on_both_engines!(a_query_that_panics_fails_only_that_call);
+on_both_engines!(simulated; a_query_that_panics_fails_only_that_call);
 
 async fn a_query_that_panics_fails_only_that_call(engine: Engine) {
     let cluster = Cluster::new(engine).started().await;
@@ -60,67 +58,45 @@ async fn a_snapshot_may_take_longer_than_the_timeout() {
     .await
 }
 
-/// Counts commands of type `C`. Its snapshot has a default `P` for each.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Count<C, P>(usize, PhantomData<(C, P)>);
-
-impl<C: Data, P: Data + Default> StateMachine for Count<C, P> {
-    type Command = C;
-    type Output = usize;
-    type Part = P;
-
-    fn apply(&mut self, _: &C) -> usize {
-        self.0 += 1;
-        self.0
-    }
-
-    fn snapshot(&self) -> Vec<P> {
-        vec![P::default(); self.0]
-    }
-
-    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p P>) {
-        self.0 = parts.count();
-    }
-}
-
-async fn open<C, P>(cluster: &Cluster) -> Result<Replica<C, usize>, Error>
-where
-    C: Data + Default + Serialize + DeserializeOwned,
-    P: Data + Default + Serialize + DeserializeOwned,
-{
-    Replica::open(Count::<C, P>::default(), cluster.options(0)).await
-}
-
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 struct Unreadable {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    email: Option<String>,
+    #[serde(skip_deserializing)]
+    count: u64,
 }
 
-#[tokio::test]
-async fn a_replica_stops_before_it_writes_an_unreadable_snapshot_or_ignores_a_field() {
-    bounded(async {
-        let mut cluster = Cluster::of_one(Engine::Raft);
-        cluster.log_bytes = 4096;
-        let mistaken = open::<(u8, u8), Unreadable>(&cluster).await.unwrap();
-        let mut acknowledged = 0;
-        let error = loop {
-            match mistaken.propose((1, 2)).await {
-                Ok(count) => acknowledged = count,
-                Err(error) => break error,
+impl StateMachine for Unreadable {
+    type Command = String;
+    type Output = u64;
+    type Part = Self;
+
+    fn apply(&mut self, _: &String) -> u64 {
+        self.count += 1;
+        self.count
+    }
+
+    fn snapshot(&self) -> Vec<Self> {
+        vec![self.clone()]
+    }
+
+    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Self>) {
+        parts.for_each(|part| self.clone_from(part));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_state_that_cannot_be_read_back_fails_its_snapshots_and_loses_nothing() {
+    simulated(async {
+        let cluster = Cluster::of_one(Engine::Raft);
+        for counts in [1..50, 50..100] {
+            let replica = Replica::open(Unreadable::default(), cluster.options(0).log_bytes(4096)).await.unwrap();
+            for count in counts {
+                assert_eq!(replica.propose("x".repeat(500)).await.unwrap(), count);
             }
-        };
-        assert!(acknowledged > 0 && error.to_string().contains("skip_serializing_if"), "{error}");
-        mistaken.shutdown().await.unwrap_err();
-
-        let error = match open::<u8, Option<String>>(&cluster).await {
-            Ok(older) => older.stopped().await,
-            Err(error) => error,
-        };
-        assert!(error.to_string().contains("the encoding of version 0 has changed"), "{error}");
-
-        let corrected = open::<(u8, u8), Option<String>>(&cluster).await.unwrap();
-        assert!(corrected.propose((1, 2)).await.unwrap() > acknowledged);
+            for result in [replica.snapshot().await, replica.backup(cluster.path(9)).await] {
+                assert!(result.unwrap_err().to_string().contains("would deserialize to a different value"));
+            }
+            replica.shutdown().await.unwrap();
+        }
     })
     .await
 }

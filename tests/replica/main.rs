@@ -27,6 +27,7 @@ mod backups;
 mod calls;
 mod cluster;
 mod earlier;
+mod encodings;
 mod identity;
 mod joining;
 #[cfg(target_os = "linux")]

@@ -1,5 +1,6 @@
 //! The runtime in the deterministic simulation.
 
+mod encodings;
 mod handles;
 mod machines;
 
@@ -7,12 +8,14 @@ use machines::SCENARIOS;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use std::time::{Duration, UNIX_EPOCH};
+use synod::runtime::Encoding;
 use synod::runtime::replica::MemoryStateMachine;
 use synod::runtime::scenario::{Report, Scenario};
 
-/// The seed also selects the service.
+/// The seed also selects the service and the encoding.
 fn scenario(seed: u64) -> Scenario {
-    SCENARIOS[seed as usize % SCENARIOS.len()].1()
+    let encoding = if seed % 3 == 2 { Encoding::Postcard } else { Encoding::Cbor };
+    SCENARIOS[seed as usize % SCENARIOS.len()].1().encoding(encoding)
 }
 
 async fn check(seeds: Range<u64>) -> Vec<Report> {

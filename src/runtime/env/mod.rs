@@ -9,6 +9,7 @@
 pub(super) mod fs;
 pub(super) mod net;
 pub(super) mod simulated;
+pub(super) mod stack;
 pub(super) mod thread;
 
 use simulated::Process;

@@ -1,6 +1,7 @@
 //! Threads, and the ways in which they wait.
 
 use super::simulated::{Process, thread as simulated};
+use super::stack;
 use std::io;
 use std::sync::Arc;
 use std::sync::mpsc::{self, RecvError, RecvTimeoutError, SendError, TryRecvError};
@@ -11,7 +12,15 @@ use tokio::time::{sleep, timeout};
 
 /// Starts a dedicated thread. While it waits or syncs a file, it must hold no lock that another thread takes.
 pub fn spawn(name: String, work: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
-    let (builder, work) = (Builder::new().name(name), Box::new(work) as Box<dyn FnOnce() + Send>);
+    spawn_with(Builder::new().name(name), Box::new(work))
+}
+
+/// Like [`spawn`], with a stack for deeply nested values.
+pub fn spawn_deep(name: String, work: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
+    spawn_with(stack::deep().name(name), Box::new(|| stack::enter_deep(work)))
+}
+
+fn spawn_with(builder: Builder, work: Box<dyn FnOnce() + Send>) -> io::Result<JoinHandle<()>> {
     match Process::current() {
         None => builder.spawn(work),
         Some(process) => simulated::spawn(process, builder, true, work),
@@ -26,8 +35,30 @@ pub fn spawn_blocking<T: Send + 'static>(
         let task = tokio::task::spawn_blocking(work);
         return Box::pin(async { task.await.map_err(|error| error.to_string()) });
     };
+    simulate_blocking(process, Builder::new(), work)
+}
+
+/// Like [`spawn_blocking`], with a stack for deeply nested values.
+pub async fn spawn_blocking_deep<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, String> {
+    if let Some(process) = Process::current() {
+        return simulate_blocking(process, stack::deep(), || stack::enter_deep(work)).await;
+    }
+    let runtime = tokio::runtime::Handle::current();
+    let spawned = stack::deep().spawn(move || {
+        let _context = runtime.enter();
+        stack::enter_deep(work)
+    });
+    let thread = spawned.map_err(|error| format!("cannot start a thread: {error}"))?;
+    spawn_blocking(|| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))).await
+}
+
+fn simulate_blocking<T: Send + 'static>(
+    process: Process,
+    builder: Builder,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> super::BoxFuture<Result<T, String>> {
     let ((sender, result), delay) = (oneshot::channel(), process.disk_delay());
-    let spawned = simulated::spawn(process, Builder::new(), false, Box::new(|| drop(sender.send(work()))));
+    let spawned = simulated::spawn(process, builder, false, Box::new(|| drop(sender.send(work()))));
     Box::pin(async move {
         spawned.map_err(|error| error.to_string())?;
         if !delay.is_zero() {

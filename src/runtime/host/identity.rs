@@ -3,6 +3,7 @@
 use super::Members;
 use super::decisions::Credentials;
 use super::record::Stage;
+use crate::runtime::Encoding;
 use crate::runtime::transport::tcp::{Introductions, JoinHandler};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -22,6 +23,8 @@ pub(super) struct Introduction {
     credentials: Credentials,
     #[serde(default)]
     generation: u64,
+    #[serde(default = "Encoding::released")]
+    encoding: Encoding,
     application: Map<String, Value>,
 }
 
@@ -86,7 +89,8 @@ impl Members {
         } else {
             let are_founders = peer.max(self.id()) < record.founders;
             let of_program = || self.extension?.objection(&record.application, &theirs.application, are_founders);
-            record.objection(self.id(), peer, &theirs.credentials).or_else(of_program)
+            let of_types = || record.objection_to_types(&theirs.application, theirs.encoding);
+            record.objection(self.id(), peer, &theirs.credentials).or_else(of_program).or_else(of_types)
         }
     }
 }
@@ -98,6 +102,7 @@ impl Introductions for Members {
             algorithm: self.owner.algorithm.clone(),
             credentials: record.credentials(self.id(), peer.into()),
             generation: record.generation,
+            encoding: record.encoding,
             application: record.application.clone(),
         };
         serde_json::to_vec(&introduction).expect("it is plain data")
@@ -110,6 +115,7 @@ impl Introductions for Members {
         let objection = self.objection(peer, &theirs);
         if objection.is_none() {
             self.accept_replacement(peer, &theirs);
+            self.live().encodings.extend(u16::try_from(peer).map(|peer| (peer, theirs.encoding)));
         }
         let mut live = self.live();
         match &objection {
@@ -152,6 +158,15 @@ impl Introductions for Members {
 
     fn needs_gossip(&self) -> bool {
         !self.is_admitted() && self.id() >= self.founders()
+    }
+
+    fn on_connection(&self, peer: Id) {
+        self.note_encoding_of(peer.into());
+    }
+
+    fn encoding_for(&self, peer: Id) -> Encoding {
+        let record = self.record();
+        if record.postcard_peers.contains(&peer.into()) { Encoding::Postcard } else { record.encoding }
     }
 
     fn is_waiting(&self) -> bool {

@@ -9,6 +9,7 @@ use super::record::{Record, Stage};
 use super::{Changes, lock};
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
+use crate::runtime::Encoding;
 use crate::runtime::node::config::no_address;
 use crate::runtime::store::{Moment, Owner};
 use crate::runtime::transport::tcp::{JoinHandler, PeerRegistry, StoreNumber};
@@ -75,6 +76,9 @@ pub(super) struct Live {
     pub has_listened: bool,
     /// Whether no earlier incarnation has been admitted.
     pub is_first_run: bool,
+    pub is_encoding_configured: bool,
+    /// The encoding of each accepted node. The application may have added it as a peer without the host.
+    pub encodings: BTreeMap<u16, Encoding>,
     pub join_handler: Option<Arc<dyn JoinHandler>>,
 }
 
@@ -392,6 +396,7 @@ impl PeerRegistry for Members {
     /// The transport calls this only after both sides have recorded each other's storage.
     fn see(&self, peer: Id, now: Moment) {
         let is_first = self.live().connected.insert(peer.into());
+        self.note_encoding_of(peer.into());
         let before = self.record().seen.insert(peer.into(), now);
         if is_first || before.is_none_or(|before| before.incarnation != now.incarnation) {
             self.adopt_cluster_of(peer.into());

@@ -52,6 +52,7 @@
 
 mod changes;
 mod decisions;
+mod encoding;
 mod fallback;
 mod identity;
 mod members;

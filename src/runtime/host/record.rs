@@ -4,6 +4,7 @@
 //! `Replica` wrote up to commit 28eb5bf0 is converted when it is read.
 
 use super::Changes;
+use crate::runtime::Encoding;
 use crate::runtime::env::{self, fs};
 use crate::runtime::store::Moment;
 use crate::runtime::store::disk::replace_file;
@@ -77,6 +78,12 @@ pub(super) struct Record {
     /// The position at which the storage of each peer was last seen.
     #[serde(default)]
     pub seen: BTreeMap<usize, Moment>,
+    /// The encoding that this node wants for the application's values.
+    #[serde(default = "Encoding::released")]
+    pub encoding: Encoding,
+    /// If that is CBOR, the peers that still use postcard.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub postcard_peers: BTreeSet<usize>,
     /// The fields of the program that runs on the host.
     #[serde(flatten)]
     pub application: Map<String, Value>,
@@ -121,6 +128,8 @@ impl Record {
             stores: BTreeMap::new(),
             generations: BTreeMap::new(),
             seen: BTreeMap::new(),
+            encoding: Encoding::Postcard,
+            postcard_peers: BTreeSet::new(),
             application: Map::new(),
         }
     }

@@ -7,6 +7,7 @@ use super::decisions::may_create;
 use super::record::{Record, Stage};
 use super::{Changes, Extension, Members, micros};
 use crate::runtime::Config;
+use crate::runtime::codec::Format;
 use crate::runtime::env::{self, fs, thread};
 use crate::runtime::node::{ConfigError, Error};
 use crate::runtime::store::disk::{self, Fault, Form, sync_parent};
@@ -46,8 +47,10 @@ pub(in crate::runtime) struct Site {
     pub is_admitted: bool,
     /// Whether storage that was never admitted may be replaced, because the cluster has assigned another ID.
     pub discards_unused: bool,
+    /// The types of the application's keys and values.
+    pub types: Option<Format>,
     file: PathBuf,
-    config: Config,
+    pub config: Config,
 }
 
 impl Site {
@@ -67,6 +70,7 @@ impl Site {
             is_replaceable,
             is_admitted,
             discards_unused,
+            types: None,
             config,
         }
     }

@@ -6,9 +6,10 @@
 //! addresses = ["10.0.0.1:7400", "10.0.0.2:7400", "orders-3.example:7400"]
 //!
 //! # Everything below is optional. The values shown are the defaults, except for
-//! # `data`, `found`, `seed`, `listen`, `record.directory` and `transport.tls`.
+//! # `data`, `found`, `encoding`, `seed`, `listen`, `record.directory` and `transport.tls`.
 //! data = "/var/lib/orders"        # directory of the node storage; default: none
 //! found = false                   # whether an empty directory is a first start; default: ask the peers
+//! encoding = "cbor"               # or "postcard", for the application's values; default: that of the cluster
 //! seed = 7                        # for random choices and timer durations; default: new at each start
 //! batch = 256                     # maximum steps that are made durable together
 //! listen = "0.0.0.0:7400"         # address to bind; default: this node's entry in `addresses`
@@ -97,6 +98,13 @@ pub struct Config {
     /// detect every loss](crate::runtime::host).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub found: Option<bool>,
+    /// The encoding of the application's values in a [replica](crate::runtime::replica), a [CRDT](crate::runtime::crdt)
+    /// or [Dynamo](crate::runtime::dynamo). All other nodes use postcard.
+    ///
+    /// By default a new cluster uses CBOR, and a node of an existing cluster uses the encoding of that cluster. To
+    /// convert a cluster, restart its nodes with `Cbor`, one at a time. That cannot be undone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub encoding: Option<crate::runtime::Encoding>,
     /// The seed for random choices and timer durations. Without it, each start uses a new seed.
     #[serde(default)]
     pub seed: Option<u64>,
@@ -170,6 +178,7 @@ impl Config {
             addresses: addresses.into_iter().map(Into::into).collect(),
             data: None,
             found: None,
+            encoding: None,
             seed: None,
             batch: batch(),
             listen: None,

@@ -65,6 +65,9 @@ pub enum Error {
     RuntimeEnded,
     /// The application shut the node down.
     ShutDown,
+    /// A value could not be read back, and its request had no effect; or the application's types do not fit the
+    /// directory or the [encoding](super::Config::encoding). The text gives the reason.
+    Encoding(String),
 }
 
 impl fmt::Display for Error {
@@ -107,6 +110,7 @@ impl fmt::Display for Error {
             Error::AnswersPanicked(said) => {
                 write!(f, "the call's response predicate panicked: {said}")
             }
+            Error::Encoding(reason) => f.write_str(reason),
             Error::RuntimeEnded => write!(f, "the node's tokio runtime has shut down"),
             Error::ShutDown => write!(f, "the node has been shut down"),
         }

@@ -4,6 +4,7 @@ use super::MachineError;
 use super::encoding::{self, Blob, Chunks, Parts};
 use super::format::{Format, Upgrades};
 use super::state_file::Medium;
+use crate::runtime::Encoding;
 use std::any::Any;
 use std::{fmt, io};
 
@@ -15,6 +16,7 @@ pub(super) trait Application: Send + 'static {
     const IS_ON_DISK: bool;
 
     fn format() -> Format;
+    fn check_postcard() -> Result<(), String>;
 
     /// Adds the initial state to a checksum. Called before [`load`](Self::load).
     fn hash_initial_state(&self, _checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
@@ -30,6 +32,9 @@ pub(super) trait Application: Send + 'static {
     fn load(&mut self, _file: Medium, _upgrades: &Upgrades, _min_growth: u64) -> Result<(), MachineError> {
         Ok(())
     }
+
+    /// Makes the machine's own file CBOR from now on.
+    fn use_cbor(&mut self) {}
 
     fn applied(&self) -> Result<u64, MachineError>;
     fn apply(&mut self, index: u64, command: &[u8]) -> Result<Self::Output, MachineError>;
@@ -54,11 +59,11 @@ pub(super) trait Application: Send + 'static {
     fn state(&self) -> &dyn Any;
 
     /// Returns the state in chunks of at most `size` bytes.
-    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError>;
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError>;
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError>;
 }
 
-/// Restores a machine from the chunks of a snapshot with this index and version.
+/// Restores a machine from the chunks of a snapshot with this index and [tag](super::format::tag).
 pub(super) fn restore(
     machine: &mut impl Application,
     (index, version): (u64, u32),

@@ -1,10 +1,11 @@
 //! The stream of applied commands.
 
+use super::MachineError;
 use super::encoding::Blob;
 use futures_core::Stream;
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt;
-use std::marker::PhantomData;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, ready};
@@ -40,7 +41,7 @@ impl std::error::Error for Lagged {}
 #[derive(Debug)]
 pub struct Applied<C> {
     items: mpsc::UnboundedReceiver<Item>,
-    command: PhantomData<fn() -> C>,
+    decode: fn(&Blob) -> Result<C, MachineError>,
 }
 
 type Item = Result<(u64, Blob, OwnedSemaphorePermit), Lagged>;
@@ -60,11 +61,12 @@ impl<C: DeserializeOwned> Stream for Applied<C> {
     type Item = Result<Entry<C>, Lagged>;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        let decode = |(index, command, _): (u64, Blob, _)| Entry {
+        let decode = self.decode;
+        let entry = |(index, command, _): (u64, Blob, _)| Entry {
             index,
-            command: command.decode().expect("it was decoded to be applied"),
+            command: decode(&command).expect("it was decoded to be applied"),
         };
-        Poll::Ready(ready!(self.items.poll_recv(context)).map(|item| item.map(decode)))
+        Poll::Ready(ready!(self.items.poll_recv(context)).map(|item| item.map(entry)))
     }
 }
 
@@ -103,13 +105,13 @@ impl Subscribers {
         Subscribers { limit, state: Mutex::default() }
     }
 
-    pub fn subscribe<C>(&self) -> Applied<C> {
+    pub fn subscribe<C: Serialize + DeserializeOwned>(&self) -> Applied<C> {
         let (mut state, (sender, items)) = (self.state(), mpsc::unbounded_channel());
         if !state.is_closed {
             let (room, last) = (Arc::new(Semaphore::new(self.limit as usize)), state.last);
             state.streams.push(Subscriber { items: sender, room, last });
         }
-        Applied { items, command: PhantomData }
+        Applied { items, decode: Blob::decode }
     }
 
     /// Returns whether there may be a stream.
@@ -162,7 +164,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_slow_reader_learns_how_much_it_missed() {
-        let command = Blob::encode(&7_u8).unwrap();
+        let command = Blob::encode(&7_u8, crate::runtime::Encoding::Cbor).unwrap();
         let subscribers = Subscribers::new(2 * command.weight() as u32);
         let mut stream = subscribers.subscribe::<u8>();
         (1..=5).for_each(|index| subscribers.publish(index, &command));

@@ -4,6 +4,7 @@ use super::application::{self, Application};
 use super::call::{Action, Export, Task};
 use super::directory::{INITIAL, RECORD, STATE};
 use super::engine::{Consensus, founding};
+use super::format::tag;
 use super::members::Roster;
 use super::program::{PROGRAM, Program};
 use super::stand_in::StandIn;
@@ -79,11 +80,13 @@ impl<C, O> Replica<C, O> {
         if fs::exists(&file) {
             return Err(failed(&"it already exists; choose another name"));
         }
-        let export = Arc::new(Export::default());
+        let (encoding, (has_begun, chunk)) = (self.shared.members.encoding(), Default::default());
+        let export = Arc::new(Export { encoding, has_begun, chunk });
         let (index, _) = self.call(Action::Read(Task::Export(export.clone()))).await?;
         let (version, types) = self.shared.formats.last_key_value().expect("a program has a format");
         let (id, log_index) = (env::random(), self.shared.status.borrow().last_log_index);
-        let header = Header::new(*version, index, Some(Provenance { id, log_index, types: types.clone() }));
+        let header =
+            Header::new(tag(*version, encoding), index, Some(Provenance { id, log_index, types: types.clone() }));
         let ((chunks, mut received), medium) = (mpsc::channel(2), Medium(file.clone()));
         let writer = spawn_blocking(move || {
             let next = || blocking_recv(&mut received).unwrap_or(Some(Err("the backup was canceled".into())));

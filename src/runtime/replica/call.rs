@@ -1,9 +1,11 @@
 //! A pending call from a handle to the state machine.
 
 use super::encoding::Blob;
+use super::format::{Upgrades, untag};
 use super::stand_in::{Command, Image, Tagged};
 use super::transfer::Transfer;
 use super::{Error, MachineError};
+use crate::runtime::Encoding;
 use stateright::actor::Id;
 use std::any::Any;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
@@ -47,8 +49,8 @@ pub(super) enum Task {
 }
 
 /// A backup in progress. Each of its tasks hands over one chunk, or `None` at the end.
-#[derive(Default)]
 pub(super) struct Export {
+    pub encoding: Encoding,
     pub has_begun: AtomicBool,
     pub chunk: Mutex<Option<Result<Blob, MachineError>>>,
 }
@@ -56,6 +58,19 @@ pub(super) struct Export {
 impl Action {
     pub fn is_read(&self) -> bool {
         matches!(self, Action::Read(_) | Action::Local(_))
+    }
+
+    /// A new replica encodes commands before it knows the encoding of its cluster.
+    pub fn convert_to_postcard(&mut self, upgrades: &Upgrades) -> Result<(), MachineError> {
+        if let Action::Propose(command) | Action::ProposeOnce { command, .. } = self
+            && let Command::Tagged(tagged) = command
+            && let (version, Encoding::Cbor) = untag(tagged.version)
+        {
+            let current = upgrades.command(tagged.version, &tagged.bytes)?.into_owned();
+            let bytes = upgrades.downgrade(version, current)?.ok_or("the cluster uses postcard")?;
+            *command = Tagged { bytes, version, session: tagged.session }.into();
+        }
+        Ok(())
     }
 
     /// Returns the bytes that the call counts for while it is in flight.

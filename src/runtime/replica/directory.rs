@@ -2,15 +2,17 @@
 
 use super::application::Application;
 use super::backup::{self, Seed};
+use super::encoding::Unencodable;
 use super::engine::Consensus;
+use super::format::tag;
 use super::program::{ORIGIN, PROGRAM, Program};
 use super::state_file::Medium;
 use super::{Error, Options};
-use crate::runtime::Store;
 use crate::runtime::env::fs;
 use crate::runtime::host::{Members, Site};
 use crate::runtime::store::Disk;
 use crate::runtime::store::disk::{self, Changes};
+use crate::runtime::{Encoding, Store};
 
 /// The member record.
 pub(in crate::runtime) const RECORD: &str = "replica.json";
@@ -28,7 +30,14 @@ fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founder
     let hashed = machine.hash_initial_state(&mut checksum);
     hashed.map_err(|error| Error::Invalid(format!("cannot encode the initial state: {error}")))?;
     let formats = options.upgrades.formats(A::format()).map_err(Error::Invalid)?;
-    Ok(Program { initial: checksum.finalize(), formats, common_version: 0, seed: None, assigns_ids: true })
+    Ok(Program {
+        initial: checksum.finalize(),
+        formats,
+        common_version: 0,
+        seed: None,
+        assigns_ids: true,
+        has_names: false,
+    })
 }
 
 /// Refuses to create a directory if the machine is evidence that the replica had one. Changes nothing.
@@ -77,7 +86,10 @@ pub(super) fn open<E: Consensus, A: Application>(
         state.remove().map_err(Error::store)?;
     }
     let mut program = describe(machine, options, site, members.founders())?;
-    let recorded = members.get::<Program>(PROGRAM);
+    // A joining replica may have adopted postcard since it recorded its program.
+    let recorded = members.get::<Program>(PROGRAM).map(|it| Program { has_names: members.wants_cbor(), ..it });
+    members.choose_encoding(options.config.encoding).map_err(Error::Invalid)?;
+    program.has_names = members.wants_cbor();
     program.seed = recorded.as_ref().and_then(|recorded| recorded.seed);
     let has_initial_state = || machine.has_initial_state(&initial, &options.upgrades).is_ok_and(|has| has);
     if is_empty && !(recorded.is_some() && has_initial_state()) {
@@ -98,8 +110,15 @@ pub(super) fn open<E: Consensus, A: Application>(
             Some(survivor.recover(machine.applied().map_err(Error::machine)?, &members))
         }
     };
+    if first_log.is_some() && members.wants_cbor() {
+        machine.use_cbor();
+    }
     // After a crash of the process, what the machine reports may be in the page cache alone.
-    machine.flush().map_err(Error::machine)?;
+    match machine.flush() {
+        // Opening the journal has synced it.
+        Err(error) if error.is::<Unencodable>() && first_log.is_none() => tracing::error!("{error}"),
+        flushed => flushed.map_err(Error::machine)?,
+    }
     if let Some(log) = first_log {
         store.save(&log.into()).map_err(Error::store)?;
         drop(store);
@@ -121,7 +140,8 @@ fn load(
     if let Some(recorded) = recorded {
         let (version, format) =
             recorded.formats.last_key_value().ok_or_else(|| Error::store("the record has no format"))?;
-        program.check_reads(*version, format).map_err(Error::Invalid)?;
+        let encoding = if recorded.has_names { Encoding::Cbor } else { Encoding::Postcard };
+        program.check_reads(tag(*version, encoding), format).map_err(Error::Invalid)?;
         program.common_version = recorded.common_version;
     }
     if !machine.has_initial_state(&initial, &options.upgrades).map_err(|error| Error::machine(initial.named(error)))? {

@@ -4,6 +4,8 @@ use super::MachineError;
 use super::application::Application;
 use super::encoding::{self, Chunks, Parts};
 use super::format::Format;
+use crate::runtime::Encoding;
+use crate::runtime::codec::check_postcard;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
@@ -74,6 +76,10 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
         Format::of::<M::Command, M::Part>()
     }
 
+    fn check_postcard() -> Result<(), String> {
+        check_postcard::<M::Command>().and(check_postcard::<M::Part>())
+    }
+
     fn applied(&self) -> Result<u64, MachineError> {
         self.0.applied()
     }
@@ -98,8 +104,8 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
         &self.0
     }
 
-    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError> {
-        Ok(Box::new(encoding::chunks(self.0.snapshot()?, size)))
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        Ok(Box::new(encoding::chunks(self.0.snapshot()?, size, encoding)))
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {

@@ -8,6 +8,7 @@ use super::actor::{Indication, Note, Readiness, Request};
 use super::applier::Applier;
 use super::call::{Action, Call, Committed, Input};
 use super::engine::View;
+use super::format::untag;
 use super::leadership::Transfers;
 use super::options::Limits;
 use super::program::{ORIGIN, PROGRAM, vouched_origin};
@@ -17,7 +18,7 @@ use super::stand_in::{Command, Output};
 use super::{Engine, Error};
 use crate::consensus::raft::{self, Refusal};
 use crate::runtime::host::{Reconciler, lock};
-use crate::runtime::{Handle, node};
+use crate::runtime::{Encoding, Handle, node};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
 use std::future::pending;
@@ -285,12 +286,17 @@ impl<O: Send + 'static> Driver<O> {
             }
             return requests;
         }
+        let needs_postcard = !self.queue.is_empty() && self.shared.members.encoding() == Encoding::Postcard;
         while let Some(entry) = self.queue.first_entry() {
             let weight = entry.get().action.weight();
             if bytes > 0 && bytes + weight > self.limits.batch() {
                 break;
             }
-            let (place, call) = entry.remove_entry();
+            let (place, mut call) = entry.remove_entry();
+            if needs_postcard && let Err(error) = call.action.convert_to_postcard(&self.shared.upgrades) {
+                call.answer(Err(Error::Invalid(format!("cannot encode the command: {error}"))));
+                continue;
+            }
             if call.reply.is_closed() || !call.claim.take() {
                 continue;
             }
@@ -355,7 +361,7 @@ impl<O: Send + 'static> Driver<O> {
     fn on_indication(&mut self, indication: Indication) {
         match indication {
             Indication::Step { first, image, commands, answers, last_commands } => {
-                let seen = commands.iter().map(|command| command.version).max().unwrap_or(0);
+                let seen = commands.iter().map(|command| untag(command.version).0).max().unwrap_or(0);
                 if seen > self.senders.program.common_version {
                     self.compare_programs(seen);
                 }

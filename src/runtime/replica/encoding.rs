@@ -3,13 +3,16 @@
 //! A command is encoded once, on the replica that proposes it; the log, the messages and the storage share those bytes.
 //! The parts of a snapshot are encoded as one stream and split into chunks, so message size is independent of part
 //! size.
+//!
+//! The log, files and transfers name their encoding in the [version](super::format::tag). In memory, postcard is
+//! [embedded](Encoding::embed) instead, so that a value can be decoded without knowing its source.
 
-use super::MachineError;
-use super::defaults::Truncated;
+use super::{COMMAND_LIMIT, MachineError};
 use crate::random::Random;
-use crate::runtime::round_trip;
+use crate::runtime::codec::{self, Encoder, Encoding};
 use serde::de::{DeserializeOwned, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::any::type_name;
 use std::sync::Arc;
 use std::{fmt, iter};
 
@@ -30,12 +33,26 @@ pub(super) type Parts<'p> = &'p mut dyn Iterator<Item = Result<Vec<u8>, MachineE
 pub(super) struct Blob(Arc<[u8]>);
 
 impl Blob {
-    pub fn encode<C: Serialize + DeserializeOwned>(command: &C) -> Result<Self, String> {
-        Ok(encode(command)?[..].into())
+    /// Encodes a command. One that is too large with its names falls back to postcard.
+    pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) -> Result<Self, String> {
+        let mut bytes = encode(command, encoding)?;
+        if bytes.len() > COMMAND_LIMIT && encoding == Encoding::Cbor {
+            bytes = encode(command, Encoding::Postcard).unwrap_or(bytes);
+        }
+        Ok(bytes[..].into())
     }
 
-    pub fn decode<C: DeserializeOwned>(&self) -> Result<C, MachineError> {
+    pub fn decode<C: Serialize + DeserializeOwned>(&self) -> Result<C, MachineError> {
         decode(&self.0)
+    }
+
+    pub fn recode<C: Serialize + DeserializeOwned>(&self, encoding: Encoding) -> Result<Self, MachineError> {
+        Ok(Blob::encode(&self.decode::<C>()?, encoding)?)
+    }
+
+    /// See [`Encoding::extract`].
+    pub fn extract(self, encoding: Encoding) -> Option<Self> {
+        if encoding == Encoding::Cbor { Some(self) } else { encoding.extract(&self.0).map(Blob::from) }
     }
 
     pub fn bytes(&self) -> &[u8] {
@@ -49,27 +66,28 @@ impl Blob {
 }
 
 /// Encodes a value, unless it would be decoded as something else: in the log, it would stop every replica.
-pub(super) fn encode<T: Serialize + DeserializeOwned>(value: &T) -> Result<Vec<u8>, String> {
-    let bytes = postcard::to_stdvec(value).map_err(|error| error.to_string())?;
-    round_trip::read_back::<T>(&bytes).map_err(|error| error.to_string())?;
-    Ok(bytes)
+pub(super) fn encode<T: Serialize + DeserializeOwned>(value: &T, encoding: Encoding) -> Result<Vec<u8>, String> {
+    encoding.encode(value).map(|bytes| encoding.embed(bytes)).map_err(|error| error.to_string())
 }
 
-/// Refuses trailing bytes, which hold fields that this version of the program would ignore. Fields that are missing at
-/// the end get their `#[serde(default)]`.
-pub(super) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, MachineError> {
-    let decoded = postcard::take_from_bytes(bytes).or_else(|error| {
-        let mut truncated = Truncated(bytes);
-        T::deserialize(&mut truncated).map(|value| (value, truncated.0)).or(Err(error))
-    });
-    let cause = match decoded {
-        Ok((value, [])) => return Ok(value),
-        Ok((_, rest)) => format!("{} bytes are left over", rest.len()),
-        Err(error) => error.to_string(),
-    };
-    let name = std::any::type_name::<T>();
-    Err(format!("cannot decode a {name} ({cause}); run a version of the program that knows all replicated data").into())
+pub(super) fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<T, MachineError> {
+    codec::decode(bytes).map_err(|cause| {
+        let name = type_name::<T>();
+        format!("cannot decode a {name} ({cause}); run a version of the program that knows all replicated data").into()
+    })
 }
+
+/// The error of a snapshot that could not be read back. The machine is intact.
+#[derive(Debug)]
+pub(super) struct Unencodable(&'static str, codec::Error);
+
+impl fmt::Display for Unencodable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "cannot take a snapshot of {}: {}", self.0, self.1)
+    }
+}
+
+impl std::error::Error for Unencodable {}
 
 /// Returns a digest that ignores the order of the bytes, because that of a hash map differs between processes.
 pub(super) fn unordered_digest(bytes: &[u8]) -> u64 {
@@ -124,19 +142,15 @@ pub(super) fn append(stream: &mut Vec<u8>, part: &[u8]) -> Result<(), MachineErr
 pub(super) fn chunks<P: Serialize + DeserializeOwned>(
     parts: impl Iterator<Item = Result<P, MachineError>>,
     size: usize,
+    encoding: Encoding,
 ) -> impl Iterator<Item = Result<Blob, MachineError>> {
-    let (mut parts, mut buffer, mut scratch, mut taken) = (parts.fuse(), Vec::new(), Vec::new(), 0);
+    let (mut parts, mut buffer, mut encoder, mut taken) = (parts.fuse(), Vec::new(), Encoder::new(encoding), 0);
     let mut next = move || {
         while buffer.len() - taken < size
             && let Some(part) = parts.next()
         {
             buffer.drain(..std::mem::take(&mut taken));
-            let start = buffer.len() + PREFIX;
-            buffer.resize(start, 0);
-            buffer = postcard::to_extend(&part?, std::mem::take(&mut buffer))?;
-            let length = u32::try_from(buffer.len() - start)?;
-            buffer[start - PREFIX..start].copy_from_slice(&length.to_le_bytes());
-            read_back::<P>(&buffer[start..], &mut scratch)?;
+            append(&mut buffer, encoder.encode(&part?).map_err(|error| Unencodable(type_name::<P>(), error))?)?;
         }
         let chunk = &buffer[taken..buffer.len().min(taken + size)];
         taken += chunk.len();
@@ -145,14 +159,26 @@ pub(super) fn chunks<P: Serialize + DeserializeOwned>(
     iter::from_fn(move || next().transpose())
 }
 
-/// Like [`round_trip::read_back`], but with a buffer that is reused, because a snapshot can have millions of parts.
-fn read_back<P: Serialize + DeserializeOwned>(part: &[u8], scratch: &mut Vec<u8>) -> Result<(), String> {
-    scratch.clear();
-    let value = postcard::take_from_bytes::<P>(part).ok().filter(|(_, rest)| rest.is_empty());
-    let again = value.and_then(|(value, _)| postcard::to_extend(&value, std::mem::take(scratch)).ok());
-    let result = round_trip::compare(again.as_deref(), part);
-    *scratch = again.unwrap_or_default();
-    result.map_err(|error| format!("cannot take a snapshot of {}: {error}", std::any::type_name::<P>()))
+/// Like [`chunks`], for one large part.
+pub(super) fn chunks_of_one<P: Serialize + DeserializeOwned>(
+    part: &P,
+    size: usize,
+    encoding: Encoding,
+) -> Result<Chunks<'static>, MachineError> {
+    let failed = |error| Unencodable(type_name::<P>(), error);
+    let blocks = encoding.encode_large(part).map_err(failed)?;
+    let length = u32::try_from(blocks.iter().map(Vec::len).sum::<usize>());
+    let length = length.map_err(|_| failed(codec::Error::Other("it must be smaller than 4 GiB".into())))?;
+    let (mut blocks, mut taken) = (iter::once(length.to_le_bytes().into()).chain(blocks).peekable(), 0);
+    Ok(Box::new(iter::from_fn(move || {
+        let mut chunk = Vec::new();
+        while let Some(block) = blocks.peek().filter(|_| chunk.len() < size) {
+            let end = Vec::len(block).min(taken + size - chunk.len());
+            chunk.extend_from_slice(&block[taken..end]);
+            taken = if blocks.next_if(|block| block.len() == end).is_some() { 0 } else { end };
+        }
+        (!chunk.is_empty()).then(|| Ok(chunk[..].into()))
+    })))
 }
 
 /// Splits what [`chunks`] has encoded into its parts, lazily.
@@ -165,6 +191,11 @@ pub(super) fn parts(
             if let Some((length, rest)) = buffer[taken..].split_first_chunk::<PREFIX>()
                 && let Some(part) = rest.get(..u32::from_le_bytes(*length) as usize)
             {
+                // A whole state is not copied.
+                if part.len() == rest.len() {
+                    buffer.drain(..std::mem::take(&mut taken) + PREFIX);
+                    return Ok(Some(std::mem::take(&mut buffer)));
+                }
                 taken += PREFIX + part.len();
                 return Ok(Some(part.to_vec()));
             }
@@ -188,7 +219,7 @@ mod tests {
         #[test]
         #[ignore = "slow; .ci/long runs it"]
         fn parts_of_any_size_survive_chunks_of_any_size(sent: Vec<String>, size in 1..200_usize) {
-            let cut: Vec<_> = chunks(sent.iter().cloned().map(Ok), size).map(Result::unwrap).collect();
+            let cut: Vec<_> = chunks(sent.iter().cloned().map(Ok), size, Encoding::Cbor).map(Result::unwrap).collect();
             prop_assert!(cut.iter().all(|chunk| chunk.bytes().len() <= size));
             let parts = parts(cut.iter().cloned().map(Ok));
             let received: Result<Vec<String>, _> = parts.map(|part| decode(&part?)).collect();
@@ -198,13 +229,13 @@ mod tests {
 
     #[test]
     fn trailing_bytes_are_an_error() {
-        let newer = Blob::encode(&(7_u8, Some(5_u8))).unwrap();
+        let newer = Blob::encode(&(7_u8, Some(5_u8)), Encoding::Postcard).unwrap();
         assert!(newer.decode::<u8>().unwrap_err().to_string().contains("2 bytes are left over"));
     }
 
     #[test]
     fn fields_that_are_missing_at_the_end_get_their_defaults() {
-        #[derive(Debug, PartialEq, Deserialize)]
+        #[derive(Debug, PartialEq, Serialize, Deserialize)]
         enum Newer {
             Optional {
                 amount: u8,
@@ -216,15 +247,16 @@ mod tests {
                 fee: u8,
             },
         }
-        assert_eq!(decode::<Newer>(&[0, 7]).unwrap(), Newer::Optional { amount: 7, note: String::new() });
+        let decode = |bytes: &[u8]| decode::<Newer>(&Encoding::Postcard.embed(bytes.into()));
+        assert_eq!(decode(&[0, 7]).unwrap(), Newer::Optional { amount: 7, note: String::new() });
         for invalid in [&[][..], &[0], &[0, 7, 2, b'a'], &[1, 7]] {
-            assert!(decode::<Newer>(invalid).is_err(), "{invalid:?}");
+            assert!(decode(invalid).is_err(), "{invalid:?}");
         }
     }
 
     #[test]
     fn a_truncated_stream_is_an_error() {
-        let cut = chunks([Ok("longer than one chunk".to_string())].into_iter(), 8).take(2);
+        let cut = chunks([Ok("longer than one chunk".to_string())].into_iter(), 8, Encoding::Cbor).take(2);
         assert!(parts(cut).next().expect("an error").is_err());
     }
 }

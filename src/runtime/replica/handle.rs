@@ -5,9 +5,9 @@ use super::call::{Action, Call, Claim, Input, Reply, Task};
 use super::encoding::Blob;
 use super::shared::Shared;
 use super::stand_in::{Command, Tagged};
-use super::{COMMAND_LIMIT, Engine, Error, Status};
+use super::{COMMAND_LIMIT, Engine, Error, Status, format};
 use crate::quorum::ProcessSet;
-use crate::runtime::node;
+use crate::runtime::{Encoding, node};
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::marker::PhantomData;
@@ -84,7 +84,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// See [`propose`](Self::propose).
     pub async fn propose_indexed(&self, command: C) -> Result<(u64, O), Error> {
-        let command = encode(command)?;
+        let command = self.encode(command)?;
         let (index, output) = self.call(Action::Propose(self.tag(command, 0).await?)).await?;
         Ok((index, output.ok_or(Error::OutputLost)?))
     }
@@ -114,7 +114,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// See [`read`](Self::read).
     pub async fn read_indexed(&self, query: C) -> Result<(u64, O), Error> {
-        let query = encode(query)?;
+        let query = self.encode(query)?;
         answered(self.call(Action::Read(Task::Read(query))).await)
     }
 
@@ -126,7 +126,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// See [`read`](Self::read).
     pub async fn read_stale(&self, query: C) -> Result<(u64, O), Error> {
-        let query = encode(query)?;
+        let query = self.encode(query)?;
         answered(self.call(Action::Local(Task::Read(query))).await)
     }
 
@@ -138,19 +138,20 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     pub fn applied(&self) -> Applied<C> {
         self.shared.subscribers.subscribe()
     }
+
+    pub(super) fn encode(&self, command: C) -> Result<Blob, Error> {
+        let blob = Blob::encode(&command, self.shared.members.encoding());
+        let blob = blob.map_err(|why| Error::Invalid(format!("cannot encode the command: {why}")))?;
+        match Encoding::Postcard.extract(blob.bytes()).unwrap_or(blob.bytes()).len() {
+            bytes if bytes > COMMAND_LIMIT => Err(Error::TooLarge { bytes }),
+            _ => Ok(blob),
+        }
+    }
 }
 
 fn answered<O>(reply: Reply<O>) -> Result<(u64, O), Error> {
     let (index, output) = reply?;
     Ok((index, output.ok_or_else(|| Error::Invalid("this machine has its own queries; use Replicated::read".into()))?))
-}
-
-pub(super) fn encode<C: Serialize + DeserializeOwned>(command: C) -> Result<Blob, Error> {
-    let blob = Blob::encode(&command).map_err(|why| Error::Invalid(format!("cannot encode the command: {why}")))?;
-    match blob.bytes().len() {
-        bytes if bytes > COMMAND_LIMIT => Err(Error::TooLarge { bytes }),
-        _ => Ok(blob),
-    }
 }
 
 impl<C, O> Replica<C, O> {
@@ -176,7 +177,7 @@ impl<C, O> Replica<C, O> {
     ///
     /// # Errors
     ///
-    /// [`Error::Node`] if the disk is full, and the errors of [`read`](Self::read).
+    /// [`Error::Node`] if the disk is full or the state could not be read back, and the errors of [`read`](Self::read).
     pub async fn snapshot(&self) -> Result<u64, Error> {
         Ok(self.call(Action::Local(Task::Checkpoint)).await?.0)
     }
@@ -214,6 +215,7 @@ impl<C, O> Replica<C, O> {
     /// Stops the replica, and returns once its directory and port are released. Pending calls fail.
     ///
     /// A Raft leader first transfers leadership, for at most a second, so that the others need no election timeout.
+    /// A machine in memory writes a snapshot.
     ///
     /// # Errors
     ///
@@ -236,9 +238,10 @@ impl<C, O> Replica<C, O> {
         let shared = &self.shared;
         loop {
             let version = *shared.version.borrow();
-            let converted = shared.upgrades.downgrade(version, command.clone());
+            let tag = format::tag(version, Encoding::of(command.bytes()));
+            let converted = shared.upgrades.downgrade(tag, command.clone());
             if let Some(bytes) = converted.map_err(|error| Error::Invalid(error.to_string()))? {
-                return Ok(Tagged { bytes, version, session }.into());
+                return Ok(Tagged { bytes, version: tag, session }.into());
             }
             let upgraded = async { shared.version.clone().wait_for(|now| *now > version).await.is_ok() };
             match timeout(shared.timeout, upgraded).await {

@@ -1,10 +1,12 @@
 //! The two kinds of state machine in memory: ordinary values, and those that the model checker can run too.
 
 use super::MachineError;
-use super::encoding::{self, Blob, Chunks, Parts};
+use super::encoding::{self, Chunks, Parts};
 use super::format::Format;
 use super::journal::State;
 use crate::consensus::replicated_log::StateMachine;
+use crate::runtime::Encoding;
+use crate::runtime::codec::check_postcard;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
@@ -51,6 +53,10 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
         Format::of::<M::Command, M>()
     }
 
+    fn check_postcard() -> Result<(), String> {
+        check_postcard::<M::Command>().and(check_postcard::<M>())
+    }
+
     fn apply(&mut self, index: u64, command: &[u8]) -> Result<M::Output, MachineError> {
         Ok(self.0.apply(index, encoding::decode(command)?))
     }
@@ -67,12 +73,8 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
         &self.0
     }
 
-    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError> {
-        let failed = |error| format!("cannot take a snapshot of {}: {error}", std::any::type_name::<M>());
-        let mut stream = Vec::new();
-        encoding::append(&mut stream, &encoding::encode(&self.0).map_err(failed)?)?;
-        let chunk = move |start: usize, stream: &[u8]| Blob::from(&stream[start..stream.len().min(start + size)]);
-        Ok(Box::new((0..stream.len()).step_by(size).map(move |start| Ok(chunk(start, &stream)))))
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        encoding::chunks_of_one(&self.0, size, encoding)
     }
 
     fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError> {
@@ -83,9 +85,9 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
     }
 
     /// Counts the bytes of each value, because the order of a hash map differs between processes.
-    fn hash(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
+    fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
         let mut counts = [0_u64; 256];
-        encoding::encode(&self.0)?.into_iter().for_each(|byte| counts[usize::from(byte)] += 1);
+        encoding.encode(&self.0)?.into_iter().for_each(|byte| counts[usize::from(byte)] += 1);
         checksum.update(counts.map(u64::to_le_bytes).as_flattened());
         Ok(())
     }
@@ -105,12 +107,16 @@ impl<M: Clone> Checkable<M> {
 
 impl<M> State for Checkable<M>
 where
-    M: StateMachine<Command: DeserializeOwned, Part: Serialize + DeserializeOwned>,
+    M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
 {
     type Output = M::Output;
 
     fn format() -> Format {
         Format::of::<M::Command, M::Part>()
+    }
+
+    fn check_postcard() -> Result<(), String> {
+        check_postcard::<M::Command>().and(check_postcard::<M::Part>())
     }
 
     fn apply(&mut self, _: u64, command: &[u8]) -> Result<M::Output, MachineError> {
@@ -129,8 +135,8 @@ where
         &self.current
     }
 
-    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError> {
-        Ok(Box::new(encoding::chunks(self.current.parts().map(Ok), size)))
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        Ok(Box::new(encoding::chunks(self.current.parts().map(Ok), size, encoding)))
     }
 
     fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError> {
@@ -140,7 +146,7 @@ where
         Ok(restored)
     }
 
-    fn hash(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
-        self.snapshot(1 << 16)?.try_for_each(|chunk| chunk.map(|chunk| checksum.update(chunk.bytes())))
+    fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
+        self.snapshot(1 << 16, encoding)?.try_for_each(|chunk| chunk.map(|chunk| checksum.update(chunk.bytes())))
     }
 }

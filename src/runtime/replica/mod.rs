@@ -8,7 +8,8 @@
 //! | --- | --- | --- |
 //! | is an ordinary value that serde can serialize | [`MemoryStateMachine`] | [`Replicated::open`] |
 //! | keeps its state on disk | [`DiskStateMachine`] | [`Replica::open_on_disk`] |
-//! | is also model-checked | [`StateMachine`](crate::consensus::replicated_log::StateMachine) | [`Replica::open`] |
+//!
+//! [`Replica::open`] runs a [`StateMachine`](crate::consensus::replicated_log::StateMachine) of the model checker.
 //!
 //! ```
 //! use std::collections::HashMap;
@@ -54,9 +55,9 @@
 //! A state machine must be deterministic, and must not panic on any command: every replica would stop at that command,
 //! at every start. A panic in a query fails only that call.
 //!
-//! Commands and snapshots are encoded as [`round_trip`](super::round_trip) describes. A command that cannot be decoded
-//! again is refused. A replica stops rather than write such a snapshot, or ignore the end of a command or snapshot part
-//! that a newer version of the program has written. Its log is intact, so a corrected program can take over.
+//! Commands and snapshots use the cluster's [`Encoding`](super::Encoding). A command that cannot be decoded again is
+//! refused, and such a snapshot fails. A replica stops rather than ignore a field that a newer version of the program
+//! has written. Its log is intact, so a corrected program can take over.
 //! It refuses to open if the types or the initial state have changed; [`Upgrade`] is the way to change them.
 //!
 //! # Lost disks
@@ -83,7 +84,6 @@ mod applied;
 mod applier;
 mod backup;
 mod call;
-mod defaults;
 mod directory;
 mod disk;
 mod driver;

@@ -3,12 +3,13 @@
 use super::application::{Application, restore};
 use super::disk::OnDisk;
 use super::encoding::{self, Chunks, Parts};
-use super::format::{Format, Upgrades};
+use super::format::{Format, Upgrades, tag};
 use super::journal::Journaled;
 use super::memory::{Checkable, Ordinary};
 use super::state_file::{Header, Medium};
 use super::{DiskStateMachine, Error, MachineError, MemoryStateMachine, Options, Replica, open};
 use crate::consensus::replicated_log::StateMachine;
+use crate::runtime::Encoding;
 use crate::runtime::env::{BoxFuture, fs};
 use serde::{Serialize, de::DeserializeOwned};
 use std::any::Any;
@@ -48,7 +49,7 @@ pub fn in_memory<M: MemoryStateMachine>(new: impl Fn() -> M + Send + Sync + 'sta
 
 pub fn checkable<M>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener
 where
-    M: StateMachine<Command: DeserializeOwned, Part: Serialize + DeserializeOwned>,
+    M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
 {
     opener(move || Journaled::new(Checkable::new(new())))
 }
@@ -57,8 +58,8 @@ pub fn on_disk<M: DiskStateMachine>(new: impl Fn() -> M + Send + Sync + 'static)
     opener(move || OnDisk(new()))
 }
 
-pub fn encode<C: Serialize + DeserializeOwned>(command: &C) -> Vec<u8> {
-    encoding::encode(command).unwrap_or_else(|error| panic!("cannot encode the command: {error}"))
+pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) -> Vec<u8> {
+    encoding::encode(command, encoding).unwrap_or_else(|error| panic!("cannot encode the command: {error}"))
 }
 
 fn opener<A: Application>(new: impl Fn() -> A + Send + Sync + 'static) -> Opener {
@@ -77,14 +78,14 @@ impl<A: Application> Observed<A> {
     fn new(mut machine: A, observer: Observer) -> Result<Self, MachineError> {
         let survivor = observer.survivor.as_ref().filter(|_| !fs::exists(&observer.file));
         if let Some((header, mut reader)) = Medium(survivor.unwrap_or(&observer.file).clone()).open()? {
-            restore(&mut machine, (header.index, 0), &Upgrades::default(), &mut reader.chunks())?;
+            restore(&mut machine, (header.index, header.version), &Upgrades::default(), &mut reader.chunks())?;
         }
         Ok(Observed { machine, observer })
     }
 
     fn output(&self) -> Result<Output, MachineError> {
         let add = |sum: u64, part: Result<Vec<u8>, _>| part.map(|it| sum.wrapping_add(encoding::unordered_digest(&it)));
-        let state = encoding::parts(self.machine.snapshot(CHUNK)?).try_fold(0, add)?;
+        let state = encoding::parts(self.machine.snapshot(CHUNK, Encoding::Cbor)?).try_fold(0, add)?;
         Ok(Output { index: self.machine.applied()?, state, has_copy: false })
     }
 }
@@ -96,6 +97,10 @@ impl<A: Application> Application for Observed<A> {
 
     fn format() -> Format {
         A::format()
+    }
+
+    fn check_postcard() -> Result<(), String> {
+        A::check_postcard()
     }
 
     fn hash_initial_state(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
@@ -110,13 +115,17 @@ impl<A: Application> Application for Observed<A> {
         self.machine.load(file, upgrades, min_growth)
     }
 
+    fn use_cbor(&mut self) {
+        self.machine.use_cbor();
+    }
+
     fn applied(&self) -> Result<u64, MachineError> {
         self.machine.applied()
     }
 
     fn apply(&mut self, index: u64, command: &[u8]) -> Result<Output, MachineError> {
-        let (number, command) = postcard::from_bytes(command)?;
-        let has_copy = A::clone_output(&self.machine.apply(index, command)?).is_some();
+        let (number, command): Command = encoding::decode(command)?;
+        let has_copy = A::clone_output(&self.machine.apply(index, &command)?).is_some();
         let output = Output { has_copy, ..self.output()? };
         (self.observer.on_apply)(number, output);
         Ok(output)
@@ -133,8 +142,8 @@ impl<A: Application> Application for Observed<A> {
     fn flush(&mut self) -> Result<(), MachineError> {
         self.machine.flush()?;
         if A::IS_ON_DISK {
-            let header = Header::new(0, self.machine.applied()?, None);
-            Medium(self.observer.file.clone()).replace(&header, &mut self.machine.snapshot(CHUNK)?)?;
+            let header = Header::new(tag(0, Encoding::Cbor), self.machine.applied()?, None);
+            Medium(self.observer.file.clone()).replace(&header, &mut self.machine.snapshot(CHUNK, Encoding::Cbor)?)?;
         }
         Ok(())
     }
@@ -151,8 +160,8 @@ impl<A: Application> Application for Observed<A> {
         self.machine.state()
     }
 
-    fn snapshot(&self, size: usize) -> Result<Chunks<'static>, MachineError> {
-        self.machine.snapshot(size)
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        self.machine.snapshot(size, encoding)
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {

@@ -7,6 +7,7 @@ use super::call::Input;
 use super::directory::{self, RECORD};
 use super::disk::{DiskStateMachine, OnDisk};
 use super::driver::Driver;
+use super::encoding::Blob;
 use super::engine::{Consensus, View};
 use super::error::catch_panic;
 use super::handle::Inputs;
@@ -19,11 +20,11 @@ use super::{Engine, Error, Options, Replica, join};
 use crate::consensus::multi_paxos::MultiPaxos;
 use crate::consensus::raft::{Raft, StateMachine};
 use crate::quorum::{Majority, ProcessSet};
-use crate::runtime::host::{Policy, Site, blocking, lock};
+use crate::runtime::host::{Policy, Site, lock};
 use crate::runtime::node::Builder;
 use crate::runtime::transport::Transport;
 use crate::runtime::transport::tcp::Tcp;
-use crate::runtime::{Handle, Node, env, node};
+use crate::runtime::{Encoding, Handle, Node, env, node};
 use serde::{Serialize, de::DeserializeOwned};
 use std::marker::PhantomData;
 use std::sync::Arc;
@@ -73,9 +74,16 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
     }
 }
 
-pub(super) async fn start<C, A: Application>(machine: A, options: Options) -> Result<Replica<C, A::Output>, Error> {
+pub(super) async fn start<C: Serialize + DeserializeOwned, A: Application>(
+    machine: A,
+    mut options: Options,
+) -> Result<Replica<C, A::Output>, Error> {
     tokio::runtime::Handle::try_current().map_err(|_| node::Error::NoRuntime)?;
     options.check()?;
+    if options.config.encoding == Some(Encoding::Postcard) {
+        A::check_postcard().map_err(Error::Invalid)?;
+    }
+    options.upgrades.recode = Some(Blob::recode::<C>);
     let (sandbox, id) = (options.sandbox.clone(), options.config.id);
     let start = Box::pin(start_tasks(machine, options));
     let (inputs, shared) = match sandbox {
@@ -182,5 +190,6 @@ async fn off_thread<A: Application, T: Send + 'static>(
     let place = place.clone();
     let run =
         move || catch_panic(|| work(&mut machine, &place.0, &place.1)).map(|result| result.map(|it| (machine, it)));
-    blocking(run).await?.unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))))
+    let result = env::thread::spawn_blocking_deep(run).await.map_err(node::Error::Panicked)?;
+    result.unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))))
 }

@@ -6,8 +6,8 @@ use super::sandbox::Sandbox;
 use super::{COMMAND_LIMIT, Error, Upgrade};
 use crate::consensus::replicated_log::WINDOW;
 use crate::quorum::ProcessSet;
-use crate::runtime::Config;
 use crate::runtime::node::config::no_address;
+use crate::runtime::{Config, Encoding};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -76,6 +76,12 @@ impl Options {
     /// Sets the consensus algorithm. The default is Raft.
     pub fn engine(self, engine: Engine) -> Self {
         Options { engine, ..self }
+    }
+
+    /// Sets the encoding of commands and snapshots; see [`Config::encoding`].
+    pub fn encoding(mut self, encoding: Encoding) -> Self {
+        self.config.encoding = Some(encoding);
+        self
     }
 
     /// Makes a new replica join a running cluster, which was first started with `founders` replicas.

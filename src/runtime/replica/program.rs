@@ -1,7 +1,8 @@
 //! What a replica records about the application, and compares with its peers and with later programs.
 
-use super::format::Format;
+use super::format::{Format, untag};
 use super::members::Roster;
+use crate::runtime::Encoding;
 use crate::runtime::host::{Extension, Members, View};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Map, Value};
@@ -30,6 +31,9 @@ pub(super) struct Program {
     /// Whether its release of Synod knows [joins](super::join).
     #[serde(default)]
     pub assigns_ids: bool,
+    /// Whether it may write CBOR, in which the names of fields and variants matter.
+    #[serde(default)]
+    pub has_names: bool,
 }
 
 fn last_two<S: Serializer>(formats: &BTreeMap<u32, Format>, serializer: S) -> Result<S::Ok, S::Error> {
@@ -41,14 +45,15 @@ impl Program {
         self.formats.last_key_value().map_or(0, |(version, _)| *version)
     }
 
-    /// Fails unless this program can read data of this version and format.
-    pub fn check_reads(&self, version: u32, written: &Format) -> Result<(), String> {
-        let own = self.version();
+    /// Fails unless this program can read data of this [tag](super::format::tag) and format.
+    pub fn check_reads(&self, tag: u32, written: &Format) -> Result<(), String> {
+        let (own, (version, encoding)) = (self.version(), untag(tag));
         let Some(format) = self.formats.get(&version) else {
             let remedy = if version > own { "run a newer program" } else { "keep the upgrades from that version on" };
             return Err(format!("the data has version {version}, and this program has version {own}; {remedy}"));
         };
-        format.difference(written, true).map_or(Ok(()), |difference| {
+        let renaming = format.renaming(written, false).filter(|_| encoding == Encoding::Cbor);
+        format.difference(written, true).or(renaming).map_or(Ok(()), |difference| {
             Err(format!(
                 "the encoding of version {version} has changed: {difference}; undo that, or keep the old types and \
                  declare a new version with Options::upgrade"
@@ -92,7 +97,9 @@ impl Extension for Exchanges {
             return Some("the two did not restore the same backup".to_string());
         }
         own.formats.iter().find_map(|(version, format)| {
-            let difference = format.difference(peer.formats.get(version)?, false)?;
+            let theirs = peer.formats.get(version)?;
+            let renaming = format.renaming(theirs, true).filter(|_| own.has_names && peer.has_names);
+            let difference = format.difference(theirs, false).or(renaming)?;
             Some(format!("its program encodes version {version} differently: {difference}; see Options::upgrade"))
         })
     }

@@ -2,8 +2,8 @@
 
 use super::call::Action;
 use super::encoding::Blob;
-use super::handle::encode;
 use super::{Error, Outcome, Replica};
+use crate::runtime::Encoding;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -57,7 +57,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// [`Error::NotARetry`]. A retry gets [`Error::OutputLost`] from a replica that has restarted or caught up from a
     /// snapshot since.
     pub async fn propose_once(&self, session: &mut Session, command: C) -> Result<O, Error> {
-        let (Session { id, serial }, bytes) = (session.clone(), encode(command)?);
+        let (Session { id, serial }, bytes) = (session.clone(), self.encode(command)?);
         let (command, mut is_unordered, mut is_submitted) = (self.tag(bytes.clone(), id).await?, false, false);
         let result = loop {
             match self.call(Action::ProposeOnce { session: id, serial, command: command.clone(), is_unordered }).await {
@@ -79,6 +79,6 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
 
 /// Each new hash map has its own order. Even two entries keep theirs 40 times only once in 10^12.
 fn has_several_encodings<C: Serialize + DeserializeOwned>(command: &Blob) -> bool {
-    let again = || postcard::to_stdvec(&command.decode::<C>().ok()?).ok();
-    (0..40).any(|_| again().is_some_and(|again| again != command.bytes()))
+    let again = || command.recode::<C>(Encoding::of(command.bytes())).ok();
+    (0..40).any(|_| again().is_some_and(|again| again != *command))
 }

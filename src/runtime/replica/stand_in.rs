@@ -28,7 +28,7 @@ pub(super) enum Command {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(super) struct Tagged {
     pub bytes: Blob,
-    /// The version of the application's format.
+    /// The [tag](super::format::tag) of the application's version and the encoding.
     pub version: u32,
     /// The client session, or 0.
     pub session: u64,
@@ -202,7 +202,11 @@ impl StateMachine for StandIn {
                 Part::TaggedBacklog(commands) => commands.iter().for_each(|command| self.push(command.clone())),
             }
         }
-        self.last_commands = chunks.first().filter(|_| !has_image).and_then(|it| it.decode().ok()).unwrap_or_default();
+        self.last_commands = chunks
+            .first()
+            .filter(|_| !has_image)
+            .and_then(|it| postcard::from_bytes(it.bytes()).ok())
+            .unwrap_or_default();
         self.image = has_image.then(|| Image { index: self.index - self.backlog.len() as u64, chunks });
     }
 }

@@ -9,7 +9,8 @@
 
 use super::MachineError;
 use super::encoding::Blob;
-use super::format::Format;
+use super::format::{Format, untag};
+use crate::runtime::Encoding;
 use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::store::disk::{replace_file, sync_parent};
 use serde::{Deserialize, Serialize};
@@ -19,7 +20,8 @@ use std::path::PathBuf;
 
 const MAGIC: &[u8] = b"synod state\n";
 
-const FORMAT: u32 = 1;
+/// The formats of files in postcard and in CBOR.
+const FORMATS: [u32; 2] = [1, 2];
 
 /// The bytes of a frame before its content.
 const OVERHEAD: u64 = 8;
@@ -30,7 +32,7 @@ pub(super) const SECTOR: u64 = 4096;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Header {
     format: u32,
-    /// The version of the application's format.
+    /// The [tag](super::format::tag) of the application's version and the encoding.
     pub version: u32,
     /// The index of the last command in the snapshot.
     pub index: u64,
@@ -49,7 +51,7 @@ pub(super) struct Provenance {
 
 impl Header {
     pub fn new(version: u32, index: u64, backup: Option<Provenance>) -> Self {
-        Header { format: FORMAT, version, index, backup }
+        Header { format: FORMATS[usize::from(untag(version).1 == Encoding::Cbor)], version, index, backup }
     }
 }
 
@@ -108,7 +110,7 @@ impl Reader {
         }
         let mut reader = Reader { from, position: MAGIC.len() as u64 };
         let header: serde_json::Value = serde_json::from_slice(&reader.frame()?.ok_or(DAMAGED)?)?;
-        if header["format"] != FORMAT {
+        if FORMATS.iter().all(|format| header["format"] != *format) {
             return Err(format!("it has format {}; use a newer version of Synod", header["format"]).into());
         }
         Ok((Header::deserialize(header)?, reader))

@@ -4,6 +4,7 @@ use super::engine::View;
 use super::shared::Shared;
 use super::stand_in::StandIn;
 use crate::consensus::replicated_log::DurableOf;
+use crate::runtime::Encoding;
 use crate::runtime::host::lock;
 use metrics::{Label, gauge};
 use serde::Serialize;
@@ -57,6 +58,8 @@ pub struct Status {
     pub applied_index: u64,
     /// The [version](super::Upgrade) in which this replica writes commands.
     pub version: u32,
+    /// The encoding in which this replica writes commands, once it has been admitted to its cluster.
+    pub encoding: Option<Encoding>,
     /// On the leader, the number of log entries that each other member has not acknowledged.
     pub follower_lag: BTreeMap<usize, u64>,
     /// The time since the last message, in whole seconds: on the leader from each other member, and elsewhere from the
@@ -110,6 +113,7 @@ impl Reporter {
             leader: view.leader.map(usize::from),
             applied_index: shared.applied.load(Relaxed),
             version: *shared.version.borrow(),
+            encoding: shared.members.is_admitted().then(|| shared.members.encoding()),
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             last_contact: self.last_contact(shared, &view),
             ..figures.status.clone()

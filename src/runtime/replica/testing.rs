@@ -60,10 +60,10 @@ where
 }
 
 fn encode<T: Serialize + DeserializeOwned>(value: &T) -> Vec<u8> {
-    encoding::encode(value).unwrap_or_else(|error| panic!("{error}"))
+    encoding::encode(value, crate::runtime::Encoding::Cbor).unwrap_or_else(|error| panic!("{error}"))
 }
 
-fn decode<T: DeserializeOwned>(bytes: &[u8]) -> T {
+fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> T {
     encoding::decode(bytes).unwrap_or_else(|error| panic!("{error}"))
 }
 

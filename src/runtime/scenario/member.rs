@@ -2,9 +2,9 @@
 
 use super::cluster::{Cluster, MACHINES};
 use super::service::{Exit, Service};
-use crate::runtime::Config;
 use crate::runtime::env::lock;
 use crate::runtime::env::simulated::{Process, disk::Image};
+use crate::runtime::{Config, Encoding};
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
@@ -114,6 +114,8 @@ fn config<S: Service>(cluster: &Cluster<S>, id: usize, mistake: Option<&Mistake>
         removed.for_each(|other| config.addresses[other].clear());
     }
     config.found = cluster.service.declares_first_start().then(|| !cluster.member(id, |member| member.has_opened));
+    // Later members are left to find out that the cluster uses postcard.
+    config.encoding = cluster.run.encoding().filter(|encoding| id < founders || *encoding == Encoding::Cbor);
     match mistake {
         Some(Mistake::ClusterName) => config.cluster = format!("mistyped-{id}"),
         Some(Mistake::Address(peer, address)) => config.addresses[*peer].clone_from(address),

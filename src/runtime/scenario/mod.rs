@@ -41,6 +41,7 @@ mod set;
 
 pub use run::Report;
 
+use super::Encoding;
 use super::env::BoxFuture;
 use super::replica::{DiskStateMachine, MemoryStateMachine, observed};
 use crate::consensus::replicated_log::StateMachine;
@@ -56,7 +57,10 @@ use std::sync::Arc;
 ///
 /// Each constructor takes a function that makes a command or a value from a number, which counts up from 1.
 #[must_use]
-pub struct Scenario(Box<dyn Fn(Arc<Run>, Vec<Step>) -> BoxFuture<()> + Send + Sync>);
+pub struct Scenario {
+    operator: Box<dyn Fn(Arc<Run>, Vec<Step>) -> BoxFuture<()> + Send + Sync>,
+    encoding: Encoding,
+}
 
 impl Scenario {
     /// Simulates replicas of a [`MemoryStateMachine`]. `initial` returns its initial state.
@@ -96,6 +100,12 @@ impl Scenario {
         Self::of(move |_| dynamo::Store::new(value))
     }
 
+    /// Sets the encoding with which clusters are founded. The default is CBOR. With postcard, the operator changes the
+    /// configuration to CBOR at a random time, which in some runs is never.
+    pub fn encoding(self, encoding: Encoding) -> Self {
+        Scenario { encoding, ..self }
+    }
+
     /// Simulates each seed, and returns the reports.
     ///
     /// # Panics
@@ -122,7 +132,7 @@ impl Scenario {
     }
 
     async fn run_plan(&self, seed: u64, plan: Vec<Step>) -> Report {
-        Run::simulate(seed, |run| self.0(run, plan)).await
+        Run::simulate(seed, self.encoding, |run| (self.operator)(run, plan)).await
     }
 
     async fn shrink(&self, seed: u64, mut report: Report) -> Report {
@@ -140,14 +150,17 @@ impl Scenario {
     }
 
     fn of<S: Service>(new: impl Fn(&Run) -> S + Send + Sync + 'static) -> Self {
-        Scenario(Box::new(move |run, plan| Box::pin(operator::operate(new(&run), run, plan))))
+        Scenario {
+            operator: Box::new(move |run, plan| Box::pin(operator::operate(new(&run), run, plan))),
+            encoding: Encoding::Cbor,
+        }
     }
 
     fn of_replicas<C: Serialize + DeserializeOwned>(
         opener: observed::Opener,
         command: impl Fn(u64) -> C + Send + Sync + 'static,
     ) -> Self {
-        let command: replica::Workload = Arc::new(move |number| observed::encode(&command(number)));
+        let command: replica::Workload = Arc::new(move |number, encoding| observed::encode(&command(number), encoding));
         Self::of(move |run| replica::Replicas::new(run, opener.clone(), command.clone()))
     }
 }

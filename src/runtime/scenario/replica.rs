@@ -5,11 +5,11 @@ use super::ledger::Ledger;
 use super::member::Mistake;
 use super::run::{OPERATOR, Run};
 use super::service::{Exit, Service};
-use crate::runtime::Config;
 use crate::runtime::env::lock;
 use crate::runtime::env::simulated::{disk, thread};
 use crate::runtime::replica::observed::{Command, Observer, Opener, Output};
 use crate::runtime::replica::{self, Engine, Error, Options, Outcome, Replica, Session};
+use crate::runtime::{Config, Encoding};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
@@ -20,7 +20,7 @@ use tokio::time::timeout;
 /// The file of a machine on disk, beside the replica's directory.
 const MACHINE: &str = "machine";
 
-pub(super) type Workload = Arc<dyn Fn(u64) -> Vec<u8> + Send + Sync>;
+pub(super) type Workload = Arc<dyn Fn(u64, Encoding) -> Vec<u8> + Send + Sync>;
 
 type Handle = Replica<Command, Output>;
 
@@ -127,7 +127,7 @@ impl Cluster<Replicas> {
     fn new_command(&self) -> Command {
         let number = self.run.next_number();
         lock(&self.service.ledger).propose(number);
-        (number, (self.service.command)(number))
+        (number, (self.service.command)(number, self.run.encoding().unwrap_or(Encoding::Cbor)))
     }
 
     /// Returns whether the result says that the command was applied.

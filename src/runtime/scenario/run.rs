@@ -1,5 +1,6 @@
 //! One simulated run, and its report.
 
+use crate::runtime::Encoding;
 use crate::runtime::env::simulated::{Process, World};
 use crate::runtime::env::{BoxFuture, lock};
 use std::fmt::{self, Display};
@@ -58,6 +59,8 @@ impl Display for Report {
 pub(super) struct Run {
     pub world: Arc<World>,
     pub clusters: AtomicU64,
+    /// The time at which the configuration changes from postcard to CBOR, unless it names no encoding.
+    conversion: Option<Instant>,
     numbers: AtomicU64,
     acknowledged: AtomicU64,
     events: Mutex<Vec<String>>,
@@ -66,12 +69,15 @@ pub(super) struct Run {
 
 impl Run {
     /// Runs the operator until it is done or an oracle fails.
-    pub async fn simulate(seed: u64, operator: impl FnOnce(Arc<Run>) -> BoxFuture<()>) -> Report {
+    pub async fn simulate(seed: u64, encoding: Encoding, operator: impl FnOnce(Arc<Run>) -> BoxFuture<()>) -> Report {
         let before = Instant::now();
         std::thread::sleep(Duration::from_micros(50));
         assert!(before.elapsed().is_zero(), "a scenario needs a paused clock; use #[tokio::test(start_paused = true)]");
         let (clusters, numbers, acknowledged, events, processes) = Default::default();
-        let run = Arc::new(Run { world: World::new(seed, true), clusters, numbers, acknowledged, events, processes });
+        let world = World::new(seed, true);
+        let conversion =
+            (encoding == Encoding::Postcard).then(|| Instant::now() + world.up_to(Duration::from_secs(120)));
+        let run = Arc::new(Run { conversion, world, clusters, numbers, acknowledged, events, processes });
         let (operator, watched) = (operator(run.clone()), run.clone());
         let watch = async move {
             tokio::select! {
@@ -148,5 +154,10 @@ impl Run {
             acknowledged: self.acknowledged.load(Relaxed),
             trace: self.world.trace(),
         }
+    }
+
+    /// Returns the encoding in the configuration.
+    pub fn encoding(&self) -> Option<Encoding> {
+        self.conversion.map(|time| if Instant::now() < time { Encoding::Postcard } else { Encoding::Cbor })
     }
 }

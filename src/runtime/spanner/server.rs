@@ -3,6 +3,7 @@
 use super::{Error, Options, Storable, Task};
 use crate::replication::group::{self, Group};
 use crate::runtime::Handle;
+use crate::runtime::codec::Format;
 use crate::runtime::host::{Exporter, Site, micros};
 use crate::runtime::node::{self, Config as NodeConfig, Peers};
 use crate::runtime::store::{Disk, Owner, disk::Changes};
@@ -105,7 +106,8 @@ impl Server {
             (Some(store), Some(listener)) => builder.store(store).transport(listener).start().await?,
             (Some(store), None) => builder.store(store).start().await?,
             (None, listener) => {
-                let found = |site: &mut Site| site.founders = config.servers();
+                let found =
+                    |site: &mut Site| (site.founders, site.types) = (config.servers(), Some(Format::of::<K, V>()));
                 builder.open_with::<Changes>(directory.into(), algorithm, listener, found).await?
             }
         };

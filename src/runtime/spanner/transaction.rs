@@ -2,6 +2,7 @@
 
 use super::{Client, Error, Storable};
 use crate::merkle::digest;
+use crate::runtime::Encoding::Postcard;
 use crate::size;
 use crate::transaction::spanner::{self, Indication, Request};
 use std::collections::BTreeSet;
@@ -73,6 +74,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     /// # Errors
     ///
     /// Returns an error if the transaction was aborted, or its writes exceed [`WRITE_LIMIT`](spanner::WRITE_LIMIT).
+    /// A value that postcard [could not read back](crate::runtime::round_trip) is refused.
     pub async fn write(&mut self, key: K, value: V) -> Result<(), Error> {
         self.written.insert(digest(&key));
         self.written_bytes += size::of(&(&key, &value));
@@ -117,6 +119,11 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     async fn call(&mut self, request: Request<K, V>) -> Result<Indication<K, V>, Error> {
         if let Some(failure) = self.failure {
             return Err(failure.into());
+        }
+        match &request {
+            Request::Write(_, key, value) => Postcard.admit(key).and(Postcard.admit(value))?,
+            Request::Read(_, key) | Request::ReadForUpdate(_, key) => Postcard.admit(key)?,
+            _ => {}
         }
         // This remains if the call is cancelled.
         self.failure = Some(spanner::Error::NotOpen);

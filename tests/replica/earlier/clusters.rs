@@ -9,7 +9,7 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 use synod::runtime::replica::{MemoryStateMachine, Options, Replicated};
-use synod::runtime::{Config, crdt::Map};
+use synod::runtime::{Config, Encoding, crdt::Map};
 
 #[derive(Default, Serialize, Deserialize)]
 struct List(Vec<u64>);
@@ -40,10 +40,19 @@ fn unpack(from: &Path, to: &Path) {
     }
 }
 
-fn fixture() -> (tempfile::TempDir, [String; 3]) {
+pub fn fixture() -> (tempfile::TempDir, [String; 3]) {
     let directory = tempfile::tempdir().unwrap();
     unpack(&Path::new(env!("CARGO_MANIFEST_DIR")).join("data/earlier/5302dc45"), directory.path());
     (directory, [(); 3].map(|()| free_address()))
+}
+
+/// The configured encoding at successive starts.
+pub const MIGRATION: [Option<Encoding>; 3] = [None, Some(Encoding::Cbor), None];
+
+pub fn config(id: usize, addresses: &[String], encoding: Option<Encoding>) -> Config {
+    let mut config = Config::new(id, addresses);
+    (config.found, config.encoding) = (Some(false), encoding);
+    config
 }
 
 async fn open(options: Options) -> Replicated<List> {
@@ -53,8 +62,9 @@ async fn open(options: Options) -> Replicated<List> {
 #[tokio::test]
 async fn replicas_keep_their_commands_and_sessions() {
     let (directory, addresses) = fixture();
-    let open = |id| open(Options::new(directory.path().join(format!("replica/{id}")), id, &addresses).never_found());
-    for next in [42, 43] {
+    for (next, encoding) in (42..).zip(MIGRATION) {
+        let path = |id| directory.path().join(format!("replica/{id}"));
+        let open = |id| open(Options::from_config(path(id), config(id, &addresses, encoding)));
         let replicas = [open(0).await, open(1).await, open(2).await];
         let mut session = serde_json::from_str(r#"{"id": 2, "serial": 1}"#).unwrap();
         let _ = replicas[0].propose_once(&mut session, 0).await;
@@ -81,14 +91,19 @@ async fn a_backup_is_restored() {
 async fn maps_keep_their_entries_and_reconnect() {
     let (directory, addresses) = fixture();
     let path = |id| directory.path().join(format!("map/{id}"));
-    let open = |id| Map::<u64, u64>::open(Default::default(), Config::new(id, &addresses), path(id));
-    let maps = <[_; 3]>::from(tokio::try_join!(open(0), open(1), open(2)).unwrap());
-    maps[0].insert(3, 7).await.unwrap();
-    for map in &maps {
-        while map.get(&3).await.unwrap().is_none() {
-            tokio::time::sleep(Duration::from_millis(10)).await;
+    for (next, encoding) in (3..).zip(MIGRATION) {
+        let open = |id| Map::<u64, u64>::open(Default::default(), config(id, &addresses, encoding), path(id));
+        let maps = <[_; 3]>::from(tokio::try_join!(open(0), open(1), open(2)).unwrap());
+        maps[0].insert(next, 7).await.unwrap();
+        for map in &maps {
+            while map.get(&next).await.unwrap().is_none() {
+                tokio::time::sleep(Duration::from_millis(10)).await;
+            }
+            let value = map.read().await.unwrap();
+            assert!((0..=next).all(|key| value.get(&key) == Some(&7)));
         }
-        let value = map.read().await.unwrap();
-        assert!((0..4).all(|key| value.get(&key) == Some(&7)));
+        for map in &maps {
+            map.shutdown().await.unwrap();
+        }
     }
 }

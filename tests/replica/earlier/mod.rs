@@ -5,6 +5,7 @@
 //! shutdown. A machine on disk had flushed 40 of them. The files of the directory `log` were dumped with `od`.
 
 mod clusters;
+mod systems;
 
 use crate::cluster::{Command, List, free_address, push};
 use crate::on_disk::Stored;

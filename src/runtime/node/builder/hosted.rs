@@ -2,11 +2,13 @@
 
 use super::{Builder, in_runtime};
 use crate::event::Module;
+use crate::runtime::codec::{Format, check_postcard};
 use crate::runtime::host::{self, Members, Policy};
 use crate::runtime::node::{Error, Handle, Named};
-use crate::runtime::store::Disk;
-use crate::runtime::store::disk::{Form, Whole};
-use crate::runtime::transport::tcp::Tcp;
+use crate::runtime::store::disk::{CborChanges, Form, Whole};
+use crate::runtime::store::{Disk, Patch};
+use crate::runtime::transport::tcp::{CborTcp, Tcp};
+use crate::runtime::{Encoding, Transport};
 use serde::{Serialize, de::DeserializeOwned};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -54,22 +56,41 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         tcp: Option<Tcp>,
         adapt: impl FnOnce(&mut host::Site),
     ) -> Result<Handle<A::Request, A::Indication>, Error> {
+        let (store, members, tcp) = open_site::<A::Storage, F>(self.site(directory, algorithm, adapt)?, tcp).await?;
+        self.on_host(members, store, tcp, Policy::NODE, |tcp| tcp).start().await
+    }
+
+    /// Starts a node that stores the application's keys `K` and values `V` in the cluster's encoding.
+    pub(in crate::runtime) async fn open_encoded<K: Serialize + DeserializeOwned, V: Serialize + DeserializeOwned>(
+        self,
+        directory: PathBuf,
+        algorithm: &str,
+        founders: usize,
+    ) -> Result<Handle<A::Request, A::Indication>, Error>
+    where
+        A::Storage: Patch,
+    {
+        if self.parts.config.encoding == Some(Encoding::Postcard) {
+            check_postcard::<K>().and(check_postcard::<V>()).map_err(Error::Encoding)?;
+        }
+        let adapt = |site: &mut host::Site| (site.founders, site.types) = (founders, Some(Format::of::<K, V>()));
+        let site = self.site(directory, algorithm.into(), adapt)?;
+        let (store, members, tcp) = open_site::<A::Storage, CborChanges>(site, None).await?;
+        self.on_host(members, store, tcp, Policy::NODE, CborTcp).start().await
+    }
+
+    fn site(
+        &self,
+        directory: PathBuf,
+        algorithm: String,
+        adapt: impl FnOnce(&mut host::Site),
+    ) -> Result<host::Site, Error> {
         in_runtime()?;
         self.parts.config.consistent()?;
         let mut site = host::Site::new(directory, host::FILE, self.parts.config.clone(), algorithm);
         (site.founders, site.is_static, site.is_replaceable) = (0, true, self.parts.is_replaceable);
         adapt(&mut site);
-        let tcp = match tcp {
-            Some(tcp) => tcp,
-            None => host::Site::bind(&self.parts.config).await?,
-        };
-        site.check_first_start().await?;
-        let (store, members) = host::blocking(move || {
-            let (store, members) = site.open::<A::Storage, F>(|_| true)?;
-            site.complete(&members).map(|()| (store, members))
-        })
-        .await??;
-        self.hosted(Arc::new(members), store, tcp, Policy::NODE, |tcp| tcp).start().await
+        Ok(site)
     }
 
     /// Runs the node on storage and a port that are open, under a host. `finish` may add settings to the transport.
@@ -78,11 +99,23 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     pub fn hosted<F: Form<A::Storage>>(
         self,
         members: Arc<Members>,
-        store: Disk<A::Storage, F>,
+        mut store: Disk<A::Storage, F>,
         tcp: Tcp,
         policy: Policy,
         finish: impl FnOnce(Tcp) -> Tcp,
     ) -> Builder<A, Named<Tcp>, Disk<A::Storage, F>> {
+        store.has_own_types = true;
+        self.on_host(members, store, tcp, policy, finish)
+    }
+
+    fn on_host<F: Form<A::Storage>, T: Transport<A::Wire>>(
+        self,
+        members: Arc<Members>,
+        store: Disk<A::Storage, F>,
+        tcp: Tcp,
+        policy: Policy,
+        finish: impl FnOnce(Tcp) -> T,
+    ) -> Builder<A, Named<T>, Disk<A::Storage, F>> {
         let mut tcp = tcp.with_settings(self.parts.config.transport.clone());
         tcp.set_host(members.store(), store.history(), members.clone());
         self.supervised(members, policy).transport(finish(tcp)).store(store)
@@ -101,4 +134,31 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self.parts.cluster_label = Some(label);
         self
     }
+}
+
+async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>(
+    site: host::Site,
+    tcp: Option<Tcp>,
+) -> Result<(Disk<S, F>, Arc<Members>, Tcp), Error> {
+    if !F::SUPPORTS_CBOR && site.config.encoding == Some(Encoding::Cbor) {
+        return Err(Error::Encoding("only replicas, CRDTs and Dynamo support CBOR; remove the setting".into()));
+    }
+    let tcp = match tcp {
+        Some(tcp) => tcp,
+        None => host::Site::bind(&site.config).await?,
+    };
+    site.check_first_start().await?;
+    let open = move || {
+        let (mut store, members) = site.open::<S, F>(|_| true)?;
+        if let Some(types) = &site.types {
+            members.set_types(types, store.encoding).map_err(Error::Encoding)?;
+        }
+        if F::SUPPORTS_CBOR {
+            members.choose_encoding(site.config.encoding).map_err(Error::Encoding)?;
+            store.converts = members.wants_cbor();
+        }
+        site.complete(&members).map(|()| (store, members))
+    };
+    let (store, members) = host::blocking(open).await??;
+    Ok((store, Arc::new(members), tcp))
 }

@@ -1,6 +1,7 @@
 //! The sending side of a state transfer.
 
 use super::spool::Spool;
+use crate::runtime::Encoding;
 use crate::runtime::replica::MachineError;
 use crate::runtime::replica::encoding::{Blob, Chunks};
 use crate::runtime::replica::transfer::{Cursor, Item};
@@ -14,6 +15,7 @@ pub(super) struct Sender {
     /// The last item, which may be requested again.
     last: (Cursor, Item),
     requested: Instant,
+    encoding: Encoding,
     /// The rest of the snapshot.
     chunks: Option<Chunks<'static>>,
     /// The bytes of the snapshot that were sent.
@@ -23,8 +25,15 @@ pub(super) struct Sender {
 }
 
 impl Sender {
-    pub fn new(cursor: Cursor, begin: Item, chunks: Chunks<'static>, spool: Spool) -> Self {
-        Sender { last: (cursor, begin), requested: Instant::now(), chunks: Some(chunks), spool: Some(spool), sent: 0 }
+    pub fn new(cursor: Cursor, begin: Item, encoding: Encoding, chunks: Chunks<'static>, spool: Spool) -> Self {
+        Sender {
+            last: (cursor, begin),
+            encoding,
+            requested: Instant::now(),
+            chunks: Some(chunks),
+            spool: Some(spool),
+            sent: 0,
+        }
     }
 
     pub fn serves(&self, cursor: Cursor) -> bool {
@@ -39,7 +48,8 @@ impl Sender {
     ///
     /// Once more bytes wait than the snapshot had, the follower is not catching up, and a new snapshot is cheaper.
     pub fn record(&mut self, command: &Blob) -> bool {
-        let recorded = self.spool.as_mut().map_or(Ok(()), |spool| spool.push(command, self.sent));
+        let Some(command) = command.clone().extract(self.encoding) else { return false };
+        let recorded = self.spool.as_mut().map_or(Ok(()), |spool| spool.push(&command, self.sent));
         recorded.inspect_err(|error| tracing::error!("snapshot transfer aborted: {error}")).is_ok()
     }
 

@@ -6,11 +6,13 @@ use super::outputs::Outputs;
 use super::receiver::Receiver;
 use super::sender::Sender;
 use super::spool::{self, Spool};
+use crate::runtime::Encoding;
 use crate::runtime::env::{self, lock};
 use crate::runtime::replica::application::{Application, NoSpace, restore};
 use crate::runtime::replica::call::{Action, Call, Committed, Export, Input, Task};
-use crate::runtime::replica::encoding::{Blob, Chunks};
+use crate::runtime::replica::encoding::{Blob, Chunks, Unencodable};
 use crate::runtime::replica::error::catch_panic;
+use crate::runtime::replica::format::tag;
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::stand_in::Image;
 use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
@@ -61,12 +63,19 @@ impl<A: Application> Thread<A> {
                 Ok(Work::Committed(committed)) => self.on_committed(committed)?,
                 Ok(Work::Local(call)) => self.perform(call).map_err(Error::machine)?,
                 Ok(Work::Behind(peer, index)) => self.on_behind(peer, index).map_err(Error::machine)?,
-                Ok(Work::Received(peer, Transfer::Fetch(at))) => self.on_fetch(peer, at).map_err(Error::machine)?,
+                Ok(Work::Received(peer, Transfer::Fetch(at))) => match self.on_fetch(peer, at) {
+                    Err(error) if error.is::<Unencodable>() => {
+                        self.shared.note(error.to_string());
+                        self.senders.remove(&peer);
+                        self.mailbox.send(Input::Send(peer, Transfer::Item(at, Item::Unknown)));
+                    }
+                    served => served.map_err(Error::machine)?,
+                },
                 Ok(Work::Received(_, Transfer::Item(..))) => {}
                 Err(RecvTimeoutError::Timeout) if self.unflushed == 0 => {}
                 Err(RecvTimeoutError::Timeout) => self.flush().map_err(Error::machine)?,
                 Err(RecvTimeoutError::Disconnected) if env::is_killed() => return Ok(()),
-                Err(RecvTimeoutError::Disconnected) => return self.flush().map_err(Error::machine),
+                Err(RecvTimeoutError::Disconnected) => return self.close().map_err(Error::machine),
             }
             self.answers.send();
             if self.full_since.is_some() {
@@ -77,8 +86,18 @@ impl<A: Application> Thread<A> {
         }
     }
 
+    /// A snapshot spares the next start a replay, which a changed `apply` would give another result.
+    fn close(&mut self) -> Result<(), MachineError> {
+        self.flush()?;
+        if self.shared.members.deleted().is_none() {
+            self.saving(A::checkpoint).unwrap_or_else(|error| tracing::warn!("{error}"));
+        }
+        Ok(())
+    }
+
     fn on_committed(&mut self, committed: Committed<A::Output>) -> Result<(), Error> {
         let Committed { first, image, commands, mut proposals, reads } = committed;
+        self.follow_encoding();
         if let Some(image) = image.filter(|image| image.index > self.applied) {
             self.install(image).map_err(Error::machine)?;
         }
@@ -138,7 +157,7 @@ impl<A: Application> Thread<A> {
                 catch_panic(|| query(self.machine.state())).map(|()| None).map_err(Error::QueryPanicked)
             }
             Task::Checkpoint => match self.saving(A::checkpoint) {
-                Err(error) if error.is::<NoSpace>() => Err(Error::store(error)),
+                Err(error) if is_harmless(&error) => Err(Error::store(error)),
                 done => done.and_then(|()| self.flush()).map(|()| Ok(None))?,
             },
             Task::Export(export) => self.export(export).map(|()| Ok(None))?,
@@ -155,7 +174,10 @@ impl<A: Application> Thread<A> {
                 *lock(&export.chunk) = Some(Err("the replica has caught up from a snapshot meanwhile".into()));
                 return Ok(());
             }
-            let chunks = self.saving(|machine| machine.snapshot(EXPORTED))?;
+            let chunks = match self.saving(|machine| machine.snapshot(EXPORTED, export.encoding)) {
+                Err(error) if is_harmless(&error) => Box::new(iter::once(Err(error))),
+                chunks => chunks?,
+            };
             self.exports.push((Arc::downgrade(export), chunks));
         }
         *lock(&export.chunk) = self.exports.iter_mut().find(|it| is_this(it)).and_then(|(_, chunks)| chunks.next());
@@ -190,6 +212,13 @@ impl<A: Application> Thread<A> {
         result
     }
 
+    /// Must not be called before the replica is admitted, and so knows the encoding.
+    fn follow_encoding(&mut self) {
+        if self.shared.members.encoding() == Encoding::Cbor {
+            self.machine.use_cbor();
+        }
+    }
+
     fn drop_snapshots(&mut self) {
         self.senders.clear();
         self.exports.clear();
@@ -206,7 +235,7 @@ impl<A: Application> Thread<A> {
             return Ok(());
         }
         match self.saving(A::flush) {
-            Err(error) if error.is::<NoSpace>() => {
+            Err(error) if is_harmless(&error) => {
                 self.shared.note(error.to_string());
                 self.full_since = Some(Instant::now());
             }
@@ -223,13 +252,14 @@ impl<A: Application> Thread<A> {
         let size = self.shared.limits.batch();
         if cursor.item == 0 && self.senders.get(&peer).is_none_or(|sender| !sender.serves(cursor)) {
             self.senders.remove(&peer);
-            let begin = match self.shared.upgrades.version() {
+            let encoding = self.shared.members.encoding();
+            let begin = match tag(self.shared.upgrades.version(), encoding) {
                 0 => Item::Begin(self.applied),
                 version => Item::BeginVersion(self.applied, version),
             };
             let spool = Spool::new(&self.shared.directory, peer, self.shared.limits.spool());
-            let chunks = self.saving(|machine| machine.snapshot(size as usize))?;
-            self.senders.insert(peer, Sender::new(cursor, begin, chunks, spool));
+            let chunks = self.saving(|machine| machine.snapshot(size as usize, encoding))?;
+            self.senders.insert(peer, Sender::new(cursor, begin, encoding, chunks, spool));
         }
         let item = match self.senders.get_mut(&peer).filter(|sender| sender.serves(cursor)) {
             Some(sender) => sender.item(cursor, size)?,
@@ -243,6 +273,7 @@ impl<A: Application> Thread<A> {
     /// engine's retransmission leads here again.
     fn on_behind(&mut self, peer: Id, index: u64) -> Result<(), MachineError> {
         if self.applied < index {
+            self.follow_encoding();
             self.drop_snapshots();
             self.fetch(Receiver::new(peer))?;
         }
@@ -281,10 +312,15 @@ impl<A: Application> Thread<A> {
             commands.iter().try_for_each(|command| self.apply(version, command).map(drop))?;
             // Not reported yet: the engine would commit more meanwhile, which could only wait in memory.
             match self.machine.flush() {
-                Err(error) if error.is::<NoSpace>() => break,
+                Err(error) if is_harmless(&error) => break,
                 flushed => flushed?,
             }
         }
         Ok(())
     }
+}
+
+/// Returns whether a save that has failed with this error has left the machine and its file intact.
+fn is_harmless(error: &MachineError) -> bool {
+    error.is::<NoSpace>() || error.is::<Unencodable>()
 }

@@ -13,9 +13,17 @@ impl<S, F: sealed::Form<S>> Form<S> for F {}
 pub(super) mod sealed {
     use super::{DeserializeOwned, Misread, Serialize};
 
+    /// A form that writes changes.
+    pub trait Incremental: 'static {
+        const SUPPORTS_CBOR: bool;
+    }
+
     pub trait Form<S>: 'static {
         /// The data that are written in place of a whole value.
         type Change: Serialize + DeserializeOwned;
+
+        /// Whether entries may be CBOR. Other forms do not compile that code.
+        const SUPPORTS_CBOR: bool = false;
 
         /// Returns the copy of a written value that the store keeps to compute the next change.
         fn remembered(value: &S) -> Option<S>;
@@ -56,6 +64,17 @@ pub enum Whole {}
 /// Each save writes the [change](Patch) since the previous save, and occasionally the whole value.
 #[derive(Clone, Copy, Debug)]
 pub enum Changes {}
+
+/// Like [`Changes`], in either encoding. The value must have no pieces.
+pub(in crate::runtime) enum CborChanges {}
+
+impl sealed::Incremental for Changes {
+    const SUPPORTS_CBOR: bool = false;
+}
+
+impl sealed::Incremental for CborChanges {
+    const SUPPORTS_CBOR: bool = true;
+}
 
 /// The change of a form that has none.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -105,8 +124,10 @@ impl<S> sealed::Form<S> for Whole {
     }
 }
 
-impl<S: Patch> sealed::Form<S> for Changes {
+impl<S: Patch, F: sealed::Incremental> sealed::Form<S> for F {
     type Change = S::Change;
+
+    const SUPPORTS_CBOR: bool = <F as sealed::Incremental>::SUPPORTS_CBOR;
 
     fn remembered(value: &S) -> Option<S> {
         Some(value.clone())

@@ -74,9 +74,11 @@ pub(in crate::runtime) use directory::{replace_file, sync_parent};
 #[doc(hidden)]
 pub use directory::sync_directory;
 pub use error::{Error, Fault};
+pub(in crate::runtime) use form::CborChanges;
 pub use form::{Changes, Form, Whole};
 
 use super::{History, Store};
+use crate::runtime::Encoding;
 use crate::runtime::env::fs::{File, Mode};
 use database::Contained;
 use entry::Extent;
@@ -130,7 +132,7 @@ impl Display for Owner {
 ///
 /// Values must survive a serialization [round trip](crate::runtime::round_trip). Their type must not use the serde
 /// attributes `skip` (on a variant), `skip_serializing_if`, `tag`, `untagged` or `flatten`, and a field with `skip` is
-/// restored as its default. A value that fails the check is rejected before anything is written.
+/// restored as its default. Every save is checked, and one that fails is rejected before anything is written.
 ///
 /// The cluster and algorithm names are limited to 255 bytes each. Only memory limits the size of a value: saving a
 /// whole value needs up to three times its encoded size.
@@ -182,6 +184,12 @@ pub struct Disk<S, F = Whole> {
     ahead: usize,
     /// The number of saves since the store was opened.
     saves: u64,
+    /// Whether the values have only Synod's own types, so that not every save needs a round trip.
+    pub(in crate::runtime) has_own_types: bool,
+    /// The encoding of the stored value.
+    pub(in crate::runtime) encoding: Encoding,
+    /// Whether the next start converts the value to CBOR.
+    pub(in crate::runtime) converts: bool,
     form: PhantomData<fn() -> F>,
 }
 
@@ -235,7 +243,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             // The machine was restarted, so everything that is read is on the disk.
             Some(_) => {}
         }
-        let Read { extent, value: found, places, log } = rehearse::<S, F>(&medium, head.witnessed)?;
+        let Read { extent, value: found, places, log, encoding } = rehearse::<S, F>(&medium, head.witnessed)?;
         Ok(Disk {
             directory: directory.into(),
             owner: head.owner,
@@ -254,6 +262,9 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             coming: None,
             ahead: 0,
             saves: 0,
+            has_own_types: false,
+            encoding,
+            converts: false,
             form: PhantomData,
         })
     }
@@ -299,10 +310,10 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     /// Opens the database again, which accepts no call after an error.
     fn reopen(&mut self) -> Result<Contained, Fault> {
-        let Read { extent, value, places, log } = rehearse::<S, F>(&self.medium, self.extent.last)?;
+        let Read { extent, value, places, log, encoding } = rehearse::<S, F>(&self.medium, self.extent.last)?;
         let database = Contained::open(self.medium.clone())?;
         (self.extent, self.before, self.places) = (extent, value.as_ref().and_then(F::remembered), places);
-        self.log = log;
+        (self.log, self.encoding) = (log, encoding);
         (self.pieces, self.coming) = (None, None);
         self.history.reach(self.extent.last);
         Ok(database)
@@ -403,13 +414,13 @@ fn own_head(medium: &Medium, owner: &Owner) -> Result<head::Head, Fault> {
 }
 
 /// Reads the journal, the pieces that it names, and the log.
-fn read<S: DeserializeOwned, F: Form<S>>(database: &Database, medium: &Medium) -> Result<Read<S>, Fault> {
+fn read<S: Serialize + DeserializeOwned, F: Form<S>>(database: &Database, medium: &Medium) -> Result<Read<S>, Fault> {
     let in_pieces = |places: &[Place]| writing::read::<S, F>(medium, places);
     reader::read::<S, F>(database, in_pieces, |name, last| Log::read(medium, name, last))
 }
 
 /// Opens, checks and reads a store without changing it.
-fn rehearse<S: DeserializeOwned, F: Form<S>>(medium: &Medium, witnessed: u64) -> Result<Read<S>, Fault> {
+fn rehearse<S: Serialize + DeserializeOwned, F: Form<S>>(medium: &Medium, witnessed: u64) -> Result<Read<S>, Fault> {
     if medium.len()? <= head::LENGTH {
         return Err(Fault::torn("the file is truncated after its header"));
     }

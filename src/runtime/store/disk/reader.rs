@@ -2,13 +2,15 @@
 
 use super::Fault;
 use super::database::guarded;
-use super::entry::{Extent, decode};
+use super::entry::{CBOR, Extent, decode};
 use super::form::sealed::Form;
 use super::journal::{IN_PIECES, LOG, TABLE};
 use super::log::{Log, Name};
 use super::pieces::Place;
 use super::record::{Kind, Record};
+use crate::runtime::{Encoding, codec};
 use redb::{Database, ReadableDatabase, ReadableTable, TableError};
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 /// The limit on entry and incarnation numbers. Normal use cannot reach it, so incrementing never overflows.
@@ -23,16 +25,18 @@ pub(super) struct Read<S> {
     pub places: Vec<Place>,
     /// The log with the last entries, if the journal names one.
     pub log: Option<Log>,
+    pub encoding: Encoding,
 }
 
 /// Reads the journal up to its last entry. `in_pieces` reads the value in pieces, if there is one, and `in_log` the log
 /// with this name, after the record with this number.
-pub(super) fn read<S: DeserializeOwned, F: Form<S>>(
+pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
     database: &Database,
     in_pieces: impl FnOnce(&[Place]) -> Result<S, Fault>,
     in_log: impl FnOnce(Name, u64) -> Result<Log, Fault>,
 ) -> Result<Read<S>, Fault> {
-    let mut reader = Reader { extent: Extent::default(), value: None, last: 0, begun: None };
+    let mut reader =
+        Reader { extent: Extent::default(), value: None, last: 0, begun: None, encoding: Encoding::Postcard };
     let mut places = Vec::new();
     if let Some((number, bytes)) = guarded(|| place_record(database))? {
         let record = Record::read(number, &bytes).filter(|record| record.kind == Kind::Whole && number <= MOST);
@@ -72,7 +76,7 @@ pub(super) fn read<S: DeserializeOwned, F: Form<S>>(
         reader.record::<F>(logged.number, &logged.bytes)?;
     }
     log.iter_mut().for_each(Log::forget_replaced);
-    Ok(Read { extent: reader.extent, value: reader.value, places, log })
+    Ok(Read { extent: reader.extent, value: reader.value, places, log, encoding: reader.encoding })
 }
 
 /// Returns the name of the log, if there is one.
@@ -101,9 +105,10 @@ struct Reader<S> {
     last: u64,
     /// The number of the first record and the parts of an entry whose last record is still to come.
     begun: Option<(u64, Vec<u8>)>,
+    encoding: Encoding,
 }
 
-impl<S: DeserializeOwned> Reader<S> {
+impl<S: Serialize + DeserializeOwned> Reader<S> {
     /// Reads the next record, which may end an entry.
     fn record<F: Form<S>>(&mut self, number: u64, bytes: &[u8]) -> Result<(), Fault> {
         let Some(record) = Record::read(number, bytes) else {
@@ -143,9 +148,12 @@ impl<S: DeserializeOwned> Reader<S> {
         let is_first = self.extent.last == 0;
         match (kind, &mut self.value) {
             // A whole value after the first entry comes from the log; the earlier entries are not removed yet.
-            (Kind::Whole, value) => *value = decode(body)?,
+            (Kind::Whole, value) => {
+                self.encoding = if body.starts_with(&CBOR) { Encoding::Cbor } else { Encoding::Postcard };
+                *value = decode_as::<S, F, _>(self.encoding, body.strip_prefix(&CBOR).unwrap_or(body))?;
+            }
             (Kind::Start, _) if !is_first => {}
-            (Kind::Change, Some(value)) if !is_first => F::apply(value, decode(body)?),
+            (Kind::Change, Some(value)) if !is_first => F::apply(value, decode_as::<S, F, _>(self.encoding, body)?),
             (Kind::Change, None) if !is_first => {
                 return Err(Fault::torn(format!("entry {number} changes a value that does not exist")));
             }
@@ -153,6 +161,16 @@ impl<S: DeserializeOwned> Reader<S> {
         }
         self.extent = self.extent.grown(numbers, kind, incarnation, body.len());
         Ok(())
+    }
+}
+
+fn decode_as<S, F: Form<S>, T: Serialize + DeserializeOwned>(encoding: Encoding, body: &[u8]) -> Result<T, Fault> {
+    if encoding == Encoding::Postcard {
+        decode(body)
+    } else if F::SUPPORTS_CBOR {
+        codec::decode(body).map_err(|error| Fault::Mistyped { what: error.to_string() })
+    } else {
+        Err(Fault::Mistyped { what: "they are CBOR, which only the handles of Dynamo and CRDTs read".into() })
     }
 }
 

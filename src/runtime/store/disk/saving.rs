@@ -1,6 +1,6 @@
 //! Saves the values of a [`Disk`]: as changes or whole, in the log, in the database or in pieces.
 
-use super::entry::Entry;
+use super::entry::{CBOR, Entry, unwritable};
 use super::form::Form;
 use super::log::Log;
 use super::pieces::{Pieces, Place};
@@ -8,7 +8,7 @@ use super::record::{Kind, Sealed};
 use super::writing::{self, Writing};
 use super::{Disk, Fault, head, journal, medium, read};
 use crate::runtime::env;
-use crate::runtime::round_trip;
+use crate::runtime::{Encoding, round_trip};
 use redb::Database;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -105,11 +105,12 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         };
         let incarnation = self.extent.incarnation + 1;
         head::note_beginnings(&*self.medium, &self.history.begin(incarnation))?;
+        let converts = self.converts && std::mem::replace(&mut self.encoding, Encoding::Cbor) != Encoding::Cbor;
         let entry = match &value {
-            Some(_) if self.extent.settled > 0 || !self.extent.is_long() => {
+            Some(_) if !converts && (self.extent.settled > 0 || !self.extent.is_long()) => {
                 self.extent.next(Kind::Start, incarnation, ())?
             }
-            _ => self.extent.next(Kind::Whole, incarnation, &value)?,
+            _ => self.entry(Kind::Whole, incarnation, &value)?,
         };
         self.write_through(database, &entry)?;
         self.begin_log(database)?;
@@ -140,8 +141,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// written.
     fn change_from(&self, before: &S, value: &S) -> Result<Option<(Entry, F::Change)>, Fault> {
         let Some(change) = F::change(before, value) else { return Ok(None) };
-        let entry = self.extent.next(Kind::Change, self.extent.incarnation, &change)?;
-        self.try_out::<F::Change>(&entry)?;
+        let entry = self.entry(Kind::Change, self.extent.incarnation, &change)?;
         Ok(Some((entry, change)))
     }
 
@@ -193,6 +193,10 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     }
 
     fn save_whole(&mut self, database: &Database, value: &S) -> Result<(), Fault> {
+        if F::SUPPORTS_CBOR {
+            let entry = self.entry(Kind::Whole, self.extent.incarnation, &F::remembered(value))?;
+            return self.write(database, entry);
+        }
         let has_pieces = F::piece(value, 0).is_some();
         if let Some(whole) = F::remembered(value).filter(|_| has_pieces) {
             let mut whole = Writing::new(whole, (self.extent.last + 1, self.extent.weights.1), &self.places);
@@ -206,11 +210,12 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     /// Writes at least `bytes` more of a value, or all that is left.
     fn write_pieces(&mut self, writing: &mut Writing<S>, bytes: usize) -> Result<(), Fault> {
+        let is_checked = self.is_checked();
         let pieces = match &mut self.pieces {
             Some(pieces) => pieces,
             none => none.insert(Pieces::open(&self.medium, &self.places)?),
         };
-        writing.go_on::<F>(pieces, bytes, round_trip::is_tried(self.saves))
+        writing.go_on::<F>(pieces, bytes, is_checked)
     }
 
     /// Replaces the entries that a value includes by the value, whose pieces are written, and writes the next entry.
@@ -249,9 +254,26 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         Ok(false)
     }
 
+    /// Returns the next entry, unless its body would be read back as something else.
+    fn entry<T: Serialize + DeserializeOwned>(&self, kind: Kind, incarnation: u64, body: &T) -> Result<Entry, Fault> {
+        if F::SUPPORTS_CBOR && self.encoding == Encoding::Cbor {
+            let mut bytes = Encoding::Cbor.encode(body).map_err(unwritable)?;
+            if kind == Kind::Whole {
+                bytes.splice(..0, CBOR);
+            }
+            return Ok(self.extent.next(kind, incarnation, ())?.with_body(bytes));
+        }
+        let entry = self.extent.next(kind, incarnation, body)?;
+        self.try_out::<T>(&entry).map(|()| entry)
+    }
+
+    fn is_checked(&self) -> bool {
+        !self.has_own_types || round_trip::is_tried(self.saves)
+    }
+
     /// Refuses an entry whose body, of type `T`, would be read back as something else.
     fn try_out<T: Serialize + DeserializeOwned>(&self, entry: &Entry) -> Result<(), Fault> {
-        if round_trip::is_tried(self.saves) {
+        if self.is_checked() {
             round_trip::read_back::<T>(entry.body())
                 .map_err(|misread| Fault::Unwritable { what: misread.to_string() })?;
         }

@@ -52,6 +52,7 @@ where
     let Connection { stream, incarnation, turn, knows_control } = connection;
     let (node, id, dialled) = (shared.identity.number(), number(peer.id), turn.is_none());
     tracing::info!(node, peer = id, incarnation, %place, dialled, "connected");
+    shared.host().inspect(|host| host.on_connection(peer.id));
     let is_common = dialled == shared.leads(peer.id);
     let _common = is_common.then(|| Counted::new(&peer.common));
     let (reader, mut writer) = stream.halves();

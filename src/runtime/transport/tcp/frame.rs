@@ -200,7 +200,7 @@ pub(super) fn encode_keyed<W: Serialize + DeserializeOwned>(
 }
 
 /// Returns the length and the checksum of a frame from `start` on, without the bytes that are `skipped`.
-fn key(frame: &[u8], start: usize, skipped: Range<usize>) -> Key {
+pub(super) fn key(frame: &[u8], start: usize, skipped: Range<usize>) -> Key {
     let mut checksum = crc32fast::Hasher::new();
     checksum.update(&frame[start..skipped.start]);
     checksum.update(&frame[skipped.end..]);

@@ -6,6 +6,7 @@
 //! handshake continues.
 
 use super::handshake::{self, Answer, Failure};
+use crate::runtime::Encoding;
 use crate::runtime::env::BoxFuture;
 use crate::runtime::transport::counters::Refusal;
 use stateright::actor::Id;
@@ -36,6 +37,11 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Returns whether this node may have just replaced one that the caller knew, even if the caller seems to belong to
     /// another cluster. Earlier releases send no introduction.
     fn may_have_replaced(&self, peer: Id, introduction: Option<&[u8]>) -> bool;
+
+    /// Notes a connection, also to an earlier release that sends neither an introduction nor a storage ID.
+    fn on_connection(&self, peer: Id);
+
+    fn encoding_for(&self, peer: Id) -> Encoding;
 
     /// Returns whether this node has yet to take its first step.
     fn is_waiting(&self) -> bool;

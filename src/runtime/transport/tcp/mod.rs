@@ -59,6 +59,7 @@
 //! ```
 
 mod backoff;
+mod cbor;
 mod channel;
 mod connection;
 mod control;
@@ -92,6 +93,7 @@ mod settings;
 #[cfg(feature = "nodes-tls")]
 pub mod tls;
 
+pub(in crate::runtime) use cbor::CborTcp;
 pub use error::Error;
 pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
@@ -174,6 +176,40 @@ impl Tcp {
         self
     }
 
+    fn start_with<W: DeserializeOwned + Send + 'static>(
+        self,
+        codec: Option<cbor::Codec<W>>,
+        mut identity: Identity,
+        mut addresses: watch::Receiver<Addresses>,
+        inbox: mpsc::Sender<Inbound<W>>,
+    ) -> Result<TcpOutbox<W>, Error> {
+        self.settings.check()?;
+        if identity.cluster.is_empty() || identity.cluster.len() > handshake::NAME_LIMIT {
+            return Err(Error::Cluster { name: identity.cluster });
+        }
+        let protection = self.protection(&identity)?;
+        if let Some(known) = &self.known {
+            identity.incarnation = storage_ids::incarnation(known.store, identity.incarnation);
+        }
+        let end = CancellationToken::new();
+        let shared =
+            Shared::new((identity, self.known), codec, self.settings, protection, self.counters, inbox, end.clone());
+        let outbox = TcpOutbox::new(shared.clone(), addresses.clone());
+        env::spawn({
+            let (end, shared) = (end.clone(), shared.clone());
+            async move { end.run_until_cancelled(listen::accept(shared, self.listener)).await }
+        });
+        env::spawn(async move {
+            let follow = async {
+                while addresses.changed().await.is_ok() {
+                    dial::follow(&shared, &mut addresses);
+                }
+            };
+            end.run_until_cancelled(follow).await
+        });
+        Ok(outbox)
+    }
+
     fn protection(&self, identity: &Identity) -> Result<Protection, Error> {
         #[cfg(feature = "nodes-tls")]
         if let Some(tls) = &self.tls {
@@ -200,34 +236,11 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
 
     async fn start(
         self,
-        mut identity: Identity,
-        mut addresses: watch::Receiver<Addresses>,
+        identity: Identity,
+        addresses: watch::Receiver<Addresses>,
         inbox: mpsc::Sender<Inbound<W>>,
     ) -> Result<impl Outbox<W>, Error> {
-        self.settings.check()?;
-        if identity.cluster.is_empty() || identity.cluster.len() > handshake::NAME_LIMIT {
-            return Err(Error::Cluster { name: identity.cluster });
-        }
-        let protection = self.protection(&identity)?;
-        if let Some(known) = &self.known {
-            identity.incarnation = storage_ids::incarnation(known.store, identity.incarnation);
-        }
-        let end = CancellationToken::new();
-        let shared = Shared::new((identity, self.known), self.settings, protection, self.counters, inbox, end.clone());
-        let outbox = TcpOutbox::new(shared.clone(), addresses.clone());
-        env::spawn({
-            let (end, shared) = (end.clone(), shared.clone());
-            async move { end.run_until_cancelled(listen::accept(shared, self.listener)).await }
-        });
-        env::spawn(async move {
-            let follow = async {
-                while addresses.changed().await.is_ok() {
-                    dial::follow(&shared, &mut addresses);
-                }
-            };
-            end.run_until_cancelled(follow).await
-        });
-        Ok(outbox)
+        self.start_with(None, identity, addresses, inbox)
     }
 
     fn counters(&self) -> Arc<Counters> {

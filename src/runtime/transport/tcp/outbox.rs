@@ -66,7 +66,12 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> TcpOutbox<W> {
             return;
         };
         let (Peer { line, queue, .. }, settings) = (&*recipient.peer, &self.shared.settings);
-        let (key, repeats) = match frame::encode_keyed(number, &message, settings.message_limit(), &mut self.frame) {
+        let (limit, frame) = (settings.message_limit(), &mut self.frame);
+        let encoded = match self.shared.codec.as_ref().zip(self.shared.host()) {
+            Some((codec, host)) => (codec.encode)(host.encoding_for(to), number, &message, limit, frame),
+            None => frame::encode_keyed(number, &message, limit, frame),
+        };
+        let (key, repeats) = match encoded {
             Ok((key, is_numbered)) => (key, if is_numbered { Repeats::Yes } else { repeats }),
             Err(error) => {
                 let times = line.dropped_unsendable.fetch_add(1, Relaxed) + 1;

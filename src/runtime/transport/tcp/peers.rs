@@ -1,6 +1,7 @@
 //! The current peers, and the state of the connections to each.
 
 use super::Settings;
+use super::cbor::Codec;
 use super::channel::{Protection, Stream};
 use super::handshake::{Failure, number};
 use super::intake::Intake;
@@ -21,6 +22,7 @@ pub(super) struct Shared<W> {
     /// The incarnation includes the storage ID, if the node has one.
     pub(super) identity: Identity,
     pub(super) known: Option<Known>,
+    pub(super) codec: Option<Codec<W>>,
     pub(super) settings: Settings,
     pub(super) protection: Protection,
     pub(super) counters: Arc<Counters>,
@@ -64,6 +66,7 @@ impl<W> Shared<W> {
     /// Must be called within a tokio runtime, on which the tasks are going to run.
     pub(super) fn new(
         (identity, known): (Identity, Option<Known>),
+        codec: Option<Codec<W>>,
         settings: Settings,
         protection: Protection,
         counters: Arc<Counters>,
@@ -75,6 +78,7 @@ impl<W> Shared<W> {
         Arc::new(Shared {
             identity,
             known,
+            codec,
             settings,
             protection,
             counters,

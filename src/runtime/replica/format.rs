@@ -1,19 +1,29 @@
 //! The versions of an application's commands and snapshots, and the conversions between them.
 
-mod shape;
-
-pub(super) use shape::Format;
+pub(super) use crate::runtime::codec::Format;
 
 use super::MachineError;
 use super::encoding::{self, Blob};
+use crate::runtime::codec::{EMBEDDED, Encoding, Shape};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use shape::Shape;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
+
+/// The bit of a tag that stands for CBOR. Earlier releases take it for a version that they lack.
+const CBOR: u32 = 1 << 31;
+
+/// Combines a version and an encoding, for the log, files and transfers.
+pub(super) fn tag(version: u32, encoding: Encoding) -> u32 {
+    if encoding == Encoding::Cbor { version | CBOR } else { version }
+}
+
+pub(super) fn untag(tag: u32) -> (u32, Encoding) {
+    (tag & !CBOR, if tag & CBOR == 0 { Encoding::Postcard } else { Encoding::Cbor })
+}
 
 type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + Sync;
 
@@ -80,9 +90,9 @@ impl Conversion {
         Old: Serialize + DeserializeOwned + 'static,
         New: Serialize + DeserializeOwned + 'static,
     {
-        let up: Box<Convert> = Box::new(move |old| Ok(Some(encoding::encode(&up(encoding::decode(old)?))?)));
+        let up: Box<Convert> = Box::new(move |old| Ok(Some(encode_like(old, &up(encoding::decode(old)?))?)));
         let down: Box<Convert> =
-            Box::new(move |new| Ok(down(encoding::decode(new)?).as_ref().map(encoding::encode).transpose()?));
+            Box::new(move |new| Ok(down(encoding::decode(new)?).map(|old| encode_like(new, &old)).transpose()?));
         Conversion { old: Shape::of::<Old>, new: Shape::of::<New>, functions: Arc::new(AssertUnwindSafe([up, down])) }
     }
 
@@ -95,24 +105,38 @@ impl Conversion {
     }
 }
 
-/// The upgrades of an application, in order. The last one gives its version.
+/// Encodes a value as its `source` is encoded, unless its type needs names.
+fn encode_like<T: Serialize + DeserializeOwned>(source: &[u8], value: &T) -> Result<Vec<u8>, String> {
+    encoding::encode(value, Encoding::of(source)).or_else(|_| encoding::encode(value, Encoding::Cbor))
+}
+
+/// The conversions between an application's current values and those with a [tag].
 #[derive(Clone, Debug, Default)]
-pub(super) struct Upgrades(Vec<Upgrade>);
+pub(super) struct Upgrades {
+    /// In order. The last one gives the application's version.
+    steps: Vec<Upgrade>,
+    /// Changes the encoding of a current command, once its type is known.
+    pub recode: Option<fn(&Blob, Encoding) -> Result<Blob, MachineError>>,
+}
 
 impl Upgrades {
     pub fn add(&mut self, upgrade: Upgrade) {
-        self.0.push(upgrade);
-        self.0.sort_by_key(|upgrade| upgrade.version);
+        self.steps.push(upgrade);
+        self.steps.sort_by_key(|upgrade| upgrade.version);
     }
 
     pub fn version(&self) -> u32 {
-        self.0.last().map_or(0, |last| last.version)
+        self.steps.last().map_or(0, |last| last.version)
     }
 
     /// Returns the format of each version that the program reads, given the current one.
     pub fn formats(&self, mut format: Format) -> Result<BTreeMap<u32, Format>, String> {
+        if self.version() >= CBOR {
+            return Err(format!("the version ({}) must be below {CBOR}", self.version()));
+        }
         let mut formats = BTreeMap::from([(self.version(), format.clone())]);
-        for (expected, Upgrade { version, commands, parts }) in (0..=self.version()).rev().zip(self.0.iter().rev()) {
+        for (expected, Upgrade { version, commands, parts }) in (0..=self.version()).rev().zip(self.steps.iter().rev())
+        {
             if *version != expected || *version == 0 {
                 return Err(format!(
                     "upgrades must lead to consecutive versions from 1 on, but one leads to {version}"
@@ -127,37 +151,48 @@ impl Upgrades {
             }
             formats.insert(version - 1, format.clone());
         }
-        if formats.len() <= self.0.len() { Err("two upgrades lead to the same version".into()) } else { Ok(formats) }
+        if formats.len() <= self.steps.len() {
+            Err("two upgrades lead to the same version".into())
+        } else {
+            Ok(formats)
+        }
     }
 
-    /// Converts a command of this version to the current one.
-    pub fn command<'c>(&self, version: u32, command: &'c Blob) -> Result<Cow<'c, Blob>, MachineError> {
-        let mut conversions = self.since(version)?.iter().filter_map(|upgrade| upgrade.commands.as_ref());
-        conversions.try_fold(Cow::Borrowed(command), |old, it| Ok(Cow::Owned(it.up(old.bytes())?[..].into())))
+    /// Converts a command with this tag to a current one.
+    pub fn command<'c>(&self, tag: u32, command: &'c Blob) -> Result<Cow<'c, Blob>, MachineError> {
+        let mut conversions = self.since(tag)?.iter().filter_map(|upgrade| upgrade.commands.as_ref());
+        let command = match untag(tag).1 {
+            Encoding::Cbor => Cow::Borrowed(command),
+            Encoding::Postcard => Cow::Owned(Blob::from(&[&[EMBEDDED], command.bytes()].concat()[..])),
+        };
+        conversions.try_fold(command, |old, it| Ok(Cow::Owned(it.up(old.bytes())?[..].into())))
     }
 
-    /// Converts a snapshot part of this version to the current one.
-    pub fn part(&self, version: u32, part: Vec<u8>) -> Result<Vec<u8>, MachineError> {
-        let mut conversions = self.since(version)?.iter().filter_map(|upgrade| upgrade.parts.as_ref());
-        conversions.try_fold(part, |old, conversion| conversion.up(&old))
+    /// Converts a snapshot part with this tag to a current one.
+    pub fn part(&self, tag: u32, part: Vec<u8>) -> Result<Vec<u8>, MachineError> {
+        let mut conversions = self.since(tag)?.iter().filter_map(|upgrade| upgrade.parts.as_ref());
+        conversions.try_fold(untag(tag).1.embed(part), |old, conversion| conversion.up(&old))
     }
 
-    /// Converts a current command to this version, if that can express it.
-    pub fn downgrade(&self, version: u32, mut command: Blob) -> Result<Option<Blob>, MachineError> {
-        let Ok(upgrades) = self.since(version) else { return Ok(None) };
+    /// Converts a current command to one with this tag, if its version can express it.
+    pub fn downgrade(&self, tag: u32, mut command: Blob) -> Result<Option<Blob>, MachineError> {
+        let (Ok(upgrades), (_, encoding)) = (self.since(tag), untag(tag)) else { return Ok(None) };
+        if let Some(recode) = self.recode.filter(|_| Encoding::of(command.bytes()) != encoding) {
+            command = recode(&command, encoding)?;
+        }
         for conversion in upgrades.iter().rev().filter_map(|upgrade| upgrade.commands.as_ref()) {
             let Some(old) = conversion.down(command.bytes())? else { return Ok(None) };
             command = old[..].into();
         }
-        Ok(Some(command))
+        Ok(command.extract(encoding))
     }
 
-    /// Returns the upgrades that data of this version needs.
-    pub fn since(&self, version: u32) -> Result<&[Upgrade], String> {
-        let current = self.version();
-        let first = current.checked_sub(version).map(|count| self.0.len().checked_sub(count as usize));
+    /// Returns the upgrades that data with this tag needs.
+    pub fn since(&self, tag: u32) -> Result<&[Upgrade], String> {
+        let ((version, _), current) = (untag(tag), self.version());
+        let first = current.checked_sub(version).map(|count| self.steps.len().checked_sub(count as usize));
         match first {
-            Some(Some(first)) => Ok(&self.0[first..]),
+            Some(Some(first)) => Ok(&self.steps[first..]),
             Some(None) => Err(format!("the data has version {version}; keep the upgrades from that version on")),
             None => Err(format!("the data has version {version}, and this program only {current}; run a newer one")),
         }

@@ -1,4 +1,4 @@
-//! Descriptions of encoded types. The encoding has neither names nor types, so bytes of one type often decode as
+//! Descriptions of encoded types. Postcard has neither names nor types, so bytes of one type often decode as
 //! another: an inserted enum variant turns every later one into its neighbor. Comparing descriptions detects that.
 
 use crate::runtime::type_trace::{FIELDS, VARIANTS, trace};
@@ -6,18 +6,18 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The types of an application's commands and snapshot parts.
+/// The types of an application's commands and snapshot parts, or of its keys and values.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::runtime::replica) struct Format {
-    pub(super) command: Shape,
-    pub(super) part: Shape,
+pub(in crate::runtime) struct Format {
+    pub command: Shape,
+    pub part: Shape,
 }
 
 /// A type, as a tree. A key is the path to a node, such as `/2/0`. A value is the node's kind, followed by a comma and
 /// a name for each child. A part of the type that could not be traced has no node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(super) struct Shape(pub BTreeMap<String, String>);
+pub(in crate::runtime) struct Shape(pub BTreeMap<String, String>);
 
 impl Format {
     pub fn of<C: DeserializeOwned, P: DeserializeOwned>() -> Self {
@@ -25,16 +25,33 @@ impl Format {
     }
 
     /// Returns a difference by which this program could misread data of the `written` format. With `may_append`, it
-    /// may have more fields at the very end of a value, which [default](super::super::encoding::decode).
+    /// may have more fields at the very end of a value, which [default](super::decode).
     pub fn difference(&self, written: &Format, may_append: bool) -> Option<String> {
         let command = self.command.difference(&written.command, may_append).map(|it| format!("in commands, {it}"));
         command.or_else(|| self.part.difference(&written.part, may_append).map(|it| format!("in snapshots, {it}")))
+    }
+
+    /// Returns a field or variant that has another name in `written`, which matters in CBOR. Aliases hide the names of
+    /// their type. They help to read old data, but a peer without them cannot read new data.
+    pub fn renaming(&self, written: &Format, is_peer: bool) -> Option<String> {
+        let mut nodes = [(&self.command, &written.command), (&self.part, &written.part)]
+            .into_iter()
+            .flat_map(|(new, old)| old.0.keys().filter_map(|path| new.node(path.clone()).zip(old.node(path.clone()))));
+        nodes.find_map(|(new, old)| {
+            if new.kind != old.kind {
+                return Some(format!("a type has changed from {} to {}", old.kind, new.kind));
+            }
+            new.names.iter().zip(&old.names).filter(|(new, old)| new != old).find_map(|names| match names {
+                (&"", name) | (name, &"") => is_peer.then(|| format!("the names or aliases beside `{name}` differ")),
+                (new, old) => Some(format!("`{old}` is now `{new}`, without an alias")),
+            })
+        })
     }
 }
 
 impl Shape {
     pub fn of<T: DeserializeOwned>() -> Self {
-        Shape(trace::<T>(drop))
+        Shape(trace::<T>(drop).shape)
     }
 
     /// Renamed fields and variants, and enum variants at the end, make no difference.
@@ -156,5 +173,28 @@ mod tests {
         assert_eq!(difference::<Vec<First>, Vec<Extended>>(true), appended);
         assert_eq!(difference::<(First, u8), (Extended, u8)>(true), appended);
         assert!(difference::<Extended, First>(true).is_some());
+    }
+
+    #[test]
+    fn a_change_behind_a_parsed_string_is_found() {
+        struct Date;
+        impl<'d> Deserialize<'d> for Date {
+            fn deserialize<D: serde::Deserializer<'d>>(deserializer: D) -> Result<Self, D::Error> {
+                (String::deserialize(deserializer)?.len() == 10)
+                    .then_some(Date)
+                    .ok_or(serde::de::Error::custom("no date"))
+            }
+        }
+        assert!(difference::<(Date, String, Date, First), (Date, String, Date, Inserted)>(true).is_some());
+    }
+
+    #[test]
+    fn a_renaming_needs_an_alias_which_does_not_help_a_peer() {
+        let first = Format::of::<Result<(), Vec<First>>, ()>();
+        let renamed = Format::of::<Result<(), Vec<Renamed>>, ()>().renaming(&first, false);
+        assert_eq!(renamed.unwrap(), "`Balance` is now `Total`, without an alias");
+        versions! { Old { Balance } New { #[serde(alias = "Balance")] Total } }
+        let renaming = |is_peer| Format::of::<New, ()>().renaming(&Format::of::<Old, ()>(), is_peer);
+        assert!(renaming(false).is_none() && renaming(true).is_some());
     }
 }

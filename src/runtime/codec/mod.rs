@@ -1,0 +1,226 @@
+//! The encodings of an application's values. Every value is decoded again before it is used.
+//!
+//! # The mapping of serde to CBOR
+//!
+//! minicbor reads and writes the items. The mapping is the usual one, with names for fields and variants and with the
+//! human-readable form of types that have two, because serde's tagged enums and flattened fields assume that form.
+//! It differs where the usual one loses information or space:
+//!
+//! | value | CBOR |
+//! | --- | --- |
+//! | `None`, `()` | null, undefined |
+//! | `Some(x)` | `x`, after the tag [`SOME`] if it is null, undefined or has that tag |
+//! | `f32`, `f64` | a float of that width, with the same bits |
+//! | a sequence of `u8` | a typed array of RFC 8746 |
+//! | a value that only postcard can decode, such as one with other names for reading | [`EMBEDDED`], and its postcard |
+
+mod census;
+mod de;
+mod defaults;
+mod input;
+mod large;
+mod ser;
+mod shape;
+#[cfg(test)]
+mod tests;
+
+pub(super) use shape::{Format, Shape};
+
+use super::env::stack::{self, StackLimit};
+use super::{round_trip, type_trace};
+use defaults::Truncated;
+use input::Input;
+use ser::Writer;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use std::any::type_name;
+use std::fmt::{self, Display};
+use std::mem::take;
+use std::ops::Range;
+
+/// A private tag. It spells "SO".
+const SOME: u64 = 0x534f;
+
+const BYTE_ARRAY: u64 = 64;
+
+/// No CBOR item begins with this byte.
+pub(super) const EMBEDDED: u8 = 0xff;
+
+/// The format in which a cluster stores and sends the application's values; see
+/// [`Config::encoding`](super::Config::encoding).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Encoding {
+    /// CBOR, with the names of fields and variants. It supports serde's attributes, and types such as
+    /// `serde_json::Value`. New clusters use it by default.
+    Cbor,
+    /// Postcard, which is smaller, has no names, and [does not support every type](super::round_trip).
+    Postcard,
+}
+
+/// The reason why a value cannot be encoded or decoded.
+#[derive(Debug)]
+pub(super) enum Error {
+    TooDeep,
+    Other(Box<str>),
+}
+
+impl Encoding {
+    pub(super) fn encode<T: Serialize + DeserializeOwned>(self, value: &T) -> Result<Vec<u8>, Error> {
+        let mut encoder = Encoder::new(self);
+        encoder.encode(value)?;
+        Ok(encoder.bytes)
+    }
+
+    /// Refuses a key or a value that a node could not store. Messages and saves nest it further.
+    pub(super) fn admit<T: Serialize + DeserializeOwned>(self, value: &T) -> Result<(), super::node::Error> {
+        let refusal = |error| super::node::Error::Encoding(format!("cannot store a {}: {error}", type_name::<T>()));
+        stack::with_margin(|| self.encode(value)).map(drop).map_err(refusal)
+    }
+
+    /// Converts a value in this encoding to the form that [`decode`] reads.
+    pub(super) fn embed(self, mut bytes: Vec<u8>) -> Vec<u8> {
+        if self == Encoding::Postcard {
+            bytes.reserve_exact(1);
+            bytes.insert(0, EMBEDDED);
+        }
+        bytes
+    }
+
+    /// The inverse of [`embed`](Self::embed). Returns `None` if the value is CBOR, and this encoding is not.
+    pub(super) fn extract(self, bytes: &[u8]) -> Option<&[u8]> {
+        if self == Encoding::Postcard { bytes.strip_prefix(&[EMBEDDED]) } else { Some(bytes) }
+    }
+
+    /// Returns the encoding of an [embedded](Self::embed) value.
+    pub(super) fn of(bytes: &[u8]) -> Self {
+        if bytes.starts_with(&[EMBEDDED]) { Encoding::Postcard } else { Encoding::Cbor }
+    }
+
+    /// The encoding of records and peers that name none.
+    pub(super) fn released() -> Self {
+        Encoding::Postcard
+    }
+}
+
+/// Encodes many values with the same buffers.
+pub(super) struct Encoder {
+    encoding: Encoding,
+    bytes: Vec<u8>,
+    scratch: Vec<u8>,
+    /// The first [varying](crate::copies::varying) field of the last value, if that is CBOR.
+    pub varying: Option<Range<usize>>,
+}
+
+impl Encoder {
+    pub fn new(encoding: Encoding) -> Self {
+        Encoder { encoding, bytes: Vec::with_capacity(256), scratch: Vec::new(), varying: None }
+    }
+
+    /// Encodes a value, unless it would be decoded as something else.
+    pub fn encode<T: Serialize + DeserializeOwned>(&mut self, value: &T) -> Result<&[u8], Error> {
+        match self.encoding {
+            Encoding::Postcard => self.postcard(&[], value)?,
+            Encoding::Cbor => match self.cbor(value) {
+                Err(error @ Error::Other(_)) => self.postcard(&[EMBEDDED], value).or(Err(error))?,
+                result => result?,
+            },
+        }
+        Ok(&self.bytes)
+    }
+
+    fn cbor<T: Serialize + DeserializeOwned>(&mut self, value: &T) -> Result<(), Error> {
+        let (bytes, varying) = Writer::new(take(&mut self.bytes), None).write(value)?;
+        let (copy, _) = de::read::<T>(Input::new(&bytes), StackLimit::for_writing())?;
+        self.scratch.clear();
+        self.scratch.reserve(bytes.len());
+        (self.scratch, _) = Writer::new(take(&mut self.scratch), None).write(&copy)?;
+        (self.bytes, self.varying) = (bytes, varying);
+        round_trip::compare(Some(&self.scratch), &self.bytes).map_err(|_| Error::changed())
+    }
+
+    fn postcard<T: Serialize + DeserializeOwned>(&mut self, prefix: &[u8], value: &T) -> Result<(), Error> {
+        self.varying = None;
+        prefix.clone_into(&mut self.bytes);
+        self.scratch.clear();
+        postcard::to_io(value, &mut self.bytes).map_err(|error| Error::needs_names(&error))?;
+        let bytes = &self.bytes[prefix.len()..];
+        self.scratch.reserve(bytes.len());
+        let copy = postcard::take_from_bytes::<T>(bytes).ok().filter(|(_, rest)| rest.is_empty());
+        let again = copy.and_then(|(copy, _)| postcard::to_io(&copy, &mut self.scratch).ok());
+        round_trip::compare(again.map(|it| &it[..]), bytes).map_err(|error| Error::needs_names(&error))
+    }
+}
+
+/// Decodes CBOR or embedded postcard. Fails if the type would drop a part of the value.
+pub(super) fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
+    if let Some(bytes) = Encoding::Postcard.extract(bytes) {
+        return decode_postcard(bytes);
+    }
+    let (value, may_have_dropped) = de::read::<T>(Input::new(bytes), StackLimit::for_reading())?;
+    if may_have_dropped {
+        census::check_kept(bytes, &Writer::new(Vec::new(), None).for_reading().write(&value)?.0)?;
+    }
+    Ok(value)
+}
+
+/// Fields that are missing at the end get their `#[serde(default)]`.
+fn decode_postcard<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
+    let decoded = postcard::take_from_bytes(bytes).or_else(|error| {
+        let mut truncated = Truncated(bytes);
+        T::deserialize(&mut truncated).map(|value| (value, truncated.0)).or(Err(Error::new(&error)))
+    });
+    match decoded? {
+        (value, []) => Ok(value),
+        (_, rest) => Err(Error::new(&format_args!("{} bytes are left over", rest.len()))),
+    }
+}
+
+/// Fails if samples show that postcard cannot decode the type. That is an early warning; each value is checked too.
+pub(super) fn check_postcard<T: Serialize + DeserializeOwned>() -> Result<(), String> {
+    let mut is_misread = false;
+    let trace = type_trace::trace(|sample: T| is_misread |= Encoding::Postcard.encode(&sample).is_err());
+    if is_misread || trace.needs_names {
+        return Err(format!("postcard cannot decode every {}; use Encoding::Cbor", type_name::<T>()));
+    }
+    Ok(())
+}
+
+impl Error {
+    #[cold]
+    fn new(reason: &dyn Display) -> Self {
+        Error::Other(reason.to_string().into())
+    }
+
+    fn changed() -> Self {
+        Error::new(&"the value would deserialize to a different value")
+    }
+
+    fn needs_names(cause: &dyn Display) -> Self {
+        Error::new(&format_args!("the cluster uses postcard, in which {cause}"))
+    }
+}
+
+impl Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Error::TooDeep => "the value is nested too deeply; store a chain as a sequence",
+            Error::Other(reason) => reason,
+        })
+    }
+}
+
+impl std::error::Error for Error {}
+
+impl serde::ser::Error for Error {
+    fn custom<T: Display>(reason: T) -> Self {
+        Error::new(&reason)
+    }
+}
+
+impl serde::de::Error for Error {
+    fn custom<T: Display>(reason: T) -> Self {
+        Error::new(&reason)
+    }
+}

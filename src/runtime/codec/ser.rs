@@ -1,0 +1,260 @@
+//! Serializes to CBOR.
+
+use super::{BYTE_ARRAY, Error, SOME};
+use crate::copies;
+use crate::runtime::env::stack::StackLimit;
+use minicbor::data::Tag;
+use serde::ser::{self, Serialize};
+use std::convert::Infallible;
+use std::mem::take;
+use std::ops::Range;
+
+/// The bytes that are collected for a sink.
+const BLOCK: usize = 32 << 10;
+
+type Encoder = minicbor::Encoder<Vec<u8>>;
+
+pub(super) struct Writer<'s> {
+    encoder: Encoder,
+    sink: Option<&'s mut dyn FnMut(&[u8])>,
+    /// The number of `Some`s around the next item.
+    somes: usize,
+    /// The length of a sequence that is held back, because its elements so far are the `u8`s in `held`.
+    held_length: Option<Option<usize>>,
+    held: Vec<u8>,
+    varying: Option<Range<usize>>,
+    limit: StackLimit,
+}
+
+impl<'s> Writer<'s> {
+    /// With a `sink`, the bytes go there instead of staying in the buffer.
+    pub fn new(mut buffer: Vec<u8>, sink: Option<&'s mut dyn FnMut(&[u8])>) -> Self {
+        buffer.clear();
+        let (encoder, limit) = (Encoder::new(buffer), StackLimit::for_writing());
+        Writer { encoder, sink, somes: 0, held_length: None, held: Vec::new(), varying: None, limit }
+    }
+
+    /// Allows any depth that can be read.
+    pub fn for_reading(self) -> Self {
+        Writer { limit: StackLimit::for_reading(), ..self }
+    }
+
+    /// Returns the buffer, and the place of the first varying field.
+    pub fn write<T: Serialize>(mut self, value: &T) -> Result<(Vec<u8>, Option<Range<usize>>), Error> {
+        value.serialize(&mut self)?;
+        self.drain(0);
+        Ok((self.encoder.into_writer(), self.varying))
+    }
+
+    fn drain(&mut self, threshold: usize) {
+        if let Some(sink) = self.sink.as_mut().filter(|_| self.encoder.writer().len() > threshold) {
+            self.encoder.writer().chunks(2 * BLOCK).for_each(sink);
+            self.encoder.writer_mut().clear();
+        }
+    }
+
+    /// Prepares for an item that is not a held byte.
+    fn item(&mut self) -> Result<&mut Encoder, Error> {
+        self.somes = 0;
+        if let Some(length) = self.held_length.take() {
+            match length {
+                Some(length) => self.encoder.array(length as u64)?,
+                None => self.encoder.begin_array()?,
+            };
+            self.held.drain(..).try_for_each(|byte| self.encoder.u8(byte).map(drop))?;
+        }
+        self.drain(BLOCK);
+        Ok(&mut self.encoder)
+    }
+
+    /// Prepares for null or undefined, which would hide the `Some`s around them.
+    fn empty_item(&mut self) -> Result<&mut Encoder, Error> {
+        let somes = take(&mut self.somes);
+        Ok((0..somes).try_fold(self.item()?, |encoder, _| encoder.tag(Tag::new(SOME)))?)
+    }
+
+    #[inline]
+    fn nested<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Error> {
+        if self.limit.is_exceeded() { Err(Error::TooDeep) } else { value.serialize(self) }
+    }
+
+    fn variant(&mut self, name: &str) -> Result<&mut Self, Error> {
+        self.item()?.map(1)?.str(name)?;
+        Ok(self)
+    }
+}
+
+impl From<minicbor::encode::Error<Infallible>> for Error {
+    fn from(error: minicbor::encode::Error<Infallible>) -> Self {
+        Error::new(&error)
+    }
+}
+
+macro_rules! scalars {
+    ($($method:ident $write:ident $type:ty;)*) => {$(
+        fn $method(self, value: $type) -> Result<(), Error> {
+            Ok(self.item()?.$write(value)?.ok()?)
+        }
+    )*};
+}
+
+impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
+    type Ok = ();
+    type Error = Error;
+    type SerializeSeq = Compound<'w, 's>;
+    type SerializeTuple = Compound<'w, 's>;
+    type SerializeTupleStruct = Compound<'w, 's>;
+    type SerializeTupleVariant = Compound<'w, 's>;
+    type SerializeMap = Compound<'w, 's>;
+    type SerializeStruct = Compound<'w, 's>;
+    type SerializeStructVariant = Compound<'w, 's>;
+
+    scalars! {
+        serialize_bool bool bool; serialize_str str &str; serialize_bytes bytes &[u8];
+        serialize_i8 i8 i8; serialize_i16 i16 i16; serialize_i32 i32 i32; serialize_i64 i64 i64;
+        serialize_u16 u16 u16; serialize_u32 u32 u32; serialize_i128 i128 i128; serialize_u128 u128 u128;
+        serialize_f32 f32 f32; serialize_f64 f64 f64;
+    }
+
+    #[inline]
+    fn serialize_u8(self, value: u8) -> Result<(), Error> {
+        if self.held_length.is_none() {
+            return self.serialize_u16(value.into());
+        }
+        self.somes = 0;
+        self.held.push(value);
+        Ok(())
+    }
+
+    fn serialize_u64(self, value: u64) -> Result<(), Error> {
+        let start = self.item()?.writer().len();
+        let end = self.encoder.u64(value)?.writer().len();
+        if copies::is_varying() {
+            self.varying.get_or_insert(start..end);
+        }
+        Ok(())
+    }
+
+    fn serialize_char(self, value: char) -> Result<(), Error> {
+        self.serialize_str(value.encode_utf8(&mut [0; 4]))
+    }
+
+    fn serialize_none(self) -> Result<(), Error> {
+        Ok(self.empty_item()?.null()?.ok()?)
+    }
+
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<(), Error> {
+        self.somes += 1;
+        self.nested(value)
+    }
+
+    fn serialize_unit(self) -> Result<(), Error> {
+        Ok(self.empty_item()?.undefined()?.ok()?)
+    }
+
+    fn serialize_unit_struct(self, _: &str) -> Result<(), Error> {
+        self.serialize_unit()
+    }
+
+    fn serialize_unit_variant(self, _: &str, _: u32, name: &str) -> Result<(), Error> {
+        self.serialize_str(name)
+    }
+
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: &str, value: &T) -> Result<(), Error> {
+        self.nested(value)
+    }
+
+    fn serialize_newtype_variant<T: Serialize + ?Sized>(
+        self,
+        _: &str,
+        _: u32,
+        name: &str,
+        value: &T,
+    ) -> Result<(), Error> {
+        self.variant(name)?.nested(value)
+    }
+
+    fn serialize_seq(self, length: Option<usize>) -> Result<Compound<'w, 's>, Error> {
+        self.item()?;
+        self.held_length = Some(length);
+        Ok(Compound { writer: self, has_length: length.is_some() })
+    }
+
+    fn serialize_tuple(self, length: usize) -> Result<Compound<'w, 's>, Error> {
+        self.serialize_seq(Some(length))
+    }
+
+    fn serialize_tuple_struct(self, _: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
+        self.serialize_tuple(length)
+    }
+
+    fn serialize_tuple_variant(self, _: &str, _: u32, name: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
+        self.variant(name)?.serialize_tuple(length)
+    }
+
+    fn serialize_map(self, length: Option<usize>) -> Result<Compound<'w, 's>, Error> {
+        match length {
+            Some(length) => self.item()?.map(length as u64)?,
+            None => self.item()?.begin_map()?,
+        };
+        Ok(Compound { writer: self, has_length: length.is_some() })
+    }
+
+    fn serialize_struct(self, _: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
+        self.serialize_map(Some(length))
+    }
+
+    fn serialize_struct_variant(self, _: &str, _: u32, name: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
+        self.variant(name)?.serialize_map(Some(length))
+    }
+}
+
+/// A sequence or a map.
+pub(super) struct Compound<'w, 's> {
+    writer: &'w mut Writer<'s>,
+    has_length: bool,
+}
+
+impl Compound<'_, '_> {
+    fn finish(self) -> Result<(), Error> {
+        let writer = self.writer;
+        if !writer.held.is_empty() {
+            writer.held_length = None;
+            writer.encoder.tag(Tag::new(BYTE_ARRAY))?.bytes(&writer.held)?;
+            writer.held.clear();
+        } else if self.has_length {
+            writer.item()?;
+        } else {
+            writer.item()?.end()?;
+        }
+        Ok(())
+    }
+}
+
+macro_rules! compounds {
+    ($($trait:ident $($method:ident($($name:ident)?))*;)*) => {$(
+        impl ser::$trait for Compound<'_, '_> {
+            type Ok = ();
+            type Error = Error;
+
+            $(fn $method<T: Serialize + ?Sized>(&mut self, $($name: &str,)? value: &T) -> Result<(), Error> {
+                $($name.serialize(&mut *self.writer)?;)?
+                self.writer.nested(value)
+            })*
+
+            fn end(self) -> Result<(), Error> {
+                self.finish()
+            }
+        }
+    )*};
+}
+
+compounds! {
+    SerializeSeq serialize_element();
+    SerializeTuple serialize_element();
+    SerializeTupleStruct serialize_field();
+    SerializeTupleVariant serialize_field();
+    SerializeMap serialize_key() serialize_value();
+    SerializeStruct serialize_field(name);
+    SerializeStructVariant serialize_field(name);
+}

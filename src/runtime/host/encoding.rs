@@ -1,0 +1,92 @@
+//! The cluster's encoding of the application's values, and the types of its keys and values.
+//!
+//! Stored data and messages name their encoding, so nodes need not switch at the same time. A node writes CBOR once no
+//! member is known to use postcard, which is all that earlier releases read.
+
+use super::Members;
+use super::record::{Record, Stage};
+use crate::runtime::Encoding::{self, Cbor, Postcard};
+use crate::runtime::codec::Format;
+use serde::Deserialize;
+use serde_json::{Map, Value};
+
+/// The field of the program with the types of its keys and values.
+const TYPES: &str = "types";
+
+impl Members {
+    /// Returns the encoding in which this node writes values for its peers.
+    pub(in crate::runtime) fn encoding(&self) -> Encoding {
+        let record = self.record();
+        let is_member = |peer: &usize| {
+            record.leaving.contains_key(peer) || record.addresses().get(*peer).is_none_or(|address| !address.is_empty())
+        };
+        if record.postcard_peers.iter().any(is_member) { Postcard } else { record.encoding }
+    }
+
+    pub(in crate::runtime) fn wants_cbor(&self) -> bool {
+        self.record().encoding == Cbor
+    }
+
+    /// Takes the configured encoding, on a node that supports both.
+    pub(in crate::runtime) fn choose_encoding(&self, configured: Option<Encoding>) -> Result<(), String> {
+        self.live().is_encoding_configured = configured.is_some();
+        let mut record = self.record();
+        match (record.encoding, configured) {
+            _ if record.stage == Stage::Creating => record.encoding = configured.unwrap_or(Cbor),
+            (Postcard, Some(Cbor)) => {
+                // A static list has spare addresses. Any member of a replicated one can receive a command.
+                let members = record.changes.members(record.founders).filter(|id| !self.is_static && *id != self.id());
+                record.postcard_peers = members.chain(record.stores.keys().copied()).collect();
+                record.encoding = Cbor;
+            }
+            (Cbor, Some(Postcard)) if record.stage == Stage::Waiting => record.encoding = Postcard,
+            (Cbor, Some(Postcard)) => {
+                return Err(format!("{} uses CBOR, and cannot return to postcard", self.directory.display()));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Notes the encoding of a peer that has connected. A new node adopts postcard, unless it is configured otherwise.
+    pub(super) fn note_encoding_of(&self, peer: usize) {
+        let (theirs, is_configured) = {
+            let live = self.live();
+            let theirs = u16::try_from(peer).ok().and_then(|peer| live.encodings.get(&peer));
+            (*theirs.unwrap_or(&Postcard), live.is_encoding_configured)
+        };
+        let mut record = self.record();
+        let is_new = record.stage == Stage::Waiting || record.seen.is_empty() && self.id() >= record.founders;
+        match theirs {
+            Cbor => _ = record.postcard_peers.remove(&peer),
+            Postcard if record.encoding == Postcard || is_new && !is_configured => record.encoding = Postcard,
+            Postcard => _ = record.postcard_peers.insert(peer),
+        }
+    }
+
+    /// Records the types of the keys and values, unless they could misread data in the `stored` encoding.
+    pub(in crate::runtime) fn set_types(&self, types: &Format, stored: Encoding) -> Result<(), String> {
+        let recorded = self.get(TYPES).filter(|_| self.is_admitted());
+        if let Some(difference) = recorded.and_then(|recorded| difference(types, &recorded, stored)) {
+            let path = self.directory.display();
+            return Err(format!("{path} was written with other types: {difference}; run the program that wrote it"));
+        }
+        self.set(TYPES, types);
+        Ok(())
+    }
+}
+
+impl Record {
+    /// Returns why this node could misread a peer with these fields and this encoding.
+    pub fn objection_to_types(&self, peer: &Map<String, Value>, theirs: Encoding) -> Option<String> {
+        let [own, peer] = [&self.application, peer].map(|fields| Format::deserialize(fields.get(TYPES)?).ok());
+        let encoding = if self.encoding == Cbor { theirs } else { Postcard };
+        Some(format!("its program has other types: {}", difference(&own?, &peer?, encoding)?))
+    }
+}
+
+/// CBOR detects a changed value when it is decoded. The type of a key also determines its place in the cluster.
+fn difference(own: &Format, other: &Format, encoding: Encoding) -> Option<String> {
+    let values = own.part.difference(&other.part, false).filter(|_| encoding == Postcard);
+    own.command.difference(&other.command, false).map(|difference| format!("in keys, {difference}")).or(values)
+}

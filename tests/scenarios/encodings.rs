@@ -1,0 +1,111 @@
+//! An application's own types in Dynamo and in CRDTs.
+
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+use synod::crdt::or_set::{Edit, OrSet};
+use synod::replication::dynamo::{Context, Dynamo};
+use synod::runtime::node::{CallError, Error};
+use synod::runtime::{Config, Encoding, crdt, dynamo, replica::Sandbox};
+use tokio::time::sleep;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(tag = "type")]
+enum Item {
+    User {
+        #[serde(skip_serializing_if = "Option::is_none")]
+        email: Option<String>,
+    },
+    Unreadable {
+        #[serde(skip_deserializing)]
+        id: u8,
+    },
+}
+
+const USER: Item = Item::User { email: None };
+const UNREADABLE: Item = Item::Unreadable { id: 1 };
+
+fn config(sandbox: &Sandbox, id: usize, encoding: Option<Encoding>) -> Config {
+    let mut config = Config::new(id, (0..3).map(|id| sandbox.address(id)));
+    config.encoding = encoding;
+    config
+}
+
+async fn set<T>(sandbox: &Sandbox, id: usize, encoding: Option<Encoding>) -> Result<crdt::Replica<OrSet<T>>, Error>
+where
+    T: synod::event::Data + Serialize + serde::de::DeserializeOwned,
+{
+    sandbox.run(id, crdt::Replica::open(OrSet::default(), config(sandbox, id, encoding), sandbox.directory(id))).await
+}
+
+#[tokio::test(start_paused = true)]
+async fn dynamo_stores_any_readable_value_and_refuses_the_others() {
+    let sandbox = Sandbox::new(3);
+    let open = |id, encoding| {
+        let dynamo = Dynamo::<usize, Item>::new(3, 0..3, (3, 2, 2)).unwrap();
+        sandbox.run(id, dynamo::Client::open(dynamo, config(&sandbox, id, encoding), sandbox.directory(id)))
+    };
+    assert!(matches!(open(0, Some(Encoding::Postcard)).await, Err(Error::Encoding(_))));
+    for key in 0..2 {
+        let nodes = <[_; 3]>::from(tokio::try_join!(open(0, None), open(1, None), open(2, None)).unwrap());
+        nodes[0].put(key, USER, Context::default()).await.unwrap();
+        let refused = nodes[0].put(0, UNREADABLE, Context::default()).await;
+        assert!(matches!(refused, Err(CallError::Node(Error::Encoding(_)))));
+        assert_eq!(nodes[2].get(0).await.unwrap().0, [USER]);
+        for node in nodes {
+            node.shutdown().await.unwrap();
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_peer_that_the_application_adds_uses_cbor_too() {
+    let sandbox = Sandbox::new(2);
+    let open = |id| {
+        let config = Config::new(id, (0..=id).map(|id| sandbox.address(id)));
+        let dynamo = Dynamo::<usize, Item>::new(2, 0..1, (1, 1, 1)).unwrap();
+        sandbox.run(id, dynamo::Client::open(dynamo, config, sandbox.directory(id)))
+    };
+    let (first, second) = tokio::try_join!(open(0), open(1)).unwrap();
+    first.peers().add(1, sandbox.address(1)).unwrap();
+    first.join(1).await.unwrap();
+    sleep(Duration::from_secs(10)).await;
+    first.put(0, USER, Context::default()).await.unwrap();
+    assert_eq!(second.get(0).await.unwrap().0, [USER]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_late_unreadable_edit_is_neither_acknowledged_nor_stored() {
+    let sandbox = Sandbox::new(3);
+    let first = set(&sandbox, 0, None).await.unwrap();
+    for _ in 0..150 {
+        first.edit(Edit::Add(USER)).await.unwrap();
+    }
+    first.edit(Edit::Add(UNREADABLE)).await.unwrap_err();
+    first.stopped().await;
+    let replicas = [set::<Item>(&sandbox, 0, None).await.unwrap(), set(&sandbox, 1, None).await.unwrap()];
+    sleep(Duration::from_secs(10)).await;
+    assert!(replicas[1].read().await.unwrap().iter().eq(&[USER]));
+}
+
+/// In postcard, the bytes of 7 would be read as -4.
+#[tokio::test(start_paused = true)]
+async fn another_type_is_refused_or_gets_the_same_value() {
+    for encoding in [Encoding::Postcard, Encoding::Cbor] {
+        let sandbox = Sandbox::new(3);
+        let unsigned = set(&sandbox, 0, Some(encoding)).await.unwrap();
+        unsigned.edit(Edit::Add(7_u64)).await.unwrap();
+        let signed = set::<i64>(&sandbox, 1, None).await.unwrap();
+        sleep(Duration::from_secs(10)).await;
+        let expected = (encoding == Encoding::Cbor).then_some(&7);
+        assert!(signed.read().await.unwrap().iter().eq(expected));
+        unsigned.shutdown().await.unwrap();
+        assert!(set::<Item>(&sandbox, 0, None).await.is_err());
+        match set::<i64>(&sandbox, 0, Some(Encoding::Cbor)).await {
+            Ok(reopened) => assert!(reopened.read().await.unwrap().iter().eq(&[7])),
+            Err(error) => {
+                assert!(error.to_string().contains("from u64 to i64"), "{error}");
+                assert!(set::<u64>(&sandbox, 0, Some(encoding)).await.unwrap().read().await.unwrap().contains(&7));
+            }
+        }
+    }
+}
