@@ -3,7 +3,7 @@
 //! The crate serde-reflection does the same, but must be given each nested enum, and fails altogether at a type that
 //! rejects its sample. Here only the rest of that sample stays unknown.
 
-use serde::de::value::Error;
+use serde::de::value::{Error, MapDeserializer};
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Error as _, IntoDeserializer, Visitor};
 use std::any::type_name;
 use std::collections::{BTreeMap, VecDeque};
@@ -70,6 +70,8 @@ struct Tracer {
     last_string: Option<String>,
     /// The number of strings that were rejected at each path.
     rejected: BTreeMap<String, usize>,
+    /// The tag of the enum at each path.
+    tags: BTreeMap<String, String>,
     needs_names: bool,
 }
 
@@ -161,8 +163,23 @@ impl<'d> de::Deserializer<'d> for &mut Tracer {
 
     serde::forward_to_deserialize_any!(<V: Visitor<'d>> identifier ignored_any);
 
-    fn deserialize_any<V: Visitor<'d>>(self, _: V) -> Result<V::Value, Error> {
+    /// An internally tagged enum names its tag in one error, and its variants in the next.
+    fn deserialize_any<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
         self.needs_names = true;
+        let tag = self.tags.get(&self.path).cloned();
+        let probe = MapDeserializer::<_, Error>::new(tag.clone().map(|tag| (tag, "")).into_iter());
+        let error = match visitor.visit_map(probe) {
+            Ok(value) => return Ok(value),
+            Err(error) => error.to_string(),
+        };
+        match (&Vec::from_iter(error.split('`').skip(1).step_by(2))[..], tag) {
+            ([tag], None) if error.starts_with("missing field") => {
+                self.tags.insert(self.path.clone(), tag.to_string());
+                self.targets.push_front(self.target.clone());
+            }
+            (["", variants @ ..], _) if error.starts_with("unknown variant") => self.record(VARIANTS, variants),
+            _ => {}
+        }
         Err(Error::custom("the encoding does not describe itself"))
     }
 

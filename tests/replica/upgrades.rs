@@ -5,7 +5,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::marker::PhantomData;
 use std::time::Duration;
-use synod::runtime::replica::{Engine, Error, MemoryStateMachine, Options, Outcome, Replicated, Upgrade};
+use synod::runtime::Encoding;
+use synod::runtime::replica::{Engine, Error, MemoryStateMachine, Options, Outcome, Replicated, Sandbox, Upgrade};
 
 /// A balance `B` with commands `C`.
 #[derive(Serialize, Deserialize)]
@@ -49,6 +50,8 @@ macro_rules! commands {
 commands! {
     First { Deposit(i64), Withdraw { amount: i64 } } |it| match it { Deposit(n) => n, Withdraw { amount } => -amount };
     Inserted { Deposit(i64), Refund(i64), Withdraw { amount: i64 } }
+        |it| match it { Deposit(n) | Refund(n) => n, Withdraw { amount } => -amount };
+    Appended { Deposit(i64), Withdraw { amount: i64 }, Refund(i64) }
         |it| match it { Deposit(n) | Refund(n) => n, Withdraw { amount } => -amount };
     Extended { Deposit(i64), Withdraw { amount: i64, #[serde(default)] fee: i64 } }
         |it| match it { Deposit(n) => n, Withdraw { amount, fee } => -amount - fee };
@@ -176,5 +179,33 @@ async fn replicas_are_upgraded_one_at_a_time(engine: Engine) {
         let fourth = open_new(cluster.options(3).join(3)).await;
         first.add_voter(3, &cluster.addresses[3]).await.unwrap();
         assert_eq!(fourth.propose(Inserted::Refund(5)).await.unwrap(), 100);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_new_variant_waits_for_all_members_and_can_be_rolled_back_until_then() {
+    for encoding in [Encoding::Cbor, Encoding::Postcard] {
+        let sandbox = Sandbox::new(3);
+        let options = |id| sandbox.options(id).encoding(encoding);
+        let old = tokio::try_join!(open::<First>(options(0)), open(options(1)), open(options(2))).unwrap();
+        old.0.propose(First::Deposit(3)).await.unwrap();
+        for old in <[_; 3]>::from(old) {
+            old.shutdown().await.unwrap();
+        }
+        let first = open::<Appended>(options(0)).await.unwrap();
+        // The third member is down, and its program is unknown also after a restart.
+        for expected in [4, 5] {
+            let second = open::<Appended>(options(1)).await.unwrap();
+            let error = second.propose(Appended::Refund(1)).await.unwrap_err();
+            assert!(error.outcome() == Outcome::NotApplied && error.to_string().contains("`Refund`"), "{error}");
+            assert_eq!(second.propose(Appended::Deposit(1)).await.unwrap(), expected);
+            second.shutdown().await.unwrap();
+        }
+        let (second, _third) = (open::<First>(options(1)).await.unwrap(), open::<Appended>(options(2)).await.unwrap());
+        assert_eq!(balance(&second).await, 5);
+        first.propose(Appended::Refund(1)).await.unwrap_err();
+        second.shutdown().await.unwrap();
+        let (refunded, _second) = tokio::join!(first.propose(Appended::Refund(1)), open::<Appended>(options(1)));
+        assert_eq!(refunded.unwrap(), 6);
     }
 }

@@ -29,11 +29,12 @@ pub(super) use shape::{Format, Shape};
 use super::env::stack::{self, StackLimit};
 use super::{round_trip, type_trace};
 use defaults::Truncated;
-use input::Input;
+use input::{Input, Token};
 use ser::Writer;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::any::type_name;
+use std::collections::BTreeSet;
 use std::fmt::{self, Display};
 use std::mem::take;
 use std::ops::Range;
@@ -163,6 +164,20 @@ pub(super) fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<T,
         census::check_kept(bytes, &Writer::new(Vec::new(), None).for_reading().write(&value)?.0)?;
     }
     Ok(value)
+}
+
+/// Returns one of these names that occurs in a value, as a variant or as any other string.
+pub(super) fn find_name<T: Serialize>(value: &T, names: &BTreeSet<String>) -> Result<Option<String>, Error> {
+    let (bytes, _) = Writer::new(Vec::new(), None).write(value)?;
+    let mut input = Input::new(&bytes);
+    while !input.is_finished() {
+        if let Token::Text(length) = input.next()?
+            && let Some(name) = names.iter().find(|name| name.as_bytes() == input.last(length))
+        {
+            return Ok(Some(name.clone()));
+        }
+    }
+    Ok(None)
 }
 
 /// Fields that are missing at the end get their `#[serde(default)]`.

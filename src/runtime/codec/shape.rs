@@ -4,7 +4,7 @@
 use crate::runtime::type_trace::{FIELDS, VARIANTS, trace};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The types of an application's commands and snapshot parts, or of its keys and values.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,6 +57,14 @@ impl Shape {
     /// Renamed fields and variants, and enum variants at the end, make no difference.
     pub fn difference(&self, old: &Shape, may_append: bool) -> Option<String> {
         compare(old.node(String::new())?, self.node(String::new())?, "the type", may_append)
+    }
+
+    /// Returns the names of the variants that `old` lacks. Those of an enum with aliases are unknown.
+    pub fn appended_variants(&self, old: &Shape) -> BTreeSet<String> {
+        let nodes = old.0.keys().filter_map(|path| self.node(path.clone()).zip(old.node(path.clone())));
+        let enums = nodes.filter(|(new, old)| new.kind == VARIANTS && old.kind == VARIANTS);
+        let names = enums.flat_map(|(new, old)| new.names.into_iter().skip(old.names.len()));
+        names.filter(|name| !name.is_empty()).map(String::from).collect()
     }
 
     fn node(&self, path: String) -> Option<Node<'_>> {
@@ -196,5 +204,23 @@ mod tests {
         versions! { Old { Balance } New { #[serde(alias = "Balance")] Total } }
         let renaming = |is_peer| Format::of::<New, ()>().renaming(&Format::of::<Old, ()>(), is_peer);
         assert!(renaming(false).is_none() && renaming(true).is_some());
+    }
+
+    #[test]
+    fn appended_variants_are_found_in_tagged_enums_and_behind_json() {
+        #[derive(Deserialize)]
+        #[serde(tag = "type")]
+        enum Old {
+            Open,
+        }
+        #[derive(Deserialize)]
+        #[serde(tag = "type")]
+        enum New {
+            Open,
+            Reset,
+        }
+        let old = Shape::of::<(serde_json::Value, Option<First>, Old)>();
+        let new = Shape::of::<(serde_json::Value, Option<Appended>, New)>();
+        assert!(new.appended_variants(&old).iter().eq(["Close", "Reset"]) && old.appended_variants(&new).is_empty());
     }
 }

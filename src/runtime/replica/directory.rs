@@ -37,6 +37,7 @@ fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founder
         seed: None,
         assigns_ids: true,
         has_names: false,
+        lacking: Default::default(),
     })
 }
 
@@ -91,6 +92,9 @@ pub(super) fn open<E: Consensus, A: Application>(
     members.choose_encoding(options.config.encoding).map_err(Error::Invalid)?;
     program.has_names = members.wants_cbor();
     program.seed = recorded.as_ref().and_then(|recorded| recorded.seed);
+    if let Some(recorded) = &recorded {
+        program.succeed(recorded, members.ids().into_iter().filter(|id| *id != members.id()));
+    }
     let has_initial_state = || machine.has_initial_state(&initial, &options.upgrades).is_ok_and(|has| has);
     if is_empty && !(recorded.is_some() && has_initial_state()) {
         initial.remove().map_err(Error::store)?;

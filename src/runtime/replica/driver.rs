@@ -455,8 +455,13 @@ impl<O: Send + 'static> Driver<O> {
             members.set(ORIGIN, origin);
             self.readiness.origin = origin;
         }
-        let ids = members.ids().into_iter();
-        let common = program.common_version_of(self.shared.id, ids, &peers).max(seen.min(program.version()));
+        let ids = members.ids();
+        if program.compare_variants(&ids, &peers) {
+            members.set(PROGRAM, &*program);
+            self.senders.new_variants.send_replace(program.new_variants());
+        }
+        let common =
+            program.common_version_of(self.shared.id, ids.into_iter(), &peers).max(seen.min(program.version()));
         if common > program.common_version {
             program.common_version = common;
             members.set(PROGRAM, &*program);

@@ -2,18 +2,16 @@
 
 use super::applied::Applied;
 use super::call::{Action, Call, Claim, Input, Reply, Task};
-use super::encoding::Blob;
 use super::shared::Shared;
-use super::stand_in::{Command, Tagged};
-use super::{COMMAND_LIMIT, Engine, Error, Status, format};
+use super::{Engine, Error, Status};
 use crate::quorum::ProcessSet;
-use crate::runtime::{Encoding, node};
+use crate::runtime::node;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::marker::PhantomData;
 use std::sync::{Arc, OnceLock};
 use tokio::sync::{mpsc, oneshot, watch};
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// A running replica of a state machine with commands `C` and outputs `O`. See [the module](super) for an example.
 ///
@@ -138,15 +136,6 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     pub fn applied(&self) -> Applied<C> {
         self.shared.subscribers.subscribe()
     }
-
-    pub(super) fn encode(&self, command: C) -> Result<Blob, Error> {
-        let blob = Blob::encode(&command, self.shared.members.encoding());
-        let blob = blob.map_err(|why| Error::Invalid(format!("cannot encode the command: {why}")))?;
-        match Encoding::Postcard.extract(blob.bytes()).unwrap_or(blob.bytes()).len() {
-            bytes if bytes > COMMAND_LIMIT => Err(Error::TooLarge { bytes }),
-            _ => Ok(blob),
-        }
-    }
 }
 
 fn answered<O>(reply: Reply<O>) -> Result<(u64, O), Error> {
@@ -231,30 +220,6 @@ impl<C, O> Replica<C, O> {
     /// Waits until the replica has stopped, and returns the reason.
     pub async fn stopped(&self) -> Error {
         self.shared.stopped().await
-    }
-
-    /// Converts a command to a version that all members run, and waits for one that can express it.
-    pub(super) async fn tag(&self, command: Blob, session: u64) -> Result<Command, Error> {
-        let shared = &self.shared;
-        loop {
-            let version = *shared.version.borrow();
-            let tag = format::tag(version, Encoding::of(command.bytes()));
-            let converted = shared.upgrades.downgrade(tag, command.clone());
-            if let Some(bytes) = converted.map_err(|error| Error::Invalid(error.to_string()))? {
-                return Ok(Tagged { bytes, version: tag, session }.into());
-            }
-            let upgraded = async { shared.version.clone().wait_for(|now| *now > version).await.is_ok() };
-            match timeout(shared.timeout, upgraded).await {
-                Ok(true) => {}
-                Ok(false) => return Err(shared.stopped().await),
-                Err(_) => {
-                    return Err(Error::Unavailable(format!(
-                        "the command needs a version after {version}, which not all members are known to run; upgrade \
-                         and start them, or remove them"
-                    )));
-                }
-            }
-        }
     }
 
     pub(super) async fn call(&self, action: Action) -> Reply<O> {

@@ -103,6 +103,7 @@ mod open;
 mod options;
 mod program;
 mod progress;
+mod proposal;
 mod reconfigure;
 mod replicated;
 mod retries;

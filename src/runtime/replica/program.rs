@@ -6,7 +6,7 @@ use crate::runtime::Encoding;
 use crate::runtime::host::{Extension, Members, View};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Map, Value};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The field of the member record with the cluster's origin: a checksum of its engine's name, its number of founders,
 /// and its initial state as the founders encoded it. Every message carries it.
@@ -34,6 +34,9 @@ pub(super) struct Program {
     /// Whether it may write CBOR, in which the names of fields and variants matter.
     #[serde(default)]
     pub has_names: bool,
+    /// The variants of its commands that the program of each member lacks, or lacked when it was last seen.
+    #[serde(default)]
+    pub lacking: BTreeMap<usize, BTreeSet<String>>,
 }
 
 fn last_two<S: Serializer>(formats: &BTreeMap<u32, Format>, serializer: S) -> Result<S::Ok, S::Error> {
@@ -59,6 +62,32 @@ impl Program {
                  declare a new version with Options::upgrade"
             ))
         })
+    }
+
+    /// Assumes that the `peers` still run what this replica ran before, or something older.
+    pub fn succeed(&mut self, recorded: &Program, peers: impl Iterator<Item = usize>) {
+        let appended = self.variants_after(recorded);
+        self.lacking = peers
+            .map(|peer| (peer, recorded.lacking.get(&peer).map_or(appended.clone(), |it| it | &appended)))
+            .collect();
+    }
+
+    /// Updates the variants that the `members` lack, and returns whether they have changed.
+    pub fn compare_variants(&mut self, members: &[usize], peers: &BTreeMap<usize, Program>) -> bool {
+        let lacking =
+            |id| peers.get(id).map(|peer| self.variants_after(peer)).or_else(|| self.lacking.get(id).cloned());
+        let lacking = members.iter().filter_map(|id| Some((*id, lacking(id).filter(|it| !it.is_empty())?))).collect();
+        std::mem::replace(&mut self.lacking, lacking) != self.lacking
+    }
+
+    /// Returns the variants that some member may lack.
+    pub fn new_variants(&self) -> BTreeSet<String> {
+        self.lacking.values().flatten().cloned().collect()
+    }
+
+    fn variants_after(&self, old: &Program) -> BTreeSet<String> {
+        let formats = self.formats.get(&self.version()).zip(old.formats.get(&self.version()));
+        formats.map(|(new, old)| new.command.appended_variants(&old.command)).unwrap_or_default()
     }
 
     /// Returns the highest version that all `members` are known to run, given the programs of the peers.

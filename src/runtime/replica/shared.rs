@@ -15,7 +15,7 @@ use crate::runtime::env::{self, simulated::Process};
 use crate::runtime::host::{Members, lock};
 use crate::runtime::node;
 use crate::runtime::transport::Counters;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
@@ -47,6 +47,8 @@ pub(super) struct Shared {
     pub status: watch::Receiver<Status>,
     /// The version in which commands are written.
     pub version: watch::Receiver<u32>,
+    /// The variants of commands that some member may lack.
+    pub new_variants: watch::Receiver<BTreeSet<String>>,
     /// The index of the last command that the machine has applied.
     pub applied: Isolated<AtomicU64>,
     /// Whether a machine in memory may be taking a snapshot.
@@ -74,6 +76,7 @@ impl<T> Deref for Isolated<T> {
 pub(super) struct Senders {
     pub program: Program,
     pub version: watch::Sender<u32>,
+    pub new_variants: watch::Sender<BTreeSet<String>>,
     pub status: Reporter,
     pub end: watch::Sender<Option<Error>>,
 }
@@ -97,6 +100,7 @@ impl Shared {
     ) -> (Arc<Self>, Senders, watch::Sender<View>) {
         let (view, status) = (watch::Sender::new(View::new(members.founders())), watch::Sender::new(Status::default()));
         let (version, end) = (watch::Sender::new(program.common_version), watch::Sender::new(None));
+        let new_variants = watch::Sender::new(program.new_variants());
         let shared = Shared {
             id: options.config.id,
             engine: options.engine,
@@ -114,6 +118,7 @@ impl Shared {
             figures: Arc::default(),
             status: status.subscribe(),
             version: version.subscribe(),
+            new_variants: new_variants.subscribe(),
             applied: Isolated(AtomicU64::new(0)),
             is_saving: AtomicBool::new(false),
             end: end.subscribe(),
@@ -121,7 +126,7 @@ impl Shared {
             obstacle: Mutex::new(None),
         };
         let status = Reporter::new(status, &options.config.cluster, shared.id);
-        (Arc::new(shared), Senders { program, version, status, end }, view)
+        (Arc::new(shared), Senders { program, version, new_variants, status, end }, view)
     }
 
     /// Notes an obstacle, which explains the timeouts of the calls that it holds up.
