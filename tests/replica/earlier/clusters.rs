@@ -41,9 +41,13 @@ fn unpack(from: &Path, to: &Path) {
 }
 
 pub fn fixture() -> (tempfile::TempDir, [String; 3]) {
+    fixture_of("5302dc45")
+}
+
+pub fn fixture_of<const NODES: usize>(name: &str) -> (tempfile::TempDir, [String; NODES]) {
     let directory = tempfile::tempdir().unwrap();
-    unpack(&Path::new(env!("CARGO_MANIFEST_DIR")).join("data/earlier/5302dc45"), directory.path());
-    (directory, [(); 3].map(|()| free_address()))
+    unpack(&Path::new(env!("CARGO_MANIFEST_DIR")).join("data/earlier").join(name), directory.path());
+    (directory, [(); NODES].map(|()| free_address()))
 }
 
 /// The configured encoding at successive starts.

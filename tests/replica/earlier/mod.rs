@@ -4,6 +4,7 @@
 //! Raft, a learner was added and removed. Then the numbers 0 to 41 were pushed, and the process exited without a
 //! shutdown. A machine on disk had flushed 40 of them. The files of the directory `log` were dumped with `od`.
 
+mod cbor;
 mod clusters;
 mod systems;
 
