@@ -10,7 +10,7 @@ use std::fmt::Display;
 /// two and which is held in memory at once. This length just fills 256 KiB.
 pub(super) const LONGEST: usize = (1 << 18) - 64;
 
-/// The tag of self-described CBOR. It begins a whole value in that encoding, which then applies to the changes after it.
+/// The tag of self-described CBOR. It begins a whole value in that encoding, which applies to the changes after it.
 /// In postcard, a whole value begins with 0 or 1.
 pub(super) const CBOR: [u8; 3] = [0xd9, 0xd9, 0xf7];
 
