@@ -208,7 +208,7 @@ FairSpec == FairLinks /\ \A p \in Process : WF_vars(SendAgain(p))
 Payload == {Script[r[1]][r[2]][2] : r \in Requests}
 
 \* Nobody sends the same payload twice.
-ASSUME \A r, s \in Requests : Script[r[1]][r[2]][2] = Script[s[1]][s[2]][2] => r = s
+ASSUME \A r, s \in Requests : r[1] = s[1] /\ Script[r[1]][r[2]][2] = Script[s[1]][s[2]][2] => r = s
 
 TypeOK ==
   /\ DOMAIN incarnation = Process /\ \A p \in Process : incarnation[p] \in Incarnations
