@@ -18,6 +18,11 @@ pub(super) fn deep() -> Builder {
     Builder::new().stack_size(DEEP)
 }
 
+/// Returns `false` if a limit on the process's address space leaves no room for a deep stack.
+pub fn can_be_deep() -> bool {
+    deep().spawn(|| {}).is_ok_and(|probe| probe.join().is_ok())
+}
+
 /// Must be the first call on a [`deep`] thread.
 pub(super) fn enter_deep<T>(work: impl FnOnce() -> T) -> T {
     BUDGETS.set((DEEP / 16, DEEP / 4 * 3));

@@ -15,6 +15,11 @@ pub(super) trait Application: Send + 'static {
 
     const IS_ON_DISK: bool;
 
+    /// A machine on disk has no large values, and may run under a limit that counts unused stack.
+    fn has_deep_stack() -> bool {
+        !Self::IS_ON_DISK && crate::runtime::env::stack::can_be_deep()
+    }
+
     fn format() -> Format;
     fn check_postcard() -> Result<(), String>;
 

@@ -20,6 +20,7 @@ use super::{Engine, Error, Options, Replica, join};
 use crate::consensus::multi_paxos::MultiPaxos;
 use crate::consensus::raft::{Raft, StateMachine};
 use crate::quorum::{Majority, ProcessSet};
+use crate::runtime::env::thread::{spawn_blocking, spawn_blocking_deep};
 use crate::runtime::host::{Policy, Site, lock};
 use crate::runtime::node::Builder;
 use crate::runtime::transport::Transport;
@@ -190,6 +191,6 @@ async fn off_thread<A: Application, T: Send + 'static>(
     let place = place.clone();
     let run =
         move || catch_panic(|| work(&mut machine, &place.0, &place.1)).map(|result| result.map(|it| (machine, it)));
-    let result = env::thread::spawn_blocking_deep(run).await.map_err(node::Error::Panicked)?;
-    result.unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))))
+    let result = if A::has_deep_stack() { spawn_blocking_deep(run).await } else { spawn_blocking(run).await };
+    result.map_err(node::Error::Panicked)?.unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))))
 }

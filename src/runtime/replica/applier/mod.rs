@@ -59,7 +59,8 @@ impl<O: Send + 'static> Applier<O> {
         shared.subscribers.skip_to(applied);
         let mailbox = Mailbox::new(inbox, driver.clone(), shared.clone());
         let answers = Answers::new(shared.clone());
-        let spawned = env::thread::spawn_deep(format!("synod-machine-{}", shared.id), move || {
+        let spawn = if A::has_deep_stack() { env::thread::spawn_deep } else { env::thread::spawn };
+        let spawned = spawn(format!("synod-machine-{}", shared.id), move || {
             let run = || thread::Thread::new(machine, mailbox, answers).run();
             let result = catch_panic(run).unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))));
             if let Err(error) = &result {
