@@ -42,9 +42,9 @@ impl Record {
 
     /// Returns why node `own` takes the peer for a node of another cluster.
     pub fn objection(&self, own: usize, peer: usize, theirs: &Credentials) -> Option<String> {
+        let is_edited = theirs.is_address_new || self.unconfirmed.contains(&peer);
         let is_foreign = if self.founders == 0 || theirs.founders == 0 {
             // All replaceable storage may be new, so it counts only against an edited address.
-            let is_edited = theirs.is_address_new || self.unconfirmed.contains(&peer);
             let all = [false, true].map(|is_replaceable| self.known_stores(own, is_replaceable));
             are_unrelated(&all[0], &theirs.stores)
                 || is_edited && are_unrelated(&all.concat(), &[&theirs.stores[..], &theirs.replaceable].concat())
@@ -56,7 +56,11 @@ impl Record {
             // Founders derive different IDs if one of them replaces its storage during the founding.
             let is_related =
                 is_recorded || self.known_stores(own, false).iter().any(|known| theirs.stores.contains(known));
-            !is_related && theirs.cluster.zip(self.cluster).is_some_and(|(there, here)| there != here)
+            match theirs.cluster.zip(self.cluster) {
+                Some((there, here)) => !is_related && there != here,
+                // A founder has no cluster ID until it has met all others.
+                None => is_edited && are_unrelated(&self.known_stores(own, false), &theirs.stores),
+            }
         };
         is_foreign.then(|| "it belongs to another cluster of the same name; check the addresses".to_string())
     }
