@@ -10,10 +10,11 @@ use super::origin::Origin;
 use crate::exit::Refusal;
 use metrics::{describe_gauge, gauge};
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+use synod::runtime::host;
 use synod::runtime::transport::tcp::Fingerprints;
 use synod::service::key_value::KeyValue;
 use synod::service::key_value::keyspace::Keyspace;
@@ -24,12 +25,6 @@ use tokio::time::{Instant, sleep};
 
 /// The minimum time between two checkpoints.
 const INTERVAL: Duration = Duration::from_secs(10);
-
-/// The maximum time between two checkpoints.
-const INTERVAL_MAX: Duration = Duration::from_secs(600);
-
-/// The ratio of that time to the time that a digest takes, which limits digests to 1% of a core.
-const IDLE_RATIO: u32 = 100;
 
 /// How often a node looks at its peers' digests.
 const POLL: Duration = Duration::from_millis(200);
@@ -76,11 +71,10 @@ pub struct Comparison {
     index: Option<u64>,
     /// That digest.
     digest: Option<u32>,
-    /// The members whose data was equal to this node's when they were last compared.
-    equal: BTreeSet<usize>,
-    /// The members whose data was different.
-    pub different: BTreeSet<usize>,
-    /// Whether those are a majority.
+    /// The members whose data was equal or different.
+    #[serde(flatten)]
+    pub members: host::Comparison,
+    /// Whether a majority was different.
     #[serde(skip)]
     pub is_outvoted: bool,
 }
@@ -126,8 +120,7 @@ impl Integrity {
             sleep(POLL).await;
             let Standing { leader, applied, replicated, .. } = standing.borrow().clone();
             let (Some(applied), Some(replicated)) = (applied, replicated) else { continue };
-            let mut peers = self.checkpoints();
-            peers.retain(|peer, _| replicated.configuration.members().contains(Id::from(*peer)));
+            let peers = host::Comparison::published(&self.fingerprints, replicated.configuration);
             if let Some(own) = own {
                 differs.set(self.record(own, &peers, &replicated) as f64);
             }
@@ -141,7 +134,7 @@ impl Integrity {
             if let Some(next) = next {
                 let started = Instant::now();
                 own = Some(self.measure(next, replicated.machine, applied).await);
-                due = Instant::now() + (IDLE_RATIO * started.elapsed()).min(INTERVAL_MAX).max(self.interval);
+                due = Instant::now() + host::Comparison::interval(self.interval, started.elapsed());
             }
         }
     }
@@ -150,31 +143,23 @@ impl Integrity {
     async fn measure(&self, checkpoint: Checkpoint, store: Keyspace, applied: u64) -> Checkpoint {
         let publish = |digest| {
             let checkpoint = Checkpoint { digest, ..checkpoint };
-            self.fingerprints.publish(postcard::to_stdvec(&checkpoint).expect("numbers can be encoded"));
+            host::Comparison::publish(&self.fingerprints, &checkpoint);
             checkpoint
         };
         publish(None);
         publish(spawn_blocking(move || checkpoint.digest_of(&store, applied)).await.ok().flatten())
     }
 
-    fn checkpoints(&self) -> BTreeMap<usize, Checkpoint> {
-        let decoded = |(peer, bytes): (Id, Vec<u8>)| Some((peer.into(), postcard::from_bytes(&bytes).ok()?));
-        self.fingerprints.of_peers().into_iter().filter_map(decoded).collect()
-    }
-
     /// Compares the digests that have the same index, and returns the number of members that differ.
     fn record(&self, own: Checkpoint, peers: &BTreeMap<usize, Checkpoint>, replicated: &Replicated) -> usize {
         let mut comparison = self.comparison();
-        let Comparison { index, digest, equal, different, is_outvoted } = &mut *comparison;
+        let Comparison { index, digest, members, is_outvoted } = &mut *comparison;
         if own.digest.is_some() {
             (*index, *digest) = (Some(own.index), own.digest);
         }
         for (peer, other) in peers.iter().filter(|(_, other)| other.index == own.index) {
             let Some((here, there)) = own.digest.zip(other.digest) else { continue };
-            let (now, before) =
-                if here == there { (&mut *equal, &mut *different) } else { (&mut *different, &mut *equal) };
-            before.remove(peer);
-            if now.insert(*peer) && here != there {
+            if members.record(*peer, here == there) {
                 tracing::error!(
                     "the data of node {peer} differs from this node's at log index {}: its digest is {there}, not \
                      {here}; replace the node that differs from the majority",
@@ -182,9 +167,8 @@ impl Integrity {
                 );
             }
         }
-        for members in [equal, &mut *different] {
-            members.retain(|peer| replicated.configuration.members().contains(Id::from(*peer)));
-        }
+        members.retain(replicated.configuration);
+        let different = members.different();
         *is_outvoted = replicated.configuration.is_quorum(different.iter().copied().map(Id::from).collect());
         different.len()
     }
@@ -193,6 +177,7 @@ impl Integrity {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::collections::BTreeSet;
     use synod::consensus::raft::StateMachine;
     use synod::service::key_value::Condition;
     use synod::service::key_value::keyspace::Action;

@@ -84,7 +84,7 @@ fn health<K: Backend>(backend: &K, integrity: &Integrity) -> (StatusCode, String
         )),
         (None, None, None) if comparison.is_outvoted => unhealthy(format!(
             "this node's data differs from that of nodes {:?}, a majority: replace this node",
-            Vec::from_iter(comparison.different)
+            Vec::from_iter(comparison.members.different())
         )),
         (None, None, None) => (StatusCode::OK, "a majority of the nodes is reachable\n".to_string()),
     }

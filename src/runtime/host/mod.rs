@@ -51,6 +51,7 @@
 //! nothing](super::node::Builder::replaceable), or a copy of the log of a group's leader.
 
 mod changes;
+mod comparison;
 mod decisions;
 mod encoding;
 mod fallback;
@@ -70,6 +71,7 @@ mod tests;
 #[doc(hidden)]
 pub use {
     changes::Changes,
+    comparison::Comparison,
     members::Members,
     reconciler::{Reconciler, next_configuration},
     site::{FILE, knowing_peer},
