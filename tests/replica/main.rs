@@ -26,6 +26,7 @@ mod applications;
 mod backups;
 mod calls;
 mod cluster;
+mod deployments;
 mod earlier;
 mod encodings;
 mod identity;

@@ -2,15 +2,21 @@
 
 use serde::{Deserialize, Serialize};
 use synod::consensus::raft::StateMachine;
-use synod::runtime::replica::{DiskStateMachine, MachineError, MemoryStateMachine};
+use synod::runtime::replica::{DiskStateMachine, MachineError, MemoryStateMachine, Upgrade};
 use synod::runtime::scenario::Scenario;
 
-pub const SCENARIOS: [(&str, fn() -> Scenario); 5] = [
+pub const SCENARIOS: [(&str, fn() -> Scenario); 7] = [
     ("in_memory", || Scenario::in_memory(Chain::default, command)),
     ("checkable", || Scenario::checkable(Chain::default, command)),
     ("on_disk", || Scenario::on_disk(Chain::default, command)),
     ("or_set", || Scenario::or_set(|number| number)),
     ("dynamo", || Scenario::dynamo(|number| number)),
+    ("upgrade", || {
+        Scenario::in_memory(Chain::default, command).upgrade(Scenario::in_memory(Next::default, edit), upgrade())
+    }),
+    ("upgrade_on_disk", || {
+        Scenario::on_disk(Chain::default, command).upgrade(Scenario::on_disk(Chain::default, command), Upgrade::to(1))
+    }),
 ];
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -81,6 +87,10 @@ impl DiskStateMachine for Chain {
         Some(*output)
     }
 
+    fn state_digest(&self) -> Result<Option<u64>, MachineError> {
+        Ok(Some(self.hash))
+    }
+
     fn flush(&mut self) -> Result<(), MachineError> {
         Ok(())
     }
@@ -101,4 +111,40 @@ impl DiskStateMachine for Chain {
         *self = parts.collect::<Result<Vec<_>, _>>()?.remove(0);
         Ok(())
     }
+}
+
+/// The second release of `Chain`. Its state shows the index at which it was converted.
+#[derive(Default, Serialize, Deserialize)]
+struct Next {
+    converted_at: u64,
+    chain: Chain,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Edit {
+    is_new: bool,
+    command: (u64, String),
+}
+
+fn edit(number: u64) -> Edit {
+    Edit { is_new: number.is_multiple_of(50), command: command(number) }
+}
+
+fn upgrade() -> Upgrade {
+    Upgrade::to(1)
+        .commands(|command| Edit { is_new: false, command }, |edit| (!edit.is_new).then_some(edit.command))
+        .snapshots(|chain: Chain| Next { converted_at: chain.index, chain })
+}
+
+impl MemoryStateMachine for Next {
+    type Command = Edit;
+    type Output = u64;
+    type Query = ();
+    type Answer = ();
+
+    fn apply(&mut self, index: u64, edit: Edit) -> u64 {
+        MemoryStateMachine::apply(&mut self.chain, index, edit.command)
+    }
+
+    fn query(&self, (): ()) {}
 }

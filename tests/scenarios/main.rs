@@ -28,14 +28,14 @@ async fn check(seeds: Range<u64>) -> Vec<Report> {
 
 #[tokio::test(start_paused = true)]
 async fn fixed_seeds_pass() {
-    for report in check(5..10).await {
+    for report in check(7..14).await {
         assert!(report.acknowledged() > 10, "{report}");
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn one_seed_gives_one_run() {
-    assert_eq!(check(0..5).await, check(0..5).await);
+    assert_eq!(check(0..6).await, check(0..6).await);
 }
 
 /// `SYNOD_SEED` is the first seed, and `SYNOD_RUNS` their number.

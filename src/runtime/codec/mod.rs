@@ -17,6 +17,7 @@
 mod census;
 mod de;
 mod defaults;
+mod digest;
 mod input;
 mod large;
 mod ser;
@@ -24,6 +25,7 @@ mod shape;
 #[cfg(test)]
 mod tests;
 
+pub(super) use digest::Digest;
 pub(super) use shape::{Format, Shape};
 
 use super::env::stack::{self, StackLimit};

@@ -59,6 +59,12 @@ impl StackLimit {
     pub fn is_exceeded(self) -> bool {
         position() < self.0
     }
+
+    /// Returns whether an address is on the stack below `start`.
+    #[inline]
+    pub fn covers(self, start: usize, address: usize) -> bool {
+        (self.0..start).contains(&address)
+    }
 }
 
 #[inline]

@@ -37,6 +37,17 @@ impl Members {
         self.set(LABEL, label);
     }
 
+    /// Sets a field for the peers alone. The record keeps its value.
+    pub(in crate::runtime) fn announce(&self, key: &str, value: impl Serialize) {
+        self.live().announced.insert(key.into(), serde_json::to_value(value).expect("the fields are plain data"));
+    }
+
+    fn announced_fields(&self) -> Map<String, Value> {
+        let mut fields = self.record().application.clone();
+        fields.extend(self.live().announced.clone());
+        fields
+    }
+
     /// Returns a field of the program on each peer that has connected since this node started, if the peer has it.
     pub(in crate::runtime) fn of_peers<T: DeserializeOwned>(&self, key: &str) -> BTreeMap<usize, T> {
         let live = self.live();
@@ -79,7 +90,7 @@ impl Members {
     }
 
     fn objection(&self, peer: usize, theirs: &Introduction) -> Option<String> {
-        let (record, algorithm) = (self.record(), &self.owner.algorithm);
+        let (fields, record, algorithm) = (self.announced_fields(), self.record(), &self.owner.algorithm);
         let labels = theirs.application.get(LABEL).zip(record.application.get(LABEL));
         if let Some((there, here)) = labels.filter(|(there, here)| there != here) {
             Some(format!("it belongs to the cluster {there}, and this node to {here}"))
@@ -88,7 +99,7 @@ impl Members {
             Some(format!("it runs {:?}, and this node {algorithm:?}", theirs.algorithm))
         } else {
             let are_founders = peer.max(self.id()) < record.founders;
-            let of_program = || self.extension?.objection(&record.application, &theirs.application, are_founders);
+            let of_program = || self.extension?.objection(&fields, &theirs.application, are_founders);
             let of_types = || record.objection_to_types(&theirs.application, theirs.encoding);
             record.objection(self.id(), peer, &theirs.credentials).or_else(of_program).or_else(of_types)
         }
@@ -97,13 +108,13 @@ impl Members {
 
 impl Introductions for Members {
     fn introduce(&self, peer: Id) -> Vec<u8> {
-        let record = self.record();
+        let (application, record) = (self.announced_fields(), self.record());
         let introduction = Introduction {
             algorithm: self.owner.algorithm.clone(),
             credentials: record.credentials(self.id(), peer.into()),
             generation: record.generation,
             encoding: record.encoding,
-            application: record.application.clone(),
+            application,
         };
         serde_json::to_vec(&introduction).expect("it is plain data")
     }

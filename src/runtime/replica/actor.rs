@@ -14,7 +14,7 @@
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
 use super::members::Roster;
 use super::retries::LastCommands;
-use super::stand_in::{Command, Image, Output, Tagged};
+use super::stand_in::{Command, Image, Output, Tagged, Updates};
 use super::transfer::Transfer;
 use crate::consensus::raft;
 use crate::event::{Emit, Event};
@@ -71,6 +71,7 @@ pub(super) enum Indication {
         commands: Vec<Tagged>,
         answers: Vec<raft::Indication<Output>>,
         last_commands: LastCommands,
+        updates: Updates,
     },
     /// The machine must reach this index, which that of the peer has.
     Behind(Id, u64),
@@ -225,12 +226,12 @@ impl<E: Consensus> Wrapper<E> {
             }
         }
         let machine = E::machine(state.engine.as_mut().expect("no step is in progress"));
-        if machine.index > state.indicated || !answers.is_empty() {
+        if machine.index > state.indicated || !answers.is_empty() || !machine.updates.is_empty() {
             let commands = machine.commands_after(state.indicated);
             let first = machine.index + 1 - commands.len() as u64;
             let image = machine.image.clone().filter(|image| image.index > state.indicated);
-            let last_commands = machine.last_commands.clone();
-            out.indicate(id, Indication::Step { first, image, commands, answers, last_commands });
+            let (last_commands, updates) = (machine.last_commands.clone(), std::mem::take(&mut machine.updates));
+            out.indicate(id, Indication::Step { first, image, commands, answers, last_commands, updates });
             state.indicated = machine.index;
         }
         machine.release(state.readiness.stored);

@@ -2,9 +2,11 @@
 
 use super::MachineError;
 use super::encoding::{self, Blob, Chunks, Parts};
-use super::format::{Format, Upgrades};
+use super::format::{Format, Upgrades, untag};
+use super::journal::Journal;
 use super::state_file::Medium;
 use crate::runtime::Encoding;
+use crate::runtime::codec::Digest;
 use std::any::Any;
 use std::{fmt, io};
 
@@ -29,20 +31,31 @@ pub(super) trait Application: Send + 'static {
     }
 
     /// Returns whether the initial state is the one in `file`, which is written if it does not exist.
-    fn has_initial_state(&self, _file: &Medium, _upgrades: &Upgrades) -> Result<bool, MachineError> {
+    fn has_initial_state(
+        &self,
+        _file: &Medium,
+        _upgrades: &Upgrades,
+        _may_convert: bool,
+    ) -> Result<bool, MachineError> {
         Ok(true)
     }
 
-    /// Recovers the state from `file`, which is rewritten whenever it has doubled and grown by `min_growth` bytes.
-    fn load(&mut self, _file: Medium, _upgrades: &Upgrades, _min_growth: u64) -> Result<(), MachineError> {
+    fn journal(&self) -> Option<&Journal> {
+        None
+    }
+
+    fn journal_mut(&mut self) -> Option<&mut Journal> {
+        None
+    }
+
+    /// Recovers the state from the journal's file.
+    fn load(&mut self) -> Result<(), MachineError> {
         Ok(())
     }
 
-    /// Makes the machine's own file CBOR from now on.
-    fn use_cbor(&mut self) {}
-
     fn applied(&self) -> Result<u64, MachineError>;
-    fn apply(&mut self, index: u64, command: &[u8]) -> Result<Self::Output, MachineError>;
+    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Self::Output, MachineError>;
+    fn digest(&self) -> Result<Option<Digest>, MachineError>;
     fn clone_output(output: &Self::Output) -> Option<Self::Output>;
 
     /// Applies the commands since the last snapshot to a copy of it, if they include the `needed` index.
@@ -68,14 +81,37 @@ pub(super) trait Application: Send + 'static {
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError>;
 }
 
-/// Restores a machine from the chunks of a snapshot with this index and [tag](super::format::tag).
+/// A committed command.
+#[derive(Clone, Copy)]
+pub(super) struct Invocation<'c> {
+    pub index: u64,
+    /// The version that is in effect.
+    pub version: u32,
+    /// The command in the program's version.
+    pub command: &'c [u8],
+    /// The command in the version that is in effect.
+    pub stored: &'c [u8],
+}
+
+/// Restores a machine from the chunks of a snapshot with this index and [tag](super::format::tag). A journal keeps
+/// its later commands, and the snapshot's version.
 pub(super) fn restore(
     machine: &mut impl Application,
     (index, version): (u64, u32),
     upgrades: &Upgrades,
     chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
 ) -> Result<(), MachineError> {
-    upgrades.since(version)?;
+    let is_old = !upgrades.since(version)?.is_empty();
+    if let (Some(journal), (version, encoding)) = (machine.journal_mut(), untag(version))
+        && version >= journal.version
+        && (is_old || journal.is_held || index < journal.index)
+    {
+        if encoding == Encoding::Cbor {
+            journal.use_cbor();
+        }
+        journal.rebase(index, version, &mut encoding::parts(chunks).map(|part| Ok(encoding.embed(part?))))?;
+        return machine.load();
+    }
     machine.restore(index, &mut encoding::parts(chunks).map(|part| upgrades.part(version, part?)))
 }
 

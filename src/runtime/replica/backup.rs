@@ -4,7 +4,7 @@ use super::application::{self, Application};
 use super::call::{Action, Export, Task};
 use super::directory::{INITIAL, RECORD, STATE};
 use super::engine::{Consensus, founding};
-use super::format::tag;
+use super::format::{tag, untag};
 use super::members::Roster;
 use super::program::{PROGRAM, Program};
 use super::stand_in::StandIn;
@@ -19,10 +19,10 @@ use crate::runtime::env;
 use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::env::thread::{blocking_recv, spawn_blocking};
 use crate::runtime::host::{Members, Site, lock};
-use crate::runtime::store::disk::{Changes, owner_of, replace_file};
+use crate::runtime::store::disk::{Changes, owner_of};
 use crate::runtime::store::{Disk, Owner};
 use serde::{Deserialize, Serialize};
-use std::io::{self, BufReader};
+use std::io::BufReader;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fmt, iter};
@@ -142,7 +142,7 @@ pub(super) fn restore<A: Application>(
             return Err("the state machine is not empty".into());
         }
         application::restore(machine, (index, version), &options.upgrades, &mut reader.chunks())?;
-        program.seed = Some(backup.id);
+        (program.seed, program.common_version) = (Some(backup.id), untag(version).0);
         let mut stand_in = StandIn::new(A::IS_ON_DISK, options.founders);
         stand_in.index = index;
         Ok(first_log(&stand_in, options.founders, backup.log_index))
@@ -165,13 +165,7 @@ pub(super) fn read_survivor<E: Consensus>(survivor: &Path, site: &Site, is_on_di
         let saved = Disk::<E::Storage, Changes>::read(&storage, &owner)?.ok_or("that replica has never run")?;
         let record = Members::read(&survivor.join(RECORD), owner)?.ok_or("it has no member record")?;
         for name in [STATE, INITIAL] {
-            match File::open(survivor.join(name), Mode::Read) {
-                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-                from => {
-                    let mut from = from?;
-                    replace_file(&site.directory.join(name), &mut |to| io::copy(&mut from, to).map(drop))?;
-                }
-            }
+            Medium(survivor.join(name)).copy_to(&site.directory.join(name))?;
         }
         let durable = E::durable(&saved);
         let machine = apply_all(durable, StandIn::new(is_on_disk, record.founders()));
@@ -185,6 +179,7 @@ impl Survivor {
     pub fn recover(mut self, applied: u64, members: &Members) -> DurableOf<StandIn> {
         self.machine.release(applied);
         (self.machine.index, self.machine.roster) = (self.machine.index.max(applied), Arc::new(Roster::new(1)));
+        self.machine.versions = self.machine.versions.without_reports().into();
         let recovery = Recovery { term: self.last.term, index: self.machine.index };
         tracing::warn!("{recovery}");
         members.set(RECOVERY, recovery);

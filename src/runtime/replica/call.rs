@@ -2,7 +2,7 @@
 
 use super::encoding::Blob;
 use super::format::{Upgrades, untag};
-use super::stand_in::{Command, Image, Tagged};
+use super::stand_in::{Command, Image, Tagged, Updates};
 use super::transfer::Transfer;
 use super::{Error, MachineError};
 use crate::runtime::Encoding;
@@ -17,6 +17,10 @@ pub(super) enum Input<O> {
     Call(Call<O>),
     /// The machine is durable up to this index.
     Stored(u64),
+    /// A command of the replica itself, which may be dropped.
+    Propose(Command),
+    /// The replica has withdrawn its report for another version, and may serve.
+    Withdrawn,
     Send(Id, Transfer),
     TransferLeadership(Id, oneshot::Sender<Result<(), Error>>),
     Stop(Error),
@@ -123,6 +127,7 @@ pub(super) struct Committed<O> {
     pub first: u64,
     pub image: Option<Image>,
     pub commands: Vec<Tagged>,
+    pub updates: Updates,
     /// The calls that proposed some of them, or earlier ones, each with the index of its command.
     pub proposals: Vec<(u64, Call<O>)>,
     /// The reads that may be answered once the commands are applied.

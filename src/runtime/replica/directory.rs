@@ -5,6 +5,7 @@ use super::backup::{self, Seed};
 use super::encoding::Unencodable;
 use super::engine::Consensus;
 use super::format::tag;
+use super::journal::Journal;
 use super::program::{ORIGIN, PROGRAM, Program};
 use super::state_file::Medium;
 use super::{Error, Options};
@@ -38,6 +39,8 @@ fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founder
         assigns_ids: true,
         has_names: false,
         lacking: Default::default(),
+        activates: true,
+        previous: None,
     })
 }
 
@@ -66,7 +69,7 @@ pub(super) fn open<E: Consensus, A: Application>(
     machine: &mut A,
     options: &Options,
     site: &Site,
-) -> Result<(Disk<E::Storage, Changes>, Members), Error> {
+) -> Result<(Disk<E::Storage, Changes>, Members, Program), Error> {
     let seed_of = |members: &Members| members.get(PROGRAM).and_then(|program: Program| program.seed);
     let has_seed = |members: &Members| options.seed.as_ref().is_none_or(|seed| seed.matches(seed_of(members)));
     // A restored log names the founders.
@@ -95,7 +98,7 @@ pub(super) fn open<E: Consensus, A: Application>(
     if let Some(recorded) = &recorded {
         program.succeed(recorded, members.ids().into_iter().filter(|id| *id != members.id()));
     }
-    let has_initial_state = || machine.has_initial_state(&initial, &options.upgrades).is_ok_and(|has| has);
+    let has_initial_state = || machine.has_initial_state(&initial, &options.upgrades, false).is_ok_and(|has| has);
     if is_empty && !(recorded.is_some() && has_initial_state()) {
         initial.remove().map_err(Error::store)?;
         members.set(ORIGIN, program.initial);
@@ -114,8 +117,15 @@ pub(super) fn open<E: Consensus, A: Application>(
             Some(survivor.recover(machine.applied().map_err(Error::machine)?, &members))
         }
     };
-    if first_log.is_some() && members.wants_cbor() {
-        machine.use_cbor();
+    if let Some(journal) = machine.journal_mut() {
+        journal.is_held =
+            first_log.is_none() && program.has_undeclared_change() || program.participant(&members).is_withdrawing();
+        if first_log.is_some() && members.wants_cbor() {
+            journal.use_cbor();
+        }
+    } else if options.upgrades.converts_parts_of(program.common_version) {
+        // The machine has converted its own files.
+        program.previous = None;
     }
     // After a crash of the process, what the machine reports may be in the page cache alone.
     match machine.flush() {
@@ -128,9 +138,9 @@ pub(super) fn open<E: Consensus, A: Application>(
         drop(store);
         store = Disk::open(Site::storage_in(&site.directory), &site.owner).map_err(Error::store)?;
     }
-    members.set(PROGRAM, program);
+    program.record(&members);
     site.complete(&members)?;
-    Ok((store, members))
+    Ok((store, members, program))
 }
 
 /// Loads the machine from its state and initial files, if the program can take over from the `recorded` one.
@@ -146,14 +156,26 @@ fn load(
             recorded.formats.last_key_value().ok_or_else(|| Error::store("the record has no format"))?;
         let encoding = if recorded.has_names { Encoding::Cbor } else { Encoding::Postcard };
         program.check_reads(tag(*version, encoding), format).map_err(Error::Invalid)?;
-        program.common_version = recorded.common_version;
+        program.common_version = recorded.common_version.min(program.version());
+        program.previous = Some(recorded.formats);
+    } else if program.version() > 0 {
+        program.previous = Some(program.formats.clone().into_iter().rev().skip(1).collect());
     }
-    if !machine.has_initial_state(&initial, &options.upgrades).map_err(|error| Error::machine(initial.named(error)))? {
+    let failed = |error| Error::machine(initial.named(error));
+    // The file may be that of a program that was rolled back, or older than the upgrades that the data needs.
+    if initial.open().map_err(failed)?.is_some_and(|(header, _)| options.upgrades.since(header.version).is_err()) {
+        initial.remove().map_err(Error::store)?;
+    }
+    let may_convert = program.common_version == program.version() && !program.has_undeclared_change();
+    if !machine.has_initial_state(&initial, &options.upgrades, may_convert).map_err(failed)? {
         return Err(Error::Invalid(
             "the initial state differs from the one with which this replica was created; undo that, and make the \
              change with a command"
                 .into(),
         ));
     }
-    machine.load(state, &options.upgrades, options.limits.journal()).map_err(Error::machine)
+    if let Some(journal) = machine.journal_mut() {
+        *journal = Journal::new(state, options.upgrades.clone(), options.limits.journal());
+    }
+    machine.load().map_err(Error::machine)
 }

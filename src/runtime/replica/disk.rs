@@ -1,11 +1,11 @@
 //! State machines that keep their state on disk.
 
 use super::MachineError;
-use super::application::Application;
+use super::application::{Application, Invocation};
 use super::encoding::{self, Chunks, Parts};
 use super::format::Format;
 use crate::runtime::Encoding;
-use crate::runtime::codec::check_postcard;
+use crate::runtime::codec::{Digest, check_postcard};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
@@ -35,6 +35,25 @@ pub trait DiskStateMachine: Send + 'static {
 
     /// Applies the command with this index, which is one more than the last. The change need not be durable yet.
     fn apply(&mut self, index: u64, command: Self::Command) -> Result<Self::Output, MachineError>;
+
+    /// Like [`apply`](Self::apply), with the version that is in effect. See
+    /// [`MemoryStateMachine::apply_version`](super::MemoryStateMachine::apply_version).
+    fn apply_version(
+        &mut self,
+        index: u64,
+        _version: u32,
+        command: Self::Command,
+    ) -> Result<Self::Output, MachineError> {
+        self.apply(index, command)
+    }
+
+    /// Returns a checksum of the state, which replicas [compare](super::Options::compare_states). It must not depend on
+    /// the layout of the files. Commands wait meanwhile, so a large machine should maintain a sum of its rows' hashes.
+    ///
+    /// The default returns `None`, and a difference between replicas is then not detected.
+    fn state_digest(&self) -> Result<Option<u64>, MachineError> {
+        Ok(None)
+    }
 
     /// Makes all changes durable. The replica may then discard the commands.
     fn flush(&mut self) -> Result<(), MachineError>;
@@ -84,8 +103,12 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
         self.0.applied()
     }
 
-    fn apply(&mut self, index: u64, command: &[u8]) -> Result<M::Output, MachineError> {
-        self.0.apply(index, encoding::decode(command)?)
+    fn apply(&mut self, Invocation { index, version, command, .. }: Invocation<'_>) -> Result<M::Output, MachineError> {
+        self.0.apply_version(index, version, encoding::decode(command)?)
+    }
+
+    fn digest(&self) -> Result<Option<Digest>, MachineError> {
+        Ok(self.0.state_digest()?.map(Digest::from_number))
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {

@@ -11,12 +11,12 @@ use super::engine::View;
 use super::format::untag;
 use super::leadership::Transfers;
 use super::options::Limits;
-use super::program::{ORIGIN, PROGRAM, vouched_origin};
 use super::retries::LastCommands;
 use super::shared::{Senders, Shared};
 use super::stand_in::{Command, Output};
 use super::{Engine, Error};
 use crate::consensus::raft::{self, Refusal};
+use crate::consensus::replicated_log::WINDOW;
 use crate::runtime::host::{Reconciler, lock};
 use crate::runtime::{Encoding, Handle, node};
 use stateright::actor::Id;
@@ -61,6 +61,8 @@ pub(super) struct Driver<O> {
     reconciler: Option<Reconciler>,
     /// The number of the reconciler's last request, until its response.
     reconfiguring: Option<u64>,
+    /// The replica's own next command, and the number of its last one until the response.
+    internal: (Option<Command>, Option<u64>),
     transfers: Transfers,
     /// Until it is verified, the machine may be ahead of the cluster, and no call is submitted.
     unverified: Option<Unverified>,
@@ -104,6 +106,7 @@ impl<O: Send + 'static> Driver<O> {
             notes: VecDeque::new(),
             reconciler: None,
             reconfiguring: None,
+            internal: (None, None),
             transfers: Transfers::default(),
             unverified: (readiness.stored > 0).then_some(Unverified { applied: readiness.stored, read: None }),
             failure: None,
@@ -223,6 +226,8 @@ impl<O: Send + 'static> Driver<O> {
                 self.queue.insert(self.arrivals, call);
             }
             Input::Stored(index) => self.readiness.stored = index,
+            Input::Propose(command) => self.internal.0 = Some(command),
+            Input::Withdrawn => self.senders.deployment.is_withdrawing = false,
             Input::Send(to, message) => self.notes.push_back((to, Note::Transfer(message))),
             Input::TransferLeadership(to, reply) => self.transfers.begin(to, reply),
             Input::Stop(reason) => return Some(reason),
@@ -286,10 +291,21 @@ impl<O: Send + 'static> Driver<O> {
             }
             return requests;
         }
+        if let (next, pending @ None) = &mut self.internal
+            && let Some(command) = next.take_if(|_| self.submitted.len() < WINDOW)
+        {
+            requests.push(raft::Request::ProposeAll { number: self.number, commands: vec![command] });
+            *pending = Some(self.number);
+            self.number += 1;
+        }
+        if self.senders.deployment.holds_calls(&self.shared) {
+            return requests;
+        }
+        let window = WINDOW - usize::from(self.internal.1.is_some());
         let needs_postcard = !self.queue.is_empty() && self.shared.members.encoding() == Encoding::Postcard;
         while let Some(entry) = self.queue.first_entry() {
             let weight = entry.get().action.weight();
-            if bytes > 0 && bytes + weight > self.limits.batch() {
+            if bytes > 0 && bytes + weight > self.limits.batch() || self.submitted.len() >= window {
                 break;
             }
             let (place, mut call) = entry.remove_entry();
@@ -338,6 +354,7 @@ impl<O: Send + 'static> Driver<O> {
         self.shared.note(error.to_string());
         (self.reported, self.reconciler, self.is_paused) = (None, None, true);
         self.notes.clear();
+        self.internal.1.take_if(|number| *number >= first);
         self.transfers.take_back(first);
         self.unverified.iter_mut().for_each(|unverified| _ = unverified.read.take_if(|number| *number >= first));
         for (place, call) in self.submitted.split_off(&first).into_values() {
@@ -360,12 +377,13 @@ impl<O: Send + 'static> Driver<O> {
 
     fn on_indication(&mut self, indication: Indication) {
         match indication {
-            Indication::Step { first, image, commands, answers, last_commands } => {
-                let seen = commands.iter().map(|command| untag(command.version).0).max().unwrap_or(0);
-                if seen > self.senders.program.common_version {
+            Indication::Step { first, image, commands, answers, last_commands, updates } => {
+                let active = updates.versions.as_ref().map_or(0, |versions| versions.active());
+                let seen = commands.iter().map(|command| untag(command.version).0).fold(active, u32::max);
+                if seen > self.senders.deployment.program.common_version {
                     self.compare_programs(seen);
                 }
-                let committed = Committed { first, image, commands, proposals: Vec::new(), reads: Vec::new() };
+                let committed = Committed { first, image, commands, updates, proposals: Vec::new(), reads: Vec::new() };
                 self.on_step(committed, answers, &last_commands);
             }
             Indication::Behind(peer, index) => {
@@ -389,6 +407,7 @@ impl<O: Send + 'static> Driver<O> {
                 self.is_paused |= matches!(answer, raft::Indication::Refused { .. });
             }
             let Some((place, call)) = self.submitted.remove(&answer.number()) else {
+                self.internal.1.take_if(|number| *number == answer.number());
                 self.transfers.on_answer(&answer);
                 self.verify(&answer);
                 continue;
@@ -447,25 +466,9 @@ impl<O: Send + 'static> Driver<O> {
         self.senders.status.report(&self.shared);
     }
 
-    /// Takes the origin and the common version from the programs of the peers. `seen` is the version of a command.
     fn compare_programs(&mut self, seen: u32) {
-        let (members, program) = (&self.shared.members, &mut self.senders.program);
-        let peers = members.of_peers(PROGRAM);
-        if let Some(origin) = vouched_origin(members, program, &peers) {
-            members.set(ORIGIN, origin);
+        if let Some(origin) = self.senders.deployment.update(&self.shared, seen) {
             self.readiness.origin = origin;
-        }
-        let ids = members.ids();
-        if program.compare_variants(&ids, &peers) {
-            members.set(PROGRAM, &*program);
-            self.senders.new_variants.send_replace(program.new_variants());
-        }
-        let common =
-            program.common_version_of(self.shared.id, ids.into_iter(), &peers).max(seen.min(program.version()));
-        if common > program.common_version {
-            program.common_version = common;
-            members.set(PROGRAM, &*program);
-            self.senders.version.send_replace(common);
         }
     }
 }

@@ -28,6 +28,9 @@ pub(super) type Chunks<'c> = Box<dyn Iterator<Item = Result<Blob, MachineError>>
 /// A snapshot, as the encoding of each part.
 pub(super) type Parts<'p> = &'p mut dyn Iterator<Item = Result<Vec<u8>, MachineError>>;
 
+/// Parts or commands, with embedded postcard.
+pub(super) type Values = Box<dyn Iterator<Item = Result<Vec<u8>, MachineError>>>;
+
 /// Bytes that clones share.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Blob(Arc<[u8]>);
@@ -144,13 +147,55 @@ pub(super) fn chunks<P: Serialize + DeserializeOwned>(
     size: usize,
     encoding: Encoding,
 ) -> impl Iterator<Item = Result<Blob, MachineError>> {
-    let (mut parts, mut buffer, mut encoder, mut taken) = (parts.fuse(), Vec::new(), Encoder::new(encoding), 0);
+    let mut encoder = Encoder::new(encoding);
+    cut(parts, size, move |stream, part| {
+        append(stream, encoder.encode(&part).map_err(|error| Unencodable(type_name::<P>(), error))?)
+    })
+}
+
+/// Like [`chunks`], for parts that are encoded already.
+pub(super) fn rechunk(
+    parts: impl Iterator<Item = Result<Vec<u8>, MachineError>>,
+    size: usize,
+    encoding: Encoding,
+) -> impl Iterator<Item = Result<Blob, MachineError>> {
+    cut(parts, size, move |stream, part| append(stream, extract(&part, encoding)?))
+}
+
+/// Groups whole commands into frames of about `size` bytes.
+pub(super) fn frames(
+    commands: Parts<'_>,
+    size: usize,
+    encoding: Encoding,
+) -> impl Iterator<Item = Result<Blob, MachineError>> {
+    let mut next = move || {
+        let mut frame = Vec::new();
+        while frame.len() < size
+            && let Some(command) = commands.next()
+        {
+            append(&mut frame, extract(&command?, encoding)?)?;
+        }
+        Ok((!frame.is_empty()).then(|| frame[..].into()))
+    };
+    iter::from_fn(move || next().transpose())
+}
+
+pub(super) fn extract(value: &[u8], encoding: Encoding) -> Result<&[u8], MachineError> {
+    Ok(encoding.extract(value).ok_or("a value is CBOR, and its stream is postcard")?)
+}
+
+fn cut<P>(
+    parts: impl Iterator<Item = Result<P, MachineError>>,
+    size: usize,
+    mut write: impl FnMut(&mut Vec<u8>, P) -> Result<(), MachineError>,
+) -> impl Iterator<Item = Result<Blob, MachineError>> {
+    let (mut parts, mut buffer, mut taken) = (parts.fuse(), Vec::new(), 0);
     let mut next = move || {
         while buffer.len() - taken < size
             && let Some(part) = parts.next()
         {
             buffer.drain(..std::mem::take(&mut taken));
-            append(&mut buffer, encoder.encode(&part?).map_err(|error| Unencodable(type_name::<P>(), error))?)?;
+            write(&mut buffer, part?)?;
         }
         let chunk = &buffer[taken..buffer.len().min(taken + size)];
         taken += chunk.len();

@@ -45,6 +45,9 @@ pub enum Error {
     /// An earlier call in the [session](super::Session), whose outcome was unknown, has applied a different command.
     /// This one was not applied. The session has moved on, so the call can be repeated.
     NotARetry,
+    /// This replica's state [differs](super::Options::compare_states) from the others', and it has stopped. At its next
+    /// start it fetches their state.
+    Diverged(String),
 }
 
 /// Whether the command of a failed call was applied. The three cases (no, yes, unknown) are exhaustive.
@@ -92,6 +95,11 @@ impl Display for Error {
                 "this replica has lost data: {evidence}; start it on its current directory if that still exists, \
                  or else remove it from the cluster and add a replica with a new ID (without a majority or with \
                  Multi-Paxos, see Options::restore and Options::recover_with_data_loss)"
+            ),
+            Error::Diverged(evidence) => write!(
+                f,
+                "this replica has diverged: {evidence}; check that `apply` is deterministic and unchanged, and that a \
+                 snapshot has the whole state, then restart the replica to fetch their state"
             ),
             Error::Machine(error) => write!(f, "the state machine failed: {error}"),
             Error::QueryPanicked(message) => write!(f, "the query panicked: {message}"),

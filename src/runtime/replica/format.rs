@@ -33,8 +33,9 @@ type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + S
 /// An application starts at version 0. A change of its command type or its snapshot type needs a new version, unless it
 /// only appends enum variants. Keep the old types in the program, and convert from them.
 ///
-/// Replicas can then be upgraded one at a time. They write commands of the old version until all members run the new
-/// one. A replica cannot return to an earlier version. An old command must have the same effect in both programs.
+/// Replicas can then be upgraded one at a time, and rolled back. Once all members run the new version, it takes effect
+/// at one index of the log, and there is no way back. Until then a command must have the same effect in both programs;
+/// [`apply_version`](super::MemoryStateMachine::apply_version) lets it have another afterwards.
 #[derive(Clone)]
 #[must_use]
 pub struct Upgrade {
@@ -75,6 +76,26 @@ impl Upgrade {
         New: Serialize + DeserializeOwned + 'static,
     {
         Upgrade { parts: Some(Conversion::new(up, |_| None)), ..self }
+    }
+
+    pub(in crate::runtime) fn converts_parts(&self) -> bool {
+        self.parts.is_some()
+    }
+
+    /// Adapts the conversions to the numbered commands of a scenario.
+    #[cfg(feature = "simulation")]
+    pub(in crate::runtime) fn numbered(mut self) -> Self {
+        if let Some(Conversion { functions, .. }) = &mut self.commands {
+            let adapt = |direction: usize| -> Box<Convert> {
+                let inner = functions.clone();
+                Box::new(move |bytes| {
+                    let (number, command): super::observed::Command = encoding::decode(bytes)?;
+                    Ok(inner[direction](&command)?.map(|command| encode_like(bytes, &(number, command))).transpose()?)
+                })
+            };
+            *functions = Arc::new(AssertUnwindSafe([0, 1].map(adapt)));
+        }
+        self
     }
 }
 
@@ -160,12 +181,23 @@ impl Upgrades {
 
     /// Converts a command with this tag to a current one.
     pub fn command<'c>(&self, tag: u32, command: &'c Blob) -> Result<Cow<'c, Blob>, MachineError> {
-        let mut conversions = self.since(tag)?.iter().filter_map(|upgrade| upgrade.commands.as_ref());
+        self.command_in(u32::MAX, tag, command)
+    }
+
+    /// Converts a command with this tag to one of the same or a later `version`.
+    pub fn command_in<'c>(&self, version: u32, tag: u32, command: &'c Blob) -> Result<Cow<'c, Blob>, MachineError> {
+        let upgrades = self.since(tag)?.iter().filter(|upgrade| upgrade.version <= version);
+        let mut conversions = upgrades.filter_map(|upgrade| upgrade.commands.as_ref());
         let command = match untag(tag).1 {
             Encoding::Cbor => Cow::Borrowed(command),
             Encoding::Postcard => Cow::Owned(Blob::from(&[&[EMBEDDED], command.bytes()].concat()[..])),
         };
         conversions.try_fold(command, |old, it| Ok(Cow::Owned(it.up(old.bytes())?[..].into())))
+    }
+
+    /// Returns whether the snapshots of this version differ from the current ones.
+    pub fn converts_parts_of(&self, version: u32) -> bool {
+        self.steps.iter().any(|upgrade| upgrade.version > version && upgrade.converts_parts())
     }
 
     /// Converts a snapshot part with this tag to a current one.

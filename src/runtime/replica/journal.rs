@@ -1,45 +1,40 @@
-//! Makes a state machine in memory durable, so that it runs like one on disk.
+//! The [file](super::state_file) of a state machine in memory: a snapshot, and the commands since.
 //!
-//! One [file](super::state_file) holds a snapshot and the commands since. A flush appends to it, and replaces it with a
-//! new snapshot once it has doubled. The cost of snapshots is therefore proportional to that of the commands.
+//! A flush appends to it, and replaces it with a new snapshot once it has doubled. The cost of snapshots is therefore
+//! proportional to that of the commands. While the previous program may return, the journal is *pinned*: it keeps that
+//! program's snapshot and version, and only grows.
 
 use super::MachineError;
-use super::application::{Application, NoSpace};
-use super::encoding::{self, Blob, Chunks, Parts, Unencodable};
-use super::format::{Format, Upgrades, tag, untag};
+use super::application::NoSpace;
+use super::encoding::{self, Blob, Chunks, Unencodable, Values};
+use super::format::{Upgrades, tag, untag};
 use super::state_file::{Header, Medium, Reader, SECTOR};
 use crate::runtime::Encoding;
-use std::any::Any;
 use std::io::{self, ErrorKind};
 use std::iter;
 
 /// The bytes of a chunk in the file.
-const CHUNK: usize = 1 << 20;
+pub(super) const CHUNK: usize = 1 << 20;
 
-/// A state machine in memory, in terms of encoded values.
-pub(super) trait State: Sized + Send + 'static {
-    type Output: Send + 'static;
+/// The length up to which replacing the file costs little more than appending to it.
+const SMALL: u64 = 1 << 20;
 
-    fn format() -> Format;
-    fn check_postcard() -> Result<(), String>;
-    fn apply(&mut self, index: u64, command: &[u8]) -> Result<Self::Output, MachineError>;
-    fn clone_output(output: &Self::Output) -> Option<Self::Output>;
+/// Takes a snapshot of the machine.
+pub(super) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<Chunks<'static>, MachineError>;
 
-    fn read(&self, query: &[u8]) -> Result<Option<Self::Output>, MachineError>;
-    fn value(&self) -> &dyn Any;
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError>;
-    /// Returns a machine with the state of a snapshot.
-    fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError>;
-    /// Adds the state to a checksum, which must be the same in every process.
-    fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError>;
-}
-
-pub(super) struct Journaled<S> {
-    state: S,
-    index: u64,
-    file: Medium,
-    version: u32,
-    encoding: Encoding,
+pub(super) struct Journal {
+    pub file: Medium,
+    pub upgrades: Upgrades,
+    /// The index of the snapshot. At 0, the file may omit it.
+    pub base: u64,
+    /// The index of the last command in the file.
+    flushed: u64,
+    /// The index of the last command.
+    pub index: u64,
+    pub version: u32,
+    pub encoding: Encoding,
+    /// Pins a journal that has the program's version.
+    pub is_held: bool,
     /// The length of the file, and of the snapshot in it. `None` if the file must be replaced.
     lengths: Option<(u64, u64)>,
     min_growth: u64,
@@ -49,53 +44,175 @@ pub(super) struct Journaled<S> {
     pending: Vec<u8>,
 }
 
-impl<S: State> Journaled<S> {
-    pub fn new(state: S) -> Self {
-        let file = Medium::default();
-        Journaled {
-            state,
-            index: 0,
+impl Journal {
+    pub fn new(file: Medium, upgrades: Upgrades, min_growth: u64) -> Self {
+        Journal {
             file,
+            upgrades,
+            base: 0,
+            flushed: 0,
+            index: 0,
             version: 0,
             encoding: Encoding::Postcard,
-            retry_length: 0,
+            is_held: false,
             lengths: None,
-            min_growth: 0,
+            min_growth,
+            retry_length: 0,
             pending: Vec::new(),
         }
     }
 
-    fn read_snapshot(&self, header: &Header, reader: &mut Reader, upgrades: &Upgrades) -> Result<S, MachineError> {
-        upgrades.since(header.version)?;
-        self.state.restored(&mut encoding::parts(reader.chunks()).map(|part| upgrades.part(header.version, part?)))
+    pub fn is_pinned(&self) -> bool {
+        self.is_held || self.version < self.upgrades.version()
     }
 
-    /// Commands after a damaged frame are dropped. If they were flushed, the replica finds that it has lost state.
-    fn replay(&mut self, upgrades: &Upgrades) -> Result<(), MachineError> {
-        let Some((header, mut reader)) = self.file.open()? else { return Ok(()) };
-        (self.state, self.index) = (self.read_snapshot(&header, &mut reader, upgrades)?, header.index);
+    pub fn is_small(&self) -> bool {
+        self.retry_length == 0 && self.lengths.is_some_and(|(length, _)| length < SMALL)
+    }
+
+    /// Reads the commands that follow the snapshot. Those after a damaged frame are dropped. If they were flushed, the
+    /// replica finds that it has lost state.
+    pub fn replay(
+        &mut self,
+        header: &Header,
+        mut reader: Reader,
+        apply: &mut dyn FnMut(u64, u32, &[u8]) -> Result<(), MachineError>,
+    ) -> Result<(), MachineError> {
+        ((self.version, self.encoding), self.base, self.index) = (untag(header.version), header.index, header.index);
         let (snapshot, mut end) = (reader.position, reader.position);
         while let Some(frame) = reader.commands()? {
             end = reader.position;
-            for command in encoding::parts(iter::once(Ok(frame[..].into()))) {
-                let stored = Blob::from(&command?[..]);
-                let command = upgrades.command(header.version, &stored)?;
+            for command in split(&frame) {
                 self.index += 1;
-                self.state.apply(self.index, command.bytes())?;
+                apply(self.index, self.version, self.upgrades.command(header.version, &command?[..].into())?.bytes())?;
             }
         }
-        let (version, encoding) = untag(header.version);
-        self.encoding = encoding;
-        let may_append = version == self.version && reader.position >= end.next_multiple_of(SECTOR);
-        self.lengths =
-            may_append.then_some((reader.position, if end == snapshot { reader.position } else { snapshot }));
+        self.flushed = self.index;
+        self.lengths = (reader.position >= end.next_multiple_of(SECTOR)).then_some((reader.position, snapshot));
         Ok(())
     }
 
-    /// The origin of a cluster must not depend on its encoding, which a joining replica does not know yet.
-    fn initial_encoding(&self) -> Encoding {
-        let hashed = self.state.hash(&mut crc32fast::Hasher::new(), Encoding::Postcard);
-        if hashed.is_ok() { Encoding::Postcard } else { Encoding::Cbor }
+    /// Makes the file CBOR from the next flush on.
+    pub fn use_cbor(&mut self) {
+        if self.encoding != Encoding::Cbor {
+            for command in split(&std::mem::take(&mut self.pending)) {
+                let command = self.encoding.embed(command.expect("it was appended whole"));
+                encoding::append(&mut self.pending, &command).expect("a command is small");
+            }
+            (self.encoding, self.lengths) = (Encoding::Cbor, None);
+        }
+    }
+
+    /// Makes the next flush a snapshot in this version, of a state that is not derived from the file.
+    pub fn restart(&mut self, index: u64, version: u32) {
+        (self.base, self.flushed, self.index) = (index, index, index);
+        (self.version, self.lengths, self.is_held) = (version, None, false);
+        self.pending.clear();
+    }
+
+    /// Must be called before the command is applied.
+    pub fn push(&mut self, command: &[u8], snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        if Encoding::of(command) == Encoding::Cbor {
+            self.use_cbor();
+        }
+        if self.index == 0 && self.lengths.is_none() && !self.is_pinned() {
+            // The outputs of the first commands can then be recomputed. The next flush reports a failure.
+            let _ = self.write_snapshot(snapshot);
+        }
+        self.index += 1;
+        encoding::append(&mut self.pending, self.encoding.extract(command).unwrap_or(command))
+    }
+
+    pub fn flush(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        let added = self.pending.len() as u64;
+        match self.lengths {
+            None if self.index == 0 => Ok(()),
+            None if self.is_pinned() => self.rebase(self.base, self.version, &mut self.parts()?),
+            Some(_) if added == 0 => Ok(()),
+            Some((length, first)) if self.is_pinned() || length + added < self.length_limit(first) => {
+                let length = match self.file.append(length, &self.pending) {
+                    Err(error) if error.kind() == ErrorKind::NotFound && !self.is_pinned() => {
+                        return self.write_snapshot(snapshot);
+                    }
+                    appended => appended.map_err(|error| self.failed(error))?,
+                };
+                self.on_written(length, first);
+                Ok(())
+            }
+            _ => match (self.write_snapshot(snapshot), self.lengths) {
+                (Err(error), Some(_)) => {
+                    tracing::error!("{error}; the journal grows instead");
+                    self.flush(snapshot)
+                }
+                (result, _) => result,
+            },
+        }
+    }
+
+    pub fn checkpoint(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        if self.is_pinned() || self.base == self.index { self.flush(snapshot) } else { self.write_snapshot(snapshot) }
+    }
+
+    /// Replaces the snapshot with one that is no earlier, and keeps the commands after it.
+    pub fn rebase(&mut self, index: u64, version: u32, parts: encoding::Parts<'_>) -> Result<(), MachineError> {
+        let (header, encoding) = (Header::new(tag(version, self.encoding), index, None), self.encoding);
+        let mut commands = self.commands_after(index)?;
+        let mut frames = encoding::frames(&mut commands, CHUNK, encoding);
+        let written = self.file.replace_journal(&header, &mut encoding::rechunk(parts, CHUNK, encoding), &mut frames);
+        let length = match written {
+            Ok(length) => length,
+            Err(error)
+                if self
+                    .file
+                    .open()?
+                    .is_some_and(|(now, _)| (now.index, untag(now.version).0) != (self.base, self.version)) =>
+            {
+                return Err(self.file.named(error.into()));
+            }
+            Err(error) => {
+                self.lengths = None;
+                return Err(self.failed(error));
+            }
+        };
+        (self.base, self.version, self.index) = (index, version, self.index.max(index));
+        self.on_written(length, length);
+        Ok(())
+    }
+
+    /// Returns whether the file and the pending commands give the machine's state.
+    pub fn is_complete(&self) -> bool {
+        self.lengths.is_some() || self.is_pinned()
+    }
+
+    /// Returns the parts of the snapshot, in the journal's version.
+    pub fn parts(&self) -> Result<Values, MachineError> {
+        if self.base == 0 && self.lengths.is_none() {
+            return Ok(Box::new(iter::empty()));
+        }
+        let (encoding, mut reader) = self.open()?;
+        let chunks = iter::from_fn(move || reader.chunks().next());
+        Ok(Box::new(encoding::parts(chunks).map(move |part| Ok(encoding.embed(part?)))))
+    }
+
+    /// Returns the commands after this index, in the journal's version.
+    pub fn commands_after(&self, index: u64) -> Result<Values, MachineError> {
+        let encoding = self.encoding;
+        let pending = split(&self.pending).map(move |command| Ok(encoding.embed(command?)));
+        if index >= self.flushed {
+            return Ok(Box::new(pending.skip(usize::try_from(index - self.flushed).unwrap_or(usize::MAX))));
+        }
+        let (encoding, mut reader) = self.open()?;
+        reader.chunks().try_for_each(|chunk| chunk.map(drop))?;
+        let frames = iter::from_fn(move || reader.commands().transpose());
+        let mut stored = encoding::parts(frames.map(|frame| Ok(frame?[..].into())));
+        let mut next = move || Ok(encoding.embed(stored.next().ok_or("the journal is truncated or damaged")??));
+        (self.base..index).try_for_each(|_| next().map(drop))?;
+        Ok(Box::new((index..self.flushed).map(move |_| next()).chain(pending)))
+    }
+
+    fn open(&self) -> Result<(Encoding, Reader), MachineError> {
+        let (header, reader) = self.file.open()?.ok_or_else(|| self.failed(ErrorKind::NotFound.into()))?;
+        Ok((untag(header.version).1, reader))
     }
 
     fn length_limit(&self, snapshot: u64) -> u64 {
@@ -103,9 +220,10 @@ impl<S: State> Journaled<S> {
     }
 
     /// If the state is [`Unencodable`], the file stays usable.
-    fn write_snapshot(&mut self) -> Result<(), MachineError> {
+    fn write_snapshot(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        self.retry_length = self.lengths.map_or(0, |(length, _)| 2 * (length + self.pending.len() as u64));
         let header = Header::new(tag(self.version, self.encoding), self.index, None);
-        let written = self.file.replace(&header, &mut self.state.snapshot(CHUNK, self.encoding)?);
+        let written = self.file.replace(&header, &mut snapshot(self.encoding)?);
         let length = written.map_err(|error| match error.downcast::<Unencodable>() {
             Ok(error) => error.into(),
             Err(error) => {
@@ -114,9 +232,14 @@ impl<S: State> Journaled<S> {
                 self.failed(error)
             }
         })?;
-        (self.lengths, self.retry_length) = (Some((length, length)), 0);
-        self.pending.clear();
+        (self.base, self.retry_length) = (self.index, 0);
+        self.on_written(length, length);
         Ok(())
+    }
+
+    fn on_written(&mut self, length: u64, snapshot: u64) {
+        (self.lengths, self.flushed) = (Some((length, snapshot)), self.index);
+        self.pending.clear();
     }
 
     /// A deleted directory counts as a full disk: the state in memory may be the last copy, and a backup can save it.
@@ -129,141 +252,6 @@ impl<S: State> Journaled<S> {
     }
 }
 
-impl<S: State> Application for Journaled<S> {
-    type Output = S::Output;
-
-    const IS_ON_DISK: bool = false;
-
-    fn format() -> Format {
-        S::format()
-    }
-
-    fn check_postcard() -> Result<(), String> {
-        S::check_postcard()
-    }
-
-    fn hash_initial_state(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
-        self.state.hash(checksum, self.initial_encoding())
-    }
-
-    /// The states are compared in the current encoding, which may differ from the file's.
-    fn has_initial_state(&self, file: &Medium, upgrades: &Upgrades) -> Result<bool, MachineError> {
-        let encoding = self.initial_encoding();
-        let (current_tag, snapshot) = (tag(upgrades.version(), encoding), || self.state.snapshot(CHUNK, encoding));
-        let checksum = |state: &S| {
-            let mut hasher = crc32fast::Hasher::new();
-            state.hash(&mut hasher, encoding).map(|()| hasher.finalize())
-        };
-        let mut version = None;
-        if let Some((header, mut reader)) = file.open()? {
-            let stored = self.read_snapshot(&header, &mut reader, upgrades)?;
-            let current =
-                self.state.restored(&mut encoding::parts(snapshot()?).map(|part| Ok(encoding.embed(part?))))?;
-            if checksum(&stored)? != checksum(&current)? {
-                return Ok(false);
-            }
-            version = Some(header.version);
-        }
-        if version != Some(current_tag) {
-            file.replace(&Header::new(current_tag, 0, None), &mut snapshot()?)?;
-        }
-        Ok(true)
-    }
-
-    fn load(&mut self, file: Medium, upgrades: &Upgrades, min_growth: u64) -> Result<(), MachineError> {
-        (self.file, self.version, self.min_growth) = (file, upgrades.version(), min_growth);
-        self.replay(upgrades).map_err(|error| self.file.named(error))
-    }
-
-    fn use_cbor(&mut self) {
-        if self.encoding != Encoding::Cbor {
-            (self.encoding, self.lengths) = (Encoding::Cbor, None);
-        }
-    }
-
-    fn applied(&self) -> Result<u64, MachineError> {
-        Ok(self.index)
-    }
-
-    fn apply(&mut self, index: u64, command: &[u8]) -> Result<S::Output, MachineError> {
-        if Encoding::of(command) == Encoding::Cbor {
-            self.use_cbor();
-        }
-        if self.index == 0 && self.lengths.is_none() {
-            // The outputs of the first commands can then be recomputed. The next flush reports a failure.
-            let _ = self.write_snapshot();
-        }
-        let output = self.state.apply(index, command)?;
-        self.index = index;
-        encoding::append(&mut self.pending, self.encoding.extract(command).unwrap_or(command)).map(|()| output)
-    }
-
-    fn clone_output(output: &S::Output) -> Option<S::Output> {
-        S::clone_output(output)
-    }
-
-    fn recompute_outputs(&self, needed: u64, each: &mut dyn FnMut(u64, S::Output)) -> Result<(), MachineError> {
-        let is_useful = |(header, _): &(Header, _)| self.lengths.is_some() && header.index < needed;
-        let Some((header, mut reader)) = self.file.open()?.filter(is_useful) else { return Ok(()) };
-        let embed = |bytes| self.encoding.embed(bytes);
-        let mut state = self.state.restored(&mut encoding::parts(reader.chunks()).map(|part| part.map(embed)))?;
-        let length = self.lengths.map_or(0, |(length, _)| length);
-        let mut pending = Some(self.pending.clone());
-        // After a damaged frame, the pending commands would get the wrong indices.
-        let frames = iter::from_fn(|| {
-            reader.commands().transpose().or_else(|| pending.take_if(|_| reader.position == length).map(Ok))
-        });
-        for (index, command) in (header.index + 1..).zip(encoding::parts(frames.map(|frame| Ok(frame?[..].into())))) {
-            each(index, state.apply(index, &embed(command?))?);
-        }
-        Ok(())
-    }
-
-    fn flush(&mut self) -> Result<(), MachineError> {
-        let added = self.pending.len() as u64;
-        match self.lengths {
-            None if self.index == 0 => Ok(()),
-            Some(_) if added == 0 => Ok(()),
-            Some((length, snapshot)) if length + added < self.length_limit(snapshot) => {
-                let length = match self.file.append(length, &self.pending) {
-                    Err(error) if error.kind() == ErrorKind::NotFound => return self.write_snapshot(),
-                    appended => appended.map_err(|error| self.failed(error))?,
-                };
-                self.lengths = Some((length, snapshot));
-                self.pending.clear();
-                Ok(())
-            }
-            _ => match (self.write_snapshot(), self.lengths) {
-                (Err(error), Some((length, _))) => {
-                    tracing::error!("{error}; the journal grows instead");
-                    self.retry_length = 2 * (length + added);
-                    self.flush()
-                }
-                (result, _) => result,
-            },
-        }
-    }
-
-    fn checkpoint(&mut self) -> Result<(), MachineError> {
-        let is_current = self.pending.is_empty() && self.lengths.is_some_and(|(length, snapshot)| length == snapshot);
-        if self.index > 0 && !is_current { self.write_snapshot() } else { Ok(()) }
-    }
-
-    fn read(&self, query: &[u8]) -> Result<Option<S::Output>, MachineError> {
-        self.state.read(query)
-    }
-
-    fn state(&self) -> &dyn Any {
-        self.state.value()
-    }
-
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
-        self.state.snapshot(size, encoding)
-    }
-
-    fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
-        (self.state, self.index, self.lengths) = (self.state.restored(parts)?, index, None);
-        self.pending.clear();
-        Ok(())
-    }
+fn split(frame: &[u8]) -> impl Iterator<Item = Result<Vec<u8>, MachineError>> + use<> {
+    encoding::parts(iter::once(Ok(Blob::from(frame))))
 }

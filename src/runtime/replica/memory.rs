@@ -3,10 +3,10 @@
 use super::MachineError;
 use super::encoding::{self, Chunks, Parts};
 use super::format::Format;
-use super::journal::State;
+use super::journaled::State;
 use crate::consensus::replicated_log::StateMachine;
 use crate::runtime::Encoding;
-use crate::runtime::codec::check_postcard;
+use crate::runtime::codec::{Digest, check_postcard};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
@@ -30,6 +30,14 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
 
     /// Applies a command. Its `index` is one more than that of the last, from 1 on, and is the same on all replicas.
     fn apply(&mut self, index: u64, command: Self::Command) -> Self::Output;
+
+    /// Like [`apply`](Self::apply), with the [version](super::Upgrade) that is in effect at this index on all replicas.
+    /// A replica calls only this method, whose default calls `apply`.
+    ///
+    /// Implement it if a version changes what a command does, and keep the old behavior for earlier versions.
+    fn apply_version(&mut self, index: u64, _version: u32, command: Self::Command) -> Self::Output {
+        self.apply(index, command)
+    }
 
     /// Answers a query. A panic fails only that call.
     fn query(&self, query: Self::Query) -> Self::Answer;
@@ -57,8 +65,8 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
         check_postcard::<M::Command>().and(check_postcard::<M>())
     }
 
-    fn apply(&mut self, index: u64, command: &[u8]) -> Result<M::Output, MachineError> {
-        Ok(self.0.apply(index, encoding::decode(command)?))
+    fn apply(&mut self, index: u64, version: u32, command: &[u8]) -> Result<M::Output, MachineError> {
+        Ok(self.0.apply_version(index, version, encoding::decode(command)?))
     }
 
     fn clone_output(output: &M::Output) -> Option<M::Output> {
@@ -82,6 +90,10 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
             (Some(part), None) => encoding::decode(&part).map(Ordinary),
             _ => Err("the snapshot is not that of a MemoryStateMachine: it does not have exactly one part".into()),
         }
+    }
+
+    fn digest(&self) -> Result<Digest, MachineError> {
+        Ok(Digest::of(&self.0)?)
     }
 
     /// Counts the bytes of each value, because the order of a hash map differs between processes.
@@ -119,7 +131,7 @@ where
         check_postcard::<M::Command>().and(check_postcard::<M::Part>())
     }
 
-    fn apply(&mut self, _: u64, command: &[u8]) -> Result<M::Output, MachineError> {
+    fn apply(&mut self, _: u64, _: u32, command: &[u8]) -> Result<M::Output, MachineError> {
         Ok(self.current.apply(&encoding::decode(command)?))
     }
 
@@ -148,5 +160,13 @@ where
 
     fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
         self.snapshot(1 << 16, encoding)?.try_for_each(|chunk| chunk.map(|chunk| checksum.update(chunk.bytes())))
+    }
+
+    fn digest(&self) -> Result<Digest, MachineError> {
+        let mut digest = Digest::default();
+        for part in self.current.parts() {
+            digest.insert(0, Digest::of(&part)?);
+        }
+        Ok(digest)
     }
 }

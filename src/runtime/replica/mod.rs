@@ -84,6 +84,7 @@ mod applied;
 mod applier;
 mod backup;
 mod call;
+mod deployment;
 mod directory;
 mod disk;
 mod driver;
@@ -94,6 +95,7 @@ mod format;
 mod handle;
 mod join;
 mod journal;
+mod journaled;
 mod leadership;
 mod members;
 mod memory;
@@ -116,6 +118,7 @@ mod status;
 #[cfg(feature = "simulation")]
 mod testing;
 mod transfer;
+mod versions;
 
 #[doc(hidden)]
 pub use super::host::next_configuration;

@@ -1,15 +1,17 @@
 //! A replica whose state machine reports to the oracle of a [scenario](crate::runtime::scenario).
 
-use super::application::{Application, restore};
+use super::application::{Application, Invocation, restore};
 use super::disk::OnDisk;
 use super::encoding::{self, Chunks, Parts};
 use super::format::{Format, Upgrades, tag};
-use super::journal::Journaled;
+use super::journal::Journal;
+use super::journaled::{Journaled, State};
 use super::memory::{Checkable, Ordinary};
 use super::state_file::{Header, Medium};
 use super::{DiskStateMachine, Error, MachineError, MemoryStateMachine, Options, Replica, open};
 use crate::consensus::replicated_log::StateMachine;
 use crate::runtime::Encoding;
+use crate::runtime::codec::Digest;
 use crate::runtime::env::{BoxFuture, fs};
 use serde::{Serialize, de::DeserializeOwned};
 use std::any::Any;
@@ -30,6 +32,10 @@ pub struct Output {
     pub index: u64,
     /// A digest of the state at that index.
     pub state: u64,
+    /// The version of the program, and its base while it is on trial. States must be equal if this is.
+    pub lineage: (u32, Option<u64>),
+    /// The version that governed the command.
+    pub version: u32,
     /// Whether the application's output can be cloned.
     pub has_copy: bool,
 }
@@ -44,14 +50,14 @@ pub struct Observer {
 }
 
 pub fn in_memory<M: MemoryStateMachine>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener {
-    opener(move || Journaled::new(Ordinary(new())))
+    opener(move || Journaled::new(Numbered(Ordinary(new()))))
 }
 
 pub fn checkable<M>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener
 where
     M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
 {
-    opener(move || Journaled::new(Checkable::new(new())))
+    opener(move || Journaled::new(Numbered(Checkable::new(new()))))
 }
 
 pub fn on_disk<M: DiskStateMachine>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener {
@@ -62,9 +68,13 @@ pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) 
     encoding::encode(command, encoding).unwrap_or_else(|error| panic!("cannot encode the command: {error}"))
 }
 
+pub fn version(replica: &Replica<Command, Output>) -> u32 {
+    replica.shared.upgrades.version()
+}
+
 fn opener<A: Application>(new: impl Fn() -> A + Send + Sync + 'static) -> Opener {
     Arc::new(move |options, observer| {
-        let machine = Observed::new(new(), observer).map_err(Error::machine);
+        let machine = Observed::new(new(), observer, &options.upgrades).map_err(Error::machine);
         Box::pin(async { open::start(machine?, options).await })
     })
 }
@@ -72,21 +82,24 @@ fn opener<A: Application>(new: impl Fn() -> A + Send + Sync + 'static) -> Opener
 struct Observed<A> {
     machine: A,
     observer: Observer,
+    upgrades: Upgrades,
 }
 
 impl<A: Application> Observed<A> {
-    fn new(mut machine: A, observer: Observer) -> Result<Self, MachineError> {
+    fn new(mut machine: A, observer: Observer, upgrades: &Upgrades) -> Result<Self, MachineError> {
         let survivor = observer.survivor.as_ref().filter(|_| !fs::exists(&observer.file));
         if let Some((header, mut reader)) = Medium(survivor.unwrap_or(&observer.file).clone()).open()? {
-            restore(&mut machine, (header.index, header.version), &Upgrades::default(), &mut reader.chunks())?;
+            restore(&mut machine, (header.index, header.version), upgrades, &mut reader.chunks())?;
         }
-        Ok(Observed { machine, observer })
+        Ok(Observed { machine, observer, upgrades: upgrades.clone() })
     }
 
     fn output(&self) -> Result<Output, MachineError> {
         let add = |sum: u64, part: Result<Vec<u8>, _>| part.map(|it| sum.wrapping_add(encoding::unordered_digest(&it)));
         let state = encoding::parts(self.machine.snapshot(CHUNK, Encoding::Cbor)?).try_fold(0, add)?;
-        Ok(Output { index: self.machine.applied()?, state, has_copy: false })
+        let version = self.upgrades.version();
+        let lineage = (version, self.machine.journal().filter(|it| it.version < version).map(|it| it.base));
+        Ok(Output { index: self.machine.applied()?, state, lineage, ..Output::default() })
     }
 }
 
@@ -107,26 +120,35 @@ impl<A: Application> Application for Observed<A> {
         self.machine.hash_initial_state(checksum)
     }
 
-    fn has_initial_state(&self, file: &Medium, upgrades: &Upgrades) -> Result<bool, MachineError> {
-        self.machine.has_initial_state(file, upgrades)
+    fn has_initial_state(&self, file: &Medium, upgrades: &Upgrades, may_convert: bool) -> Result<bool, MachineError> {
+        self.machine.has_initial_state(file, upgrades, may_convert)
     }
 
-    fn load(&mut self, file: Medium, upgrades: &Upgrades, min_growth: u64) -> Result<(), MachineError> {
-        self.machine.load(file, upgrades, min_growth)
+    fn journal(&self) -> Option<&Journal> {
+        self.machine.journal()
     }
 
-    fn use_cbor(&mut self) {
-        self.machine.use_cbor();
+    fn journal_mut(&mut self) -> Option<&mut Journal> {
+        self.machine.journal_mut()
+    }
+
+    fn load(&mut self) -> Result<(), MachineError> {
+        self.machine.load()
+    }
+
+    fn digest(&self) -> Result<Option<Digest>, MachineError> {
+        self.machine.digest()
     }
 
     fn applied(&self) -> Result<u64, MachineError> {
         self.machine.applied()
     }
 
-    fn apply(&mut self, index: u64, command: &[u8]) -> Result<Output, MachineError> {
-        let (number, command): Command = encoding::decode(command)?;
-        let has_copy = A::clone_output(&self.machine.apply(index, &command)?).is_some();
-        let output = Output { has_copy, ..self.output()? };
+    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Output, MachineError> {
+        let (number, inner): Command = encoding::decode(invocation.command)?;
+        let command = if A::IS_ON_DISK { &inner } else { invocation.command };
+        let has_copy = A::clone_output(&self.machine.apply(Invocation { command, ..invocation })?).is_some();
+        let output = Output { has_copy, version: invocation.version, ..self.output()? };
         (self.observer.on_apply)(number, output);
         Ok(output)
     }
@@ -142,7 +164,8 @@ impl<A: Application> Application for Observed<A> {
     fn flush(&mut self) -> Result<(), MachineError> {
         self.machine.flush()?;
         if A::IS_ON_DISK {
-            let header = Header::new(tag(0, Encoding::Cbor), self.machine.applied()?, None);
+            let version = if self.upgrades.converts_parts_of(0) { self.upgrades.version() } else { 0 };
+            let header = Header::new(tag(version, Encoding::Cbor), self.machine.applied()?, None);
             Medium(self.observer.file.clone()).replace(&header, &mut self.machine.snapshot(CHUNK, Encoding::Cbor)?)?;
         }
         Ok(())
@@ -166,5 +189,52 @@ impl<A: Application> Application for Observed<A> {
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
         self.machine.restore(index, parts)
+    }
+}
+
+/// A machine whose journal keeps the numbers of the commands, since it may be sent to a peer.
+struct Numbered<S>(S);
+
+impl<S: State> State for Numbered<S> {
+    type Output = S::Output;
+
+    fn format() -> Format {
+        S::format()
+    }
+
+    fn check_postcard() -> Result<(), String> {
+        S::check_postcard()
+    }
+
+    fn apply(&mut self, index: u64, version: u32, command: &[u8]) -> Result<S::Output, MachineError> {
+        self.0.apply(index, version, &encoding::decode::<Command>(command)?.1)
+    }
+
+    fn clone_output(output: &S::Output) -> Option<S::Output> {
+        S::clone_output(output)
+    }
+
+    fn read(&self, query: &[u8]) -> Result<Option<S::Output>, MachineError> {
+        self.0.read(query)
+    }
+
+    fn value(&self) -> &dyn Any {
+        self.0.value()
+    }
+
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        self.0.snapshot(size, encoding)
+    }
+
+    fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError> {
+        self.0.restored(parts).map(Numbered)
+    }
+
+    fn digest(&self) -> Result<Digest, MachineError> {
+        self.0.digest()
+    }
+
+    fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
+        self.0.hash(checksum, encoding)
     }
 }

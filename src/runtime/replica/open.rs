@@ -11,9 +11,9 @@ use super::encoding::Blob;
 use super::engine::{Consensus, View};
 use super::error::catch_panic;
 use super::handle::Inputs;
-use super::journal::Journaled;
+use super::journaled::Journaled;
 use super::memory::Checkable;
-use super::program::{Exchanges, ORIGIN, PROGRAM};
+use super::program::{Exchanges, ORIGIN};
 use super::shared::{Senders, Shared};
 use super::stand_in::StandIn;
 use super::{Engine, Error, Options, Replica, join};
@@ -142,9 +142,9 @@ async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tc
     let (machine, ()) =
         off_thread(machine, &place, |it, options, site| directory::check_first_start(it, options, site)).await?;
     site.check_first_start().await?;
-    let (machine, (store, members)) = off_thread(machine, &place, directory::open::<E, A>).await?;
+    let (machine, (store, members, program)) = off_thread(machine, &place, directory::open::<E, A>).await?;
     let (machine, stored) = off_thread(machine, &place, |it, _, _| it.applied().map_err(Error::machine)).await?;
-    let (Some(origin), Some(program)) = (members.get(ORIGIN), members.get(PROGRAM)) else {
+    let Some(origin) = members.get(ORIGIN) else {
         return Err(Error::store(format!("{RECORD} in {} is not a replica's", options.directory.display())));
     };
     let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
@@ -152,7 +152,9 @@ async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tc
     shared.applied.store(stored, Relaxed);
     let readiness = Readiness { origin, stored, is_hung: false };
     let builder = builder::<E>(options, &shared, A::IS_ON_DISK, readiness, views);
-    let node = builder.hosted(shared.members.clone(), store, tcp, Policy::REPLICA, |tcp| tcp).start().await?;
+    let fingerprints = shared.fingerprints.clone();
+    let with_digests = |tcp: Tcp| tcp.with_fingerprints(fingerprints);
+    let node = builder.hosted(shared.members.clone(), store, tcp, Policy::REPLICA, with_digests).start().await?;
     Ok(Started { machine, node, shared, readiness, senders })
 }
 

@@ -33,6 +33,7 @@ pub struct Options {
     pub(super) timeout: Duration,
     pub(super) limits: Limits,
     pub(super) upgrades: Upgrades,
+    pub(super) compares_states: bool,
     pub(super) seed: Option<Seed>,
     /// The members through which the replica joins, if the cluster assigns its ID.
     pub(super) contacts: Option<Vec<String>>,
@@ -65,6 +66,7 @@ impl Options {
             timeout: Duration::from_secs(10),
             limits: Limits { log: 16 << 20 },
             upgrades: Upgrades::default(),
+            compares_states: true,
             seed: None,
             contacts: None,
             replaces_lost: false,
@@ -143,6 +145,12 @@ impl Options {
     pub fn upgrade(mut self, upgrade: Upgrade) -> Self {
         self.upgrades.add(upgrade);
         self
+    }
+
+    /// Sets whether this replica compares digests of its state with its peers, and stops with [`Error::Diverged`] if it
+    /// differs. The default is `true`. Turn it off if the serialized state is meant to differ between replicas.
+    pub fn compare_states(self, compares_states: bool) -> Self {
+        Options { compares_states, ..self }
     }
 
     /// Founds a new cluster with the state in a [backup](super::Replica::backup). Every founder must restore the same

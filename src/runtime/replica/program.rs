@@ -2,8 +2,9 @@
 
 use super::format::{Format, untag};
 use super::members::Roster;
-use crate::runtime::Encoding;
+use super::versions::Participant;
 use crate::runtime::host::{Extension, Members, View};
+use crate::runtime::{Encoding, env};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,6 +16,9 @@ pub(super) const ORIGIN: &str = "origin";
 /// The field with the [`Program`], which commit 28eb5bf0 lacks.
 pub(super) const PROGRAM: &str = "program";
 
+/// The field with the version that the replica may have [reported](Participant::reported).
+pub(super) const REPORTED: &str = "reported_version";
+
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Program {
     /// The origin that this program would give a new cluster. The replica has verified that it stands for the same
@@ -24,7 +28,7 @@ pub(super) struct Program {
     /// recorded, which bounds the size of an introduction.
     #[serde(serialize_with = "last_two")]
     pub formats: BTreeMap<u32, Format>,
-    /// A version that all members are known to run, in which commands are written.
+    /// A version that has taken effect, in which commands are written.
     pub common_version: u32,
     /// The ID of the backup or the recovery that founded the cluster, on its founders.
     pub seed: Option<u64>,
@@ -37,6 +41,12 @@ pub(super) struct Program {
     /// The variants of its commands that the program of each member lacks, or lacked when it was last seen.
     #[serde(default)]
     pub lacking: BTreeMap<usize, BTreeSet<String>>,
+    /// Whether its release of Synod takes part in [activations](super::versions).
+    #[serde(default)]
+    pub activates: bool,
+    /// The formats of the previous program, while that may return. The record has them in place of `formats`.
+    #[serde(skip)]
+    pub previous: Option<BTreeMap<u32, Format>>,
 }
 
 fn last_two<S: Serializer>(formats: &BTreeMap<u32, Format>, serializer: S) -> Result<S::Ok, S::Error> {
@@ -46,6 +56,24 @@ fn last_two<S: Serializer>(formats: &BTreeMap<u32, Format>, serializer: S) -> Re
 impl Program {
     pub fn version(&self) -> u32 {
         self.formats.last_key_value().map_or(0, |(version, _)| *version)
+    }
+
+    pub fn participant(&self, members: &Members) -> Participant {
+        Participant { id: members.id(), run: env::random(), version: self.version(), reported: members.get(REPORTED) }
+    }
+
+    pub fn record(&self, members: &Members) {
+        members.announce(PROGRAM, self);
+        members
+            .set(PROGRAM, Program { formats: self.previous.as_ref().unwrap_or(&self.formats).clone(), ..self.clone() });
+    }
+
+    /// Returns whether the previous program has this version, and could not read what this one writes.
+    pub fn has_undeclared_change(&self) -> bool {
+        let (version, previous) = (self.version(), self.previous.as_ref());
+        previous.and_then(|it| it.get(&version)).zip(self.formats.get(&version)).is_some_and(|(old, new)| {
+            old.difference(new, false).is_some() || self.has_names && old.renaming(new, true).is_some()
+        })
     }
 
     /// Fails unless this program can read data of this [tag](super::format::tag) and format.
@@ -88,18 +116,6 @@ impl Program {
     fn variants_after(&self, old: &Program) -> BTreeSet<String> {
         let formats = self.formats.get(&self.version()).zip(old.formats.get(&self.version()));
         formats.map(|(new, old)| new.command.appended_variants(&old.command)).unwrap_or_default()
-    }
-
-    /// Returns the highest version that all `members` are known to run, given the programs of the peers.
-    pub fn common_version_of(
-        &self,
-        own: usize,
-        members: impl Iterator<Item = usize>,
-        peers: &BTreeMap<usize, Program>,
-    ) -> u32 {
-        let lowest = members.filter(|id| *id != own).map(|id| peers.get(&id).map_or(0, Program::version)).min();
-        let known = peers.values().map(|peer| peer.common_version).fold(self.common_version, u32::max);
-        known.max(lowest.unwrap_or(u32::MAX)).min(self.version())
     }
 }
 

@@ -17,7 +17,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         }
     }
 
-    /// Converts a command to a version that all members run, and waits for one that can express it.
+    /// Converts a command to the version that is in effect, and waits for one that can express it.
     pub(super) async fn tag(&self, command: Blob, session: u64) -> Result<Command, Error> {
         let shared = &self.shared;
         if !shared.new_variants.borrow().is_empty() {
@@ -36,8 +36,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
                 Ok(false) => return Err(shared.stopped().await),
                 Err(_) => {
                     return Err(Error::Unavailable(format!(
-                        "the command needs a version after {version}, which not all members are known to run; upgrade \
-                         and start them, or remove them"
+                        "the command needs a version after {version}, which not all members are ready for; upgrade and \
+                         start them, or remove them"
                     )));
                 }
             }

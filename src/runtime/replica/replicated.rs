@@ -1,7 +1,7 @@
 //! The handle to a replica of an ordinary state machine.
 
 use super::call::{Action, Task};
-use super::journal::Journaled;
+use super::journaled::Journaled;
 use super::memory::{MemoryStateMachine, Ordinary};
 use super::{Error, Options, Replica, open};
 use std::any::Any;

@@ -3,22 +3,25 @@
 use super::applied::Subscribers;
 use super::applier::HUNG_IN_SNAPSHOT;
 use super::call::{Action, Call, Reply};
+use super::deployment::Deployment;
 use super::engine::View;
 use super::format::{Format, Upgrades};
 use super::options::Limits;
 use super::program::Program;
 use super::progress::Progress;
 use super::status::{Figures, Reporter, Status};
+use super::versions::Participant;
 use super::{Engine, Error, Options};
 use crate::quorum::ProcessSet;
 use crate::runtime::env::{self, simulated::Process};
-use crate::runtime::host::{Members, lock};
+use crate::runtime::host::{Comparison, Members, lock};
 use crate::runtime::node;
 use crate::runtime::transport::Counters;
+use crate::runtime::transport::tcp::Fingerprints;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::sync::{Semaphore, watch};
@@ -47,6 +50,17 @@ pub(super) struct Shared {
     pub status: watch::Receiver<Status>,
     /// The version in which commands are written.
     pub version: watch::Receiver<u32>,
+    /// The replica's part in activations, as it was at the start.
+    pub participant: Participant,
+    /// Whether all members were last seen with this program's version, which has not taken effect.
+    pub is_deployed: AtomicBool,
+    /// The version of the machine's journal, or the program's if there is none.
+    pub journal_version: AtomicU32,
+    /// Whether the machine waits for a peer's state, which would cover new commands without their outputs.
+    pub is_replacing: AtomicBool,
+    pub compares_states: bool,
+    pub fingerprints: Fingerprints,
+    pub comparison: Mutex<Comparison>,
     /// The variants of commands that some member may lack.
     pub new_variants: watch::Receiver<BTreeSet<String>>,
     /// The index of the last command that the machine has applied.
@@ -74,9 +88,7 @@ impl<T> Deref for Isolated<T> {
 
 /// The driver's ends of the channels in [`Shared`].
 pub(super) struct Senders {
-    pub program: Program,
-    pub version: watch::Sender<u32>,
-    pub new_variants: watch::Sender<BTreeSet<String>>,
+    pub deployment: Deployment,
     pub status: Reporter,
     pub end: watch::Sender<Option<Error>>,
 }
@@ -99,8 +111,8 @@ impl Shared {
         counters: Arc<Counters>,
     ) -> (Arc<Self>, Senders, watch::Sender<View>) {
         let (view, status) = (watch::Sender::new(View::new(members.founders())), watch::Sender::new(Status::default()));
-        let (version, end) = (watch::Sender::new(program.common_version), watch::Sender::new(None));
-        let new_variants = watch::Sender::new(program.new_variants());
+        let participant = program.participant(&members);
+        let (deployment, end) = (Deployment::new(program, participant.is_withdrawing()), watch::Sender::new(None));
         let shared = Shared {
             id: options.config.id,
             engine: options.engine,
@@ -108,7 +120,7 @@ impl Shared {
             limits: options.limits,
             directory: members.directory().into(),
             upgrades: options.upgrades.clone(),
-            formats: program.formats.clone(),
+            formats: deployment.program.formats.clone(),
             process: Process::current(),
             members,
             counters,
@@ -117,8 +129,15 @@ impl Shared {
             view: view.subscribe(),
             figures: Arc::default(),
             status: status.subscribe(),
-            version: version.subscribe(),
-            new_variants: new_variants.subscribe(),
+            version: deployment.version.subscribe(),
+            participant,
+            is_deployed: AtomicBool::new(false),
+            journal_version: AtomicU32::new(0),
+            is_replacing: AtomicBool::new(false),
+            compares_states: options.compares_states,
+            fingerprints: Fingerprints::default(),
+            comparison: Mutex::default(),
+            new_variants: deployment.new_variants.subscribe(),
             applied: Isolated(AtomicU64::new(0)),
             is_saving: AtomicBool::new(false),
             end: end.subscribe(),
@@ -126,7 +145,7 @@ impl Shared {
             obstacle: Mutex::new(None),
         };
         let status = Reporter::new(status, &options.config.cluster, shared.id);
-        (Arc::new(shared), Senders { program, version, new_variants, status, end }, view)
+        (Arc::new(shared), Senders { deployment, status, end }, view)
     }
 
     /// Notes an obstacle, which explains the timeouts of the calls that it holds up.

@@ -5,6 +5,7 @@ use super::encoding::Blob;
 use super::join::Join;
 use super::members::{Role, Roster};
 use super::retries::LastCommands;
+use super::versions::{Report, Versions};
 use crate::consensus::replicated_log::StateMachine;
 use crate::consensus::replicated_log::operations::fitting;
 use serde::{Deserialize, Serialize};
@@ -22,6 +23,7 @@ pub(super) enum Command {
     Member(usize, Role),
     Tagged(Tagged),
     Join(Box<Join>),
+    Report(Box<Report>),
 }
 
 /// A command of the application.
@@ -51,10 +53,14 @@ impl From<Tagged> for Command {
 }
 
 impl Command {
+    /// The marker at which replicas compare their states. To earlier releases it is an invalid change, without effect.
+    pub const COMPARE: Command = Command::Member(u16::MAX as usize, Role::Removed);
+
     pub fn weight(&self) -> u64 {
         match self {
             Command::Plain(bytes) | Command::Tagged(Tagged { bytes, .. }) => bytes.weight(),
             Command::Join(join) => (size_of::<Join>() + join.address.len()) as u64,
+            Command::Report(_) => size_of::<Report>() as u64,
             Command::Member(_, role) => (size_of::<Command>() + role.address().map_or(0, str::len)) as u64,
         }
     }
@@ -81,6 +87,7 @@ pub(super) enum Part {
     /// state. If the flag is set, the chunks of the state before the backlog follow.
     MemoryHead(u64, Arc<Roster>, bool),
     TaggedBacklog(Vec<Tagged>),
+    Versions(Arc<Versions>),
 }
 
 /// A whole state from a snapshot of commit 28eb5bf0.
@@ -102,6 +109,23 @@ pub(super) struct StandIn {
     backlog: VecDeque<Tagged>,
     pub backlog_bytes: u64,
     pub last_commands: LastCommands,
+    pub versions: Arc<Versions>,
+    /// Not replicated.
+    pub updates: Updates,
+}
+
+/// What the machine's thread has yet to learn, apart from commands.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Updates {
+    pub versions: Option<Arc<Versions>>,
+    /// The index of the command before the last [marker](Command::COMPARE).
+    pub marker: Option<u64>,
+}
+
+impl Updates {
+    pub fn is_empty(&self) -> bool {
+        self.versions.is_none() && self.marker.is_none()
+    }
 }
 
 impl StandIn {
@@ -115,6 +139,8 @@ impl StandIn {
             backlog,
             backlog_bytes: 0,
             last_commands: LastCommands::default(),
+            versions: Arc::default(),
+            updates: Updates::default(),
         }
     }
 
@@ -147,7 +173,20 @@ impl StateMachine for StandIn {
             Command::Plain(bytes) => Tagged::plain(bytes),
             Command::Tagged(command) => command.clone(),
             Command::Join(join) => return Output::Member(self.roster.joined(join).map(|new| self.roster = new.into())),
+            Command::Report(report) => {
+                Arc::make_mut(&mut self.versions).apply(
+                    **report,
+                    self.index,
+                    self.roster.members(),
+                    self.roster.version,
+                );
+                self.updates.versions = Some(self.versions.clone());
+                return Output::Member(Ok(()));
+            }
             Command::Member(id, role) => {
+                if *command == Command::COMPARE {
+                    self.updates.marker = Some(self.index);
+                }
                 return Output::Member(Arc::make_mut(&mut self.roster).change(*id, role.clone()));
             }
         });
@@ -183,7 +222,9 @@ impl StateMachine for StandIn {
                 false => Part::TaggedBacklog(backlog.drain(..count).collect()),
             })
         });
-        iter::once(head).chain(chunks.into_iter().map(Part::Chunk)).chain(backlog).collect()
+        // Earlier releases cannot read this part.
+        let versions = (*self.versions != Versions::default()).then(|| Part::Versions(self.versions.clone()));
+        iter::once(head).chain(versions).chain(chunks.into_iter().map(Part::Chunk)).chain(backlog).collect()
     }
 
     fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Part>) {
@@ -196,6 +237,9 @@ impl StateMachine for StandIn {
                 }
                 Part::MemoryHead(index, roster, flag) => {
                     (self.index, self.roster, has_image) = (*index, roster.clone(), *flag)
+                }
+                Part::Versions(versions) => {
+                    (self.versions, self.updates.versions) = (versions.clone(), Some(versions.clone()))
                 }
                 Part::Chunk(chunk) => chunks.push(chunk.clone()),
                 Part::Backlog(commands) => commands.iter().for_each(|bytes| self.push(Tagged::plain(bytes))),

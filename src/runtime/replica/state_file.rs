@@ -16,7 +16,7 @@ use crate::runtime::store::disk::{replace_file, sync_parent};
 use serde::{Deserialize, Serialize};
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::iter;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 const MAGIC: &[u8] = b"synod state\n";
 
@@ -55,19 +55,19 @@ impl Header {
     }
 }
 
-/// Writes a header and a snapshot, and returns their bytes. The error of a chunk is returned within an I/O error.
-pub(super) fn write(
+/// Writes a file, and returns its length. The error of a chunk is returned within an I/O error.
+fn write(
     to: &mut dyn Write,
     header: &Header,
     chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+    commands: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
 ) -> io::Result<u64> {
     let mut to = BufWriter::new(to);
     to.write_all(MAGIC)?;
     let mut bytes = MAGIC.len() as u64 + write_frame(&mut to, &serde_json::to_vec(header)?)?;
-    for chunk in chunks {
+    for chunk in chunks.chain([Ok([][..].into())]).chain(commands) {
         bytes += write_frame(&mut to, chunk.map_err(io::Error::other)?.bytes())?;
     }
-    bytes += write_frame(&mut to, &[])?;
     if header.backup.is_none() {
         bytes = fill_sector(&mut to, bytes)?;
     }
@@ -168,8 +168,18 @@ impl Medium {
         header: &Header,
         chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
     ) -> io::Result<u64> {
+        self.replace_journal(header, chunks, &mut iter::empty())
+    }
+
+    /// Like [`replace`](Self::replace), with frames of commands.
+    pub fn replace_journal(
+        &self,
+        header: &Header,
+        chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+        commands: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+    ) -> io::Result<u64> {
         let mut length = 0;
-        replace_file(&self.0, &mut |file| write(file, header, chunks).map(|it| length = it))?;
+        replace_file(&self.0, &mut |file| write(file, header, chunks, commands).map(|it| length = it))?;
         Ok(length)
     }
 
@@ -180,6 +190,15 @@ impl Medium {
         let length = written.and_then(|bytes| fill_sector(&mut file, position + bytes));
         // After a failed sync, the page cache may show a frame that the disk lacks.
         length.and_then(|length| file.sync_data().map(|()| length)).inspect_err(|_| _ = file.truncate(position))
+    }
+
+    /// Copies the file durably, if it exists.
+    pub fn copy_to(&self, path: &Path) -> io::Result<()> {
+        let mut from = match File::open(&self.0, Mode::Read) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+            from => from?,
+        };
+        replace_file(path, &mut |to| io::copy(&mut from, to).map(drop))
     }
 
     pub fn remove(&self) -> io::Result<()> {

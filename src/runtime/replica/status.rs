@@ -56,7 +56,7 @@ pub struct Status {
     pub committed_index: u64,
     /// The index of the last command that the state machine has applied.
     pub applied_index: u64,
-    /// The [version](super::Upgrade) in which this replica writes commands.
+    /// The [version](super::Upgrade) that is known to have taken effect.
     pub version: u32,
     /// The encoding in which this replica writes commands, once it has been admitted to its cluster.
     pub encoding: Option<Encoding>,
@@ -65,6 +65,9 @@ pub struct Status {
     /// The time since the last message, in whole seconds: on the leader from each other member, and elsewhere from the
     /// leader. It is zero while they exchange heartbeats, and counts from the change of leader at the earliest.
     pub last_contact: BTreeMap<usize, Duration>,
+    /// The members whose state differed from this replica's when they were last
+    /// [compared](super::Options::compare_states). Their number is the gauge `synod_replica_state_differs`.
+    pub state_differs: BTreeSet<usize>,
 }
 
 /// The engine's part of the status. It is updated after each batch, without allocating.
@@ -116,6 +119,7 @@ impl Reporter {
             encoding: shared.members.is_admitted().then(|| shared.members.encoding()),
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             last_contact: self.last_contact(shared, &view),
+            state_differs: lock(&shared.comparison).different().clone(),
             ..figures.status.clone()
         };
         drop(figures);
@@ -151,6 +155,7 @@ impl Reporter {
             ("synod_replica_committed_index", status.committed_index),
             ("synod_replica_applied_index", status.applied_index),
             ("synod_replica_version", status.version.into()),
+            ("synod_replica_state_differs", status.state_differs.len() as u64),
         ] {
             gauge!(name, self.labels.clone()).set(value as f64);
         }

@@ -18,6 +18,11 @@ pub(super) struct Cursor {
     pub item: u64,
 }
 
+impl Cursor {
+    /// A request for this item ends the transfer. Earlier releases ignore it.
+    pub const CANCEL: u64 = u64::MAX;
+}
+
 /// An item of a transfer, in protocol order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(super) enum Item {

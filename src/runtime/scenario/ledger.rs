@@ -8,8 +8,10 @@ use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(super) struct Ledger {
-    /// The number of the command at each index, and the digest of the state after it.
-    log: BTreeMap<u64, (u64, u64)>,
+    /// The number of the command at each index, and the version that governed it.
+    log: BTreeMap<u64, (u64, u32)>,
+    /// The digest of the state at each index, for each [lineage](Output::lineage).
+    states: BTreeMap<(u64, (u32, Option<u64>)), u64>,
     commands: BTreeMap<u64, Command>,
     /// The highest index that a finished call has seen.
     pub seen: u64,
@@ -32,17 +34,24 @@ impl Ledger {
             (command.after, command.index) = (0, command.index.filter(|known| *known <= index));
             may_have_more || command.index.is_some()
         });
-        Ledger { log: self.log.range(..=index).map(|(index, entry)| (*index, *entry)).collect(), commands, seen: index }
+        // The new cluster may convert the last state at another index than the old one did.
+        let states = self.states.range(..=(index, (0, None))).map(|(key, state)| (*key, *state)).collect();
+        Ledger {
+            states,
+            log: self.log.range(..=index).map(|(index, entry)| (*index, *entry)).collect(),
+            commands,
+            seen: index,
+        }
     }
 
     pub fn propose(&mut self, number: u64) {
         self.commands.insert(number, Command { after: self.seen, index: None, is_refused: false });
     }
 
-    pub fn apply(&mut self, number: u64, Output { index, state, .. }: Output) -> Result<(), String> {
+    pub fn apply(&mut self, number: u64, output @ Output { index, version, .. }: Output) -> Result<(), String> {
         let command = self.commands.get_mut(&number).ok_or(format!("a foreign command was applied: {number}"))?;
-        let (first, (other, other_state)) =
-            (*command.index.get_or_insert(index), *self.log.entry(index).or_insert((number, state)));
+        let (first, (other, other_version)) =
+            (*command.index.get_or_insert(index), *self.log.entry(index).or_insert((number, version)));
         if other != number {
             Err(format!("the logs differ: index {index} has the commands {other} and {number}"))
         } else if first != index {
@@ -51,8 +60,10 @@ impl Ledger {
             Err(format!("a refused command was applied: {number}"))
         } else if index <= command.after {
             Err(format!("a write is not linearizable: {number} has index {index}, not after {}", command.after))
+        } else if version != other_version {
+            Err(format!("the versions differ: index {index} has {other_version} and {version}"))
         } else {
-            compare_states(index, state, other_state)
+            self.compare_states(output)
         }
     }
 
@@ -74,18 +85,19 @@ impl Ledger {
     }
 
     /// A read has returned, which began when `seen` had this value.
-    pub fn read(&mut self, seen: u64, Output { index, state, .. }: Output) -> Result<(), String> {
+    pub fn read(&mut self, seen: u64, output @ Output { index, .. }: Output) -> Result<(), String> {
         if index < seen {
             return Err(format!("a read misses acknowledged commands: it has index {index}, not {seen}"));
         }
         self.seen = self.seen.max(index);
-        self.log.get(&index).map_or(Ok(()), |(_, other)| compare_states(index, state, *other))
+        self.compare_states(output)
     }
-}
 
-fn compare_states(index: u64, state: u64, other: u64) -> Result<(), String> {
-    let hint = "check that `apply` is deterministic, and that a snapshot has the whole state";
-    if state == other { Ok(()) } else { Err(format!("the states differ: at index {index}; {hint}")) }
+    fn compare_states(&mut self, Output { index, lineage, state, .. }: Output) -> Result<(), String> {
+        let other = *self.states.entry((index, lineage)).or_insert(state);
+        let hint = "check that `apply` is deterministic, and that a snapshot has the whole state";
+        if state == other { Ok(()) } else { Err(format!("the states differ: at index {index}; {hint}")) }
+    }
 }
 
 #[cfg(test)]
@@ -98,7 +110,7 @@ mod tests {
 
     #[test]
     fn each_violation_is_reported() {
-        let violations: [(&str, fn(&mut Ledger) -> Result<(), String>); 11] = [
+        let violations: [(&str, fn(&mut Ledger) -> Result<(), String>); 12] = [
             ("foreign", |it| it.apply(9, at(6, 0))),
             ("logs differ", |it| it.apply(2, at(5, 0))),
             ("twice", |it| it.apply(1, at(6, 0))),
@@ -107,6 +119,7 @@ mod tests {
             ("linearizable", |it| it.apply(2, at(4, 0))),
             ("states differ", |it| it.apply(1, at(5, 1))),
             ("states differ", |it| it.read(5, at(5, 1))),
+            ("versions differ", |it| it.apply(1, Output { version: 1, ..at(5, 0) })),
             ("misses", |it| it.read(5, at(4, 0))),
             ("not applied", |it| it.acknowledge(2, None).map(drop)),
             ("output", |it| it.acknowledge(1, Some(at(4, 0))).map(drop)),

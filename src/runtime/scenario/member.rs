@@ -23,6 +23,9 @@ pub(super) struct Member<H> {
     /// Whether its volume was wiped or replaced. Only then may it report lost state.
     pub is_damaged: bool,
     pub is_old_copy: bool,
+    /// Whether it is started with the next release.
+    pub is_upgraded: bool,
+    pub was_upgraded: bool,
     pub starts: u64,
     /// The last error of its addition or removal.
     pub obstacle: String,
@@ -55,6 +58,8 @@ impl<H> Member<H> {
             has_served: false,
             is_damaged: false,
             is_old_copy: false,
+            is_upgraded: false,
+            was_upgraded: false,
             starts: 0,
             obstacle: String::new(),
             next_volume: None,
@@ -133,6 +138,8 @@ fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake
         Exit::Removed if is_wanted => run.fail(format!("a healthy node stopped: {name} reports its removal")),
         Exit::Removed => cluster.member(id, |member| member.is_retired = true),
         Exit::Failed(error) if mistake.is_some() || error.contains(&ErrorKind::StorageFull.to_string()) => {}
+        Exit::Outdated(_) if cluster.service.may_need_next_release() => cluster.member(id, |it| it.is_upgraded = true),
+        Exit::Outdated(error) => run.fail(format!("a rollback failed: {name}: {error}")),
         Exit::Failed(error) => run.fail(format!("a node failed: {name}: {error}")),
         Exit::LostState(evidence) if !is_damaged => run.fail(format!("a healthy node stopped: {name}: {evidence}")),
         Exit::LostState(_) => {

@@ -43,10 +43,11 @@ pub use run::Report;
 
 use super::Encoding;
 use super::env::BoxFuture;
-use super::replica::{DiskStateMachine, MemoryStateMachine, observed};
+use super::replica::{DiskStateMachine, MemoryStateMachine, Upgrade, observed};
 use crate::consensus::replicated_log::StateMachine;
 use crate::event::Data;
 use plan::Step;
+use replica::Release;
 use run::Run;
 use serde::{Serialize, de::DeserializeOwned};
 use service::Service;
@@ -60,6 +61,8 @@ use std::sync::Arc;
 pub struct Scenario {
     operator: Box<dyn Fn(Arc<Run>, Vec<Step>) -> BoxFuture<()> + Send + Sync>,
     encoding: Encoding,
+    /// The releases of a replicated state machine.
+    releases: Vec<Release>,
 }
 
 impl Scenario {
@@ -68,7 +71,7 @@ impl Scenario {
         initial: impl Fn() -> M + Send + Sync + 'static,
         command: impl Fn(u64) -> M::Command + Send + Sync + 'static,
     ) -> Self {
-        Self::of_replicas(observed::in_memory(initial), command)
+        Self::of_replicas(observed::in_memory(initial), false, command)
     }
 
     /// Simulates replicas of a [`StateMachine`]. `initial` returns its initial state.
@@ -76,7 +79,7 @@ impl Scenario {
         initial: impl Fn() -> M + Send + Sync + 'static,
         command: impl Fn(u64) -> M::Command + Send + Sync + 'static,
     ) -> Self {
-        Self::of_replicas(observed::checkable(initial), command)
+        Self::of_replicas(observed::checkable(initial), false, command)
     }
 
     /// Simulates replicas of a [`DiskStateMachine`]. `empty` must return a new machine, which shares no files.
@@ -87,7 +90,7 @@ impl Scenario {
         empty: impl Fn() -> M + Send + Sync + 'static,
         command: impl Fn(u64) -> M::Command + Send + Sync + 'static,
     ) -> Self {
-        Self::of_replicas(observed::on_disk(empty), command)
+        Self::of_replicas(observed::on_disk(empty), true, command)
     }
 
     /// Simulates [replicas](super::crdt::Replica) of an observed-remove set. The elements must be distinct.
@@ -104,6 +107,23 @@ impl Scenario {
     /// configuration to CBOR at a random time, which in some runs is never.
     pub fn encoding(self, encoding: Encoding) -> Self {
         Scenario { encoding, ..self }
+    }
+
+    /// Lets the operator deploy the `next` release of a state machine, and roll it back, between the other faults. Each
+    /// run ends with the deployment complete. `upgrade` must lead to version 1.
+    ///
+    /// # Panics
+    ///
+    /// Panics unless both scenarios simulate a state machine without an upgrade.
+    pub fn upgrade(self, next: Scenario, upgrade: Upgrade) -> Self {
+        let ([first], [next]) = (&self.releases[..], &next.releases[..]) else {
+            panic!("an upgrade needs two scenarios of a state machine, each with one release")
+        };
+        let is_final = next.is_on_disk && upgrade.converts_parts();
+        let (open, upgrade) = (next.opener.clone(), upgrade.numbered());
+        let opener: observed::Opener =
+            Arc::new(move |options, observer| open(options.upgrade(upgrade.clone()), observer));
+        Self::of_releases(vec![first.clone(), Release { opener, is_final, ..next.clone() }]).encoding(self.encoding)
     }
 
     /// Simulates each seed, and returns the reports.
@@ -128,7 +148,7 @@ impl Scenario {
     ///
     /// Panics unless tokio's clock is paused, as in a `#[tokio::test(start_paused = true)]`.
     pub async fn run(&self, seed: u64) -> Report {
-        self.run_plan(seed, plan::generate(seed)).await
+        self.run_plan(seed, plan::generate(seed, self.releases.len() > 1)).await
     }
 
     async fn run_plan(&self, seed: u64, plan: Vec<Step>) -> Report {
@@ -136,7 +156,7 @@ impl Scenario {
     }
 
     async fn shrink(&self, seed: u64, mut report: Report) -> Report {
-        let mut plan = plan::generate(seed);
+        let mut plan = plan::generate(seed, self.releases.len() > 1);
         for size in [16, 4, 1] {
             for start in (0..plan.len()).step_by(size).rev() {
                 let shorter = [&plan[..start], &plan[plan.len().min(start + size)..]].concat();
@@ -153,15 +173,21 @@ impl Scenario {
         Scenario {
             operator: Box::new(move |run, plan| Box::pin(operator::operate(new(&run), run, plan))),
             encoding: Encoding::Cbor,
+            releases: Vec::new(),
         }
     }
 
     fn of_replicas<C: Serialize + DeserializeOwned>(
         opener: observed::Opener,
+        is_on_disk: bool,
         command: impl Fn(u64) -> C + Send + Sync + 'static,
     ) -> Self {
         let command: replica::Workload = Arc::new(move |number, encoding| observed::encode(&command(number), encoding));
-        Self::of(move |run| replica::Replicas::new(run, opener.clone(), command.clone()))
+        Self::of_releases(vec![Release { opener, command, is_on_disk, is_final: false }])
+    }
+
+    fn of_releases(releases: Vec<Release>) -> Self {
+        Scenario { releases: releases.clone(), ..Self::of(move |run| replica::Replicas::new(run, releases.clone())) }
     }
 }
 

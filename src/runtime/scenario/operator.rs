@@ -146,6 +146,17 @@ impl<S: Service> Target<S> {
                 let mistake = [Mistake::ClusterName, Mistake::Engine, Mistake::NoJoin][self.random.below(3)].clone();
                 self.misconfigure(mistake).await;
             }
+            Action::Deploy => S::deploy(&cluster, id, true).await,
+            Action::RollBack => S::deploy(&cluster, id, false).await,
+            Action::DeployEverywhere => {
+                for id in cluster.those(|member| !member.is_retired) {
+                    S::deploy(&cluster, id, true).await;
+                }
+                sleep(self.duration / 2).await;
+                for id in (0..cluster.size()).filter(|_| cluster.run.one_in(2)) {
+                    S::deploy(&cluster, id, false).await;
+                }
+            }
             Action::Maintain => S::maintain(&cluster).await,
             Action::Replace | Action::Wipe | Action::ForeignCluster | Action::Rebuild => {}
         }

@@ -29,6 +29,11 @@ pub(super) enum Action {
     ForeignCluster,
     Maintain,
     Rebuild,
+    /// Restarts a member with the next release.
+    Deploy,
+    /// Does that on all members, and soon rolls back some.
+    DeployEverywhere,
+    RollBack,
 }
 
 /// Each action with its weight.
@@ -67,7 +72,7 @@ pub(super) struct Step {
 }
 
 /// Each run has a random subset of the actions, because some actions mask the effects of others.
-pub(super) fn generate(seed: u64) -> Vec<Step> {
+pub(super) fn generate(seed: u64, deploys: bool) -> Vec<Step> {
     let (mut random, mut time, mut actions) = (Random::new(!seed), Duration::ZERO, vec![Action::Kill]);
     let odds = 2 + random.below(3);
     for (action, weight) in ACTIONS.into_iter().filter(|_| random.below(odds) == 0) {
@@ -78,5 +83,15 @@ pub(super) fn generate(seed: u64) -> Vec<Step> {
         time += Duration::from_millis(random.below(longest) as u64);
         Step { time, action: actions[random.below(actions.len())], seed: random.next_number() }
     };
-    (0..STEPS).map(step).collect()
+    let mut plan: Vec<_> = (0..STEPS).map(step).collect();
+    for _ in 0..if deploys { STEPS / 3 } else { 0 } {
+        let action = match random.below(8) {
+            0 => Action::DeployEverywhere,
+            1..4 => Action::RollBack,
+            _ => Action::Deploy,
+        };
+        plan.push(Step { time: plan[random.below(STEPS)].time, action, seed: random.next_number() });
+    }
+    plan.sort_by_key(|step| step.time);
+    plan
 }

@@ -7,12 +7,13 @@ use super::run::{OPERATOR, Run};
 use super::service::{Exit, Service};
 use crate::runtime::env::lock;
 use crate::runtime::env::simulated::{disk, thread};
-use crate::runtime::replica::observed::{Command, Observer, Opener, Output};
+use crate::runtime::replica::observed::{self, Command, Observer, Opener, Output};
 use crate::runtime::replica::{self, Engine, Error, Options, Outcome, Replica, Session};
 use crate::runtime::{Config, Encoding};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::timeout;
@@ -24,9 +25,22 @@ pub(super) type Workload = Arc<dyn Fn(u64, Encoding) -> Vec<u8> + Send + Sync>;
 
 type Handle = Replica<Command, Output>;
 
+/// A version of the application.
+#[derive(Clone)]
+pub(super) struct Release {
+    pub opener: Opener,
+    pub command: Workload,
+    pub is_on_disk: bool,
+    /// Whether it converts its own files, and so cannot be rolled back.
+    pub is_final: bool,
+}
+
 pub(super) struct Replicas {
-    opener: Opener,
-    command: Workload,
+    releases: Vec<Release>,
+    /// Whether the cluster was founded with the next release.
+    starts_upgraded: bool,
+    /// Whether all members that were sure to count have been started with it at some time.
+    was_deployed: AtomicBool,
     engine: Engine,
     founders: usize,
     log_bytes: u64,
@@ -37,8 +51,8 @@ pub(super) struct Replicas {
     acknowledged: Mutex<BTreeMap<usize, u64>>,
     /// The last backup, with its index.
     backup: Mutex<Option<(PathBuf, u64)>>,
-    /// The sessions that no client is using, each with its command whose outcome is unknown.
-    sessions: Mutex<Vec<(Session, Option<Command>)>>,
+    /// The sessions that no client is using, each with its command whose outcome is unknown, and its version.
+    sessions: Mutex<Vec<(Session, Option<(u32, Command)>)>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -58,15 +72,16 @@ enum Origin {
 }
 
 impl Replicas {
-    pub fn new(run: &Run, opener: Opener, command: Workload) -> Self {
+    pub fn new(run: &Run, releases: Vec<Release>) -> Self {
         let engine = if run.one_in(4) { Engine::MultiPaxos } else { Engine::Raft };
         let founders = [1, 2, 3, 3, 3, 5][run.world.below(6)];
         let log_bytes = [4 << 10, 4 << 10, 16 << 10, 16 << 20][run.world.below(4)];
         let deployment = [Deployment::Default, Deployment::Declared, Deployment::Orchestrated][run.world.below(3)];
         let (origin, (ledger, acknowledged, backup, sessions)) = (Origin::Empty, Default::default());
         Replicas {
-            opener,
-            command,
+            releases,
+            starts_upgraded: false,
+            was_deployed: false.into(),
             engine,
             founders,
             log_bytes,
@@ -80,9 +95,9 @@ impl Replicas {
     }
 
     fn with(&self, founders: usize, origin: Origin, ledger: Ledger) -> Self {
-        let (opener, command, ledger) = (self.opener.clone(), self.command.clone(), Arc::new(Mutex::new(ledger)));
-        let (acknowledged, backup, sessions) = Default::default();
-        Replicas { opener, command, founders, origin, ledger, acknowledged, backup, sessions, ..*self }
+        let (releases, ledger) = (self.releases.clone(), Arc::new(Mutex::new(ledger)));
+        let (acknowledged, backup, sessions, was_deployed) = Default::default();
+        Replicas { releases, was_deployed, founders, origin, ledger, acknowledged, backup, sessions, ..*self }
     }
 }
 
@@ -124,10 +139,11 @@ impl Cluster<Replicas> {
         Observer { on_apply, file: self.directory(id).with_file_name(MACHINE), survivor }
     }
 
-    fn new_command(&self) -> Command {
+    fn new_command(&self, replica: &Handle) -> Command {
         let number = self.run.next_number();
         lock(&self.service.ledger).propose(number);
-        (number, (self.service.command)(number, self.run.encoding().unwrap_or(Encoding::Cbor)))
+        let release = &self.service.releases[observed::version(replica) as usize];
+        (number, (release.command)(number, self.run.encoding().unwrap_or(Encoding::Cbor)))
     }
 
     /// Returns whether the result says that the command was applied.
@@ -143,7 +159,7 @@ impl Cluster<Replicas> {
     }
 
     async fn propose(&self, id: usize, replica: &Handle) -> Result<(), Error> {
-        let command = self.new_command();
+        let command = self.new_command(replica);
         let (number, result) = (command.0, replica.propose(command).await);
         self.on_result(id, number, &result);
         if result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
@@ -161,16 +177,16 @@ impl Cluster<Replicas> {
 
     /// After an unknown outcome, a client retries, skips the command, or goes on without skipping it.
     async fn propose_once(&self, id: usize, replica: &Handle) -> Option<()> {
-        let idle = lock(&self.service.sessions).pop();
+        let (idle, version) = (lock(&self.service.sessions).pop(), observed::version(replica));
         let (mut session, pending) = match idle {
             Some(idle) => idle,
             None => (timeout(self.run.deadline(), replica.open_session()).await.ok()?.ok()?, None),
         };
-        let pending = pending.filter(|_| !self.run.one_in(3));
+        let pending = pending.filter(|(of, _)| *of == version && !self.run.one_in(3)).map(|(_, command)| command);
         if pending.is_none() && self.run.one_in(2) {
             session.skip();
         }
-        let (command, mut stored) = (pending.unwrap_or_else(|| self.new_command()), session.clone());
+        let (command, mut stored) = (pending.unwrap_or_else(|| self.new_command(replica)), session.clone());
         let result = timeout(self.run.deadline(), replica.propose_once(&mut session, command.clone())).await;
         let is_applied = result.as_ref().is_ok_and(|result| self.on_result(id, command.0, result));
         if let Ok(Ok(output)) = result
@@ -186,7 +202,7 @@ impl Cluster<Replicas> {
             self.run.check(lock(&self.service.ledger).refuse(command.0));
         }
         let is_pending = !is_applied && !matches!(result, Ok(Err(Error::NotARetry)));
-        lock(&self.service.sessions).push((session, is_pending.then_some(command)));
+        lock(&self.service.sessions).push((session, is_pending.then_some((version, command))));
         Some(())
     }
 
@@ -199,6 +215,11 @@ impl Cluster<Replicas> {
             (Some(member), false) => replica.remove(member.id).await,
             (None, false) => Ok(()),
         }
+    }
+
+    fn note_deployment(&self) {
+        let is_blocked = !self.those(|member| member.is_healthy() && !member.was_upgraded).is_empty();
+        self.service.was_deployed.fetch_or(!is_blocked, Relaxed);
     }
 
     async fn back_up(&self, replica: &Handle) {
@@ -221,6 +242,10 @@ impl Service for Replicas {
 
     fn founders(&self) -> usize {
         self.founders
+    }
+
+    fn may_need_next_release(&self) -> bool {
+        self.releases.get(1).is_some_and(|next| next.is_final || self.was_deployed.load(Relaxed))
     }
 
     fn can_change_members(&self) -> bool {
@@ -251,7 +276,9 @@ impl Service for Replicas {
     fn successor(cluster: &Cluster<Self>) -> Option<Self> {
         let (service, run, ledger) = (&cluster.service, &cluster.run, lock(&cluster.service.ledger));
         let survivor = run.pick(&cluster.those(|member| member.has_served && !member.is_damaged));
-        Some(match (lock(&service.backup).clone().filter(|_| survivor.is_none() || !run.one_in(3)), survivor) {
+        let starts_upgraded = service.starts_upgraded || !cluster.those(|member| member.was_upgraded).is_empty();
+        let successor = match (lock(&service.backup).clone().filter(|_| survivor.is_none() || !run.one_in(3)), survivor)
+        {
             (Some((file, index)), _) => {
                 service.with(1 + run.world.below(3), Origin::Backup(file), ledger.fork(index, false))
             }
@@ -260,12 +287,16 @@ impl Service for Replicas {
                 service.with(1, Origin::Survivor(cluster.directory(id)), ledger.fork(index, true))
             }
             (None, None) => service.unrelated(),
-        })
+        };
+        Some(Replicas { starts_upgraded, ..successor })
     }
 
     async fn open(cluster: &Cluster<Self>, config: Config, mistake: Option<Mistake>) -> Result<Handle, Exit> {
         let observer = cluster.observer(config.id);
-        Ok((cluster.service.opener)(cluster.options(config, mistake), observer).await?)
+        let is_next = cluster.service.starts_upgraded || cluster.member(config.id, |member| member.is_upgraded);
+        cluster.member(config.id, |member| member.was_upgraded |= is_next);
+        cluster.note_deployment();
+        Ok((cluster.service.releases[usize::from(is_next)].opener)(cluster.options(config, mistake), observer).await?)
     }
 
     async fn stopped(replica: &Handle) -> Exit {
@@ -277,6 +308,7 @@ impl Service for Replicas {
     }
 
     async fn change(cluster: &Cluster<Self>, id: usize, adds: bool) -> Result<(), String> {
+        cluster.note_deployment();
         let mut others = cluster.serving();
         others.retain(|(other, _)| cluster.member(*other, |member| member.is_added));
         let (_, replica) = cluster.run.pick(&others).ok_or("no member runs")?;
@@ -290,6 +322,24 @@ impl Service for Replicas {
             cluster.member(id, |member| member.kill());
         }
         changed.map_err(|error| error.to_string())
+    }
+
+    /// Founders must have the same program until the cluster has served.
+    async fn deploy(cluster: &Cluster<Self>, id: usize, is_next: bool) {
+        let service = &cluster.service;
+        let may_change =
+            service.releases.len() > 1 && !service.starts_upgraded && !lock(&service.acknowledged).is_empty();
+        if !may_change || cluster.member(id, |it| std::mem::replace(&mut it.is_upgraded, is_next)) == is_next {
+            return;
+        }
+        let handle = cluster.member(id, |member| member.handle.clone()).filter(|_| cluster.run.one_in(2));
+        let (stop, start) =
+            (if handle.is_some() { "shut down" } else { "kill" }, if is_next { "upgrade" } else { "roll back" });
+        cluster.run.note(format!("{stop} and {start} {}", cluster.name(id)));
+        match handle {
+            Some(replica) => Self::shutdown(&replica).await,
+            None => cluster.member(id, |member| member.kill()),
+        }
     }
 
     async fn maintain(cluster: &Cluster<Self>) {
@@ -323,6 +373,12 @@ impl Service for Replicas {
         for (id, replica) in members {
             let served = async { cluster.propose(*id, replica).await.and(cluster.read(replica).await) };
             verdict = verdict.and(served.await.map_err(|error| format!("{}: {error}", cluster.name(*id))));
+            if replica.status().borrow().version as usize + 1 < cluster.service.releases.len() {
+                verdict = verdict.and(Err(format!("{}: the next release has not taken effect", cluster.name(*id))));
+            }
+        }
+        for id in cluster.those(|member| !member.is_retired) {
+            Self::deploy(cluster, id, true).await;
         }
         verdict
     }
@@ -335,6 +391,7 @@ impl From<Error> for Exit {
             Error::Unavailable(_) => Exit::Stopped,
             Error::Removed => Exit::Removed,
             Error::LostState(evidence) => Exit::LostState(evidence),
+            error if error.to_string().contains("run a newer") => Exit::Outdated(error.to_string()),
             error => Exit::Failed(error.to_string()),
         }
     }

@@ -20,6 +20,11 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
 
     fn founders(&self) -> usize;
 
+    /// Returns whether the cluster may have data that only the next release reads.
+    fn may_need_next_release(&self) -> bool {
+        false
+    }
+
     fn can_change_members(&self) -> bool {
         true
     }
@@ -58,6 +63,11 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
     /// Makes one attempt to add or remove a member.
     fn change(cluster: &Cluster<Self>, id: usize, adds: bool) -> impl Future<Output = Result<(), String>> + Send;
 
+    /// Restarts a member with the next release of the application, or with the first, if the service has two.
+    fn deploy(_cluster: &Cluster<Self>, _id: usize, _is_next: bool) -> impl Future<Output = ()> + Send {
+        async {}
+    }
+
     /// Does routine work, such as a backup.
     fn maintain(_cluster: &Cluster<Self>) -> impl Future<Output = ()> + Send {
         async {}
@@ -78,6 +88,8 @@ pub(super) enum Exit {
     Stopped,
     Removed,
     LostState(String),
+    /// The program is older than the data.
+    Outdated(String),
     Failed(String),
 }
 

@@ -2,15 +2,18 @@
 
 use super::receiver::TIMEOUT;
 use crate::runtime::env::thread::Receiver;
+use crate::runtime::node;
+use crate::runtime::replica::Error;
 use crate::runtime::replica::call::{Call, Committed, Input};
 use crate::runtime::replica::shared::Shared;
-use crate::runtime::replica::transfer::Transfer;
+use crate::runtime::replica::transfer::{Item, Transfer};
 use stateright::actor::Id;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::mpsc::RecvTimeoutError;
 use std::time::Duration;
 use tokio::sync::mpsc::UnboundedSender;
+use tokio::time::Instant;
 
 pub(super) enum Work<O> {
     Committed(Committed<O>),
@@ -44,5 +47,30 @@ impl<O> Mailbox<O> {
     /// Waits for new work.
     pub fn receive(&mut self, timeout: Duration) -> Result<Work<O>, RecvTimeoutError> {
         self.inbox.recv_timeout(timeout)
+    }
+
+    /// Takes work while the machine waits for a peer's state. That peer may be waiting for this one's.
+    pub fn defer(&mut self, work: Work<O>) {
+        match work {
+            Work::Committed(_) | Work::Local(_) => self.deferred.push_back(work),
+            Work::Received(peer, Transfer::Fetch(at)) => {
+                self.send(Input::Send(peer, Transfer::Item(at, Item::Unknown)))
+            }
+            // Their senders repeat these.
+            Work::Behind(..) | Work::Received(..) => {}
+        }
+    }
+
+    /// Defers all work for a while. Fails if the replica stops.
+    pub fn pause(&mut self, duration: Duration) -> Result<(), Error> {
+        let end = Instant::now() + duration;
+        while Instant::now() < end {
+            match self.receive(end - Instant::now()) {
+                Ok(work) => self.defer(work),
+                Err(RecvTimeoutError::Timeout) => break,
+                Err(RecvTimeoutError::Disconnected) => return Err(node::Error::ShutDown.into()),
+            }
+        }
+        Ok(())
     }
 }

@@ -4,6 +4,7 @@
 //! until the machine reports them as durable, so compaction never loses one.
 
 mod answers;
+mod auditor;
 mod mailbox;
 mod outputs;
 mod receiver;
@@ -85,9 +86,9 @@ impl<O: Send + 'static> Applier<O> {
             bytes += weight;
         }
         self.release();
-        let has_calls = !committed.proposals.is_empty() || !committed.reads.is_empty();
+        let is_urgent = !(committed.proposals.is_empty() && committed.reads.is_empty() && committed.updates.is_empty());
         self.held = Some((committed, bytes));
-        if has_calls || bytes > self.shared.limits.batch() / 8 || self.shared.subscribers.any() {
+        if is_urgent || bytes > self.shared.limits.batch() / 8 || self.shared.subscribers.any() {
             self.release();
         }
     }

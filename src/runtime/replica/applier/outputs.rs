@@ -36,6 +36,11 @@ impl<A: Application> Outputs<A> {
         kept.as_ref().and_then(A::clone_output).or_else(|| kept.take())
     }
 
+    /// Returns whether a retry would have to replay the journal that follows this index.
+    pub fn need_journal(&self, base: u64) -> bool {
+        self.sessions.values().any(|(index, output)| *index > base && output.is_none())
+    }
+
     /// One replay recovers the outputs of all sessions, since many clients often lose their responses together.
     fn replay(&mut self, needed: u64, machine: &A) {
         let start = Instant::now();

@@ -19,16 +19,18 @@ pub(super) struct Receiver {
     peer: Id,
     /// The next item.
     cursor: Cursor,
+    /// The longest wait for an item.
+    limit: Duration,
 }
 
 impl Receiver {
-    pub fn new(peer: Id) -> Self {
-        Receiver { peer, cursor: Cursor { transfer: env::random(), item: 0 } }
+    pub fn new(peer: Id, limit: Duration) -> Self {
+        Receiver { peer, limit, cursor: Cursor { transfer: env::random(), item: 0 } }
     }
 
     /// Blocks until the next item arrives. Returns `None` if the transfer is given up, or the replica stops.
     ///
-    /// A peer may take any time for an item, as long as it is connected and no other peer offers its state.
+    /// A peer may take up to the limit for an item, as long as it is connected and no other peer offers its state.
     pub fn next<O>(&mut self, mailbox: &mut Mailbox<O>) -> Option<Item> {
         if self.cursor.item == 0 {
             self.request(mailbox);
@@ -45,15 +47,15 @@ impl Receiver {
                     }
                     return Some(item);
                 }
-                Ok(work @ (Work::Committed(_) | Work::Local(_))) => mailbox.deferred.push_back(work),
                 Ok(Work::Behind(other, _)) if other != self.peer && start.elapsed() > mailbox.switch_timeout => {
                     mailbox.switch_timeout *= 2;
                     return None;
                 }
-                // Their senders repeat these.
-                Ok(Work::Behind(..) | Work::Received(..)) => {}
+                Ok(work) => mailbox.defer(work),
                 Err(RecvTimeoutError::Timeout) => {
-                    if start.elapsed() >= TIMEOUT && !mailbox.shared.reachable().contains(self.peer) {
+                    if start.elapsed()
+                        >= if mailbox.shared.reachable().contains(self.peer) { self.limit } else { TIMEOUT }
+                    {
                         return None;
                     }
                     self.request(mailbox);
@@ -63,6 +65,12 @@ impl Receiver {
                 Err(RecvTimeoutError::Disconnected) => return None,
             }
         }
+    }
+
+    /// Lets the sender release its snapshot and its spool.
+    pub fn cancel<O>(mut self, mailbox: &Mailbox<O>) {
+        self.cursor.item = Cursor::CANCEL;
+        self.request(mailbox);
     }
 
     fn request<O>(&self, mailbox: &Mailbox<O>) {

@@ -3,7 +3,8 @@
 use super::spool::Spool;
 use crate::runtime::Encoding;
 use crate::runtime::replica::MachineError;
-use crate::runtime::replica::encoding::{Blob, Chunks};
+use crate::runtime::replica::encoding::{self, Blob, Chunks, Values};
+use crate::runtime::replica::format::tag;
 use crate::runtime::replica::transfer::{Cursor, Item};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -11,29 +12,39 @@ use tokio::time::Instant;
 /// The time without a request after which a transfer to an unreachable peer is given up.
 const IDLE: Duration = Duration::from_secs(60);
 
+/// A snapshot, and the commands that the machine has applied since.
+pub(super) struct Source {
+    pub index: u64,
+    pub version: u32,
+    pub encoding: Encoding,
+    pub chunks: Chunks<'static>,
+    pub commands: Values,
+}
+
 pub(super) struct Sender {
     /// The last item, which may be requested again.
     last: (Cursor, Item),
     requested: Instant,
+    version: u32,
     encoding: Encoding,
     /// The rest of the snapshot.
     chunks: Option<Chunks<'static>>,
-    /// The bytes of the snapshot that were sent.
+    commands: Values,
+    /// The bytes of the source that were sent.
     sent: u64,
-    /// The commands since the snapshot, until the receiver has caught up.
+    /// The commands since the transfer began, until the receiver has caught up.
     spool: Option<Spool>,
 }
 
 impl Sender {
-    pub fn new(cursor: Cursor, begin: Item, encoding: Encoding, chunks: Chunks<'static>, spool: Spool) -> Self {
-        Sender {
-            last: (cursor, begin),
-            encoding,
-            requested: Instant::now(),
-            chunks: Some(chunks),
-            spool: Some(spool),
-            sent: 0,
-        }
+    pub fn new(cursor: Cursor, source: Source, spool: Spool) -> Self {
+        let Source { index, version, encoding, chunks, commands } = source;
+        let begin = match tag(version, encoding) {
+            0 => Item::Begin(index),
+            tag => Item::BeginVersion(index, tag),
+        };
+        let (last, requested) = ((cursor, begin), Instant::now());
+        Sender { last, requested, version, encoding, chunks: Some(chunks), commands, spool: Some(spool), sent: 0 }
     }
 
     pub fn serves(&self, cursor: Cursor) -> bool {
@@ -47,7 +58,11 @@ impl Sender {
     /// Records a command that the machine has applied. Returns whether the transfer can go on.
     ///
     /// Once more bytes wait than the snapshot had, the follower is not catching up, and a new snapshot is cheaper.
-    pub fn record(&mut self, command: &Blob) -> bool {
+    pub fn record(&mut self, version: u32, command: &Blob) -> bool {
+        if version != self.version {
+            // The receiver needs the log to know the version of a command.
+            self.spool = None;
+        }
         let Some(command) = command.clone().extract(self.encoding) else { return false };
         let recorded = self.spool.as_mut().map_or(Ok(()), |spool| spool.push(&command, self.sent));
         recorded.inspect_err(|error| tracing::error!("snapshot transfer aborted: {error}")).is_ok()
@@ -67,6 +82,17 @@ impl Sender {
             let Some(chunk) = chunks.next() else { return Ok(Item::EndOfSnapshot) };
             self.chunks = Some(chunks);
             return chunk.inspect(|chunk| self.sent += chunk.weight()).map(Item::Chunk);
+        }
+        let (mut commands, end) = (Vec::new(), self.sent + size);
+        while self.sent < end
+            && let Some(command) = self.commands.next()
+        {
+            let command = Blob::from(encoding::extract(&command?, self.encoding)?);
+            self.sent += command.weight();
+            commands.push(command);
+        }
+        if !commands.is_empty() {
+            return Ok(Item::Commands(commands));
         }
         let Some(mut spool) = self.spool.take() else { return Ok(Item::End) };
         Ok(match spool.pop(size) {

@@ -1,21 +1,24 @@
 //! The loop of the machine's thread.
 
+mod transfers;
+mod upgrade;
+
 use super::answers::Answers;
+use super::auditor::{Auditor, Sample};
 use super::mailbox::{Mailbox, Work};
 use super::outputs::Outputs;
-use super::receiver::Receiver;
 use super::sender::Sender;
-use super::spool::{self, Spool};
+use super::spool;
 use crate::runtime::Encoding;
 use crate::runtime::env::{self, lock};
-use crate::runtime::replica::application::{Application, NoSpace, restore};
+use crate::runtime::replica::application::{Application, Invocation, NoSpace};
 use crate::runtime::replica::call::{Action, Call, Committed, Export, Input, Task};
 use crate::runtime::replica::encoding::{Blob, Chunks, Unencodable};
 use crate::runtime::replica::error::catch_panic;
-use crate::runtime::replica::format::tag;
+use crate::runtime::replica::format::untag;
+use crate::runtime::replica::journal::Journal;
 use crate::runtime::replica::shared::Shared;
-use crate::runtime::replica::stand_in::Image;
-use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
+use crate::runtime::replica::transfer::Transfer;
 use crate::runtime::replica::{Error, MachineError};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -26,8 +29,11 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The time without work after which the machine is flushed, and after which a flush to a full disk is repeated.
+/// The time without commands after which the machine is flushed, and after which a flush to a full disk is repeated.
 const IDLE: Duration = Duration::from_secs(1);
+
+/// The minimum time between two rounds of periodic work.
+const POLL: Duration = Duration::from_millis(100);
 
 /// The bytes of a chunk of a backup.
 const EXPORTED: usize = 1 << 20;
@@ -40,8 +46,13 @@ pub(super) struct Thread<A: Application> {
     applied: u64,
     /// The bytes of commands since the last flush.
     unflushed: u64,
+    /// The applied index, and the time when it last changed.
+    progress: (u64, Instant),
     /// The time of the last flush, if it has found the disk full.
     full_since: Option<Instant>,
+    upgrade: upgrade::Progress,
+    auditor: Auditor,
+    next_poll: Instant,
     outputs: Outputs<A>,
     answers: Answers<A::Output>,
     shared: Arc<Shared>,
@@ -52,42 +63,71 @@ impl<A: Application> Thread<A> {
     pub fn new(machine: A, mailbox: Mailbox<A::Output>, answers: Answers<A::Output>) -> Self {
         let (shared, outputs, (senders, exports)) = (mailbox.shared.clone(), Outputs::new(), Default::default());
         let applied = shared.applied.load(Relaxed);
-        Thread { senders, exports, machine, applied, unflushed: 0, full_since: None, outputs, answers, shared, mailbox }
+        Thread {
+            senders,
+            exports,
+            machine,
+            applied,
+            unflushed: 0,
+            progress: (applied, Instant::now()),
+            full_since: None,
+            upgrade: upgrade::Progress::new(shared.participant),
+            auditor: Auditor::new(shared.clone()),
+            next_poll: Instant::now(),
+            outputs,
+            answers,
+            shared,
+            mailbox,
+        }
     }
 
     /// Runs until the driver disconnects, or the machine fails.
     pub fn run(mut self) -> Result<(), Error> {
         spool::remove_leftovers(&self.shared.directory);
+        self.repair()?;
         loop {
-            match self.mailbox.deferred.pop_front().map_or_else(|| self.mailbox.receive(IDLE), Ok) {
+            let version = self.machine.journal().map_or(self.shared.upgrades.version(), |journal| journal.version);
+            self.shared.journal_version.store(version, Relaxed);
+            self.shared.is_replacing.store(false, Relaxed);
+            let timeout = if self.is_upgrading() { POLL } else { IDLE };
+            match self.mailbox.deferred.pop_front().map_or_else(|| self.mailbox.receive(timeout), Ok) {
                 Ok(Work::Committed(committed)) => self.on_committed(committed)?,
                 Ok(Work::Local(call)) => self.perform(call).map_err(Error::machine)?,
                 Ok(Work::Behind(peer, index)) => self.on_behind(peer, index).map_err(Error::machine)?,
-                Ok(Work::Received(peer, Transfer::Fetch(at))) => match self.on_fetch(peer, at) {
-                    Err(error) if error.is::<Unencodable>() => {
-                        self.shared.note(error.to_string());
-                        self.senders.remove(&peer);
-                        self.mailbox.send(Input::Send(peer, Transfer::Item(at, Item::Unknown)));
-                    }
-                    served => served.map_err(Error::machine)?,
-                },
-                Ok(Work::Received(_, Transfer::Item(..))) => {}
-                Err(RecvTimeoutError::Timeout) if self.unflushed == 0 => {}
-                Err(RecvTimeoutError::Timeout) => self.flush().map_err(Error::machine)?,
+                Ok(Work::Received(peer, Transfer::Fetch(at))) => self.on_fetch(peer, at).map_err(Error::machine)?,
+                Ok(Work::Received(_, Transfer::Item(..))) | Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) if env::is_killed() => return Ok(()),
-                Err(RecvTimeoutError::Disconnected) => return self.close().map_err(Error::machine),
+                Err(RecvTimeoutError::Disconnected) => return self.checkpoint().map_err(Error::machine),
             }
             self.answers.send();
-            if self.full_since.is_some() {
-                self.flush().map_err(Error::machine)?;
+            if self.progress.0 != self.applied {
+                self.progress = (self.applied, Instant::now());
             }
-            self.senders.retain(|peer, sender| !sender.is_idle() || self.shared.reachable().contains(*peer));
+            if Instant::now() >= self.next_poll {
+                self.poll()?;
+            }
             self.exports.retain(|(export, _)| export.strong_count() > 0);
         }
     }
 
+    fn poll(&mut self) -> Result<(), Error> {
+        self.next_poll = Instant::now() + POLL;
+        if self.full_since.is_some() {
+            self.flush().map_err(Error::machine)?;
+        } else if self.unflushed > 0 && self.progress.1.elapsed() >= IDLE {
+            let is_cheap = |journal: &Journal| journal.is_small() && !self.outputs.need_journal(journal.base);
+            let takes_snapshot = self.machine.journal().is_some_and(is_cheap);
+            if takes_snapshot { self.checkpoint() } else { self.flush() }.map_err(Error::machine)?;
+        }
+        self.senders.retain(|peer, sender| !sender.is_idle() || self.shared.reachable().contains(*peer));
+        if let Some(marker) = self.auditor.poll(self.applied)? {
+            self.mailbox.send(Input::Propose(marker));
+        }
+        self.poll_upgrade()
+    }
+
     /// A snapshot spares the next start a replay, which a changed `apply` would give another result.
-    fn close(&mut self) -> Result<(), MachineError> {
+    fn checkpoint(&mut self) -> Result<(), MachineError> {
         self.flush()?;
         if self.shared.members.deleted().is_none() {
             self.saving(A::checkpoint).unwrap_or_else(|error| tracing::warn!("{error}"));
@@ -96,8 +136,11 @@ impl<A: Application> Thread<A> {
     }
 
     fn on_committed(&mut self, committed: Committed<A::Output>) -> Result<(), Error> {
-        let Committed { first, image, commands, mut proposals, reads } = committed;
+        let Committed { first, image, commands, mut updates, mut proposals, reads } = committed;
         self.follow_encoding();
+        if let Some(versions) = updates.versions {
+            (self.upgrade.versions, self.next_poll) = (versions, Instant::now());
+        }
         if let Some(image) = image.filter(|image| image.index > self.applied) {
             self.install(image).map_err(Error::machine)?;
         }
@@ -112,6 +155,7 @@ impl<A: Application> Thread<A> {
             while let Some((earlier, call)) = proposals.next_if(|(proposed, _)| *proposed < index) {
                 self.answer_retry(earlier, call);
             }
+            self.between_commands(&mut updates.marker)?;
             if index <= self.applied {
                 continue;
             }
@@ -133,6 +177,7 @@ impl<A: Application> Thread<A> {
         }
         proposals.for_each(|(index, call)| self.answer_retry(index, call));
         self.answers.send();
+        self.between_commands(&mut updates.marker)?;
         reads.into_iter().try_for_each(|call| self.perform(call)).map_err(Error::machine)
     }
 
@@ -184,23 +229,42 @@ impl<A: Application> Thread<A> {
         Ok(())
     }
 
-    fn apply(&mut self, version: u32, command: &Blob) -> Result<A::Output, MachineError> {
-        let converted = self.shared.upgrades.command(version, command)?;
-        let command = converted.as_ref();
-        let output = self.machine.apply(self.applied + 1, command.bytes())?;
-        self.advance_to(self.applied + 1);
-        self.unflushed += command.weight();
-        self.shared.subscribers.publish(self.applied, command);
-        self.senders.retain(|_, sender| sender.record(command));
+    fn apply(&mut self, tag: u32, command: &Blob) -> Result<A::Output, MachineError> {
+        let current = self.shared.upgrades.command(tag, command)?;
+        let version = self.version_for(untag(tag).0);
+        let is_old = version < self.shared.upgrades.version();
+        let old = is_old.then(|| self.shared.upgrades.command_in(version, tag, command)).transpose()?;
+        let (index, stored) = (self.applied + 1, old.as_ref().unwrap_or(&current));
+        let output =
+            self.machine.apply(Invocation { index, version, command: current.bytes(), stored: stored.bytes() })?;
+        self.advance_to(index);
+        self.unflushed += current.weight();
+        self.shared.subscribers.publish(index, &current);
+        self.senders.retain(|_, sender| sender.record(version, stored));
         Ok(output)
     }
 
-    fn install(&mut self, Image { index, chunks }: Image) -> Result<(), MachineError> {
-        self.drop_snapshots();
-        restore(&mut self.machine, (index, 0), &self.shared.upgrades, &mut chunks.into_iter().map(Ok))?;
-        self.advance_to(index);
-        self.shared.subscribers.skip_to(index);
-        self.flush()
+    /// Does what the log has after the last applied command.
+    fn between_commands(&mut self, marker: &mut Option<u64>) -> Result<(), Error> {
+        self.activate()?;
+        if marker.take_if(|index| *index == self.applied).is_some() && self.auditor.wants_sample() {
+            self.sample().map_err(Error::machine)?;
+        }
+        Ok(())
+    }
+
+    fn sample(&mut self) -> Result<(), MachineError> {
+        let start = Instant::now();
+        let digest = match self.saving(|machine| machine.digest()) {
+            Err(error) if !A::IS_ON_DISK => {
+                tracing::error!("cannot compare the state with the other replicas: {error}");
+                None
+            }
+            digest => digest.inspect(|digest| self.auditor.is_enabled = digest.is_some())?,
+        };
+        let (index, format, is_on_trial) = (self.applied, self.state_format(), self.is_on_trial());
+        self.auditor.record(digest.map(|digest| Sample { index, format, is_on_trial, digest }), start.elapsed());
+        Ok(())
     }
 
     /// Calls a method in which a machine in memory may take a snapshot.
@@ -214,8 +278,10 @@ impl<A: Application> Thread<A> {
 
     /// Must not be called before the replica is admitted, and so knows the encoding.
     fn follow_encoding(&mut self) {
-        if self.shared.members.encoding() == Encoding::Cbor {
-            self.machine.use_cbor();
+        if self.shared.members.encoding() == Encoding::Cbor
+            && let Some(journal) = self.machine.journal_mut()
+        {
+            journal.use_cbor();
         }
     }
 
@@ -243,77 +309,6 @@ impl<A: Application> Thread<A> {
                 flushed?;
                 (self.unflushed, self.full_since) = (0, None);
                 self.mailbox.send(Input::Stored(self.applied));
-            }
-        }
-        Ok(())
-    }
-
-    fn on_fetch(&mut self, peer: Id, cursor: Cursor) -> Result<(), MachineError> {
-        let size = self.shared.limits.batch();
-        if cursor.item == 0 && self.senders.get(&peer).is_none_or(|sender| !sender.serves(cursor)) {
-            self.senders.remove(&peer);
-            let encoding = self.shared.members.encoding();
-            let begin = match tag(self.shared.upgrades.version(), encoding) {
-                0 => Item::Begin(self.applied),
-                version => Item::BeginVersion(self.applied, version),
-            };
-            let spool = Spool::new(&self.shared.directory, peer, self.shared.limits.spool());
-            let chunks = self.saving(|machine| machine.snapshot(size as usize, encoding))?;
-            self.senders.insert(peer, Sender::new(cursor, begin, encoding, chunks, spool));
-        }
-        let item = match self.senders.get_mut(&peer).filter(|sender| sender.serves(cursor)) {
-            Some(sender) => sender.item(cursor, size)?,
-            None => Some(Item::Unknown),
-        };
-        item.into_iter().for_each(|item| self.mailbox.send(Input::Send(peer, Transfer::Item(cursor, item))));
-        Ok(())
-    }
-
-    /// Makes the machine durable up to this index, with the peer's state if necessary. If the transfer breaks, the
-    /// engine's retransmission leads here again.
-    fn on_behind(&mut self, peer: Id, index: u64) -> Result<(), MachineError> {
-        if self.applied < index {
-            self.follow_encoding();
-            self.drop_snapshots();
-            self.fetch(Receiver::new(peer))?;
-        }
-        self.flush()
-    }
-
-    fn fetch(&mut self, mut receiver: Receiver) -> Result<(), MachineError> {
-        let (index, version) = match receiver.next(&mut self.mailbox) {
-            Some(Item::Begin(index)) if index > self.applied => (index, 0),
-            Some(Item::BeginVersion(index, version)) if index > self.applied => (index, version),
-            _ => return Ok(()),
-        };
-        let (mut is_whole, mut is_broken) = (false, false);
-        let mut chunks = iter::from_fn(|| match (!is_broken).then(|| receiver.next(&mut self.mailbox)).flatten() {
-            Some(Item::Chunk(chunk)) => Some(Ok(chunk)),
-            Some(Item::EndOfSnapshot) => {
-                is_whole = true;
-                None
-            }
-            _ => {
-                is_broken = true;
-                Some(Err("the transfer of the snapshot was interrupted".into()))
-            }
-        });
-        let restored = restore(&mut self.machine, (index, version), &self.shared.upgrades, &mut chunks);
-        match (restored, self.machine.applied()?) {
-            (Ok(()), applied) if is_whole && applied == index => self.advance_to(index),
-            (Err(_), applied) if is_broken && applied == self.applied => return Ok(()),
-            (Err(error), _) => return Err(error),
-            (Ok(()), _) => {
-                return Err("`restore` must read all parts, pass on their errors, and store the index".into());
-            }
-        }
-        self.shared.subscribers.skip_to(index);
-        while let Some(Item::Commands(commands)) = receiver.next(&mut self.mailbox) {
-            commands.iter().try_for_each(|command| self.apply(version, command).map(drop))?;
-            // Not reported yet: the engine would commit more meanwhile, which could only wait in memory.
-            match self.machine.flush() {
-                Err(error) if is_harmless(&error) => break,
-                flushed => flushed?,
             }
         }
         Ok(())

@@ -1,0 +1,200 @@
+//! Sends the machine's state to a peer, and replaces it with a peer's.
+
+use super::{IDLE, Thread, is_harmless};
+use crate::runtime::replica::application::{Application, restore};
+use crate::runtime::replica::applier::HUNG_IN_SNAPSHOT;
+use crate::runtime::replica::applier::auditor::DIVERGED;
+use crate::runtime::replica::applier::receiver::Receiver;
+use crate::runtime::replica::applier::sender::{Sender, Source};
+use crate::runtime::replica::applier::spool::Spool;
+use crate::runtime::replica::call::Input;
+use crate::runtime::replica::format::untag;
+use crate::runtime::replica::journal::Journal;
+use crate::runtime::replica::stand_in::Image;
+use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
+use crate::runtime::replica::{Error, MachineError, encoding};
+use stateright::actor::Id;
+use std::iter;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+
+/// The copy of a journal that has diverged.
+const EVIDENCE: &str = "replica.diverged";
+
+impl<A: Application> Thread<A> {
+    pub(super) fn on_fetch(&mut self, peer: Id, cursor: Cursor) -> Result<(), MachineError> {
+        let item = match self.next_item(peer, cursor) {
+            Err(error) if is_harmless(&error) => {
+                self.shared.note(error.to_string());
+                self.senders.remove(&peer);
+                Some(Item::Unknown)
+            }
+            item => item?,
+        };
+        item.into_iter().for_each(|item| self.mailbox.send(Input::Send(peer, Transfer::Item(cursor, item))));
+        Ok(())
+    }
+
+    fn next_item(&mut self, peer: Id, cursor: Cursor) -> Result<Option<Item>, MachineError> {
+        let size = self.shared.limits.batch();
+        if cursor.item == 0 && self.applied > 0 && self.senders.get(&peer).is_none_or(|it| !it.serves(cursor)) {
+            self.senders.remove(&peer);
+            let spool = Spool::new(&self.shared.directory, peer, self.shared.limits.spool());
+            let source = self.source(size as usize)?;
+            self.senders.insert(peer, Sender::new(cursor, source, spool));
+        }
+        self.senders.retain(|_, sender| cursor.item != Cursor::CANCEL || !sender.serves(cursor));
+        let sender = self.senders.get_mut(&peer).filter(|sender| sender.serves(cursor));
+        sender.map_or(Ok(Some(Item::Unknown)), |sender| sender.item(cursor, size))
+    }
+
+    fn source(&mut self, size: usize) -> Result<Source, MachineError> {
+        if let Some(journal) = self.machine.journal().filter(|journal| journal.is_pinned()) {
+            let Journal { base: index, version, encoding, .. } = *journal;
+            let chunks = Box::new(encoding::rechunk(journal.parts()?, size, encoding));
+            return Ok(Source { index, version, encoding, chunks, commands: journal.commands_after(index)? });
+        }
+        // A machine on disk can serve an old program if its parts are unchanged.
+        let (upgrades, common) = (&self.shared.upgrades, *self.shared.version.borrow());
+        let version = if A::IS_ON_DISK && !upgrades.converts_parts_of(common) { common } else { upgrades.version() };
+        let encoding = self.shared.members.encoding();
+        let chunks = self.saving(|machine| machine.snapshot(size, encoding))?;
+        Ok(Source { index: self.applied, version, encoding, chunks, commands: Box::new(iter::empty()) })
+    }
+
+    pub(super) fn install(&mut self, Image { index, chunks }: Image) -> Result<(), MachineError> {
+        self.drop_snapshots();
+        restore(&mut self.machine, (index, 0), &self.shared.upgrades, &mut chunks.into_iter().map(Ok))?;
+        self.on_restored(index);
+        self.flush()
+    }
+
+    /// Makes the machine durable up to this index, with the peer's state if necessary. If the transfer breaks, the
+    /// engine's retransmission leads here again.
+    pub(super) fn on_behind(&mut self, peer: Id, index: u64) -> Result<(), MachineError> {
+        if self.applied < index {
+            self.catch_up(Receiver::new(peer, Duration::MAX))?;
+        }
+        self.flush()
+    }
+
+    fn catch_up(&mut self, mut receiver: Receiver) -> Result<(), MachineError> {
+        let Some((mut index, tag)) = self.begin(&mut receiver) else { return Ok(()) };
+        let (theirs, ours) = (untag(tag).0, self.machine.journal().map(|journal| journal.version));
+        let continues = if (index, theirs) > (self.applied, ours.unwrap_or(theirs)) {
+            self.receive(&mut receiver, index, tag)?
+        } else {
+            // A pinned journal may have an early snapshot, and then only its commands are needed.
+            let mut items = iter::from_fn(|| receiver.next(&mut self.mailbox));
+            Some(theirs) <= ours && items.find(|item| !matches!(item, Item::Chunk(_))) == Some(Item::EndOfSnapshot)
+        };
+        if !continues {
+            return Ok(());
+        }
+        while let Some(Item::Commands(commands)) = receiver.next(&mut self.mailbox) {
+            for command in &commands {
+                index += 1;
+                if index > self.applied {
+                    self.apply(tag, command)?;
+                }
+            }
+            // Not reported yet: the engine would commit more meanwhile, which could only wait in memory.
+            match self.machine.flush() {
+                Err(error) if is_harmless(&error) => break,
+                flushed => flushed?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Replaces a state that was found to differ in an earlier run.
+    pub(super) fn repair(&mut self) -> Result<(), Error> {
+        if self.shared.members.get(DIVERGED) != Some(true) {
+            return Ok(());
+        }
+        if self.shared.compares_states {
+            let journal = self.machine.journal();
+            journal
+                .map_or(Ok(()), |it| it.file.copy_to(&self.shared.directory.join(EVIDENCE)))
+                .map_err(Error::store)?;
+            self.replace_state(journal.map_or(0, |it| it.version), "its own has diverged")?;
+        }
+        self.shared.members.set(DIVERGED, self.full_since.is_some());
+        Ok(())
+    }
+
+    /// Waits until a peer has supplied a state of at least this version. Returns `false` if there is no other member.
+    pub(super) fn replace_state(&mut self, version: u32, reason: &str) -> Result<bool, Error> {
+        self.answers.send();
+        self.shared.is_replacing.store(true, Relaxed);
+        loop {
+            let peers = Vec::from_iter(self.shared.members.ids().into_iter().filter(|id| *id != self.shared.id));
+            if peers.is_empty() {
+                return Ok(false);
+            }
+            self.shared.note(format!("this replica waits for the state of a member with version {version}: {reason}"));
+            for peer in peers {
+                if self.adopt(peer.into(), version).map_err(Error::machine)? {
+                    return Ok(true);
+                }
+            }
+            self.mailbox.pause(IDLE / 4)?;
+        }
+    }
+
+    /// Tries to replace the state with the peer's snapshot of at least this version, and the later commands in the own
+    /// journal.
+    pub(super) fn adopt(&mut self, peer: Id, version: u32) -> Result<bool, MachineError> {
+        let mut receiver = Receiver::new(peer, HUNG_IN_SNAPSHOT);
+        let is_reachable = self.shared.reachable().contains(peer);
+        let Some((index, tag)) = is_reachable.then(|| self.begin(&mut receiver)).flatten() else { return Ok(false) };
+        let journal = self.machine.journal().filter(|it| it.is_complete() && it.version == untag(tag).0);
+        let earliest = journal.map_or(self.applied, |journal| journal.base).max(1);
+        let is_adopted = untag(tag).0 >= version && index >= earliest && self.receive(&mut receiver, index, tag)?;
+        receiver.cancel(&self.mailbox);
+        self.flush().map(|()| is_adopted)
+    }
+
+    /// Returns the index and the tag of the peer's snapshot.
+    fn begin(&mut self, receiver: &mut Receiver) -> Option<(u64, u32)> {
+        self.follow_encoding();
+        self.drop_snapshots();
+        match receiver.next(&mut self.mailbox)? {
+            Item::Begin(index) => Some((index, 0)),
+            Item::BeginVersion(index, tag) => Some((index, tag)),
+            _ => None,
+        }
+    }
+
+    /// Restores the peer's snapshot. Returns `false` if the state is unchanged.
+    fn receive(&mut self, receiver: &mut Receiver, index: u64, tag: u32) -> Result<bool, MachineError> {
+        let (mut is_whole, mut is_broken) = (false, false);
+        let mut chunks = iter::from_fn(|| match (!is_broken).then(|| receiver.next(&mut self.mailbox)).flatten() {
+            Some(Item::Chunk(chunk)) => Some(Ok(chunk)),
+            Some(Item::EndOfSnapshot) => {
+                is_whole = true;
+                None
+            }
+            _ => {
+                is_broken = true;
+                Some(Err("the transfer of the snapshot was interrupted".into()))
+            }
+        });
+        let restored = restore(&mut self.machine, (index, tag), &self.shared.upgrades, &mut chunks);
+        match (restored, self.machine.applied()?) {
+            (Ok(()), applied) if is_whole && applied == index.max(self.applied) => {
+                self.on_restored(applied);
+                Ok(true)
+            }
+            (Err(error), applied) if (is_broken || is_harmless(&error)) && applied == self.applied => Ok(false),
+            (Err(error), _) => Err(error),
+            (Ok(()), _) => Err("`restore` must read all parts, pass on their errors, and store the index".into()),
+        }
+    }
+
+    fn on_restored(&mut self, index: u64) {
+        self.advance_to(index);
+        self.shared.subscribers.skip_to(index);
+        self.auditor.reset();
+    }
+}
