@@ -30,7 +30,8 @@ impl<'d> Reader<'d> {
     }
 
     fn integer<T: TryFrom<u128> + TryFrom<i128>>(&mut self, expected: &dyn Expected) -> Result<T, Error> {
-        let token = self.input.next()?;
+        let token =
+            self.input.next_unsigned().map_or_else(|| self.input.next(), |it| Ok(Token::Unsigned(it.into())))?;
         let number = match token {
             Token::Unsigned(number) => number.try_into().ok(),
             Token::Negative(number) => number.try_into().ok(),
@@ -148,6 +149,9 @@ impl<'d> de::Deserializer<'d> for &mut Reader<'d> {
     }
 
     fn deserialize_str<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
+        if let Some(text) = self.input.next_text() {
+            return visitor.visit_borrowed_str(text);
+        }
         match self.input.next()? {
             Token::Text(length) => match self.input.borrow_last(length) {
                 Some(bytes) => visitor.visit_borrowed_str(text(bytes)?),

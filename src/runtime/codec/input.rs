@@ -10,6 +10,10 @@ use std::collections::VecDeque;
 const BIG_POSITIVE: u64 = 2;
 const BIG_NEGATIVE: u64 = 3;
 
+/// Major types, which are the top three bits of an item.
+const UNSIGNED: u8 = 0;
+const TEXT: u8 = 3;
+
 /// The content of `Text` and `Bytes` is the [last](Input::last) bytes that were read. Floats are given as their bits.
 #[derive(Clone, Copy, Debug, PartialEq, Hash)]
 pub(super) enum Token {
@@ -78,6 +82,30 @@ impl<'d> Input<'d> {
         }
         self.packed -= 1;
         Some(self.window[self.position - self.packed - 1])
+    }
+
+    /// Returns the next string of a slice, without the cost of a token.
+    #[inline]
+    pub fn next_text(&mut self) -> Option<&'d str> {
+        let mut decoder = self.decoder_of(TEXT)?;
+        let text = decoder.str().ok()?;
+        self.position += decoder.position();
+        Some(text)
+    }
+
+    /// Likewise, for an unsigned integer.
+    #[inline]
+    pub fn next_unsigned(&mut self) -> Option<u64> {
+        let mut decoder = self.decoder_of(UNSIGNED)?;
+        let number = decoder.u64().ok()?;
+        self.position += decoder.position();
+        Some(number)
+    }
+
+    #[inline]
+    fn decoder_of(&self, major_type: u8) -> Option<Decoder<'d>> {
+        let (&Cow::Borrowed(bytes), 0, None) = (&self.window, self.packed, &self.peeked) else { return None };
+        (bytes.get(self.position)? >> 5 == major_type).then(|| Decoder::new(&bytes[self.position..]))
     }
 
     pub fn next(&mut self) -> Result<Token, Error> {

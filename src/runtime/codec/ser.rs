@@ -12,7 +12,20 @@ use std::ops::Range;
 /// The bytes that are collected for a sink.
 const BLOCK: usize = 32 << 10;
 
-type Encoder = minicbor::Encoder<Vec<u8>>;
+type Encoder = minicbor::Encoder<Buffer>;
+
+/// The writes of minicbor's own `Vec` are not inlined, and most are of one byte.
+struct Buffer(Vec<u8>);
+
+impl minicbor::encode::Write for Buffer {
+    type Error = Infallible;
+
+    #[inline]
+    fn write_all(&mut self, bytes: &[u8]) -> Result<(), Infallible> {
+        self.0.extend_from_slice(bytes);
+        Ok(())
+    }
+}
 
 pub(super) struct Writer<'s> {
     encoder: Encoder,
@@ -30,7 +43,7 @@ impl<'s> Writer<'s> {
     /// With a `sink`, the bytes go there instead of staying in the buffer.
     pub fn new(mut buffer: Vec<u8>, sink: Option<&'s mut dyn FnMut(&[u8])>) -> Self {
         buffer.clear();
-        let (encoder, limit) = (Encoder::new(buffer), StackLimit::for_writing());
+        let (encoder, limit) = (Encoder::new(Buffer(buffer)), StackLimit::for_writing());
         Writer { encoder, sink, somes: 0, held_length: None, held: Vec::new(), varying: None, limit }
     }
 
@@ -43,19 +56,27 @@ impl<'s> Writer<'s> {
     pub fn write<T: Serialize>(mut self, value: &T) -> Result<(Vec<u8>, Option<Range<usize>>), Error> {
         value.serialize(&mut self)?;
         self.drain(0);
-        Ok((self.encoder.into_writer(), self.varying))
+        Ok((self.encoder.into_writer().0, self.varying))
     }
 
     fn drain(&mut self, threshold: usize) {
-        if let Some(sink) = self.sink.as_mut().filter(|_| self.encoder.writer().len() > threshold) {
-            self.encoder.writer().chunks(2 * BLOCK).for_each(sink);
-            self.encoder.writer_mut().clear();
+        if let Some(sink) = self.sink.as_mut().filter(|_| self.encoder.writer().0.len() > threshold) {
+            self.encoder.writer().0.chunks(2 * BLOCK).for_each(sink);
+            self.encoder.writer_mut().0.clear();
         }
     }
 
     /// Prepares for an item that is not a held byte.
+    #[inline]
     fn item(&mut self) -> Result<&mut Encoder, Error> {
         self.somes = 0;
+        if self.held_length.is_some() || self.sink.is_some() {
+            self.release()?;
+        }
+        Ok(&mut self.encoder)
+    }
+
+    fn release(&mut self) -> Result<(), Error> {
         if let Some(length) = self.held_length.take() {
             match length {
                 Some(length) => self.encoder.array(length as u64)?,
@@ -64,7 +85,7 @@ impl<'s> Writer<'s> {
             self.held.drain(..).try_for_each(|byte| self.encoder.u8(byte).map(drop))?;
         }
         self.drain(BLOCK);
-        Ok(&mut self.encoder)
+        Ok(())
     }
 
     /// Prepares for null or undefined, which would hide the `Some`s around them.
@@ -127,8 +148,8 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
     }
 
     fn serialize_u64(self, value: u64) -> Result<(), Error> {
-        let start = self.item()?.writer().len();
-        let end = self.encoder.u64(value)?.writer().len();
+        let start = self.item()?.writer().0.len();
+        let end = self.encoder.u64(value)?.writer().0.len();
         if copies::is_varying() {
             self.varying.get_or_insert(start..end);
         }
