@@ -257,3 +257,12 @@ fn mutants_are_caught() {
     let hide_stores = |record: &Record, own, peer| Credentials { stores: Vec::new(), ..record.credentials(own, peer) };
     assert_violated(Hosts { credentials: hide_stores, ..THREE_FOUNDERS }, JOINABLE);
 }
+
+#[test]
+fn a_founder_without_a_cluster_id_is_not_stopped_by_its_own_mistyped_address() {
+    let mut nodes = THREE_FOUNDERS.init_states().remove(0).nodes;
+    THREE_FOUNDERS.dial(nodes.get_disjoint_mut([0, 2]).unwrap(), (0, 2), 3);
+    nodes[0].record.unconfirmed.insert(1);
+    THREE_FOUNDERS.dial(nodes.get_disjoint_mut([0, FOREIGN]).unwrap(), (0, 1), 3);
+    assert!(nodes.iter().all(|node| !node.is_stopped));
+}
