@@ -16,11 +16,14 @@ use std::fmt::{self, Debug, Formatter};
 use std::hash::{Hash, Hasher};
 use std::iter;
 use std::ops::Range;
+use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
 /// The first part of a snapshot, which names its format.
 const FORMAT: &[u8] = b"group 1";
+/// That part, if a [`Codec`] has encoded the snapshot.
+const CBOR_FORMAT: &[u8] = b"group cbor";
 /// The size of the other parts, which hold the encoded [`Process`].
 const PART_BYTES: usize = 256 << 10;
 /// The weight of a command apart from its content.
@@ -63,7 +66,7 @@ type OutputOf<A> = Output<<A as Module>::Wire, <A as Module>::Indication, <A as 
 
 /// The replicated state of a logical process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-struct Process<S, T: Ord + Clone, R> {
+pub(crate) struct Process<S, T: Ord + Clone, R> {
     state: S,
     /// The timers that are set, each with its serial number and the bounds of its duration.
     timers: SharedMap<T, (u64, Duration, Duration)>,
@@ -76,12 +79,23 @@ struct Process<S, T: Ord + Clone, R> {
     indications: u64,
 }
 
+/// A self-describing encoding for snapshots, which the runtime supplies.
+pub(crate) trait Codec<T>: Send + Sync + RefUnwindSafe {
+    /// Returns whether new snapshots use it.
+    fn is_in_use(&self) -> bool;
+    fn encode(&self, value: &T) -> Result<Vec<u8>, String>;
+    fn decode(&self, bytes: &[u8]) -> Result<T, String>;
+}
+
+pub(crate) type CodecOf<A> = Arc<dyn Codec<Process<<A as Actor>::State, <A as Actor>::Timer, <A as Actor>::Random>>>;
+
 /// What never changes about a logical process.
 struct Program<A: Module> {
     actor: Arc<A>,
     id: Id,
     /// The messages that the actor sends when it starts.
     first_messages: Vec<(Id, A::Wire)>,
+    codec: Option<CodecOf<A>>,
 }
 
 /// The state machine that a group replicates: actor `A` with its pending timers and choices.
@@ -99,12 +113,17 @@ impl<A: Replicable> Machine<A> {
     pub(super) fn new(actor: Arc<A>, id: Id) -> Self {
         let (state, mut effects) =
             step::start(&*actor, id, ANY_PROCESS, &None).unwrap_or_else(|error| panic!("{error}"));
-        let program = Arc::new(Program { actor, id, first_messages: std::mem::take(&mut effects.sent) });
+        let program = Arc::new(Program { actor, id, codec: None, first_messages: std::mem::take(&mut effects.sent) });
         let (timers, choices) = Default::default();
         let process = Process { state, timers, choices, serial: 0, steps: 0, indications: 0 };
         let mut machine = Machine { program, process, outputs: Vec::new(), measured: (0, 0) };
         machine.record(effects);
         machine
+    }
+
+    pub(super) fn with_codec(mut self, codec: Option<CodecOf<A>>) -> Self {
+        Arc::get_mut(&mut self.program).expect("the machine is new").codec = codec;
+        self
     }
 
     /// Returns the actor's state.
@@ -239,18 +258,28 @@ impl<A: Replicable> StateMachine for Machine<A> {
     }
 
     fn parts(&self) -> Box<dyn Iterator<Item = Bytes> + Send> {
-        let process = self.process.clone();
+        let (process, codec) = (self.process.clone(), self.program.codec.clone().filter(|codec| codec.is_in_use()));
+        let format = if codec.is_some() { CBOR_FORMAT } else { FORMAT };
         let encode = move || {
-            let bytes = encoding::encode(&process).unwrap_or_else(|error| panic!("cannot encode a snapshot: {error}"));
+            let encoded = match codec {
+                Some(codec) => codec.encode(&process),
+                None => encoding::encode(&process).map_err(|error| error.to_string()),
+            };
+            let bytes = encoded.unwrap_or_else(|error| panic!("cannot encode a snapshot: {error}"));
             Vec::from_iter(bytes.chunks(PART_BYTES).map(Bytes::from))
         };
-        Box::new(iter::once(Bytes::from(FORMAT)).chain(iter::once_with(encode).flatten()))
+        Box::new(iter::once(Bytes::from(format)).chain(iter::once_with(encode).flatten()))
     }
 
     fn restore<'p>(&mut self, mut parts: impl Iterator<Item = &'p Bytes>) {
-        assert!(parts.next().is_some_and(|first| **first == *FORMAT), "the snapshot has an unknown format");
+        let format = parts.next().map(|first| &**first);
         let bytes = Vec::from_iter(parts.map(|part| &**part)).concat();
-        self.process = encoding::decode(&bytes).unwrap_or_else(|error| {
+        let decoded = match (format, &self.program.codec) {
+            (Some(FORMAT), _) => encoding::decode(&bytes).map_err(|error| error.to_string()),
+            (Some(CBOR_FORMAT), Some(codec)) => codec.decode(&bytes),
+            _ => panic!("the snapshot has an unknown format"),
+        };
+        self.process = decoded.unwrap_or_else(|error| {
             panic!("the snapshot does not match the actor's state type ({error}): run the actor that wrote it")
         });
         self.measured = (size::of(&self.process), 0);

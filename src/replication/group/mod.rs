@@ -51,7 +51,7 @@ mod dispatch;
 mod interface;
 mod layout;
 mod log;
-mod machine;
+pub(crate) mod machine;
 mod replica;
 mod state;
 mod storage;
@@ -134,8 +134,12 @@ impl<A: Replicable> Group<A> {
     ///
     /// Panics if the layout has no such node.
     pub fn raft(actor: A, layout: &Layout, node: Id) -> Self {
+        Group::raft_with_codec(actor, layout, node, None)
+    }
+
+    pub(crate) fn raft_with_codec(actor: A, layout: &Layout, node: Id, codec: Option<machine::CodecOf<A>>) -> Self {
         Group::with_log(actor, layout, node, |machine, members| {
-            Raft::new(members, machine).snapshots(COMPACTION.after, COMPACTION.keep)
+            Raft::new(members, machine.with_codec(codec)).snapshots(COMPACTION.after, COMPACTION.keep)
         })
     }
 

@@ -9,6 +9,7 @@ use crate::replication::group::Storage;
 use crate::runtime::clock::ClockSource;
 use crate::runtime::host::Exporter;
 use crate::runtime::node;
+use crate::runtime::store::disk::Changes;
 use crate::stack::Either;
 use stateright::actor::Actor;
 use std::io;
@@ -40,7 +41,9 @@ impl Server {
     pub(super) fn view(exporter: Exporter) -> (watch::Receiver<View>, impl FnMut(&NodeState) + Send + 'static) {
         let (sender, receiver) = watch::channel(View::default());
         let observer = move |state: &NodeState| {
-            exporter.observe(state.log(), |log| -> <Process as Actor>::Storage { Storage::Log(log) });
+            exporter.observe::<Changes, _, _, _, _, _>(state.log(), |log| -> <Process as Actor>::Storage {
+                Storage::Log(log)
+            });
             if let Either::First(master) = state.actor() {
                 let master = (state.steps() > 0).then(|| master.clone());
                 sender.send_replace(View { is_leader: state.is_leader(), master });

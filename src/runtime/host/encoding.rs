@@ -48,8 +48,19 @@ impl Members {
         Ok(())
     }
 
+    pub(in crate::runtime) fn set_first_client(&self, id: usize) {
+        self.live().first_client = Some(id);
+    }
+
+    pub(super) fn is_client(&self, peer: usize) -> bool {
+        self.live().first_client.is_some_and(|first| peer >= first)
+    }
+
     /// Notes the encoding of a peer that has connected. A new node adopts postcard, unless it is configured otherwise.
     pub(super) fn note_encoding_of(&self, peer: usize) {
+        if self.is_client(peer) {
+            return;
+        }
         let (theirs, is_configured) = {
             let live = self.live();
             let theirs = u16::try_from(peer).ok().and_then(|peer| live.encodings.get(&peer));

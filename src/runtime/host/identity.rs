@@ -176,6 +176,9 @@ impl Introductions for Members {
     }
 
     fn encoding_for(&self, peer: Id) -> Encoding {
+        if self.is_client(peer.into()) {
+            return self.encoding();
+        }
         let record = self.record();
         if record.postcard_peers.contains(&peer.into()) { Encoding::Postcard } else { record.encoding }
     }

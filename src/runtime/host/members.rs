@@ -66,6 +66,8 @@ pub(super) struct Live {
     pub rejected: BTreeMap<usize, String>,
     /// The peers that have connected.
     pub connected: BTreeSet<usize>,
+    /// The ID from which the peers are clients, which store nothing and follow the servers' encoding.
+    pub first_client: Option<usize>,
     /// Fields of the program that peers see in place of the recorded ones.
     pub announced: Map<String, Value>,
     /// The peer that has rejected this node's storage.

@@ -10,7 +10,7 @@ use super::{Members, blocking, micros};
 use crate::consensus::raft;
 use crate::consensus::replicated_log::Durable;
 use crate::runtime::node::Error;
-use crate::runtime::store::disk::{self, Changes};
+use crate::runtime::store::disk::{self, Form};
 use crate::runtime::store::{Disk, Owner, Patch};
 use crate::runtime::{Handle, Store};
 use serde::{Serialize, de::DeserializeOwned};
@@ -35,14 +35,17 @@ struct Progress {
     term: u64,
     commit: u64,
     last: u64,
-    /// Creates storage with a copy of the log.
-    write: Arc<dyn Fn(&Path, &Owner) -> Result<(), disk::Error> + Send + Sync>,
+    /// Creates storage with a copy of the log, in CBOR if the flag is set.
+    write: Arc<dyn Fn(&Path, &Owner, bool) -> Result<(), disk::Error> + Send + Sync>,
 }
 
 impl Exporter {
     /// Must be called with each durable state. `storage` turns a log into the value that the node saves.
-    pub fn observe<C, M, O, P, S>(&self, state: Option<&raft::State<C, M, O, P>>, storage: fn(Durable<C, P>) -> S)
-    where
+    pub fn observe<F: Form<S>, C, M, O, P, S>(
+        &self,
+        state: Option<&raft::State<C, M, O, P>>,
+        storage: fn(Durable<C, P>) -> S,
+    ) where
         Durable<C, P>: Clone + Send + Sync + 'static,
         S: Patch + Serialize + DeserializeOwned + Send + 'static,
     {
@@ -51,8 +54,9 @@ impl Exporter {
         }
         self.0.send_replace(state.filter(|state| state.is_leader()).map(|state| {
             let durable = state.durable.clone();
-            let write = move |directory: &Path, owner: &Owner| {
-                let mut store = Disk::<S, Changes>::create(directory, owner)?;
+            let write = move |directory: &Path, owner: &Owner, is_cbor| {
+                let mut store = Disk::<S, F>::create(directory, owner)?;
+                store.converts = is_cbor;
                 store.start()?;
                 // The proposals of the replacement must not be taken for those of the lost member.
                 store.save(&storage(Durable { incarnation: micros(), ..durable.clone() }))
@@ -88,7 +92,8 @@ impl Exporter {
             return Err(refused("it is running; stop it first"));
         }
         blocking(move || {
-            write(&directory.join(LOG), &Owner { node: lost.into(), ..members.owner.clone() }).map_err(failed)?;
+            write(&directory.join(LOG), &Owner { node: lost.into(), ..members.owner.clone() }, members.wants_cbor())
+                .map_err(failed)?;
             members.replace(lost, &directory.join(FILE)).map_err(failed)
         })
         .await?
@@ -113,6 +118,8 @@ impl Members {
         let mut record = Record::new(Stage::Admitted, own.founders, &own.configured, own.changes);
         (record.generation, record.cluster) = (generation, own.cluster);
         (record.stores, record.generations) = (own.stores, own.generations);
+        (record.encoding, record.postcard_peers) = (own.encoding, own.postcard_peers);
+        record.postcard_peers.remove(&lost);
         // A peer without a host takes the storage ID for a part of the incarnation, which must not decrease.
         if let Some(former) = record.stores.remove(&lost) {
             record.store = former.saturating_add(1 + record.store.get() % 4096);

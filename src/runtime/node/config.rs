@@ -98,8 +98,8 @@ pub struct Config {
     /// detect every loss](crate::runtime::host).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub found: Option<bool>,
-    /// The encoding of the application's values in a [replica](crate::runtime::replica), a [CRDT](crate::runtime::crdt)
-    /// or [Dynamo](crate::runtime::dynamo). All other nodes use postcard.
+    /// The encoding of the application's values in a [replica](crate::runtime::replica), a CRDT, Dynamo or Spanner.
+    /// All other nodes use postcard.
     ///
     /// By default a new cluster uses CBOR, and a node of an existing cluster uses the encoding of that cluster. To
     /// convert a cluster, restart its nodes with `Cbor`, one at a time. That cannot be undone.

@@ -3,9 +3,10 @@
 use super::server::Log;
 use super::{Error, Options, Storable, Task, Transaction};
 use crate::event::Module;
-use crate::runtime::Handle;
 use crate::runtime::clock::ClockSource;
 use crate::runtime::node::Peers;
+use crate::runtime::transport::tcp::CborTcp;
+use crate::runtime::{Encoding, Handle};
 use crate::time::clock::Reading;
 use crate::transaction::Values;
 use crate::transaction::spanner::{self, Config, ConfigError, Indication, Request};
@@ -13,7 +14,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::sync::{Semaphore, mpsc, watch};
 
@@ -41,6 +42,7 @@ struct Shared<K: Ord, V> {
     node: Node<K, V>,
     clock: ClockSource,
     numbers: AtomicU64,
+    uses_cbor: Arc<AtomicBool>,
     window: Semaphore,
     aborts: mpsc::UnboundedSender<u64>,
     _task: Task,
@@ -68,10 +70,10 @@ impl<K: Storable, V: Storable> Client<K, V> {
             return Err(Error::Config(ConfigError::Role { id, servers }));
         }
         let actor = spanner::Client::<K, V, <Log<K, V> as Module>::Wire>::new(config);
-        let node = match options.builder(actor, servers)? {
-            (builder, Some(listener)) => builder.transport(listener).start().await?,
-            (builder, None) => builder.start().await?,
-        };
+        let (builder, tcp) = options.builder(actor, servers).await?;
+        let transport = CborTcp::new(tcp);
+        let uses_cbor = transport.has_received_cbor.clone();
+        let node = builder.transport(transport).start().await?;
         let (aborts, aborted) = mpsc::unbounded_channel();
         let task = Task(tokio::spawn(attend(node.clone(), clock.clone(), aborted)));
         // Numbers must not repeat after a restart, and no client begins a transaction every nanosecond.
@@ -80,6 +82,7 @@ impl<K: Storable, V: Storable> Client<K, V> {
             node,
             clock,
             numbers: AtomicU64::new(first),
+            uses_cbor,
             window: Semaphore::new(COMMIT_WINDOW),
             aborts,
             _task: task,
@@ -136,6 +139,22 @@ impl<K: Storable, V: Storable> Client<K, V> {
             Indication::Snapshot(_, timestamp, values) => Ok(Snapshot { timestamp, values }),
             _ => unreachable!("a read-only transaction returns a snapshot"),
         }
+    }
+
+    /// Refuses a key or a value that the servers could not store.
+    pub(super) async fn admit(&self, key: &K, value: &Option<V>) -> Result<(), Error> {
+        let admit = |encoding: Encoding| encoding.admit(key).and_then(|()| encoding.admit(value));
+        let uses_cbor = || self.shared.uses_cbor.load(Ordering::Relaxed);
+        if !uses_cbor() {
+            let Err(refusal) = admit(Encoding::Postcard) else { return Ok(()) };
+            // Any response shows the encoding, and a server stores nothing of this request.
+            admit(Encoding::Cbor)?;
+            self.read_only([key.clone()]).await?;
+            if !uses_cbor() {
+                return Err(refusal.into());
+            }
+        }
+        Ok(admit(Encoding::Cbor)?)
     }
 
     /// Runs a commit that writes this many bytes, once the window has room.

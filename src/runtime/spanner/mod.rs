@@ -71,12 +71,17 @@ impl Options {
     }
 
     /// Returns the builder of the process's node, and its port if that is bound already.
-    fn builder<A: Runnable>(self, actor: A, servers: usize) -> Result<(Builder<A>, Option<Tcp>), Error> {
+    async fn builder<A: Runnable>(self, actor: A, servers: usize) -> Result<(Builder<A>, Tcp), Error> {
         if self.node.addresses.len() < servers {
             return Err(Error::Addresses { addresses: self.node.addresses.len(), servers });
         }
-        let listener = self.listener.map(|listener| listener.with_settings(self.node.transport.clone()));
-        Ok((Node::builder(actor).config(self.node), listener))
+        self.node.consistent().map_err(super::node::Error::from)?;
+        let tcp = match self.listener {
+            Some(listener) => listener,
+            None => super::host::Site::bind(&self.node).await?,
+        };
+        let tcp = tcp.with_settings(self.node.transport.clone());
+        Ok((Node::builder(actor).config(self.node), tcp))
     }
 }
 

@@ -1,26 +1,27 @@
 //! A replica of one shard, on TCP and a disk.
 
 use super::{Error, Options, Storable, Task};
-use crate::replication::group::{self, Group};
-use crate::runtime::Handle;
-use crate::runtime::codec::Format;
-use crate::runtime::host::{Exporter, Site, micros};
+use crate::replication::group::{self, Group, machine::Codec};
+use crate::runtime::host::{Exporter, Members, Site, blocking, micros};
 use crate::runtime::node::{self, Config as NodeConfig, Peers};
-use crate::runtime::store::{Disk, Owner, disk::Changes};
+use crate::runtime::store::{Disk, Owner, disk::CborChanges};
+use crate::runtime::{Encoding, Handle, codec};
 use crate::stack::Either;
 use crate::time::clock::Reading;
 use crate::transaction::spanner::server::{Leading, Storage};
 use crate::transaction::spanner::shard::Shard;
 use crate::transaction::spanner::{self, Config};
+use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::ops::Range;
+use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 
 pub(super) type Log<K, V> = Group<Shard<K, V>>;
 type Actor<K, V> = spanner::Server<K, V, Log<K, V>>;
-type Store<K, V> = Disk<<Actor<K, V> as stateright::actor::Actor>::Storage, Changes>;
+type Store<K, V> = Disk<<Actor<K, V> as stateright::actor::Actor>::Storage, CborChanges>;
 
 const READINGS_PER_LEASE: u32 = 10;
 
@@ -52,7 +53,7 @@ impl Server {
     }
 
     /// Creates the directory of a server of a new database, for [`Server::start`]. Peers refuse a server that has run
-    /// before, because it would have forgotten its votes.
+    /// before, because it would have forgotten its votes. The database uses postcard until [`Server::open`] converts it.
     ///
     /// # Errors
     ///
@@ -89,28 +90,35 @@ impl Server {
         directory: &Path,
         store: Option<Store<K, V>>,
     ) -> Result<Self, Error> {
-        let actor = Actor::<K, V>::new(config.clone(), options.node.id).map_err(Error::Config)?;
+        let snapshots = Arc::new(Snapshots::default());
+        let actor = Actor::<K, V>::with_codec(config.clone(), options.node.id, Some(snapshots.clone()))
+            .map_err(Error::Config)?;
         let (first, algorithm) =
             (options.node.id / config.replicas() * config.replicas(), owner(&config, &options.node).algorithm);
         let (clock, exporter) = (options.clock.clone().max_error(config.max_clock_error()), Exporter::default());
-        let ((builder, listener), observer) = (options.builder(actor, config.servers())?, exporter.clone());
+        let (settings, observer) = (options.node.clone(), exporter.clone());
+        let (builder, tcp) = options.builder(actor, config.servers()).await?;
         let builder = builder.sending_early(|durable, message| {
             let Either::Second(message) = message else { return false };
             Log::<K, V>::may_precede_save(durable.and_then(|storage| storage.log()), message)
         });
         let builder = builder.observe_state(move |state| {
-            observer
-                .observe(state.log().log(), |log| Storage::replacement(micros(), group::Storage::<(), _>::Log(log)));
+            observer.observe::<CborChanges, _, _, _, _, _>(state.log().log(), |log| {
+                Storage::replacement(micros(), group::Storage::<(), _>::Log(log))
+            });
         });
-        let node = match (store, listener) {
-            (Some(store), Some(listener)) => builder.store(store).transport(listener).start().await?,
-            (Some(store), None) => builder.store(store).start().await?,
-            (None, listener) => {
-                let found =
-                    |site: &mut Site| (site.founders, site.types) = (config.servers(), Some(Format::of::<K, V>()));
-                builder.open_with::<Changes>(directory.into(), algorithm, listener, found).await?
+        let (store, members, tcp) = match store {
+            Some(mut store) => {
+                let (directory, owner) = (Site::existing_storage_in(directory), owner(&config, &settings));
+                let members = blocking(move || Site::adopt(&directory, owner, settings, false)).await??;
+                store.converts = members.wants_cbor();
+                (store, Arc::new(members), tcp)
             }
+            None => builder.open_storage::<K, V>(directory.into(), &algorithm, config.servers(), Some(tcp)).await?,
         };
+        snapshots.0.get_or_init(|| members.clone());
+        members.set_first_client(config.servers());
+        let node = builder.start_encoded(members, store, tcp).await?;
         let is_leader = Arc::new(AtomicBool::new(false));
         let (handle, flag, period) = (node.clone(), is_leader.clone(), config.lease() / READINGS_PER_LEASE);
         let task = tokio::spawn(async move {
@@ -165,6 +173,24 @@ impl Server {
 impl fmt::Debug for Server {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Server").field("is_leader", &self.is_leader()).finish_non_exhaustive()
+    }
+}
+
+/// Gives the snapshots of a shard the encoding of the server's directory.
+#[derive(Default)]
+struct Snapshots(AssertUnwindSafe<OnceLock<Arc<Members>>>);
+
+impl<T: Serialize + DeserializeOwned> Codec<T> for Snapshots {
+    fn is_in_use(&self) -> bool {
+        self.0.get().is_some_and(|members| members.wants_cbor())
+    }
+
+    fn encode(&self, value: &T) -> Result<Vec<u8>, String> {
+        Encoding::Cbor.encode(value).map_err(|error| error.to_string())
+    }
+
+    fn decode(&self, bytes: &[u8]) -> Result<T, String> {
+        codec::decode(bytes).map_err(|error| error.to_string())
     }
 }
 

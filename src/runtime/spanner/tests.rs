@@ -155,3 +155,41 @@ async fn a_server_that_has_lost_its_disk_is_refused_and_replaced() {
     increment(client.clone()).await;
     assert_eq!(client.read_only([0]).await.unwrap().values[&0], Some(3));
 }
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
+struct User {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    email: Option<String>,
+    photo: String,
+}
+
+#[tokio::test]
+async fn a_value_that_needs_names_is_refused_in_postcard_and_survives_snapshots_in_cbor() {
+    let (directory, addresses) = (tempfile::tempdir().unwrap(), [(); 2].map(|()| free_address()));
+    let start = async |name, encoding| {
+        let options =
+            |id| Options::new(NodeConfig { encoding, ..NodeConfig::new(id, &addresses) }, ClockSource::system(ERROR));
+        let server = Server::open::<u8, User>(config(1), options(0), directory.path().join(name)).await.unwrap();
+        let listener = Tcp::bind("127.0.0.1:0").await.unwrap();
+        server.peers().change(1, listener.address().to_string()).unwrap();
+        (server, Client::<u8, User>::start(config(1), options(1).listener(listener)).await.unwrap())
+    };
+    let user = User { email: None, photo: "x".repeat(256 << 10) };
+    Server::create::<u8, User>(&config(1), &NodeConfig::new(0, &addresses), directory.path().join("old")).unwrap();
+    let (server, client) = start("old", None).await;
+    let refusal = client.begin().await.unwrap().write(0, user.clone()).await.unwrap_err();
+    assert!(refusal.to_string().contains("uses postcard"), "{refusal}");
+    server.shutdown().await.unwrap();
+
+    for (name, encoding, keys) in [("old", Some(crate::runtime::Encoding::Cbor), 1), ("new", None, 24)] {
+        let (server, client) = start(name, encoding).await;
+        for key in 0..keys {
+            client.run(async |transaction| transaction.write(key, user.clone()).await).await.unwrap();
+        }
+        server.shutdown().await.unwrap();
+        let (server, client) = start(name, None).await;
+        assert!(client.read_only([0, keys - 1]).await.unwrap().values.values().all(|it| it.as_ref() == Some(&user)));
+        server.shutdown().await.unwrap();
+    }
+    assert!(directory.path().join("new/log/synod.pieces").metadata().unwrap().len() > 256 << 10);
+}

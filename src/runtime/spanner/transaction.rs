@@ -2,7 +2,6 @@
 
 use super::{Client, Error, Storable};
 use crate::merkle::digest;
-use crate::runtime::Encoding::Postcard;
 use crate::size;
 use crate::transaction::spanner::{self, Indication, Request};
 use std::collections::BTreeSet;
@@ -74,7 +73,7 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
     /// # Errors
     ///
     /// Returns an error if the transaction was aborted, or its writes exceed [`WRITE_LIMIT`](spanner::WRITE_LIMIT).
-    /// A value that postcard [could not read back](crate::runtime::round_trip) is refused.
+    /// A value that could not be read back in the database's [encoding](crate::runtime::Encoding) is refused.
     pub async fn write(&mut self, key: K, value: V) -> Result<(), Error> {
         self.written.insert(digest(&key));
         self.written_bytes += size::of(&(&key, &value));
@@ -121,8 +120,8 @@ impl<K: Storable, V: Storable> Transaction<K, V> {
             return Err(failure.into());
         }
         match &request {
-            Request::Write(_, key, value) => Postcard.admit(key).and(Postcard.admit(value))?,
-            Request::Read(_, key) | Request::ReadForUpdate(_, key) => Postcard.admit(key)?,
+            Request::Write(_, key, value) => self.client.admit(key, value).await?,
+            Request::Read(_, key) | Request::ReadForUpdate(_, key) => self.client.admit(key, &None).await?,
             _ => {}
         }
         // This remains if the call is cancelled.

@@ -54,16 +54,20 @@ async fn zab_delivers_its_history() {
 }
 
 #[tokio::test]
-async fn spanner_keeps_its_value() {
+async fn spanner_keeps_its_value_through_a_conversion() {
     let ((directory, _), addresses) = (fixture(), [(); 4].map(|()| free_address()));
     let layout = synod::transaction::spanner::Config::new(1, 3, |_: &u8| 0).unwrap();
-    let options = |id| spanner::Options::new(Config::new(id, &addresses), clock());
-    let open = |id| {
-        spanner::Server::open::<u8, u32>(layout.clone(), options(id), directory.path().join(format!("spanner/{id}")))
-    };
-    let _servers = tokio::try_join!(open(0), open(1), open(2)).unwrap();
-    let client = spanner::Client::<u8, u32>::start(layout.clone(), options(3)).await.unwrap();
-    assert_eq!(client.run(async |transaction| transaction.read(1).await).await.unwrap().1, Some(300));
+    let options = |id, encoding| spanner::Options::new(config(id, &addresses, encoding), clock());
+    let client = spanner::Client::<u8, u32>::start(layout.clone(), options(3, None)).await.unwrap();
+    for encoding in MIGRATION {
+        let path = |id| directory.path().join(format!("spanner/{id}"));
+        let open = |id| spanner::Server::open::<u8, u32>(layout.clone(), options(id, encoding), path(id));
+        let servers = <[_; 3]>::from(tokio::try_join!(open(0), open(1), open(2)).unwrap());
+        assert_eq!(client.run(async |transaction| transaction.read(1).await).await.unwrap().1, Some(300));
+        for server in servers {
+            server.shutdown().await.unwrap();
+        }
+    }
 }
 
 struct Lines;

@@ -70,13 +70,42 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     where
         A::Storage: Patch,
     {
-        if self.parts.config.encoding == Some(Encoding::Postcard) {
-            check_postcard::<K>().and(check_postcard::<V>()).map_err(Error::Encoding)?;
-        }
+        let (store, members, tcp) = self.open_storage::<K, V>(directory, algorithm, founders, None).await?;
+        self.start_encoded(members, store, tcp).await
+    }
+
+    /// The first half of [`open_encoded`](Self::open_encoded). It binds the port unless that is given.
+    pub(in crate::runtime) fn open_storage<K: Serialize + DeserializeOwned, V: Serialize + DeserializeOwned>(
+        &self,
+        directory: PathBuf,
+        algorithm: &str,
+        founders: usize,
+        tcp: Option<Tcp>,
+    ) -> impl Future<Output = Result<(Disk<A::Storage, CborChanges>, Arc<Members>, Tcp), Error>> + use<A, K, V>
+    where
+        A::Storage: Patch,
+    {
         let adapt = |site: &mut host::Site| (site.founders, site.types) = (founders, Some(Format::of::<K, V>()));
-        let site = self.site(directory, algorithm.into(), adapt)?;
-        let (store, members, tcp) = open_site::<A::Storage, CborChanges>(site, None).await?;
-        self.on_host(members, store, tcp, Policy::NODE, CborTcp).start().await
+        let site = self.site(directory, algorithm.into(), adapt);
+        async move {
+            let site = site?;
+            if site.config.encoding == Some(Encoding::Postcard) {
+                check_postcard::<K>().and(check_postcard::<V>()).map_err(Error::Encoding)?;
+            }
+            open_site(site, tcp).await
+        }
+    }
+
+    pub(in crate::runtime) async fn start_encoded(
+        self,
+        members: Arc<Members>,
+        store: Disk<A::Storage, CborChanges>,
+        tcp: Tcp,
+    ) -> Result<Handle<A::Request, A::Indication>, Error>
+    where
+        A::Storage: Patch,
+    {
+        self.on_host(members, store, tcp, Policy::NODE, CborTcp::new).start().await
     }
 
     fn site(
@@ -141,7 +170,9 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
     tcp: Option<Tcp>,
 ) -> Result<(Disk<S, F>, Arc<Members>, Tcp), Error> {
     if !F::SUPPORTS_CBOR && site.config.encoding == Some(Encoding::Cbor) {
-        return Err(Error::Encoding("only replicas, CRDTs and Dynamo support CBOR; remove the setting".into()));
+        return Err(Error::Encoding(
+            "only replicas, CRDTs, Dynamo and Spanner support CBOR; remove the setting".into(),
+        ));
     }
     let tcp = match tcp {
         Some(tcp) => tcp,

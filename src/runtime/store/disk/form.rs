@@ -65,7 +65,7 @@ pub enum Whole {}
 #[derive(Clone, Copy, Debug)]
 pub enum Changes {}
 
-/// Like [`Changes`], in either encoding. The value must have no pieces.
+/// Like [`Changes`], in either encoding. Pieces are always postcard.
 pub(in crate::runtime) enum CborChanges {}
 
 impl sealed::Incremental for Changes {

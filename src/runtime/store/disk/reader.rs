@@ -32,7 +32,7 @@ pub(super) struct Read<S> {
 /// with this name, after the record with this number.
 pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
     database: &Database,
-    in_pieces: impl FnOnce(&[Place]) -> Result<S, Fault>,
+    in_pieces: impl FnOnce(&[Place]) -> Result<(S, Encoding), Fault>,
     in_log: impl FnOnce(Name, u64) -> Result<Log, Fault>,
 ) -> Result<Read<S>, Fault> {
     let mut reader =
@@ -45,7 +45,8 @@ pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
         let weight = places.iter().map(|place: &Place| place.length as usize).sum();
         let incarnation = record.incarnation;
         reader.extent = Extent { first: number + 1, last: number, incarnation, settled: number, weights: (weight, 0) };
-        reader.value = Some(in_pieces(&places)?);
+        let (value, encoding) = in_pieces(&places)?;
+        (reader.value, reader.encoding) = (Some(value), encoding);
         reader.last = number;
     }
     let settled = reader.last;
@@ -148,10 +149,7 @@ impl<S: Serialize + DeserializeOwned> Reader<S> {
         let is_first = self.extent.last == 0;
         match (kind, &mut self.value) {
             // A whole value after the first entry comes from the log; the earlier entries are not removed yet.
-            (Kind::Whole, value) => {
-                self.encoding = if body.starts_with(&CBOR) { Encoding::Cbor } else { Encoding::Postcard };
-                *value = decode_as::<S, F, _>(self.encoding, body.strip_prefix(&CBOR).unwrap_or(body))?;
-            }
+            (Kind::Whole, value) => (*value, self.encoding) = decode_whole::<S, F>(body)?,
             (Kind::Start, _) if !is_first => {}
             (Kind::Change, Some(value)) if !is_first => F::apply(value, decode_as::<S, F, _>(self.encoding, body)?),
             (Kind::Change, None) if !is_first => {
@@ -164,13 +162,20 @@ impl<S: Serialize + DeserializeOwned> Reader<S> {
     }
 }
 
+pub(super) fn decode_whole<S: Serialize + DeserializeOwned, F: Form<S>>(
+    body: &[u8],
+) -> Result<(Option<S>, Encoding), Fault> {
+    let (encoding, body) = body.strip_prefix(&CBOR).map_or((Encoding::Postcard, body), |body| (Encoding::Cbor, body));
+    Ok((decode_as::<S, F, _>(encoding, body)?, encoding))
+}
+
 fn decode_as<S, F: Form<S>, T: Serialize + DeserializeOwned>(encoding: Encoding, body: &[u8]) -> Result<T, Fault> {
     if encoding == Encoding::Postcard {
         decode(body)
     } else if F::SUPPORTS_CBOR {
         codec::decode(body).map_err(|error| Fault::Mistyped { what: error.to_string() })
     } else {
-        Err(Fault::Mistyped { what: "they are CBOR, which only the handles of Dynamo and CRDTs read".into() })
+        Err(Fault::Mistyped { what: "they are CBOR, which only the handles of Dynamo, Spanner and CRDTs read".into() })
     }
 }
 

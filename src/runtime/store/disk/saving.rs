@@ -193,15 +193,15 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     }
 
     fn save_whole(&mut self, database: &Database, value: &S) -> Result<(), Fault> {
-        if F::SUPPORTS_CBOR {
-            let entry = self.entry(Kind::Whole, self.extent.incarnation, &F::remembered(value))?;
-            return self.write(database, entry);
-        }
         let has_pieces = F::piece(value, 0).is_some();
         if let Some(whole) = F::remembered(value).filter(|_| has_pieces) {
             let mut whole = Writing::new(whole, (self.extent.last + 1, self.extent.weights.1), &self.places);
             self.write_pieces(&mut whole, usize::MAX)?;
             return self.settle(database, &whole, None);
+        }
+        if F::SUPPORTS_CBOR {
+            let entry = self.entry(Kind::Whole, self.extent.incarnation, &F::remembered(value))?;
+            return self.write(database, entry);
         }
         let entry = self.extent.next(Kind::Whole, self.extent.incarnation, Some(value))?;
         self.try_out::<Option<S>>(&entry)?;
@@ -215,7 +215,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             Some(pieces) => pieces,
             none => none.insert(Pieces::open(&self.medium, &self.places)?),
         };
-        writing.go_on::<F>(pieces, bytes, is_checked)
+        writing.go_on::<F>(pieces, bytes, self.encoding, is_checked)
     }
 
     /// Replaces the entries that a value includes by the value, whose pieces are written, and writes the next entry.

@@ -1,10 +1,12 @@
 //! Writes a large value incrementally, in [pieces](super::pieces).
 
 use super::Fault;
-use super::entry::{decode, encode, unwritable};
+use super::entry::{CBOR, encode, unwritable};
 use super::form::sealed::Form;
 use super::medium::Medium;
 use super::pieces::{Pieces, Place};
+use super::reader::decode_whole;
+use crate::runtime::Encoding;
 use crate::runtime::round_trip::read_back;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -47,16 +49,25 @@ impl<S: Serialize + DeserializeOwned> Writing<S> {
     }
 
     /// Writes at least `bytes` more, or all that is left, and waits until they are on the disk.
-    pub fn go_on<F: Form<S>>(&mut self, pieces: &mut Pieces, bytes: usize, is_tried: bool) -> Result<(), Fault> {
+    pub fn go_on<F: Form<S>>(
+        &mut self,
+        pieces: &mut Pieces,
+        bytes: usize,
+        encoding: Encoding,
+        is_tried: bool,
+    ) -> Result<(), Fault> {
         let mut written = 0;
         while !self.is_whole && written < bytes {
             let piece = F::piece(&self.value, self.places.len());
             let is_last = piece.is_none();
             let body = match piece {
                 Some(piece) => piece.map_err(unwritable)?,
+                None if F::SUPPORTS_CBOR && encoding == Encoding::Cbor => {
+                    [&CBOR[..], &encoding.encode(&F::without_pieces(&self.value)).map_err(unwritable)?].concat()
+                }
                 None => encode(&F::without_pieces(&self.value))?,
             };
-            if is_tried {
+            if is_tried && !(is_last && encoding == Encoding::Cbor) {
                 let read =
                     if is_last { read_back::<Option<S>>(&body).map(drop) } else { F::try_piece(&self.value, &body) };
                 read.map_err(unwritable)?;
@@ -91,15 +102,19 @@ pub(super) fn release(pieces: &mut Pieces, gone: &[Place], staying: &[Place]) {
 }
 
 /// Reads the value in these pieces.
-pub(super) fn read<S: DeserializeOwned, F: Form<S>>(store: &Medium, places: &[Place]) -> Result<S, Fault> {
+pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
+    store: &Medium,
+    places: &[Place],
+) -> Result<(S, Encoding), Fault> {
     let pieces = Pieces::open(store, places)?;
     let Some((rest, places)) = places.split_last() else { return Err(Fault::torn("the index of pieces is empty")) };
     let mut bytes = Vec::new();
     pieces.read(rest, &mut bytes)?;
-    let mut value = decode::<Option<S>>(&bytes)?.ok_or_else(|| Fault::torn("the pieces contain no value"))?;
+    let (value, encoding) = decode_whole::<S, F>(&bytes)?;
+    let mut value = value.ok_or_else(|| Fault::torn("the pieces contain no value"))?;
     for place in places {
         pieces.read(place, &mut bytes)?;
         F::add_piece(&mut value, &bytes).map_err(|error| Fault::Mistyped { what: error.to_string() })?;
     }
-    Ok(value)
+    Ok((value, encoding))
 }

@@ -1,4 +1,4 @@
-//! Messages in CBOR, for hosted nodes that send the application's values. In a [frame](super::frame), [`MARK`] follows
+//! Messages in CBOR, for nodes that send the application's values. In a [frame](super::frame), [`MARK`] follows
 //! the sequence number.
 
 use super::frame::{self, HEADER, Oversized};
@@ -9,6 +9,7 @@ use crate::runtime::transport::{Addresses, Counters, Identity, Inbound, Outbox, 
 use crate::runtime::{Encoding, round_trip};
 use serde::{Serialize, de::DeserializeOwned};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use tokio::sync::{mpsc, watch};
 
 /// In postcard, no message that begins with an enum or a number of up to 64 bits begins like this.
@@ -16,14 +17,47 @@ const MARK: [u8; 10] = [0x80; 10];
 
 type Encoded = Result<(Key, bool), Box<dyn std::error::Error>>;
 
-/// These are pointers, so that other nodes do not compile the code.
+/// The functions are pointers, so that other nodes do not compile the code.
 pub(super) struct Codec<W> {
-    pub encode: fn(Encoding, u64, &W, usize, &mut Vec<u8>) -> Encoded,
-    pub decode: fn(&[u8]) -> Option<(u64, W)>,
+    encode: fn(Encoding, u64, &W, usize, &mut Vec<u8>) -> Encoded,
+    decode: fn(&[u8], &AtomicBool) -> Option<(u64, W)>,
+    has_received_cbor: Arc<AtomicBool>,
+}
+
+impl<W> Codec<W> {
+    /// A client has no host that names the `encoding`. It prefers postcard until a server has sent it CBOR.
+    pub fn encode(
+        &self,
+        encoding: Option<Encoding>,
+        number: u64,
+        message: &W,
+        limit: usize,
+        frame: &mut Vec<u8>,
+    ) -> Encoded {
+        let mut encode = |encoding| (self.encode)(encoding, number, message, limit, frame);
+        match encoding {
+            Some(encoding) => encode(encoding),
+            None if self.has_received_cbor.load(Relaxed) => encode(Encoding::Cbor),
+            None => encode(Encoding::Postcard).or_else(|_| encode(Encoding::Cbor)),
+        }
+    }
+
+    pub fn decode(&self, frame: &[u8]) -> Option<(u64, W)> {
+        (self.decode)(frame, &self.has_received_cbor)
+    }
 }
 
 /// A transport that receives both encodings, and sends the one that its host names.
-pub(in crate::runtime) struct CborTcp(pub Tcp);
+pub(in crate::runtime) struct CborTcp {
+    tcp: Tcp,
+    pub has_received_cbor: Arc<AtomicBool>,
+}
+
+impl CborTcp {
+    pub fn new(tcp: Tcp) -> Self {
+        CborTcp { tcp, has_received_cbor: Arc::default() }
+    }
+}
 
 impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for CborTcp {
     type Error = Error;
@@ -34,11 +68,12 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for CborTcp 
         addresses: watch::Receiver<Addresses>,
         inbox: mpsc::Sender<Inbound<W>>,
     ) -> Result<impl Outbox<W>, Error> {
-        self.0.start_with(Some(Codec { encode, decode }), identity, addresses, inbox)
+        let CborTcp { tcp, has_received_cbor } = self;
+        tcp.start_with(Some(Codec { encode, decode, has_received_cbor }), identity, addresses, inbox)
     }
 
     fn counters(&self) -> Arc<Counters> {
-        self.0.counters.clone()
+        self.tcp.counters.clone()
     }
 }
 
@@ -64,8 +99,9 @@ where
     Ok((frame::key(&frame[start..], 0, varying), encoder.varying.is_some()))
 }
 
-fn decode<W: Serialize + DeserializeOwned>(frame: &[u8]) -> Option<(u64, W)> {
+fn decode<W: Serialize + DeserializeOwned>(frame: &[u8], has_received_cbor: &AtomicBool) -> Option<(u64, W)> {
     let Ok(((number, MARK), body)) = postcard::take_from_bytes(frame) else { return frame::decode(frame).ok() };
+    has_received_cbor.store(true, Relaxed);
     let report = |error: &_| tracing::error!("cannot decode a message ({error}); its sender has other types");
     Some((number, codec::decode(body).inspect_err(report).ok()?))
 }

@@ -67,8 +67,10 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> TcpOutbox<W> {
         };
         let (Peer { line, queue, .. }, settings) = (&*recipient.peer, &self.shared.settings);
         let (limit, frame) = (settings.message_limit(), &mut self.frame);
-        let encoded = match self.shared.codec.as_ref().zip(self.shared.host()) {
-            Some((codec, host)) => (codec.encode)(host.encoding_for(to), number, &message, limit, frame),
+        let encoded = match &self.shared.codec {
+            Some(codec) => {
+                codec.encode(self.shared.host().map(|host| host.encoding_for(to)), number, &message, limit, frame)
+            }
             None => frame::encode_keyed(number, &message, limit, frame),
         };
         let (key, repeats) = match encoded {

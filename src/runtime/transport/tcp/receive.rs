@@ -74,7 +74,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
             if frame.is_empty() || shared.known.as_ref().is_some_and(|known| known.takes_news(peer.id, frame)) {
                 continue;
             }
-            let decoded = shared.codec.as_ref().map_or_else(|| frame::decode(frame).ok(), |it| (it.decode)(frame));
+            let decoded = shared.codec.as_ref().map_or_else(|| frame::decode(frame).ok(), |it| it.decode(frame));
             let Some((number, message)) = decoded else { return Ended::Refused(Refusal::Malformed) };
             let bytes = HEADER + frame.len();
             let place = match shared.inbox.try_reserve() {

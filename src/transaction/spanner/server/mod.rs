@@ -12,6 +12,7 @@ use super::message::{Leaders, Subject};
 use super::shard::{self, Body, Holder, Input, Output, Shard};
 use super::{Address, Config, ConfigError, Error, Message};
 use crate::event::{Data, Emit, Event};
+use crate::replication::group::machine::CodecOf;
 use crate::replication::group::{Group, Layout};
 use crate::stack::{Either, inner};
 use crate::time::clock::Reading;
@@ -87,9 +88,17 @@ where
     ///
     /// Returns an error if `id` is that of a client.
     pub fn new(config: Config<K>, id: usize) -> Result<Self, ConfigError> {
+        Self::with_codec(config, id, None)
+    }
+
+    pub(crate) fn with_codec(
+        config: Config<K>,
+        id: usize,
+        codec: Option<CodecOf<Shard<K, V>>>,
+    ) -> Result<Self, ConfigError> {
         let layout = Layout::new().group(config.replicas);
         Self::with_log(config, id, |shard, replica| {
-            Group::raft(shard, &layout, replica.into()).configure(|raft| raft.check_quorum())
+            Group::raft_with_codec(shard, &layout, replica.into(), codec).configure(|raft| raft.check_quorum())
         })
     }
 }
