@@ -162,6 +162,17 @@ impl Members {
         self.record().application.insert(key.to_string(), value);
     }
 
+    /// Returns whether the file has the current value of this field, and otherwise requests a save. It never blocks.
+    pub(in crate::runtime) fn is_durable(&self, key: &str) -> bool {
+        let Ok(saved) = self.saved.try_lock() else { return false };
+        let record = saved.as_ref().and_then(|saved| saved.record.as_ref());
+        let is_durable = record.is_some_and(|saved| saved.application.get(key) == self.record().application.get(key));
+        if !is_durable {
+            self.notify();
+        }
+        is_durable
+    }
+
     /// Admits the node if enough peers have recorded its storage, and writes the file if it is out of date. This blocks
     /// until the disk has synced.
     ///

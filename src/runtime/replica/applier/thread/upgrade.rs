@@ -91,7 +91,6 @@ impl<A: Application> Thread<A> {
         let step = participant.next_step(versions, view.roster.version, base, self.shared.is_deployed.load(Relaxed));
         if let Some(step) = step.filter(|step| last.is_none_or(|(last, due)| last != *step || due <= Instant::now())) {
             self.take_step(step)?;
-            self.upgrade.last = Some((step, Instant::now() + IDLE));
         }
         if let Some(journal) = self.machine.journal_mut() {
             journal.is_held &= self.upgrade.participant.is_withdrawing();
@@ -104,10 +103,10 @@ impl<A: Application> Thread<A> {
         match step {
             Step::Propose(report) => {
                 members.set(REPORTED, *reported.get_or_insert(report.version));
-                match members.save() {
-                    Ok(()) => self.mailbox.send(Input::Propose(Command::Report(report.into()))),
-                    Err(error) => self.shared.note(error.to_string()),
+                if !members.is_durable(REPORTED) {
+                    return Ok(());
                 }
+                self.mailbox.send(Input::Propose(Command::Report(report.into())));
             }
             Step::Forget => {
                 *reported = None;
@@ -123,6 +122,7 @@ impl<A: Application> Thread<A> {
                 }
             }
         }
+        self.upgrade.last = Some((step, Instant::now() + IDLE));
         Ok(())
     }
 }
