@@ -54,3 +54,11 @@ fn a_release_is_bounded_like_any_batch() {
     let sent = fire(&mut node, Timer::AntiEntropy);
     assert!(matches!(&sent[..], [(_, Message::Release(_, outlines))] if outlines.len() == 1), "{sent:?}");
 }
+
+#[test]
+fn a_pull_fits_the_message_size() {
+    let mut node = Process::new(ordered(&[0, 1], 2, (2, 1, 1)).max_message_bytes(1024), 0, 2);
+    let sent = node.receive(1, Message::Diverged(false, (0..20).map(|it| Span::new(it, it)).collect())).sent;
+    // A description has up to 16 digests of 8 bytes.
+    assert!(matches!(&sent[..], [(_, Message::Pull(descriptions))] if descriptions.len() == 8));
+}
