@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use synod::crdt::or_set::{Edit, OrSet};
+use synod::crdt::{Splice, text::Text};
 use synod::replication::dynamo::{Context, Dynamo};
 use synod::runtime::node::{CallError, Error};
 use synod::runtime::{Config, Encoding, crdt, dynamo, replica::Sandbox};
@@ -108,4 +109,18 @@ async fn another_type_is_refused_or_gets_the_same_value() {
             }
         }
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_large_text_survives_a_restart_and_reaches_a_later_replica() {
+    let (sandbox, text) = (Sandbox::new(3), "é".repeat(32 << 10));
+    let open =
+        |id| sandbox.run(id, crdt::Replica::open(Text::default(), config(&sandbox, id, None), sandbox.directory(id)));
+    let first = open(0).await.unwrap();
+    first.edit(Splice::insert(0, format!("ab{text}"))).await.unwrap();
+    first.edit(Splice::delete(0, 2)).await.unwrap();
+    first.shutdown().await.unwrap();
+    let replicas = [open(0).await.unwrap(), open(1).await.unwrap()];
+    sleep(Duration::from_secs(10)).await;
+    assert!(replicas[1].read().await.unwrap().to_string() == text);
 }

@@ -53,7 +53,8 @@
 //! [session](Replica::propose_once).
 //!
 //! A state machine must be deterministic, and must not panic on any command: every replica would stop at that command,
-//! at every start. A panic in a query fails only that call.
+//! at every start. A panic in a query fails only that call. A replica whose state [differs](Options::compare_states)
+//! from the others' stops.
 //!
 //! Commands and snapshots use the cluster's [`Encoding`](super::Encoding). A command that cannot be decoded again is
 //! refused, and such a snapshot fails. A replica stops rather than ignore a field that a newer version of the program
@@ -75,8 +76,8 @@
 //! # What is checked
 //!
 //! The engines are the model-checked actors, unchanged. They provide ordering, deduplication of proposals, reads, log
-//! compaction and joint consensus. The code of this module, including snapshot transfer, is tested
-//! in `runtime::scenario` and on real nodes, and is not model-checked.
+//! compaction and joint consensus. The activation of a version has its own model. The rest of this module, including
+//! snapshot transfer, is tested in `runtime::scenario` and on real nodes, and is not model-checked.
 
 mod actor;
 mod application;

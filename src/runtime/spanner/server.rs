@@ -53,7 +53,8 @@ impl Server {
     }
 
     /// Creates the directory of a server of a new database, for [`Server::start`]. Peers refuse a server that has run
-    /// before, because it would have forgotten its votes. The database uses postcard until [`Server::open`] converts it.
+    /// before, because it would have forgotten its votes. The database uses postcard until
+    /// [`Server::open`] converts it.
     ///
     /// # Errors
     ///
