@@ -66,7 +66,7 @@ type OutputOf<A> = Output<<A as Module>::Wire, <A as Module>::Indication, <A as 
 
 /// The replicated state of a logical process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub(crate) struct Process<S, T: Ord + Clone, R> {
+pub struct Process<S, T: Ord + Clone, R> {
     state: S,
     /// The timers that are set, each with its serial number and the bounds of its duration.
     timers: SharedMap<T, (u64, Duration, Duration)>,
@@ -80,14 +80,17 @@ pub(crate) struct Process<S, T: Ord + Clone, R> {
 }
 
 /// A self-describing encoding for snapshots, which the runtime supplies.
-pub(crate) trait Codec<T>: Send + Sync + RefUnwindSafe {
+pub trait Codec<T>: Send + Sync + RefUnwindSafe {
     /// Returns whether new snapshots use it.
     fn is_in_use(&self) -> bool;
+    /// Encodes a value, unless it could not be read back.
     fn encode(&self, value: &T) -> Result<Vec<u8>, String>;
+    /// Decodes a value.
     fn decode(&self, bytes: &[u8]) -> Result<T, String>;
 }
 
-pub(crate) type CodecOf<A> = Arc<dyn Codec<Process<<A as Actor>::State, <A as Actor>::Timer, <A as Actor>::Random>>>;
+/// The [`Codec`] for actor `A`.
+pub type CodecOf<A> = Arc<dyn Codec<Process<<A as Actor>::State, <A as Actor>::Timer, <A as Actor>::Random>>>;
 
 /// What never changes about a logical process.
 struct Program<A: Module> {

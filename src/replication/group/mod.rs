@@ -51,7 +51,7 @@ mod dispatch;
 mod interface;
 mod layout;
 mod log;
-pub(crate) mod machine;
+mod machine;
 mod replica;
 mod state;
 mod storage;
@@ -61,6 +61,9 @@ mod tests;
 pub use interface::{Choice, Indication, Message, Refusal, Timer};
 pub use layout::Layout;
 pub use log::{Log, LogState};
+// Public for the copies of Spanner that its mutants need.
+#[doc(hidden)]
+pub use machine::{Codec, CodecOf};
 pub use machine::{Command, CommandOf, Machine};
 pub use state::State;
 pub use storage::Storage;
@@ -137,7 +140,8 @@ impl<A: Replicable> Group<A> {
         Group::raft_with_codec(actor, layout, node, None)
     }
 
-    pub(crate) fn raft_with_codec(actor: A, layout: &Layout, node: Id, codec: Option<machine::CodecOf<A>>) -> Self {
+    #[doc(hidden)]
+    pub fn raft_with_codec(actor: A, layout: &Layout, node: Id, codec: Option<CodecOf<A>>) -> Self {
         Group::with_log(actor, layout, node, |machine, members| {
             Raft::new(members, machine.with_codec(codec)).snapshots(COMPACTION.after, COMPACTION.keep)
         })

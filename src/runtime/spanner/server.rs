@@ -1,7 +1,7 @@
 //! A replica of one shard, on TCP and a disk.
 
 use super::{Error, Options, Storable, Task};
-use crate::replication::group::{self, Group, machine::Codec};
+use crate::replication::group::{self, Codec, Group};
 use crate::runtime::host::{Exporter, Members, Site, blocking, micros};
 use crate::runtime::node::{self, Config as NodeConfig, Peers};
 use crate::runtime::store::{Disk, Owner, disk::CborChanges};

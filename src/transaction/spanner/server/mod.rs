@@ -12,7 +12,7 @@ use super::message::{Leaders, Subject};
 use super::shard::{self, Body, Holder, Input, Output, Shard};
 use super::{Address, Config, ConfigError, Error, Message};
 use crate::event::{Data, Emit, Event};
-use crate::replication::group::machine::CodecOf;
+use crate::replication::group::CodecOf;
 use crate::replication::group::{Group, Layout};
 use crate::stack::{Either, inner};
 use crate::time::clock::Reading;
