@@ -10,7 +10,7 @@ use synod::broadcast::zab::Zab;
 use synod::replication::dynamo::Dynamo;
 use synod::runtime::clock::ClockSource;
 use synod::runtime::map_reduce::{self, Emitter, Executor, Job, Program, Record};
-use synod::runtime::{Config, Node, dynamo, gfs, spanner};
+use synod::runtime::{Node, dynamo, gfs, spanner};
 
 fn clock() -> ClockSource {
     ClockSource::system(Duration::from_millis(2))
