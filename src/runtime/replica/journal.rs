@@ -16,8 +16,8 @@ use std::iter;
 /// The bytes of a chunk in the file.
 pub(super) const CHUNK: usize = 1 << 20;
 
-/// The length up to which replacing the file costs little more than appending to it.
-const SMALL: u64 = 1 << 20;
+/// The length of a snapshot up to which writing it costs little more than appending to the file.
+const SMALL: u64 = 64 << 10;
 
 /// Takes a snapshot of the machine.
 pub(super) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<Chunks<'static>, MachineError>;
@@ -67,7 +67,7 @@ impl Journal {
     }
 
     pub fn is_small(&self) -> bool {
-        self.retry_length == 0 && self.lengths.is_some_and(|(length, _)| length < SMALL)
+        self.retry_length == 0 && self.lengths.is_some_and(|(_, snapshot)| snapshot < SMALL)
     }
 
     /// Reads the commands that follow the snapshot. Those after a damaged frame are dropped. If they were flushed, the
