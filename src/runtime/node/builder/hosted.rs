@@ -10,6 +10,7 @@ use crate::runtime::store::{Disk, Patch};
 use crate::runtime::transport::tcp::{CborTcp, Tcp};
 use crate::runtime::{Encoding, Transport};
 use serde::{Serialize, de::DeserializeOwned};
+use std::any::TypeId;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -19,6 +20,9 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     ///
     /// The [host] detects a lost disk and rejects the nodes of other clusters. A new cluster therefore takes its first
     /// step once *all* of its nodes have connected to one another. Requests wait until then.
+    ///
+    /// A save writes only the bytes that have changed, but encodes the whole storage to find them. For a log or other
+    /// large storage, [`open_as::<Changes>`](Self::open_as) avoids that CPU time. It opens the same directory.
     ///
     /// # Errors
     ///
@@ -181,6 +185,7 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
     site.check_first_start().await?;
     let open = move || {
         let (mut store, members) = site.open::<S, F>(|_| true)?;
+        store.writes_deltas = TypeId::of::<F>() == TypeId::of::<Whole>();
         if let Some(types) = &site.types {
             members.set_types(types, store.encoding).map_err(Error::Encoding)?;
         }

@@ -57,7 +57,8 @@ pub(super) mod sealed {
     }
 }
 
-/// Each save writes the whole value.
+/// Each save writes the whole value, or on a node that [opens](crate::runtime::node::Builder::open) its own directory,
+/// the bytes in which it differs.
 #[derive(Clone, Copy, Debug)]
 pub enum Whole {}
 

@@ -15,8 +15,9 @@
 //! shows that it was durable. A torn witness is ignored.
 //!
 //! New storage has the **first format**. The second allows values in [pieces](super::pieces), the third has a
-//! [log](super::log), and the fourth aligns the log's records to 4 KiB. Storage is upgraded to the latest format at the
-//! start of a process. Earlier versions of Synod reject formats that they do not support.
+//! [log](super::log), and the fourth aligns the log's records to 4 KiB. Storage is upgraded to the fourth at the start of
+//! a process, and to the fifth before its first [delta](super::delta).
+//! Earlier versions of Synod reject formats that they do not support.
 //!
 //! The marker of a **failed sync** is written like a witness, after the failure, and may reach the disk late or never.
 //! It is read back from the operating system's page cache, so it is present for as long as that cache may differ from
@@ -34,7 +35,10 @@ use std::io;
 pub(super) const LENGTH: u64 = 4096;
 
 /// The number of the latest format that this version knows.
-pub(super) const FORMAT: u32 = 4;
+pub(super) const FORMAT: u32 = 5;
+
+/// The number of the format of a store without deltas.
+pub(super) const WITHOUT_DELTAS: u32 = 4;
 
 /// The number of the format of a new store.
 const FIRST: u32 = 1;
@@ -131,10 +135,9 @@ fn mark(format: u32) -> [u8; OWNER_AT] {
     mark
 }
 
-/// Sets the latest format. The change is within one sector, so a loss of power leaves either the old format or the new
-/// one.
-pub(super) fn note_format(medium: &dyn StorageBackend) -> io::Result<()> {
-    medium.write(0, &mark(FORMAT))
+/// Sets the format. The change is within one sector, so a loss of power leaves either the old format or the new one.
+pub(super) fn note_format(medium: &dyn StorageBackend, format: u32) -> io::Result<()> {
+    medium.write(0, &mark(format))
 }
 
 /// Writes a witness of the commit with this number.
@@ -231,11 +234,11 @@ mod tests {
     fn a_later_format_is_distinguished_from_corruption() {
         let page = encode(&owner()).expect("the longest name fits");
         let newer = with(&page, |page| {
-            page[FORMAT_AT] = 5;
+            page[FORMAT_AT] = 6;
             seal(page, FORMAT_CHECKSUM_AT);
             page[OWNER_AT..].fill(7); // Whatever a later version puts there.
         });
-        assert!(matches!(newer, Err(Fault::Newer { found: 5, known: FORMAT })), "{newer:?}");
+        assert!(matches!(newer, Err(Fault::Newer { found: 6, known: FORMAT })), "{newer:?}");
         assert!(matches!(with(&page, |page| page[FORMAT_AT] = 5), Err(Fault::Torn { .. })));
     }
 
@@ -245,7 +248,7 @@ mod tests {
         medium.set_len(LENGTH).expect("there is memory");
         let mut page = encode(&owner()).expect("the longest name fits");
         medium.write(0, &page).expect("there is memory");
-        note_format(&medium).expect("there is memory");
+        note_format(&medium, FORMAT).expect("there is memory");
         medium.read(0, &mut page).expect("it was written");
         let head = decode(&page).expect("a head");
         assert_eq!((head.format, head.owner), (FORMAT, owner()));

@@ -53,6 +53,9 @@
 
 mod creation;
 mod database;
+// Public for the benchmarks alone.
+#[doc(hidden)]
+pub mod delta;
 mod directory;
 mod entry;
 mod error;
@@ -167,8 +170,10 @@ pub struct Disk<S, F = Whole> {
     found: Option<S>,
     /// The last saved value, where changes to it are to be written.
     before: Option<S>,
-    /// Whether the head names the latest format.
-    is_latest: bool,
+    /// The encoding of the last saved value, where deltas to it are to be written.
+    encoded: Option<Vec<u8>>,
+    /// The format that the head names.
+    format: u32,
     /// The log, once the process has started.
     log: Option<Log>,
     /// Whether deferred work has failed on a full disk. The log then grows until a save needs the space and reports
@@ -188,6 +193,8 @@ pub struct Disk<S, F = Whole> {
     pub(in crate::runtime) has_own_types: bool,
     /// The encoding of the stored value.
     pub(in crate::runtime) encoding: Encoding,
+    /// Whether a whole value may be written as a delta to the previous one. Every form can read that.
+    pub(in crate::runtime) writes_deltas: bool,
     /// Whether the next start converts the value to CBOR.
     pub(in crate::runtime) converts: bool,
     form: PhantomData<fn() -> F>,
@@ -254,7 +261,8 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             history: History::new(head.beginnings, extent.last),
             before: found.as_ref().and_then(F::remembered),
             found,
-            is_latest: head.format == head::FORMAT,
+            encoded: None,
+            format: head.format,
             log,
             is_crowded: false,
             places,
@@ -264,6 +272,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             saves: 0,
             has_own_types: false,
             encoding,
+            writes_deltas: false,
             converts: false,
             form: PhantomData,
         })
@@ -314,7 +323,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         let database = Contained::open(self.medium.clone())?;
         (self.extent, self.before, self.places) = (extent, value.as_ref().and_then(F::remembered), places);
         (self.log, self.encoding) = (log, encoding);
-        (self.pieces, self.coming) = (None, None);
+        (self.pieces, self.coming, self.encoded) = (None, None, None);
         self.history.reach(self.extent.last);
         Ok(database)
     }

@@ -1,6 +1,5 @@
 //! Reads the journal, and the latest entries from the write-ahead log.
 
-use super::Fault;
 use super::database::guarded;
 use super::entry::{CBOR, Extent, decode};
 use super::form::sealed::Form;
@@ -8,6 +7,7 @@ use super::journal::{IN_PIECES, LOG, TABLE};
 use super::log::{Log, Name};
 use super::pieces::Place;
 use super::record::{Kind, Record};
+use super::{Fault, delta};
 use crate::runtime::{Encoding, codec};
 use redb::{Database, ReadableDatabase, ReadableTable, TableError};
 use serde::Serialize;
@@ -35,8 +35,9 @@ pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
     in_pieces: impl FnOnce(&[Place]) -> Result<(S, Encoding), Fault>,
     in_log: impl FnOnce(Name, u64) -> Result<Log, Fault>,
 ) -> Result<Read<S>, Fault> {
+    let (extent, encoded, deltas) = Default::default();
     let mut reader =
-        Reader { extent: Extent::default(), value: None, last: 0, begun: None, encoding: Encoding::Postcard };
+        Reader { extent, value: None, last: 0, begun: None, encoding: Encoding::Postcard, encoded, deltas };
     let mut places = Vec::new();
     if let Some((number, bytes)) = guarded(|| place_record(database))? {
         let record = Record::read(number, &bytes).filter(|record| record.kind == Kind::Whole && number <= MOST);
@@ -76,6 +77,7 @@ pub(super) fn read<S: Serialize + DeserializeOwned, F: Form<S>>(
     for logged in log.iter().flat_map(Log::waiting) {
         reader.record::<F>(logged.number, &logged.bytes)?;
     }
+    reader.apply_deltas::<F>()?;
     log.iter_mut().for_each(Log::forget_replaced);
     Ok(Read { extent: reader.extent, value: reader.value, places, log, encoding: reader.encoding })
 }
@@ -107,6 +109,10 @@ struct Reader<S> {
     /// The number of the first record and the parts of an entry whose last record is still to come.
     begun: Option<(u64, Vec<u8>)>,
     encoding: Encoding,
+    /// The last whole value, while only deltas have followed it.
+    encoded: Vec<u8>,
+    /// The deltas that `value` lacks.
+    deltas: Vec<Vec<u8>>,
 }
 
 impl<S: Serialize + DeserializeOwned> Reader<S> {
@@ -147,10 +153,15 @@ impl<S: Serialize + DeserializeOwned> Reader<S> {
     ) -> Result<(), Fault> {
         let number = numbers.1;
         let is_first = self.extent.last == 0;
+        match kind {
+            Kind::Whole => (self.encoded, self.deltas) = (body.to_vec(), Vec::new()),
+            Kind::Delta => self.deltas.push(body.to_vec()),
+            _ => self.apply_deltas::<F>()?,
+        }
         match (kind, &mut self.value) {
             // A whole value after the first entry comes from the log; the earlier entries are not removed yet.
             (Kind::Whole, value) => (*value, self.encoding) = decode_whole::<S, F>(body)?,
-            (Kind::Start, _) if !is_first => {}
+            (Kind::Start | Kind::Delta, _) if !is_first => {}
             (Kind::Change, Some(value)) if !is_first => F::apply(value, decode_as::<S, F, _>(self.encoding, body)?),
             (Kind::Change, None) if !is_first => {
                 return Err(Fault::torn(format!("entry {number} changes a value that does not exist")));
@@ -158,6 +169,15 @@ impl<S: Serialize + DeserializeOwned> Reader<S> {
             _ => return Err(Fault::torn(format!("entry {number} is out of sequence"))),
         }
         self.extent = self.extent.grown(numbers, kind, incarnation, body.len());
+        Ok(())
+    }
+
+    fn apply_deltas<F: Form<S>>(&mut self) -> Result<(), Fault> {
+        let (old, deltas) = (std::mem::take(&mut self.encoded), std::mem::take(&mut self.deltas));
+        if !deltas.is_empty() {
+            let new = delta::apply(&old, &deltas).ok_or_else(|| Fault::torn("a delta does not fit its value"))?;
+            (self.value, self.encoding) = decode_whole::<S, F>(&new)?;
+        }
         Ok(())
     }
 }

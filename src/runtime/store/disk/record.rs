@@ -23,6 +23,8 @@ pub(super) enum Kind {
     Start,
     /// The body continues in the next record, and the entry has the kind of its last record.
     Part,
+    /// The body is the [delta](super::delta) to the encoded value of the entry before.
+    Delta,
 }
 
 /// A record, whose body is borrowed.
@@ -66,8 +68,7 @@ impl<'a> Record<'a> {
         }
         let (before, body) = content.split_first_chunk::<BEFORE_BODY>()?;
         let [kind, incarnation @ ..] = *before;
-        let kind =
-            [Kind::Whole, Kind::Change, Kind::Start, Kind::Part].into_iter().find(|known| *known as u8 == kind)?;
+        let kind = *[Kind::Whole, Kind::Change, Kind::Start, Kind::Part, Kind::Delta].get(usize::from(kind))?;
         Some(Record { kind, incarnation: u64::from_le_bytes(incarnation), body })
     }
 }
@@ -93,11 +94,11 @@ mod tests {
         #[test]
         fn bytes_with_the_right_checksum_are_read_without_a_panic(
             number: u64,
-            mut bytes in proptest::collection::vec(prop_oneof![0..5u8, any::<u8>()], 0..50),
+            mut bytes in proptest::collection::vec(prop_oneof![0..6u8, any::<u8>()], 0..50),
         ) {
             let content = bytes.clone();
             seal(number, &mut bytes);
-            let known = content.len() >= BEFORE_BODY && content[0] <= Kind::Part as u8;
+            let known = content.len() >= BEFORE_BODY && content[0] <= Kind::Delta as u8;
             let read = Record::read(number, &bytes);
             prop_assert_eq!(read.map(|record| record.body), known.then(|| &content[BEFORE_BODY..]));
         }

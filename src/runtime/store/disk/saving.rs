@@ -6,7 +6,7 @@ use super::log::Log;
 use super::pieces::{Pieces, Place};
 use super::record::{Kind, Sealed};
 use super::writing::{self, Writing};
-use super::{Disk, Fault, head, journal, medium, read};
+use super::{Disk, Fault, delta, head, journal, medium, read};
 use crate::runtime::env;
 use crate::runtime::{Encoding, round_trip};
 use redb::Database;
@@ -49,7 +49,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     fn append(&mut self, entry: &Entry) -> Result<bool, Fault> {
         if self.log.is_some() {
             // The log may be of an earlier format, if the value is saved without a start.
-            self.note_format()?;
+            self.note_format(head::WITHOUT_DELTAS)?;
         }
         match &mut self.log {
             Some(log) if !entry.is_whole() || self.places.is_empty() => log.append(entry),
@@ -103,6 +103,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             Some(value) => Some(value),
             None => read::<S, F>(database, &self.medium)?.value,
         };
+        self.encoded = None;
         let incarnation = self.extent.incarnation + 1;
         head::note_beginnings(&*self.medium, &self.history.begin(incarnation))?;
         let converts = self.converts && std::mem::replace(&mut self.encoding, Encoding::Cbor) != Encoding::Cbor;
@@ -119,7 +120,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     /// Starts a log that has no records of the previous incarnation.
     fn begin_log(&mut self, database: &Database) -> Result<(), Fault> {
-        self.note_format()?;
+        self.note_format(head::WITHOUT_DELTAS)?;
         let key = env::random();
         let log = Log::begin(&self.medium, key, self.log.is_some())?;
         journal::name_log(database, log.name())?;
@@ -127,12 +128,12 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         Ok(())
     }
 
-    /// Notes that the store has the latest format, which earlier versions refuse.
-    fn note_format(&mut self) -> Result<(), Fault> {
-        if !self.is_latest {
-            head::note_format(&*self.medium)?;
+    /// Notes that the store has at least this format, which earlier versions refuse.
+    fn note_format(&mut self, format: u32) -> Result<(), Fault> {
+        if self.format < format {
+            head::note_format(&*self.medium, format)?;
             medium::sync(&self.medium, &self.medium)?;
-            self.is_latest = true;
+            self.format = format;
         }
         Ok(())
     }
@@ -205,7 +206,23 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         }
         let entry = self.extent.next(Kind::Whole, self.extent.incarnation, Some(value))?;
         self.try_out::<Option<S>>(&entry)?;
+        let entry = self.shorten(&entry)?.unwrap_or(entry);
         self.write(database, entry)
+    }
+
+    /// Returns the delta to write in place of a whole value, unless it saves little or the journal is too long.
+    fn shorten(&mut self, whole: &Entry) -> Result<Option<Entry>, Fault> {
+        let (old, new) = (self.encoded.take(), whole.body());
+        if !self.writes_deltas || new.len() < delta::MIN_LENGTH {
+            return Ok(None);
+        }
+        self.encoded = Some(new.to_vec());
+        let Some(old) = old else { return Ok(None) };
+        let entry = self.extent.next(Kind::Delta, self.extent.incarnation, ())?.with_body(delta::between(&old, new));
+        if entry.body().len() > new.len() / 2 || self.extent.with(&entry).is_long() {
+            return Ok(None);
+        }
+        self.note_format(head::FORMAT).map(|()| Some(entry))
     }
 
     /// Writes at least `bytes` more of a value, or all that is left.
@@ -220,7 +237,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     /// Replaces the entries that a value includes by the value, whose pieces are written, and writes the next entry.
     fn settle(&mut self, database: &Database, whole: &Writing<S>, entry: Option<&Entry>) -> Result<(), Fault> {
-        self.note_format()?;
+        self.note_format(head::WITHOUT_DELTAS)?;
         let after = self.extent.weights.1 - whole.before;
         let value = (whole.last, after, whole.places());
         self.extent = journal::write_in_pieces(database, self.extent, value, self.logged(), entry)?;

@@ -216,3 +216,23 @@ fn a_store_opens_after_an_interrupted_close_and_an_interrupted_recovery() {
         }
     }
 }
+
+#[test]
+fn deltas_survive_a_power_loss_at_any_moment_and_only_they_need_the_latest_format() {
+    let value = |step: u8| Map::from([(0, vec![7; 5000]), (step, vec![step; 100])]);
+    let mut random = Random::new(1);
+    for after in 0.. {
+        let (medium, mut store) = started::<Whole>();
+        store.writes_deltas = true;
+        store.save(&value(1)).expect("nothing fails");
+        assert_eq!(store.format, head::WITHOUT_DELTAS);
+        medium.fail(Faults { crash_after: Some(after), ..Faults::default() });
+        let saved = (2..5).take_while(|step| store.save(&value(*step)).is_ok()).last().unwrap_or(1);
+        let (_, found) = found::<Whole>(&medium.after_power_loss(&mut random)).expect("it opens");
+        assert!([saved, saved + 1].map(|step| Some(value(step))).contains(&found), "after {after}");
+        if saved == 4 {
+            assert!(after > 3 && store.format == head::FORMAT && (1..1000).contains(&store.extent.weights.1));
+            break;
+        }
+    }
+}
