@@ -6,7 +6,8 @@
 //!
 //! **Guarantees** validity, no duplication and no creation for correct senders. For any sender it guarantees
 //! consistency (correct processes deliver at most one payload per sequence number) and totality (if a correct process
-//! delivers it, all do). Messages are delivered in any order.
+//! delivers it, all do). Each sender's messages are delivered in the order of their sequence numbers, so correct
+//! processes agree on its first, second and later messages.
 //!
 //! **Model**: n > 3f asynchronous processes, of which f may be Byzantine, on perfect links that authenticate the
 //! sender, such as [these](crate::link::authenticated). No signatures are needed.
@@ -43,8 +44,8 @@
 use crate::broadcast::{self, Broadcast, Deliver};
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, loopback, processes};
+use crate::in_order::InOrder;
 use crate::quorum::{Byzantine, ProcessSet, Quorums};
-use crate::received::Received;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -74,10 +75,10 @@ pub enum Message<P> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<P> {
     broadcasts: u64,
-    /// The undelivered broadcasts, by sender and sequence number.
+    /// The broadcasts that still collect votes, by sender and sequence number.
     pending: BTreeMap<(Id, u64), Instance<P>>,
-    /// The delivered sequence numbers of each sender.
-    delivered: Vec<Received>,
+    /// The complete broadcasts of each sender that wait for its earlier ones.
+    complete: Vec<InOrder<P>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -137,11 +138,7 @@ impl<P: Data> Actor for Bracha<P> {
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
         crash_stop::assume("bracha", out);
-        State {
-            broadcasts: 0,
-            pending: BTreeMap::new(),
-            delivered: vec![Received::default(); self.quorums.processes()],
-        }
+        State { broadcasts: 0, pending: BTreeMap::new(), complete: vec![InOrder::default(); self.quorums.processes()] }
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<State<P>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
@@ -172,9 +169,9 @@ impl<P: Data> Bracha<P> {
     fn receive(&self, id: Id, state: &mut State<P>, from: Id, message: &Message<P>, out: &mut Out<Self>) {
         let (Message::Initial(content) | Message::Echo(content) | Message::Ready(content)) = message;
         let broadcast::Message { sender, sequence, ref payload } = *content;
-        let Some(delivered) = state.delivered.get_mut(usize::from(sender)) else { return };
+        let Some(complete) = state.complete.get_mut(usize::from(sender)) else { return };
         let is_forged = matches!(message, Message::Initial(_)) && from != sender;
-        if is_forged || delivered.contains(sequence) {
+        if is_forged || usize::from(from) >= self.quorums.processes() || complete.contains(sequence) {
             return;
         }
         let empty = Instance { echoes: Votes(Vec::new()), readies: Votes(Vec::new()) };
@@ -191,8 +188,11 @@ impl<P: Data> Bracha<P> {
         }
         if self.may_deliver(readies) {
             state.pending.remove(&(sender, sequence));
-            delivered.insert(sequence);
-            out.indicate(id, Deliver { sender, payload: payload.clone() });
+            complete.insert(sequence, payload.clone());
+            // Without this: mutant delivers_out_of_sequence.
+            while let Some((_, payload)) = complete.take_next() {
+                out.indicate(id, Deliver { sender, payload });
+            }
         }
     }
 }
@@ -235,5 +235,12 @@ mod tests {
         let actor = Bracha::new(Byzantine::new(1, 0).unwrap());
         let inputs = [Input::Request(Broadcast(7))];
         assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Deliver { payload: 7, .. }]));
+    }
+
+    #[test]
+    fn processes_outside_the_group_have_no_vote() {
+        let mut process = crate::by_hand::Process::new(Bracha::new(Byzantine::new(4, 1).unwrap()), 0, 100);
+        let ready = Message::Ready(broadcast::Message { sender: 1.into(), sequence: 0, payload: 7 });
+        assert!((3..100).all(|from| process.receive(from, ready.clone()).is_empty()));
     }
 }

@@ -11,7 +11,8 @@
 //!
 //! **Model**: crash-stop processes, and the model of the broadcast below. If processes can crash, that broadcast must
 //! guarantee agreement; otherwise a message may wait forever for a predecessor. Without crashes,
-//! [`best_effort`](crate::broadcast::best_effort) is enough.
+//! [`best_effort`](crate::broadcast::best_effort) is enough. On [`bracha`](crate::broadcast::bracha), correct processes
+//! deliver the same messages of a Byzantine sender, but that sender can hide what its messages depend on.
 //!
 //! **Faults**: crash; others as the module below.
 //!
@@ -136,7 +137,7 @@ impl<P: Data> Layer for Causal<P> {
         if is_delivered(message.sender, &message.payload.dependencies, &state.delivered) {
             return;
         }
-        state.buffer.insert(message);
+        state.add(message);
         // Without this: mutant buffer_not_drained.
         while let Some(message) = state.take_ready() {
             let Deliver { sender, payload: Clocked { payload, .. } } = message;
@@ -151,6 +152,28 @@ impl<P: Data> Layer for Causal<P> {
 }
 
 impl<P: Data> State<P> {
+    /// Buffers a message. The buffer must have one message for each sequence number of a sender, in their order.
+    fn add(&mut self, message: Deliver<Clocked<P>>) {
+        let key = |it: &Deliver<Clocked<P>>| (it.sender, it.payload.dependencies.get(it.sender));
+        let follows = self.buffer.range(..&message).next_back().is_none_or(|it| key(it) < key(&message));
+        let precedes = self.buffer.range(&message..).next().is_none_or(|it| *it == message || key(&message) < key(it));
+        if follows && precedes {
+            self.buffer.insert(message);
+            return;
+        }
+        // The sender is Byzantine. Its first message with a number counts, and depends on all that earlier ones do.
+        let mut own = Vec::from_iter(self.buffer.iter().filter(|it| it.sender == message.sender).cloned());
+        let Err(position) = own.binary_search_by_key(&key(&message), key) else { return };
+        own.insert(position, message);
+        let mut earlier = VectorClock::default();
+        for mut message in own {
+            self.buffer.take(&message);
+            earlier.merge(&message.payload.dependencies);
+            message.payload.dependencies = earlier.clone();
+            self.buffer.insert(message);
+        }
+    }
+
     /// Removes and returns a buffered message whose dependencies have all been delivered, if there is one.
     fn take_ready(&mut self) -> Option<Deliver<Clocked<P>>> {
         let mut message = self.buffer.first()?.clone();
@@ -175,4 +198,22 @@ pub fn is_ready(dependencies: &VectorClock, delivered: &VectorClock) -> bool {
 /// the order of their sequence numbers.
 pub fn is_delivered(sender: Id, dependencies: &VectorClock, delivered: &VectorClock) -> bool {
     dependencies.get(sender) < delivered.get(sender)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_with_a_smaller_clock_than_its_predecessor_waits_behind_it() {
+        let message = |sender: usize, clock: [u64; 3]| Deliver {
+            sender: sender.into(),
+            payload: Clocked { dependencies: clock.to_vec().into(), payload: () },
+        };
+        let mut state = State { broadcast: 0, delivered: VectorClock::default(), buffer: BTreeSet::new() };
+        for (sender, clock) in [(1, [5, 0, 0]), (2, [1, 0, 0]), (2, [0, 0, 1])] {
+            state.add(message(sender, clock));
+        }
+        assert_eq!(state.buffer, [message(1, [5, 0, 0]), message(2, [1, 0, 0]), message(2, [1, 0, 1])].into());
+    }
 }

@@ -8,7 +8,7 @@
 //! consensus waits for proposals from several processes, or if the announcement of a decision can be lost when its
 //! sender crashes, as in Paxos.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.5.
 //!

@@ -5,9 +5,10 @@
 //! agreement of the broadcast below. Unlike [`causal`](crate::broadcast::causal), it preserves validity even if that
 //! broadcast lacks agreement.
 //!
-//! **Model**: crash-stop processes, and the model of the broadcast below.
+//! **Model**: crash-stop processes, and the model of the broadcast below. No process may be Byzantine, because it could
+//! forge the messages of others in its history.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §7.7.2, which gives the idea but no
 //! handlers.

@@ -7,7 +7,7 @@
 //! **Model**: crash-stop processes; FIFO-total order broadcast; a failure detector that eventually suspects every
 //! crashed process.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1, slides 126 and 127.
 //!

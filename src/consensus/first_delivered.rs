@@ -5,7 +5,7 @@
 //!
 //! **Model**: that of the underlying broadcast, which must provide total order; crash-stop processes.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.1, shows that consensus and total order
 //! broadcast are equivalent. This module builds consensus from the broadcast.

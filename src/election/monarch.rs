@@ -7,7 +7,7 @@
 //!
 //! **Model**: crash-stop processes, and the model of the underlying failure detector.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm
 //! 2.6, "monarchical leader election".

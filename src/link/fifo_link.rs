@@ -113,7 +113,7 @@ impl<M: Data> Actor for OrderedLinks<M> {
         if sequence < messages.next() {
             // The message was delivered, but its acknowledgement may have been lost.
             out.wire(from, Frame::Acknowledgement { incarnation, sequence });
-        } else if sequence - messages.next() < self.links.window_size() {
+        } else if perfect::window::accepts(messages.next(), sequence, self.links.window_size()) {
             messages.insert(sequence, message);
         }
         // Without this: mutants buffer_not_drained, delivers_on_arrival.

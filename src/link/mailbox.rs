@@ -9,7 +9,7 @@
 //!
 //! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), keyed by sender and receiver.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23, the simulation of networks by shared memory.
 //!

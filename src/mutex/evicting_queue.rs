@@ -9,7 +9,7 @@
 //! **Model**: crash-stop processes, and the models of the failure detector and of the underlying broadcast, which must
 //! provide total order.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high
 //! number of messages and problems with failures"). This module adds the failure detector.

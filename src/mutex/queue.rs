@@ -8,7 +8,7 @@
 //! **Model**: crash-stop processes, and the model of the underlying broadcast, which must provide total order. A
 //! process that crashes while holding or waiting for the lock blocks all later requests.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high
 //! number of messages and problems with failures").

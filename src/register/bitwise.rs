@@ -6,7 +6,7 @@
 //!
 //! **Model**: crash-stop processes; [cells](crate::shared_memory), keyed by the position of their bit.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1.6.
 //!

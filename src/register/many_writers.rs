@@ -7,7 +7,7 @@
 //!
 //! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), keyed by their writer.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §5.6.
 //!

@@ -8,7 +8,7 @@
 //! **Model**: that of the broadcast below. A restarted process rebuilds its replica if the broadcast delivers
 //! everything again, as [`raft_broadcast`](crate::broadcast::raft_broadcast) does.
 //!
-//! **Faults**: crash, restart; others as the module below.
+//! **Faults**: crash, restart; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104; lecture notes
 //! after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.8.

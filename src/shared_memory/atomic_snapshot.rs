@@ -10,7 +10,7 @@
 //!
 //! **Model**: crash-stop processes; one atomic register per writer, keyed by the writer's ID.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: named in Lynch, MIT 6.852 (2009), class 23; the algorithm is due to Afek, Attiya, Dolev, Gafni, Merritt
 //! and Shavit.

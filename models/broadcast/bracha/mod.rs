@@ -32,6 +32,8 @@ systems! {
     totality: verified(18_737, live(byzantine(system(4, 1), 0, SPLIT)));
     /// liveness: the sender is correct, and a Byzantine process sends any message with another payload
     byzantine_receiver: verified(22_126, byzantine_receiver());
+    /// one of two correct processes broadcasts twice, and the second broadcast may complete first
+    two_broadcasts: verified(183, two_broadcasts());
     /// three processes with the thresholds for f = 0: expects that a Byzantine sender splits the other two
     three_processes_disagree: violated(41, "consistency", 3, byzantine(system(3, 0), 0, SPLIT));
     /// three processes with the thresholds for f = 1: expects that a silent process blocks the other two
@@ -140,5 +142,18 @@ fn soaked(n: usize, faulty: usize) -> Model {
         let sends_ready = step.sent().any(|(_, sent)| matches!(sent, Message::Ready(_)));
         assert!(!sends_ready || before != after, "a duplicate must cause no second `Ready`");
     });
-    (1..=3).fold(system, |system, id| system.script(id, Script::at_any_time([Broadcast(1), Broadcast(2)])))
+    (1..=3).fold(system, broadcasting_twice).always("FIFO order").history(|delivered| is_fifo(delivered))
+}
+
+fn broadcasting_twice(system: Model, id: usize) -> Model {
+    system.script(id, Script::at_any_time([Broadcast(1), Broadcast(2)]))
+}
+
+/// Process 0 is left out, because as a Byzantine sender it may start with either payload.
+fn is_fifo(delivered: &[Vec<(Id, Payload)>]) -> bool {
+    delivered.iter().all(|own| own.iter().all(|(sender, _)| *sender == 0.into() || own.contains(&(*sender, 1))))
+}
+
+fn two_broadcasts() -> Model {
+    broadcasting_twice(live(system(2, 0)), 1).always("FIFO order").history(|delivered| is_fifo(delivered))
 }

@@ -7,8 +7,8 @@ pub mod spec;
 pub use spec::broadcasting as conformance;
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, happens, runs};
-use synod::broadcast::best_effort::BestEffort;
-use synod::broadcast::causal::{Causal, Clocked};
+use synod::broadcast::best_effort::{BestEffort, Message};
+use synod::broadcast::causal::{Causal, Clocked, is_ready};
 use synod::broadcast::eager::Eager;
 use synod::broadcast::uniform::Uniform;
 use synod::broadcast::{Broadcast, Deliver};
@@ -16,7 +16,7 @@ use synod::event::{Data, Module};
 use synod::link::perfect::PerfectLinks;
 use synod::quorum::Majority;
 use synod::stack::{Linked, Stack, linked};
-use synod::system::{Limit, Network, System};
+use synod::system::{Faults, Limit, Network, Observation, Script, System};
 use synod_testkit::Algorithm;
 
 /// Returns the registry entry for causal broadcast.
@@ -89,6 +89,8 @@ systems! {
     fifo_channels_not_causal: violated(34, "causal order", 4, on_fifo(without(BestEffort::new(3), 3)));
     /// the sender crashes, over best-effort broadcast: expects that a message is held back forever, violating validity
     sender_crash_blocks_delivery: violated(162, "validity", 4, abandoned(best_effort(3)));
+    /// a Byzantine sender gives two sequence numbers any dependencies, also twice
+    byzantine_clocks: verified(26, byzantine_clocks());
     /// four processes broadcast six messages each, with duplication and three crashes
     soak: soak(happening::waits(runs::soak_with_duplicates(eager(4), 3)));
     /// one of three processes may crash: the others eventually deliver every message
@@ -117,6 +119,31 @@ fn best_effort(n: usize) -> System<Over<BestEffort<Carried>>, Deliveries> {
 
 fn uniform(n: usize) -> System<Over<Uniform<Carried>>, Deliveries> {
     super::uniform_agreement(guarantees(over(Uniform::new(Majority::new(n)), n)))
+}
+
+/// The payload of a forged message is its sequence number.
+fn byzantine_clocks() -> System<Over<BestEffort<Carried>>, Vec<Payload>> {
+    let forge = |(seen, own): (u64, Payload)| Clocked { dependencies: vec![seen, 0, own.into()].into(), payload: own };
+    System::new(over(BestEffort::new(3), 3))
+        .observing(Vec::new(), |delivered, seen| match seen {
+            Observation::Indication { indication: Deliver { sender, payload }, .. } if *sender == 2.into() => {
+                delivered.push(*payload)
+            }
+            _ => {}
+        })
+        .script(0, Script::at_any_time([Broadcast(1)]))
+        .byzantine(Faults::at_most(1).among([2]), move |_| {
+            [(0, 0), (0, 1), (1, 0), (1, 1)].map(|clock| (1.into(), Message(forge(clock)))).to_vec()
+        })
+        .always("each sequence number is delivered once, in order")
+        .history(|delivered| [0, 1].starts_with(delivered))
+        .always("no deliverable message is held back")
+        .processes(|all| {
+            let mut layers = all.states().map(|(_, state)| &state.layer);
+            layers.all(|it| !it.buffer.iter().any(|held| is_ready(&held.payload.dependencies, &it.delivered)))
+        })
+        .sometimes("both sequence numbers are delivered")
+        .history(|delivered| delivered.len() == 2)
 }
 
 /// Returns `n` processes that run the causal layer over a broadcast.

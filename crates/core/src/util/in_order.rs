@@ -42,6 +42,11 @@ impl<T> InOrder<T> {
         self.next
     }
 
+    /// Returns `true` if the value with this number has arrived, or was skipped.
+    pub fn contains(&self, number: u64) -> bool {
+        number < self.next || self.early.contains_key(&number)
+    }
+
     /// Returns the buffered values with their sequence numbers, in order.
     pub fn early(&self) -> impl Iterator<Item = (u64, &T)> {
         self.early.iter().map(|(number, value)| (*number, value))
