@@ -6,7 +6,7 @@
 //!
 //! **Model**: a reliable broadcast in any order, or [whole states](super::state_based).
 //!
-//! **Faults**: crash, restart; others as the module below.
+//! **Faults**: crash, restart; others as the module below, except Byzantine.
 //!
 //! **Source**: the usual construction, with the rules for operations and merges of Kleppmann, *Distributed Systems*
 //! (Cambridge 2021/22), section 8.1.
@@ -44,7 +44,7 @@ pub type GCounter = Counter<u64>;
 /// A counter that grows and shrinks.
 pub type PnCounter = Counter<i64>;
 
-/// A counter that starts at 0. An edit adds an amount of type `A`, and a change is the new value.
+/// A counter, which by default starts at 0. An edit adds an amount of type `A`, and a change is the new value.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Counter<A> {
     /// The sum of the increments and of the decrements of each process.
@@ -74,6 +74,15 @@ impl<A> Counter<A> {
 
     fn changes_since(&self, before: i128) -> Vec<i128> {
         if self.get() == before { Vec::new() } else { vec![self.get()] }
+    }
+}
+
+impl<A: Data + Copy + Into<i128>> Counter<A> {
+    /// Creates an initial value, which must be the same at all replicas.
+    pub fn starting_at(value: A) -> Self {
+        let mut counter = Counter { sums: Vec::new(), amounts: PhantomData };
+        Crdt::apply(&mut counter, Dot::default(), value);
+        counter
     }
 }
 
@@ -147,5 +156,11 @@ mod tests {
         stock.edit(0.into(), i64::MIN).unwrap();
         assert_eq!(stock.edit(0.into(), i64::MIN), Err(Refusal::Overflow));
         assert_eq!(stock.edit(0.into(), i64::MAX), Ok((i64::MAX, vec![-1])));
+    }
+
+    #[test]
+    fn an_initial_value_counts_once() {
+        let mut copy = Versioned::new(PnCounter::starting_at(-5));
+        assert_eq!((copy.merge(&copy.clone()), copy.value.get()), (Vec::new(), -5));
     }
 }

@@ -5,7 +5,7 @@
 //!
 //! **Model**: a reliable broadcast in any order, or [whole states](super::state_based).
 //!
-//! **Faults**: crash, restart; others as the module below.
+//! **Faults**: crash, restart; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 92 to 95 and 144 to 146.
 //!
@@ -55,6 +55,14 @@ impl<V> Write<V> {
 impl<K: Data, V: Data> Default for LastWriter<K, V> {
     fn default() -> Self {
         LastWriter(SharedMap::default())
+    }
+}
+
+/// Creates an initial value, which must be the same at all replicas. Of equal keys, the last counts.
+impl<K: Data, V: Data> FromIterator<(K, V)> for LastWriter<K, V> {
+    fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
+        let write = |value| Write { timestamp: Timestamp { time: 0, process: 0.into() }, value: Some(value) };
+        LastWriter(entries.into_iter().map(|(key, value)| (key, write(value))).collect())
     }
 }
 
@@ -174,5 +182,11 @@ mod tests {
         follower.follow(&copy.value, change.clone());
         Patch::apply(&mut patched, change);
         assert_eq!((&patched, &follower), (&copy.value, &copy.value));
+    }
+
+    #[test]
+    fn initial_content_precedes_all_writes() {
+        let first = LastWriter::from_iter([(1, 'a'), (1, 'b')]);
+        assert_eq!(first.0[&1], Write { timestamp: Timestamp { time: 0, process: 0.into() }, value: Some('b') });
     }
 }

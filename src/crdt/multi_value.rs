@@ -5,7 +5,7 @@
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::state_based).
 //!
-//! **Faults**: crash, restart; others as the module below.
+//! **Faults**: crash, restart; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slide 95 and exercise 22.
 //!
@@ -78,9 +78,26 @@ impl<K: Data, V: Data> Crdt for MultiValue<K, V> {
 
     fn apply(&mut self, dot: Dot, (Put { key, value }, seen): Self::Update) -> Vec<Self::Change> {
         let mut siblings = self.siblings(&key);
-        siblings.retain(|(written, _)| !seen.contains(written));
+        // Every author has seen the initial content, although earlier releases may have named it differently.
+        siblings.retain(|(written, _)| written.number > 0 && !seen.contains(written));
         siblings.extend(value.map(|value| (dot, value)));
         Vec::from_iter(self.replace(&key, siblings))
+    }
+
+    fn into_initial(mut self) -> Self {
+        for (key, siblings) in self.0.clone().iter() {
+            let mut initial = Siblings::new();
+            initial.extend(siblings.iter().map(|(dot, value)| (Dot { number: 0, ..*dot }, value.clone())));
+            self.0.insert(key.clone(), initial);
+        }
+        self
+    }
+}
+
+/// Creates an initial value, which must be the same at all replicas. Of equal keys, the last counts.
+impl<K: Data, V: Data> FromIterator<(K, V)> for MultiValue<K, V> {
+    fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
+        MultiValue(entries.into_iter().map(|(key, value)| (key, [(Dot::default(), value)].into())).collect())
     }
 }
 
@@ -162,5 +179,14 @@ mod tests {
         follower.follow(&copy.value, change.clone());
         Patch::apply(&mut patched, change);
         assert_eq!((&patched, &follower), (&copy.value, &copy.value));
+    }
+
+    #[test]
+    fn an_edit_replaces_initial_content_under_any_id() {
+        let mut built = Versioned::new(MultiValue::from_iter([(1, 'a'), (1, 'b')]));
+        built.edit(0.into(), Put { key: 2, value: Some('c') }).unwrap();
+        let mut copy = Versioned::new(built.value);
+        assert_eq!([1, 2].map(|key| copy.value.get(&key)), [['b'], ['c']]);
+        assert_eq!(copy.apply(1.into(), (Put { key: 2, value: None }, Vec::new())), [(2, Vec::new())]);
     }
 }

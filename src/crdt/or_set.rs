@@ -6,7 +6,7 @@
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::state_based).
 //!
-//! **Faults**: crash, restart; others as the module below.
+//! **Faults**: crash, restart; others as the module below, except Byzantine.
 //!
 //! **Source**: the set is a [multi-value map](super::multi_value) without values, after Kleppmann, *Distributed
 //! Systems* (Cambridge 2021/22), slide 95.
@@ -115,6 +115,17 @@ impl<T: Data> Crdt for OrSet<T> {
         let was_present = self.contains(&put.key);
         membership_changes(Crdt::apply(&mut self.0, dot, (put, observed)), &|_| was_present)
     }
+
+    fn into_initial(self) -> Self {
+        OrSet(self.0.into_initial())
+    }
+}
+
+/// Creates an initial value, which must be the same at all replicas.
+impl<T: Data> FromIterator<T> for OrSet<T> {
+    fn from_iter<I: IntoIterator<Item = T>>(elements: I) -> Self {
+        OrSet(elements.into_iter().map(|element| (element, ())).collect())
+    }
 }
 
 impl<T: Data> Mergeable for OrSet<T> {
@@ -184,5 +195,14 @@ mod tests {
         });
         let first = sizes.next().unwrap();
         assert!(sizes.all(|size| size == first));
+    }
+
+    #[test]
+    fn the_removal_of_an_initial_element_survives_a_merge() {
+        let mut built = Versioned::new(OrSet::from_iter([1]));
+        built.edit(0.into(), Edit::Add(2)).unwrap();
+        let [mut here, mut there] = [(); 2].map(|()| Versioned::new(built.value.clone()));
+        there.edit(1.into(), Edit::Remove(2)).unwrap();
+        assert_eq!((here.merge(&there), Vec::from_iter(here.value.iter())), (vec![(2, false)], vec![&1]));
     }
 }

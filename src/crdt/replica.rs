@@ -16,6 +16,7 @@ use std::marker::PhantomData;
 #[derive(Clone, Debug)]
 pub struct Replica<T, Below = OnLog> {
     first: T,
+    keeps_edit_ids: bool,
     below: PhantomData<Below>,
 }
 
@@ -30,14 +31,20 @@ pub struct OnBroadcast;
 impl<T> Replica<T, OnLog> {
     /// Creates the layer for a crash-recovery process, with the initial value `first`.
     pub fn on_log(first: T) -> Self {
-        Replica { first, below: PhantomData }
+        Replica { first, keeps_edit_ids: false, below: PhantomData }
+    }
+
+    /// Skips [`Crdt::into_initial`], to read a log that release 5302dc45 or earlier has begun from a value built by
+    /// edits. Replicas of such a value can diverge, so move their content to a new cluster.
+    pub fn keep_initial_edit_ids(self) -> Self {
+        Replica { keeps_edit_ids: true, ..self }
     }
 }
 
 impl<T> Replica<T, OnBroadcast> {
     /// Creates the layer for a crash-stop process, with the initial value `first`.
     pub fn on_broadcast(first: T) -> Self {
-        Replica { first, below: PhantomData }
+        Replica { first, keeps_edit_ids: false, below: PhantomData }
     }
 }
 
@@ -72,8 +79,10 @@ impl<T: Mergeable> Replicating<T> for Replica<T, OnLog> {
 }
 
 impl<T: Crdt> State<T, T::Edit> {
-    fn new(first: &T) -> Self {
-        State { copy: Versioned::new(first.clone()), editing: None, waiting: VecDeque::new(), anticipated: 0 }
+    fn new(first: &T, keeps_edit_ids: bool) -> Self {
+        let value = if keeps_edit_ids { first.clone() } else { first.clone().into_initial() };
+        let copy = Versioned { version: Default::default(), value };
+        State { copy, editing: None, waiting: VecDeque::new(), anticipated: 0 }
     }
 
     fn serve<L: Replicating<T>>(&mut self, me: Id, out: &mut Outputs<L>) {
@@ -136,7 +145,7 @@ impl<T: Crdt> Layer for Replica<T, OnBroadcast> {
     type Random = ();
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> Self::State {
-        State::new(&self.first)
+        State::new(&self.first, self.keeps_edit_ids)
     }
 
     fn on_request(&self, me: Id, state: &mut Self::State, request: Self::Request, out: &mut Outputs<Self>) {
@@ -160,7 +169,7 @@ impl<T: Mergeable> Layer for Replica<T, OnLog> {
     type Random = ();
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> Self::State {
-        State::new(&self.first)
+        State::new(&self.first, self.keeps_edit_ids)
     }
 
     fn on_request(&self, me: Id, state: &mut Self::State, request: Self::Request, out: &mut Outputs<Self>) {

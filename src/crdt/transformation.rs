@@ -7,7 +7,7 @@
 //! **Model**: a broadcast in total and FIFO order, such as the [sequencer](crate::broadcast::sequencer); crash-stop
 //! processes.
 //!
-//! **Faults**: crash; others as the module below.
+//! **Faults**: crash; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 148 to 150.
 //!
@@ -167,6 +167,10 @@ impl Crdt for Transformed {
         cross(&mut operations, &mut self.pending);
         self.perform(&operations)
     }
+
+    fn into_initial(self) -> Self {
+        Transformed::new(self.me, self.unseen.len(), &self.to_string())
+    }
 }
 
 impl fmt::Display for Transformed {
@@ -191,5 +195,12 @@ mod tests {
         assert_eq!(texts, ["ABDC", "ABCD", "ABCD"]);
         assert_eq!(transform(Operation::Delete(usize::MAX), a).apply_to(&mut vec!['x']), None);
         assert_eq!(a.apply_to(&mut vec!['x']), Some(Splice::insert(0, 'A')));
+    }
+
+    #[test]
+    fn an_initial_value_has_no_history() {
+        let mut copy = Transformed::new(1.into(), 2, "ab");
+        copy.apply(Dot::default(), Update { after: 0, operations: vec![Operation::Delete(0)] });
+        assert_eq!(copy.into_initial(), Transformed::new(1.into(), 2, "b"));
     }
 }

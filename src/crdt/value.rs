@@ -50,6 +50,12 @@ pub trait Crdt: Data {
     fn anticipate(&mut self, _update: &Self::Update) -> Option<Vec<Self::Change>> {
         None
     }
+
+    /// Turns a value that edits have built into an initial value with the same content. A type that stores [`Dot`]s
+    /// must give them the number 0, because new edits reuse the others. The default returns the value unchanged.
+    fn into_initial(self) -> Self {
+        self
+    }
 }
 
 /// A CRDT that also supports state-based replication: whole states can be sent and merged.
@@ -116,9 +122,9 @@ pub struct Versioned<T> {
 }
 
 impl<T: Crdt> Versioned<T> {
-    /// Creates a replica with no edits. All replicas must start from the same value.
+    /// Creates a replica with no edits. All replicas must start from the same value, which may have content.
     pub fn new(value: T) -> Self {
-        Versioned { version: VectorClock::default(), value }
+        Versioned { version: VectorClock::default(), value: value.into_initial() }
     }
 
     /// Returns the ID of the next edit by `author`.

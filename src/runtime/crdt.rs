@@ -13,7 +13,8 @@
 //! ```
 
 use super::node::{self, CallError};
-use super::{Config, Handle, Node, env};
+use super::store::disk;
+use super::{Config, Handle, Node, env, host};
 use crate::broadcast::durable_causal::Logged;
 use crate::crdt::last_writer::LastWriter;
 use crate::crdt::{self, Indication, Mergeable, Put, Refusal, Request};
@@ -26,6 +27,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use tokio::sync::watch;
+
+/// The algorithm of a directory whose initial value was renumbered. The logs of others refer to the original IDs.
+const RENUMBERED: &str = "crdt with initial content";
 
 /// The reason why an edit or a read has failed.
 pub type Error = CallError<Refusal>;
@@ -54,9 +58,20 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
     /// spare addresses for that from the first start. Until it reaches a peer, such a replica accepts edits that are
     /// then lost, unless [`Config::found`] is `false`.
     pub async fn open(initial: T, config: Config, directory: impl Into<PathBuf>) -> Result<Self, node::Error> {
-        let actor = Stack::new(crdt::Replica::on_log(initial), Logged::new(config.addresses.len()));
-        let builder = Node::builder(actor).config(config);
-        let node = builder.open_encoded::<(), Either<T::Update, T::Part>>(directory.into(), "crdt", 0);
+        let directory: PathBuf = directory.into();
+        let path = directory.clone();
+        let stored = host::blocking(move || disk::owner_of(host::Site::storage_in(&path))).await?;
+        let has_edit_ids = initial.clone().into_initial() != initial;
+        let is_renumbered = stored.map_or(has_edit_ids, |owner| owner.algorithm == RENUMBERED);
+        let mut layer = crdt::Replica::on_log(initial);
+        if has_edit_ids && !is_renumbered {
+            tracing::warn!("{directory:?} began with a value built by edits, and can diverge; move to a new cluster");
+            layer = layer.keep_initial_edit_ids();
+        }
+        let algorithm = if is_renumbered { RENUMBERED } else { "crdt" };
+        let builder = Node::builder(Stack::new(layer, Logged::new(config.addresses.len()))).config(config);
+        let builder = if has_edit_ids { builder.cluster_label(algorithm.into()) } else { builder };
+        let node = builder.open_encoded::<(), Either<T::Update, T::Part>>(directory, algorithm, 0);
         let (node, (sender, version)) = (node.await?, watch::channel(VectorClock::default()));
         let mut indications = node.indications();
         env::spawn(async move {

@@ -4,6 +4,8 @@
 //! were written by 28eb5bf0.
 
 mod authenticated;
+mod byzantine;
+mod initial_content;
 mod text;
 
 use serde::Serialize;

@@ -8,7 +8,7 @@
 //! at the moment it handles the edit. An editor should therefore keep a [`Versioned`] text in its own thread, and pass
 //! the updates to the broadcast.
 //!
-//! **Faults**: crash, restart; others as the module below.
+//! **Faults**: crash, restart; others as the module below, except Byzantine.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 151 to 153.
 //!
@@ -173,6 +173,11 @@ impl Crdt for Text {
 
     fn apply(&mut self, _dot: Dot, Update { deleted, inserted }: Update) -> Vec<Splice> {
         self.replace(&deleted, inserted)
+    }
+
+    fn into_initial(self) -> Self {
+        let has_edits = Vec::from(self.clone()).iter().any(|run| run.first.last.dot.number > 0);
+        if has_edits { Text::from(self.to_string().as_str()) } else { self }
     }
 }
 

@@ -191,3 +191,13 @@ fn a_short_path_beside_a_marked_position_is_not_marked() {
     assert_eq!(level(copy.value.position(DEPTH).unwrap()), 1);
     assert_eq!(level_at(&mut copy, DEPTH + 1), 0);
 }
+
+#[test]
+fn an_initial_text_keeps_its_positions_unless_edits_have_inserted_some() {
+    let mut built = Versioned::new(Text::from("ab"));
+    built.edit(0.into(), Splice::delete(0, 1)).unwrap();
+    assert_eq!(built.value.clone().into_initial(), built.value);
+    let mut built = Versioned::new(built.value);
+    built.edit(0.into(), Splice::insert(0, "c")).unwrap();
+    assert_eq!(built.value.into_initial(), Text::from("cb"));
+}
