@@ -10,6 +10,8 @@ mod actor;
 pub mod runtime;
 mod util;
 
+#[doc(hidden)]
+pub use actor::recovery;
 pub use actor::{by_hand, crash_stop, event, stack, step};
 pub use stateright;
 pub use util::{

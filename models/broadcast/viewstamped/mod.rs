@@ -39,13 +39,15 @@ systems! {
         3_373, first_view(3, &[&[], &[1]]).crash_recovery(Faults::at_most(2).among([1])),
     );
     /// both backups restart during a view change of which the first primary hears nothing
-    forgotten_view_change: verified(39_459, forgotten_view_change());
+    forgotten_view_change: verified(42_604, forgotten_view_change());
     /// liveness: a backup broadcasts, and the primary may crash; messages are timely
-    crash_liveness: verified(1_372, timely(3, &[&[], &[1]]).crash_stop(Faults::at_most(1).among([0])));
+    crash_liveness: verified(4_000, timely(3, &[&[], &[1]]).crash_stop(Faults::at_most(1).among([0])));
+    /// one backup cannot reach the primary, and asks the other for a view change; messages are timely
+    partial_partition: verified(1_868, partial_partition());
     /// liveness: a single replica broadcasts twice
-    one_replica: verified(3, timely(1, &[&[1, 2]]));
+    one_replica: verified(6, timely(1, &[&[1, 2]]));
     /// one of two replicas restarts: expects that no majority is left to recover from
-    recovery_needs_a_majority: violated(2_916, LIVENESS, 8, no_majority());
+    recovery_needs_a_majority: violated(5_147, LIVENESS, 9, no_majority());
     /// five replicas broadcast four messages each, with loss and duplication; two of them restart repeatedly
     soak: soak(live(soaked(5, &[1, 2, 3, 4])).crash_recovery(Faults::at_most(u8::MAX).among([0, 1])));
     /// three replicas broadcast ten messages each; the first primary restarts repeatedly, and may crash
@@ -127,6 +129,17 @@ fn forgotten_view_change() -> Model {
     two_views(3, &[&[1]])
         .filter_messages("only messages of view 0 reach p0", |_, to, message| to > 0 || message.view == 0)
         .crash_recovery(Faults::at_most(2).at_once(1).among([1, 2]))
+}
+
+fn partial_partition() -> Model {
+    guarantees(3, &[&[1]])
+        .network(Network::fifo())
+        .timing(SYNCHRONOUS)
+        .filter_messages("p0 and p2 are not connected", |from, to, _| from == 1 || to == 1)
+        .always("a connected majority keeps its view")
+        .processes(|all| all.states().take(2).all(|(_, state)| state.durable.view == 0))
+        .sometimes("the other backup leaves the view")
+        .processes(|all| all.states().any(|(_, state)| state.durable.view == 1))
 }
 
 fn no_majority() -> Model {

@@ -134,8 +134,17 @@ impl Step<'_> {
             assert!(!has_quorum(old), "a replica must report its log once in a view");
         }
         if let Some((_, message)) = local.message().filter(|(_, message)| message.view < new.durable.view) {
-            let is_silent = local.sent().next().is_none() || matches!(message.body, Body::Recovery(_));
-            assert!(old == new && is_silent, "a message of an earlier view must have no effect");
+            let must_object = after.role == "ViewChange" && matches!(message.body, Body::Commit { .. });
+            assert_eq!(
+                self.sends(&|body| *body == Body::LaterView),
+                must_object,
+                "a primary must learn of a later view"
+            );
+            let is_ignored = old == new && local.sent().count() == usize::from(must_object);
+            assert!(
+                is_ignored || matches!(message.body, Body::Recovery(_)),
+                "a message of an earlier view must have no effect"
+            );
         }
     }
 

@@ -62,4 +62,6 @@ pub enum Body<P> {
         /// The sender's last entry, if it is the primary.
         last: Option<Position>,
     },
+    /// The response to a heartbeat of an earlier view. It also counts as `StartViewChange`.
+    LaterView,
 }

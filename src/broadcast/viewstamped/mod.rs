@@ -7,7 +7,8 @@
 //! **After a restart** a replica delivers all messages again from the first. It counts as failed until a majority, not
 //! counting itself, has helped it recover. **If a majority restarts at once, the group stops forever**, rather than
 //! continue without committed messages. Use [`zab`](super::zab) or [`raft_broadcast`](super::raft_broadcast) if that
-//! can happen.
+//! can happen. On a node, `Handle::recovered` waits until the next replica may be restarted, and calls fail once the
+//! replicas have been unable to recover for ten timeouts.
 //!
 //! **Model**: crash-recovery replicas that can save two numbers, and a network that loses, duplicates and reorders
 //! messages. Only progress depends on timing.
@@ -29,6 +30,8 @@
 //! - Messages carry the viewstamp of a log's last entry instead of the log. The receiver fetches what it lacks.
 //! - A replica abandons a view change only if a majority has joined it, so an isolated replica does not run ahead. A
 //!   primary that no majority answers starts a view change.
+//! - A replica with a live primary joins a view change only if that primary does, as with etcd's CheckQuorum. The
+//!   primary joins one only for a replica that it can reach. So a partial partition does not change views forever.
 //! - The replicas are the clients, and each may have many requests pending.
 //!
 //! **Checked by** systems of one to three replicas, with view changes, restarts, losses and duplicates; conformance of

@@ -11,6 +11,7 @@ use stateright::actor::Id;
 impl<P: Data> Replica<'_, P> {
     /// Enters the current view, whose log the replica must have.
     pub fn become_normal(&mut self) {
+        self.end_outage();
         self.state.last_normal = self.view();
         self.state.status = if self.id == self.primary() {
             let acknowledgements = Acknowledgements::new(self.config.quorums.processes());
@@ -92,7 +93,9 @@ impl<P: Data> Replica<'_, P> {
 
     pub fn on_heartbeat(&mut self) {
         self.set_timer(Timer::Heartbeat);
+        self.state.live_intervals = self.state.live_intervals.saturating_sub(1);
         if matches!(self.state.status, Status::Primary { .. }) {
+            self.note_live_primary();
             self.send_to_others(Body::Commit { last: self.state.log.last(), commit: self.state.delivered() });
             self.note_response(self.id);
         }

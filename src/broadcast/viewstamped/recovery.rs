@@ -4,8 +4,12 @@ use super::state::Status;
 use super::{Body, Replica};
 use crate::consensus::replicated_log::Position;
 use crate::event::Data;
-use crate::quorum::Quorums;
+use crate::quorum::{ProcessSet, Quorums, majority};
+use crate::recovery::Report;
 use stateright::actor::Id;
+
+/// The number of rounds of recovery requests without a majority to answer them, after which the failure is reported.
+const FAILED_ROUNDS: u8 = 10;
 
 impl<P: Data> Replica<'_, P> {
     /// The request carries the saved view, so it moves replicas that are behind to that view.
@@ -17,6 +21,36 @@ impl<P: Data> Replica<'_, P> {
         if self.state.is_normal() {
             let last = (self.id == self.primary()).then_some(self.state.log.last());
             self.send(from, Body::RecoveryResponse { nonce, last });
+        } else if let Some(outage) = &mut self.state.outage {
+            outage.recovering.insert(from);
+        }
+    }
+
+    /// A report changes nothing in the protocol, and is withdrawn if delayed responses end the recovery after all.
+    pub fn check_outage(&mut self) {
+        if self.state.is_normal() {
+            return;
+        }
+        let (replicas, is_recovering) = (self.config.quorums.processes(), self.state.is_recovering());
+        let outage = self.state.outage.get_or_insert_default();
+        let lost = outage.recovering.len() + usize::from(is_recovering);
+        if lost + majority(replicas) <= replicas || outage.rounds == FAILED_ROUNDS {
+            return;
+        }
+        (outage.recovering, outage.rounds) = (ProcessSet::new(), outage.rounds + 1);
+        if outage.rounds == FAILED_ROUNDS {
+            let reason = format!(
+                "{lost} of {replicas} replicas of Viewstamped Replication have restarted, so no majority has the log; \
+                 start a new group, and restart one replica at a time"
+            );
+            Report::Failed(reason).send(self.out);
+        }
+    }
+
+    pub fn end_outage(&mut self) {
+        let has_failed = self.state.outage.take().is_some_and(|outage| outage.rounds == FAILED_ROUNDS);
+        if has_failed || self.state.is_recovering() && self.state.durable.incarnation > 0 {
+            Report::Ended.send(self.out);
         }
     }
 

@@ -32,6 +32,19 @@ pub struct State<P> {
     pub(super) status: Status,
     pub(super) transfer: Option<Transfer<P>>,
     pub(super) client: Client<P>,
+    /// The number of heartbeat intervals for which the primary still counts as live.
+    pub(super) live_intervals: u32,
+    /// Present from the first timeout in a view change or recovery until the status is normal again.
+    pub(super) outage: Option<Outage>,
+}
+
+/// Evidence that too many replicas have restarted.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Outage {
+    /// The replicas that have requested recovery in this round.
+    pub recovering: ProcessSet,
+    /// The number of rounds in which they have left no majority.
+    pub rounds: u8,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -84,6 +97,8 @@ impl<P: Data> State<P> {
             status,
             transfer: None,
             client: Client::new(durable.incarnation),
+            live_intervals: 0,
+            outage: None,
         }
     }
 

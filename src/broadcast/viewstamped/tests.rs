@@ -1,7 +1,9 @@
 //! The messages, timers and saves of each step. The systems check the guarantees.
 
 use super::*;
-use crate::by_hand::transcript::Transcript;
+use crate::by_hand::{Process, transcript::Transcript};
+use crate::recovery::Report;
+use crate::step::{self, Change, Effects, Input};
 
 fn cluster(n: usize) -> Transcript<Viewstamped<u8>> {
     Transcript::new(vec![Viewstamped::new(n).max_message_bytes(60); n], Broadcast, |message| {
@@ -117,4 +119,82 @@ fn requests_are_retransmitted_and_resume_only_after_a_delivery_of_their_own() {
 fn a_timeout_must_exceed_the_heartbeat_interval() {
     let second = Duration::from_secs(1);
     Viewstamped::<u8>::new(3).timeouts(second, second..2 * second);
+}
+
+#[test]
+fn a_live_primary_is_replaced_only_for_a_replica_that_it_reaches() {
+    cluster(3).run(&[
+        "0 Heartbeat",
+        "0>1 Commit",
+        "2 View",
+        "2>0 StartViewChange =>",
+        "2>1 StartViewChange =>",
+        "0>2 Commit => LaterView>0",
+        "2>0 LaterView => save StartViewChange>12 DoViewChange>1 +View",
+        "0>1 StartViewChange => save StartViewChange>02 +View",
+        "2>1 StartViewChange",
+        "0>2 StartViewChange",
+        "2 View",
+        "2>1 StartViewChange => save StartViewChange>02 DoViewChange>2 +View",
+    ]);
+}
+
+#[test]
+fn a_silent_primary_counts_as_live_until_just_before_the_shortest_timeout() {
+    cluster(3).run(&["0 Heartbeat", "0>1 Commit", "2 View"]).run(&["1 Heartbeat"; 8]).run(&[
+        "2>1 StartViewChange =>",
+        "1 Heartbeat",
+        "2>1 StartViewChange => save StartViewChange>02 +View",
+    ]);
+}
+
+fn reports(effects: &Effects<Viewstamped<u8>>) -> Vec<Report> {
+    let report = |change: &_| if let Change::Choose(key, _) = change { Some(Report::parse(key)?.1) } else { None };
+    effects.changes.iter().filter_map(report).collect()
+}
+
+#[test]
+fn a_recovery_reports_its_start_and_its_end() {
+    let (_, first) = step::start(&Viewstamped::new(3), 2.into(), 3, &None).unwrap();
+    let mut process = Process::new(Viewstamped::new(3), 2, 3);
+    assert_eq!((reports(&first), reports(&process.restart())), (vec![], vec![Report::Started]));
+    assert!((0..20).all(|_| reports(&process.step(Input::Timeout(Timer::View))).is_empty()));
+    let response = |last| Message { view: 0, body: Body::RecoveryResponse { nonce: 1, last } };
+    process.receive(1, response(None));
+    let last = process.state.log.last();
+    assert_eq!(reports(&process.receive(0, response(Some(last)))), [Report::Ended]);
+    for is_stalled in [false, true] {
+        process.step(Input::Timeout(Timer::View));
+        assert_eq!(process.state.outage.is_some(), is_stalled);
+    }
+    assert_eq!(reports(&process.receive(1, Message { view: 1, body: Body::StartView(last) })), []);
+}
+
+#[test]
+fn the_first_broadcast_after_a_recovery_is_no_duplicate() {
+    let mut cluster = cluster(3);
+    cluster.run(&["2 request 1", "settle 012", "2 restart", "settle 012", "2 request 2", "settle 012"]);
+    assert_eq!(cluster.indications[0].len(), 2);
+}
+
+#[test]
+fn a_restarted_majority_is_reported_once_after_ten_rounds_of_requests() {
+    for restarted in [[0, 1], [1, 2]] {
+        let mut process = Process::new(Viewstamped::new(3), 2, 3);
+        if restarted.contains(&2) {
+            process.restart();
+        }
+        let mut failures = Vec::new();
+        for round in 1..30 {
+            for _ in 0..2 {
+                failures.extend(reports(&process.step(Input::Timeout(Timer::View))).into_iter().map(|it| (round, it)));
+            }
+            for from in restarted.into_iter().filter(|from| *from != 2) {
+                process.receive(from, Message { view: 0, body: Body::Recovery(1) });
+            }
+        }
+        assert!(matches!(&failures[..], [(11, Report::Failed(text))] if text.starts_with("2 of 3")), "{failures:?}");
+        let start = Message { view: 1, body: Body::StartView(process.state.log.last()) };
+        assert_eq!(reports(&process.receive(1, start)) == [Report::Ended], restarted == [0, 1]);
+    }
 }

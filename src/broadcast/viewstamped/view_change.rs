@@ -10,6 +10,7 @@ use stateright::actor::Id;
 impl<P: Data> Replica<'_, P> {
     pub fn on_view_timeout(&mut self) {
         self.set_timer(Timer::View);
+        self.check_outage();
         match self.state.status {
             Status::Recovering { .. } => self.request_recovery(),
             Status::ViewChange { started, .. } if !self.config.quorums.is_read_quorum(started) => {
@@ -19,10 +20,26 @@ impl<P: Data> Replica<'_, P> {
         }
     }
 
+    /// The primary stops counting as live just before the first backup can time out. Its next heartbeat may
+    /// arrive after two of the backup's own intervals have ended.
+    pub fn note_live_primary(&mut self) {
+        let settings = &self.config.settings;
+        let intervals = settings.timeout.start.as_nanos() / settings.heartbeat.as_nanos();
+        self.state.live_intervals = u32::try_from(intervals - 1).unwrap_or(u32::MAX).max(3);
+    }
+
+    /// The replica cannot return to the primary's view, so the primary must follow it.
+    pub fn on_stale_heartbeat(&mut self, from: Id) {
+        if matches!(self.state.status, Status::ViewChange { .. }) {
+            self.send(from, Body::LaterView);
+        }
+    }
+
     /// Leaves all views before `view` permanently.
     pub fn advance_view(&mut self, view: u64) {
         self.state.durable.view = view;
         self.out.save(self.state.durable);
+        self.state.live_intervals = 0;
         self.end_transfer();
         if let Status::Recovering { target, .. } = &mut self.state.status {
             *target = None;

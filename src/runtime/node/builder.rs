@@ -350,6 +350,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let trouble = committer.trouble();
         let supervise = |(members, policy)| Supervisor::start(members, policy, &config, incarnation, &peers, &counters);
         let supervisor = host.clone().map(supervise);
+        let recovery = process.recovery.clone();
         let run = Run {
             process,
             limit: config.batch.get(),
@@ -389,6 +390,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             outcome,
             told,
             trouble,
+            recovery,
             counters,
             host: host.map(|(members, _)| members),
             messages: Box::new(move || waiting.upgrade().map_or(0, |inbox| inbox.max_capacity() - inbox.capacity())),

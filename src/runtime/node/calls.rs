@@ -136,6 +136,14 @@ impl<R: Clone, I> Calls<R, I> {
         }
     }
 
+    /// Ends all pending calls with an error.
+    pub fn fail(&mut self, error: &Error) {
+        let numbered = self.numbered.drain(..).flat_map(|group| group.callers.into_values());
+        for caller in std::mem::take(&mut self.pending).into_values().map(|call| call.caller).chain(numbered) {
+            let _ = caller.answer.send(Err(error.clone()));
+        }
+    }
+
     /// Returns the number of pending calls.
     pub fn len(&self) -> usize {
         self.pending.len() + self.numbered.iter().map(|group| group.callers.len()).sum::<usize>()

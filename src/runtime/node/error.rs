@@ -68,6 +68,9 @@ pub enum Error {
     /// A value could not be read back, and its request had no effect; or the application's types do not fit the
     /// directory or the [encoding](super::Config::encoding). The text gives the reason.
     Encoding(String),
+    /// Too many processes have restarted to [recover](super::Handle::recovered) from one another. The text gives the
+    /// reason. The outcome of the request is unknown, and the node keeps running.
+    Unrecoverable(String),
 }
 
 impl fmt::Display for Error {
@@ -111,6 +114,7 @@ impl fmt::Display for Error {
                 write!(f, "the call's response predicate panicked: {said}")
             }
             Error::Encoding(reason) => f.write_str(reason),
+            Error::Unrecoverable(reason) => write!(f, "cannot recover: {reason}"),
             Error::RuntimeEnded => write!(f, "the node's tokio runtime has shut down"),
             Error::ShutDown => write!(f, "the node has been shut down"),
         }

@@ -4,7 +4,8 @@ use super::calls::Matcher;
 use super::error::Error;
 use super::indications::{Indications, Queue};
 use super::peers::Peers;
-use super::run::{Ask, Reply};
+use super::recovery::Recovery;
+use super::run::{Ask, LINGER, Reply, all_sent};
 use super::status::{Status, Told, Waiting};
 use super::suspension::{self, Failing, Suspension, Trouble};
 use crate::runtime::host::Members;
@@ -43,6 +44,7 @@ pub(super) struct Shared<R, I> {
     pub outcome: watch::Receiver<Outcome>,
     pub told: Arc<Told>,
     pub trouble: watch::Receiver<Trouble>,
+    pub recovery: Recovery,
     pub counters: Arc<Counters>,
     pub host: Option<Arc<Members>>,
     /// Returns the number of messages that have arrived and are not handled yet.
@@ -57,7 +59,7 @@ impl<R, I> Clone for Handle<R, I> {
 
 impl<R, I> Handle<R, I> {
     /// Submits a request, and waits until the step that handles it is durable. Waits for space if the request queue is
-    /// full.
+    /// full, and until a restarted process has [recovered](Self::recovered).
     ///
     /// Success means that this node has handled the request. It does not mean that a peer has received a message, or
     /// that the operation is complete: the result arrives later as an [indication](Self::indications). To wait for it,
@@ -78,6 +80,7 @@ impl<R, I> Handle<R, I> {
         let (reply, durable) = oneshot::channel();
         self.ask(request, Reply::Durable(reply)).await?;
         match durable.await {
+            Ok(Ok(())) if self.shared.recovery.is_in_progress() => Box::pin(self.recovered()).await,
             Ok(outcome) => outcome,
             Err(_) => Err(self.why().await),
         }
@@ -313,6 +316,26 @@ impl<R, I> Handle<R, I> {
         }
     }
 
+    /// Waits until a restarted process has recovered its state from its peers, as in
+    /// [Viewstamped Replication](crate::broadcast::viewstamped). A rolling restart must wait for this before it stops
+    /// the next node. It returns at once for algorithms that recover from their own storage.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Unrecoverable`] if too many processes have restarted, as do all requests and calls then.
+    /// Any other error is the reason why the node has stopped.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe.
+    pub async fn recovered(&self) -> Result<(), Error> {
+        tokio::select! {
+            biased;
+            error = self.why() => Err(error),
+            outcome = self.shared.recovery.ended() => outcome,
+        }
+    }
+
     /// Returns a handle for reading and changing the node's peers.
     pub fn peers(&self) -> Peers {
         self.shared.peers.clone()
@@ -346,6 +369,11 @@ impl<R, I> Handle<R, I> {
     /// This method is cancel safe.
     pub async fn stopped(&self) -> Error {
         self.why().await
+    }
+
+    /// Waits for a short time until the messages to connected peers are sent.
+    pub(in crate::runtime) async fn flush(&self) {
+        let _ = tokio::time::timeout(LINGER, all_sent(&self.shared.counters)).await;
     }
 
     pub(in crate::runtime) fn host(&self) -> Option<Arc<Members>> {

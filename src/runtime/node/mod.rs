@@ -90,6 +90,7 @@ mod indications;
 pub mod meters;
 pub mod peers;
 mod process;
+mod recovery;
 mod run;
 mod status;
 mod suspension;

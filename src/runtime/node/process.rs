@@ -1,6 +1,7 @@
 //! The process that a node runs, with its clock and random number generator. It takes steps and collects their effects
 //! in a batch.
 
+use super::recovery::Recovery;
 use super::timers::{Durations, Timers};
 use crate::event::Module;
 use crate::random::Random;
@@ -46,6 +47,7 @@ pub(super) struct Process<A: Module> {
     pub timed: Timed,
     /// The recording of the process, if enabled.
     pub tape: Option<Tape<A>>,
+    pub recovery: Recovery,
     early: Option<Early<A>>,
     watcher: Option<Watcher<A>>,
     /// Whether some indications may be released before the batch is durable, and the watcher has not seen their state.
@@ -73,6 +75,7 @@ impl<A: Module> Process<A> {
             batch: Batch::new(),
             tape,
             early,
+            recovery: Recovery::default(),
             watcher: None,
             unshown: false,
             timers: Timers::new(),
@@ -195,7 +198,7 @@ impl<A: Module> Process<A> {
                 }
                 Change::CancelTimer(timer) => self.timers.disarm(timer),
                 // The core keeps the choices.
-                Change::Choose(..) => {}
+                Change::Choose(key, _) => self.recovery.note(key),
             }
         }
     }

@@ -32,7 +32,7 @@ use tokio::time::{Instant, sleep, timeout};
 const FAREWELL: Duration = Duration::from_secs(5);
 
 /// The time allowed for sending the last messages at shutdown.
-const LINGER: Duration = Duration::from_secs(1);
+pub(super) const LINGER: Duration = Duration::from_secs(1);
 
 /// The bytes of requests after which a batch takes no further one.
 const BATCH_BYTES: u64 = 4 << 20;
@@ -285,6 +285,10 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         if reply.is_closed() {
             return Ok(());
         }
+        if let Some(error) = self.process.recovery.failure() {
+            reply.refuse(error);
+            return Ok(());
+        }
         self.meters.requests.increment(1);
         self.requested += size;
         match reply {
@@ -327,6 +331,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         self.process.show();
         tracing::trace!("releases");
         self.release(Moment::Durable);
+        if let Some(error) = self.process.recovery.failure() {
+            self.calls.fail(&error);
+        }
         if steps > 0 {
             self.told.steps.fetch_add(steps, Relaxed);
             self.told.batches.fetch_add(1, Relaxed);
@@ -436,7 +443,7 @@ async fn refuse<R, I>(
 }
 
 /// Waits until the queues to all connected peers are drained.
-async fn all_sent(counters: &Counters) {
+pub(super) async fn all_sent(counters: &Counters) {
     while !counters.is_drained() {
         sleep(Duration::from_millis(1)).await;
     }

@@ -52,7 +52,10 @@ pub(super) fn between<S>(
     let sent = items("sent", sent, came.sent.iter().map(|sent| message(sent.to, sent.number, &sent.message)));
     let told = || items("told", recorded.told.iter().map(|told| text(told)), came.told.iter().cloned());
     let change = |change: &String| if comparison.durations { change.clone() } else { without_duration(change) };
-    let changes = || items("changes", recorded.changes.iter().map(change), came.changes.iter().map(change));
+    // Reports of recovery affect no process, and recordings of earlier releases lack them.
+    let [recorded, came] =
+        [&recorded.changes, &came.changes].map(|all| all.iter().filter(|it| !it.contains(r"\0recovery ")));
+    let changes = || items("changes", recorded.map(change), came.map(change));
     sent.or_else(|| told().filter(|_| comparison.indications)).or_else(changes)
 }
 
