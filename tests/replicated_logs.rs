@@ -14,6 +14,10 @@ fn cost<A: Module>(actors: Vec<A>, election: Option<A::Timer>, request: A::Reque
     let mut cluster = Cluster::new(actors);
     election.into_iter().for_each(|timer| cluster.timeout(0, timer));
     cluster.settle();
+    // A client of PBFT reserves its timestamps before its first command.
+    cluster.request(0, request.clone());
+    cluster.settle();
+    cluster.told[0].clear();
     let (mut inputs, [mut messages, mut delays, mut saves]): (Vec<(usize, InputOf<A>)>, _) =
         (vec![(0, Input::Request(request))], [0; 3]);
     while !inputs.is_empty() {
@@ -39,7 +43,8 @@ fn costs(faulty: usize) -> [[usize; 3]; 5] {
     let propose = || raft::Request::Propose { number: 1, command: Deliver { sender: 0.into(), payload: 7 } };
     let raft = raft::Raft::new(raft::Configuration::new(ProcessSet::all(n)).unwrap(), machine());
     let paxos = multi_paxos::MultiPaxos::new(Majority::new(n), machine());
-    let pbft = |id: usize| Pbft::new(Byzantine::new(n + faulty, faulty).unwrap(), machine(), Ideal(id.into()));
+    let pbft =
+        |id: usize| Pbft::new(Byzantine::new(n + faulty, faulty).unwrap(), machine(), Ideal(id.into())).durable();
     [
         cost(vec![raft; n], Some(raft::Timer::Election), propose()),
         cost(vec![paxos; n], Some(multi_paxos::Timer::Election), propose()),

@@ -39,10 +39,10 @@ pub fn ben_or(p: &Process<'_>) -> Picture {
     picture.badge(if p.is_empty() { "decided" } else { "" })
 }
 
-/// All systems have four replicas.
+/// It assumes four replicas, as most systems have.
 pub fn pbft(p: &Process<'_>) -> Picture {
-    if p.id() >= 4 {
-        return Picture::new("client").rows(p, &["completed requests=completed", "waiting=queue"]);
+    if p.id() >= 4 && p.get("log").is_empty() && p.get("stable").is_empty() {
+        return Picture::new("client").rows(p, &["timestamp=client.timestamp", "waiting=queue"]);
     }
     let role = match p.get("status").name() {
         "Active" if p.get("view").number().map(|view| view % 4) == Some(p.id()) => "primary",

@@ -131,7 +131,7 @@ pub fn deployments() -> Vec<Deployment> {
             Stack::new(Rounds::<P>::new(n), Both::new(Eager::new(n), Many::new(impatient_paxos(n)).forgetting()));
         durable_causal: Problem::Broadcast { order: Order::Causal, reach: Reach::Agreement, logged: true }, Transport,
             RECOVERS => Logged::<P>::new(n);
-        bracha: broadcast(Order::None, Reach::Agreement), Perfect, Faults { stopped: 1, ..STOPS } =>
+        bracha: broadcast(Order::Fifo, Reach::Agreement), Perfect, Faults { stopped: 1, ..STOPS } =>
             Bracha::<P>::new(byzantine(n));
         viewstamped: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Viewstamped::<P>::new(n);
         zab: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Zab::<P>::new(n);
@@ -151,8 +151,8 @@ pub fn deployments() -> Vec<Deployment> {
         ben_or: Problem::Consensus { binary: true, retried: false }, Perfect, STOPS => BenOr::new(n);
         pbft: StateMachine(Machine::Log), Transport, Faults { stopped: 1, ..STOPS } =>
             Pbft::new(byzantine(n), Ledger::default(), keys(n, id));
-        pbft: StateMachine(Machine::Log), Transport, Faults { stopped: 1, ..STOPS } =>
-            Pbft::new(byzantine(n), Ledger::default(), keys(n, id)).checkpoint_interval(4);
+        pbft: StateMachine(Machine::Log), Transport, Faults { stopped: 1, ..RECOVERS } =>
+            Pbft::new(byzantine(n), Ledger::default(), keys(n, id)).checkpoint_interval(4).durable();
 
         oral_messages: Generals, Transport, Faults { stopped: 1, ..TIMED } =>
             OralMessages::<P>::new(n, 1, 3 * DELAY).expect("there are more than three generals");

@@ -25,8 +25,9 @@ pub fn check(step: &LocalStep<'_, Node>, node: &Node) {
         node.pbft.on_msg(id, &mut state, from, Event::Wire(message.clone()), &mut out);
         (state.into_owned(), out.len())
     };
-    // Any message lets a replica start the work that a timeout has left.
-    let (settled, _) = receive(step.process(), before.clone(), 0.into(), &Message::Proof(Vec::new()));
+    // Any message lets a replica start the work that a timeout has left, and shows that its sender is reachable.
+    let settle = |state, from| receive(step.process(), state, from, &Message::Proof(Vec::new())).0;
+    let settled = settle(settle(before.clone(), 0.into()), from);
     let assert_ignored = |id, from, message: &Wire| {
         let (after, outputs) = receive(id, settled.clone(), from, message);
         assert!(outputs == 0 && after == settled, "{id:?} must ignore this message from {from:?}: {message:?}");
@@ -66,7 +67,6 @@ fn forgeries(message: &Wire) -> Vec<Wire> {
             add(other_keys(signer), signer, |_| {});
             add(Ideal(outsider()), outsider(), |_| {});
             add(Ideal(signer), signer, |reply| reply.client = Id::from(usize::from(reply.client) + 1));
-            add(Ideal(signer), signer, |reply| reply.timestamp = u64::MAX);
         }
         Message::ViewChange(change) => all.extend(view_changes(change).into_iter().map(Message::ViewChange)),
         Message::NewView(new_view) => new_views(new_view.signer, &new_view.value, &mut all),

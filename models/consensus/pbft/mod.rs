@@ -5,12 +5,13 @@ mod forgeries;
 mod node;
 mod properties;
 mod replays;
+mod service;
 mod soak;
 pub mod spec;
 mod steps;
 
 use adversary::{batch, byzantine, new_views, view_changes, votes};
-use node::{Node, Wire};
+use node::{Disk, Node, Wire};
 use properties::{Model, live, one_quorum_at_a_time, system};
 use stateright::actor::Id;
 use std::time::Duration;
@@ -45,9 +46,27 @@ systems! {
     /// the Byzantine primary also proposes a sequence number above the high watermark
     watermarks: verified(716, watermarks());
     /// a replica misses a command and its checkpoint, and fetches the state
-    state_transfer: verified(1_269, state_transfer());
+    state_transfer: verified(878, state_transfer(1));
+    /// the state has three parts, of which the replica must fetch two in one round trip
+    pipelined_transfer: verified(974, service::pipelined_transfer());
     /// liveness: the primary is silent or crashes, and its successor serves the client; messages are timely
     silent_primary: verified(1_796, silent_primary());
+    /// the Byzantine primary offers two commands to a backup that restarts
+    backup_restart: verified(1_277, service::backup_restart());
+    /// the durable client of one replica restarts between or during two commands, with loss and duplication
+    client_restart: verified(126, service::client_restart(Disk::Empty).network(any_network()));
+    /// the client of one replica restarts without storage; messages are reordered, but not duplicated
+    diskless_client_restart: verified(205, service::client_restart(Disk::Wiped).network(Network::unordered().fair_loss()));
+    /// the network replays all replies to a client that restarts without storage: expects a wrong response
+    replay_misleads_diskless_client: violated(
+        136, "linearizability", 12, service::client_restart(Disk::Wiped).network(any_network()),
+    );
+    /// liveness: a deposed primary replies first, and names its old view; messages are timely
+    reply_with_old_view: verified(2_660, service::reply_with_old_view());
+    /// a Byzantine client sends a request with more commands than the limit
+    oversized_request: verified(74, service::oversized_request());
+    /// a backup is cut off while it awaits a command; messages are timely
+    isolated_backup: verified(1_709, service::isolated_backup());
     /// two of four replicas are Byzantine: expects that the other two apply different commands
     two_byzantine_replicas_break_agreement: violated(90, "agreement", 10, two_byzantine());
     /// three clients make all kinds of requests, with frequent checkpoints, loss, duplication and a crash
@@ -57,13 +76,25 @@ systems! {
     soak_falsifying_replica: soak(soak::falsifying());
     /// three clients make all kinds of requests, and replica 0 turns Byzantine: it only repeats a proposal
     soak_byzantine: soak(soak::silent());
+    /// three clients make all kinds of requests, and any number of replicas and clients restart
+    soak_restarts: soak(soak::restarting());
+    /// seven replicas, of which one falsifies its messages and one crashes
+    soak_seven_replicas: soak(soak::seven_replicas());
+    /// replica 0 has a twin with its key, and each follows the protocol with the messages that it gets
+    soak_twins: soak(soak::twins());
 }
 
 /// The first four processes are replicas.
 fn nodes(count: usize) -> Vec<Node> {
-    let quorums = Byzantine::new(4, 1).expect("four replicas tolerate one");
+    cluster(4, count)
+}
+
+fn cluster(replicas: usize, count: usize) -> Vec<Node> {
+    let quorums = Byzantine::new(replicas, (replicas - 1) / 3).expect("fewer than a third are faulty");
     let pbft = |id: usize| Pbft::new(quorums, Default::default(), Ideal(id.into())).max_inflight_batches(1);
-    (0..count).map(|id| Node { pbft: pbft(id), falsifies: false, reports_signatures: false }).collect()
+    (0..count)
+        .map(|id| Node { pbft: pbft(id), falsifies: false, reports_signatures: false, disk: Disk::Unused, twin: None })
+        .collect()
 }
 
 fn safe(nodes: Vec<Node>, interval: u32) -> Model {
@@ -156,29 +187,40 @@ fn watermarks() -> Model {
     .processes(|all| all.states().any(|(_, state)| state.votes().iter().any(|vote| vote.value.sequence == 3)))
 }
 
-fn state_transfer() -> Model {
+fn state_transfer(parts: u8) -> Model {
     let links = |_, to, message: &Wire| match message {
         Message::Status { .. } => to == 0,
         Message::Proof(_) | Message::Content(_) => true,
         Message::Reply(_) => false,
         _ => to != 3,
     };
-    proposing(safe(nodes(4), 1), 0)
+    let request = match parts {
+        1 => Request::Propose { number: 1, command: Some(1) },
+        _ => Request::ProposeAll { number: 1, commands: (1..=parts).map(Some).collect() },
+    };
+    safe(nodes(4), 1)
+        .script(0, Script::at_any_time([request]))
         .filter_timers("only the status timer of p3 fires", |id, timer| (id, *timer) == (3, Timer::Status))
         .filter_messages("p3 gets only Proof and Content, only p0 gets Status, and no Reply arrives", links)
         .sometimes("the replica fetches a checkpoint")
         .processes(|all| all.states().any(|(_, state)| state.stable() > state.executed))
         .sometimes("all replicas have the checkpoint")
-        .processes(|all| all.states().all(|(_, state)| state.stable() == 1 && state.machine.0 == [1]))
+        .processes(move |all| all.states().all(|(_, it)| it.stable() == 1 && it.machine.0.len() == usize::from(parts)))
+}
+
+fn timely(client: usize) -> Model {
+    let timing = Timing::Synchronous { unit: Duration::from_millis(100) };
+    live(proposing(system(nodes(4), 8), client)).network(Network::fifo()).timing(timing)
 }
 
 fn silent_primary() -> Model {
-    live(proposing(system(nodes(4), 8), 1))
+    isolated_primary().crash_stop(Faults::at_most(1).among([0]))
+}
+
+fn isolated_primary() -> Model {
+    timely(1)
         .filter_timers("no status timer fires", |_, timer| *timer != Timer::Status)
         .filter_messages("p0 is isolated", |from, to, _| from != 0 && to != 0)
-        .network(Network::fifo())
-        .timing(Timing::Synchronous { unit: Duration::from_millis(100) })
-        .crash_stop(Faults::at_most(1).among([0]))
 }
 
 fn two_byzantine() -> Model {

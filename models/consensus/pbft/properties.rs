@@ -4,6 +4,7 @@ use super::node::{Node, Output, Statement};
 use stateright::actor::Id;
 use synod::consensus::pbft::message::Phase;
 use synod::consensus::replicated_log::{Indication, Request};
+use synod::quorum::Quorums;
 use synod::system::{Observation, ObservationOf, Processes, System};
 
 pub type Model = System<Node, History>;
@@ -94,8 +95,10 @@ pub const FORGED: u8 = 255;
 pub fn system(mut nodes: Vec<Node>, interval: u32) -> Model {
     nodes.iter_mut().for_each(|node| node.pbft = node.pbft.clone().checkpoint_interval(interval));
     let window = 2 * u64::from(interval);
+    let quorums = nodes[0].pbft.quorums();
     System::new(nodes)
         .observing(History::default(), History::observe)
+        .durable(|state, saved| saved == Some(&state.storage()))
         .always("agreement")
         .processes(|all| {
             let longest = longest_journal(all);
@@ -103,8 +106,12 @@ pub fn system(mut nodes: Vec<Node>, interval: u32) -> Model {
             all.states().all(|(_, it)| longest.starts_with(&it.machine.0) && it.committed(1).or(first) == first)
         })
         .always("linearizability")
-        .everything(|view| {
-            view.history.completed.is_empty() || view.history.is_linearizable(longest_journal(view.processes))
+        .everything(move |view| {
+            // While more replicas are down, only their disks may have a completed command.
+            let down = view.processes.iter().take(quorums.processes()).filter(|(_, it)| !it.is_up());
+            view.history.completed.is_empty()
+                || down.count() > quorums.faulty()
+                || view.history.is_linearizable(longest_journal(view.processes))
         })
         .sometimes("a command is applied")
         .processes(|all| !longest_journal(all).is_empty())

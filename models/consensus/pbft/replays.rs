@@ -23,10 +23,10 @@ pub fn of(message: &Wire, state: &<Node as Actor>::State) -> Vec<Wire> {
                 add(Phase::Commit(view), sequence);
             }
         }
-        Message::Reply(signed) => {
-            let (view, mut reply) = signed.value.clone();
+        Message::Reply(signed) if signed.value.1.timestamp > 0 => {
+            let mut reply = signed.value.1.clone();
             reply.timestamp -= 1;
-            all.push(Message::Reply(Signed::new(&Ideal(signed.signer), signed.signer, (view, reply))));
+            all.push(Message::Reply(Signed::new(&Ideal(signed.signer), signed.signer, (0, reply))));
         }
         Message::ViewChange(change) => all.extend(with_old_votes(change).into_iter().map(Message::ViewChange)),
         Message::NewView(Signed { signer, value: changes, .. }) => {

@@ -1,9 +1,7 @@
 //! The rules that each step of a correct process obeys, in the soak systems.
 
 use super::node::{Node, Output, Wire};
-use super::soak::{
-    CHECKPOINT_INTERVAL, MAX_PENDING_REQUESTS, MAX_REQUEST_OPERATIONS, max_inflight_batches, max_message_bytes,
-};
+use super::soak::{CHECKPOINT_INTERVAL, MAX_PENDING_REQUESTS, MAX_REQUEST_OPERATIONS, max_inflight_batches};
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::consensus::pbft::Timer;
@@ -30,12 +28,14 @@ struct Private {
     executed: Vec<RequestId>,
     /// The sequence numbers that have a prepared certificate.
     prepared: Vec<u64>,
-    /// The sequence number of each batch, checkpoint and part.
+    /// The sequence number of each batch and checkpoint, and 0 for each part.
     contents: Vec<u64>,
     is_fetching: bool,
     known_view: usize,
-    /// The view of each reply that the client has collected.
-    results: Vec<usize>,
+    /// The replicas that have reported a later view to the client, with that view.
+    later_views: Vec<(usize, usize)>,
+    is_isolated: bool,
+    timestamp: usize,
     queued: usize,
     has_request: bool,
     retries: usize,
@@ -54,7 +54,7 @@ fn private(state: Field<'_>) -> Private {
         let digits = entry.key().trim_start_matches('(').split(',').next();
         digits.and_then(|digits| digits.parse().ok()).expect("a key starts with a sequence number")
     };
-    let replies = state.get("replies").items();
+    let (replies, later_views) = (state.get("replies").items(), state.get("client.later_views").items());
     Private {
         is_awaiting: state.get("status").name() == "Awaiting",
         failed_views: number(state.get("failed_views")),
@@ -65,7 +65,9 @@ fn private(state: Field<'_>) -> Private {
         contents: state.get("contents").items().iter().map(sequence).collect(),
         is_fetching: !state.get("fetch").is_empty(),
         known_view: number(state.get("client.known_view")),
-        results: state.get("client.results").items().iter().map(|it| number(it.item(1).item(0))).collect(),
+        later_views: Vec::from_iter(later_views.iter().map(|it| (number(it.item(0)), number(it.item(1))))),
+        is_isolated: !state.get("silence").is_empty() && number(state.get("silence.reports")) == 5,
+        timestamp: number(state.get("client.timestamp")),
         queued: state.get("client.queue").items().len(),
         has_request: !state.get("client.request").is_empty(),
         retries: number(state.get("client.retries")),
@@ -89,38 +91,37 @@ fn primary(view: u64) -> Id {
 /// Checks a process whose messages are not falsified.
 pub fn check_replica(step: &Step<'_>) {
     if step.process() != Id::from(0) {
-        check(step);
+        check(step, true);
     }
 }
 
-pub fn check(step: &Step<'_>) {
+/// `combines` says whether a message has room for several commands or requests.
+pub fn check(step: &Step<'_>, combines: bool) {
     let is_replica = usize::from(step.process()) < 4;
     assert_eq!(step.is_timer_pending(&Timer::Status), is_replica, "exactly the replicas must report their status");
     check_status(step);
     check_view_changes(step);
     let Some(before) = step.before() else { return };
-    let is_status =
-        matches!(step.message(), Some((_, Message::Status { .. }))) || step.timeout() == Some(&Timer::Status);
-    if is_status && before == step.after() {
+    let is_status = matches!(step.message(), Some((_, Message::Status { .. })));
+    if is_status && before.storage() == step.after().storage() {
         return;
     }
     let (before, after) = (Field::read(before, private), Field::read(step.after(), private));
-    check_client(step, &before, &after);
+    check_client(step, &before, &after, combines);
     check_requests(step, &before, &after);
-    check_proposals(step, &before, &after);
+    check_proposals(step, &before, &after, combines);
     check_view_timer(step, &before, &after);
     check_log(step, &before, &after);
 }
 
-fn check_client(step: &Step<'_>, before: &Private, after: &Private) {
+fn check_client(step: &Step<'_>, before: &Private, after: &Private, combines: bool) {
     assert_eq!(after.has_request, after.queued > 0, "a client must have a request in flight while it has operations");
     assert_eq!(after.has_request, step.is_timer_pending(&Timer::Request), "exactly a request in flight needs a timer");
     assert!(before.known_view <= after.known_view, "a client must not forget a view");
-    if let Some((_, Message::Reply(reply))) = step.message().filter(|_| step.indications().next().is_some()) {
-        let views = || before.results.iter().map(|view| *view as u64).chain([reply.value.0]);
-        let is_vouched = views().filter(|view| *view >= after.known_view as u64).count() > 1;
-        assert!(is_vouched || after.known_view == before.known_view, "a client must learn a view from f+1 replicas");
-        assert!(views().min() <= Some(after.known_view as u64), "a client must follow the replicas' view");
+    if let Some((from, Message::Reply(reply))) = step.message().filter(|_| usize::from(step.process()) > 3) {
+        let others = before.later_views.iter().filter(|(id, _)| from != Id::from(*id));
+        let vouched = others.map(|(_, view)| (reply.value.0 as usize).min(*view)).fold(before.known_view, usize::max);
+        assert_eq!(after.known_view, vouched, "a client must follow the latest view that f+1 replicas have reported");
     }
     if let Some(Request::Propose { .. } | Request::ProposeAll { .. } | Request::Read { .. }) = step.request() {
         let is_refusal =
@@ -132,15 +133,19 @@ fn check_client(step: &Step<'_>, before: &Private, after: &Private) {
         let delay = VIEW_TIMEOUT / 2 * 2_u32.pow(3.min(before.retries as u32 + 1));
         // A client that is a replica may complete its request with its own reply.
         let backs_off = step.timer_set(&Timer::Request) == Some(&(delay..delay));
-        assert!(backs_off || step.indications().next().is_some(), "retransmissions must back off");
+        assert!(backs_off || before.timestamp < after.timestamp, "retransmissions must back off");
         return;
     }
     // Process 3 is also a replica, which relays requests.
     for (to, message) in step.sent().filter(|_| usize::from(step.process()) > 3) {
         let Message::Request(request) = message else { panic!("a client must send only requests") };
-        assert!(!before.has_request || step.indications().any(|_| true), "a client must have one request in flight");
+        assert!(!before.has_request || before.timestamp < after.timestamp, "a client must have one request in flight");
+        if request.value.timestamp.is_multiple_of(1 << 32) {
+            assert!(request.value.operations.is_empty(), "an epoch must begin with an empty request");
+            continue;
+        }
         assert_eq!(to, primary(after.known_view as u64), "a request must go to the known primary");
-        let limit = if max_message_bytes(step.process().into()) == 0 { 1 } else { MAX_REQUEST_OPERATIONS };
+        let limit = if combines { MAX_REQUEST_OPERATIONS } else { 1 };
         let expected = after.queued.min(limit);
         assert_eq!(request.value.operations.len(), expected, "a request must carry the operations that fit");
     }
@@ -182,7 +187,7 @@ fn check_requests(step: &Step<'_>, before: &Private, after: &Private) {
     assert_eq!(relays, must_relay && id != primary(view), "a backup must relay new requests, and a client's retries");
 }
 
-fn check_proposals(step: &Step<'_>, before: &Private, after: &Private) {
+fn check_proposals(step: &Step<'_>, before: &Private, after: &Private, combines: bool) {
     let (id, state) = (step.process(), step.after());
     let is_same_view = step.before().is_some_and(|it| it.view == state.view && it.is_active());
     let mut proposed = if is_same_view { before.proposed.clone() } else { Vec::new() };
@@ -192,7 +197,7 @@ fn check_proposals(step: &Step<'_>, before: &Private, after: &Private) {
         assert!(id == primary(state.view) && state.is_active(), "only the primary of a view may propose");
         let limit = state.executed + u64::from(max_inflight_batches(id.into()));
         assert!(vote.value.sequence <= limit, "the batches in flight must stay within the limit");
-        if max_message_bytes(id.into()) == 0 {
+        if !combines {
             assert_eq!(batch.len(), 1, "a batch must stay within the size limit");
         } else {
             assert_eq!(after.pending, after.proposed, "a batch must take all requests that fit");
@@ -236,7 +241,14 @@ fn check_view_timer(step: &Step<'_>, before: &Private, after: &Private) {
         let is_new_phase =
             (old.view, old.is_active(), before.is_awaiting) != (new.view, new.is_active(), after.is_awaiting);
         let is_new_request = new.is_active() && before.pending.first() != after.pending.first();
-        assert_eq!(restart.is_some(), is_new_phase || is_new_request, "only progress may restart the view timer");
+        let is_behind = after.is_isolated || new.executed < new.stable();
+        let is_excused = step.timeout() == Some(&Timer::Status) && new.is_active() && is_behind;
+        let must_restart = is_new_phase || is_new_request || is_excused;
+        assert_eq!(
+            restart.is_some(),
+            must_restart,
+            "only progress or the replica's own lag may restart the view timer"
+        );
     }
 }
 
@@ -244,8 +256,8 @@ fn check_log(step: &Step<'_>, before: &Private, after: &Private) {
     let (Some(old), new) = (step.before(), step.after()) else { return };
     let is_kept = |sequence: &u64| *sequence <= new.stable() || after.prepared.contains(sequence);
     assert!(before.prepared.iter().all(is_kept), "a prepared certificate must be kept until a checkpoint covers it");
-    let is_collected = after.contents.iter().all(|sequence| *sequence >= new.stable());
-    assert!(is_collected || new.executed < new.stable(), "content below the stable checkpoint must be discarded");
+    let is_collected = after.contents.iter().all(|sequence| *sequence == 0 || *sequence >= new.stable());
+    assert!(is_collected, "content below the stable checkpoint must be discarded");
     assert_eq!(after.is_fetching, step.is_timer_pending(&Timer::Fetch), "exactly a fetch needs its timer");
     let postpones_status = step.timer_set(&Timer::Status).is_some();
     assert!(
@@ -293,11 +305,16 @@ fn check_status(step: &Step<'_>) {
         assert!(step.sent().map(|(_, sent)| sent).eq([&status; 3]), "a replica must report its status to all others");
     }
     let Some((from, &Message::Status { view, is_active, stable, committed })) = step.message() else { return };
-    if step.before() != Some(state) {
-        return;
+    let Some(before) = step.before().filter(|it| it.storage() == state.storage()) else { return };
+    let sent = || step.sent().filter(|(_, message)| !matches!(message, Message::Fetch(..)));
+    let has_answered =
+        |state: Field<'_>| state.get("answered").items().iter().any(|id| number(*id) == usize::from(from));
+    if Field::inspect(before, &has_answered) {
+        let is_throttled = sent().next().is_none() && step.is_timer_pending(&Timer::Throttle);
+        return assert!(is_throttled, "a repeated status must wait for the timer");
     }
     let (mut proofs, mut votes, mut has_view) = (Vec::new(), Vec::new(), false);
-    for (to, message) in step.sent() {
+    for (to, message) in sent() {
         assert_eq!(to, from, "only the sender of a status must get a response");
         match message {
             Message::Proof(certificate) => proofs.push(certificate[0].value.sequence),

@@ -1,14 +1,15 @@
 //! Checkpoints and garbage collection (§4.3).
 
 use super::message::{Certificate, Content, Phase, Vote, sequence_of};
+use super::storage::PARTS;
 use super::{Keys, Machine, Process};
-use crate::signature::Digest;
+use std::collections::BTreeSet;
 
 impl<M: Machine, K: Keys> Process<'_, M, K> {
     pub fn take_checkpoint(&mut self) {
         let (sequence, mut parts) = (self.state.executed, Vec::new());
         for part in self.state.machine.snapshot() {
-            parts.push(self.store(sequence, Content::Part(part)));
+            parts.push(self.store(PARTS, Content::Part(part)));
         }
         let digest = self.store(sequence, Content::Checkpoint { replies: self.state.replies.clone(), parts });
         self.vote(Vote { phase: Phase::Checkpoint, sequence, digest });
@@ -16,10 +17,9 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
 
     /// Waits for the replica's own checkpoint, so that being slightly behind causes no state transfer.
     pub fn count_checkpoints(&mut self, sequence: u64) {
-        let slot = &self.state.log[&sequence];
-        let Some(own) = slot.vote_of(self.id, Phase::Checkpoint) else { return };
-        let certificate = slot.matching(own);
-        let different = slot.votes.iter().filter(|vote| vote.value.phase == own.phase).count() - certificate.len();
+        let Some(own) = self.vote_of(self.id, Phase::Checkpoint, sequence) else { return };
+        let certificate = self.matching(own);
+        let different = self.votes(own.phase, sequence).count() - certificate.len();
         assert!(
             different <= self.config.quorums.faulty(),
             "the state at sequence number {sequence} differs from that of {different} other replicas: the initial \
@@ -37,28 +37,37 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
             return;
         }
         self.state.stable = certificate;
-        self.state.log.retain(|sequence, _| *sequence > stable);
-        if self.state.executed >= stable {
-            self.discard_contents();
+        while let Some(&(sequence, _)) = self.state.log.get_min().filter(|(sequence, _)| *sequence <= stable) {
+            self.state.log.remove(&sequence);
         }
-    }
-
-    /// Keeps the parts that the stable checkpoint shares with earlier ones, so that they need not be fetched.
-    pub fn reuse_parts(&mut self, parts: &[Digest]) {
-        let stable = self.state.stable();
-        let mut earlier = Vec::from_iter(self.state.contents.keys().map(|(sequence, _)| *sequence));
-        earlier.dedup();
-        for &digest in parts {
-            let known = earlier.iter().find_map(|sequence| self.state.contents.get(&(*sequence, digest)));
-            let Some(part) = known.cloned() else { continue };
-            self.state.contents.insert((stable, digest), part);
-        }
+        self.state.received.retain(|sequence, _| *sequence > stable);
         self.discard_contents();
     }
 
-    fn discard_contents(&mut self) {
-        let stable = self.state.stable();
-        self.state.contents.retain(|(sequence, _), _| *sequence >= stable);
+    /// Keeps all parts until the replica knows which of them the stable checkpoint has, so that they need no fetch.
+    pub fn discard_contents(&mut self) {
+        let (stable, mut used, mut unused) = (self.state.stable[0].value, BTreeSet::new(), Vec::new());
+        let knows_parts = self.state.content((stable.sequence, stable.digest)).is_some();
+        // In this order, the parts come last.
+        for (&(sequence, digest), content) in self.state.contents.iter().rev() {
+            match &**content {
+                Content::Part(_) if !knows_parts || used.contains(&digest) => {}
+                _ if sequence < stable.sequence => unused.push((sequence, digest)),
+                Content::Checkpoint { parts, .. } => parts.iter().for_each(|part| _ = used.insert(*part)),
+                _ => {}
+            }
+        }
+        for key in &unused {
+            self.state.contents.remove(key);
+        }
+    }
+
+    pub fn find_missing_parts(&mut self) {
+        let Some(Vote { sequence, digest, .. }) = self.checkpoint_ahead() else { return };
+        let Some(Content::Checkpoint { parts, .. }) = self.state.content((sequence, digest)) else { return };
+        let mut missing = BTreeSet::new();
+        missing.extend(parts.iter().filter(|part| self.state.content((PARTS, **part)).is_none()));
+        self.state.missing_parts = missing;
     }
 
     /// Returns the stable checkpoint, if the replica's state is older.
@@ -68,11 +77,13 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
 
     /// Completes a state transfer, once all parts are here.
     pub fn restore(&mut self) {
-        let Some(Vote { sequence, digest, .. }) = self.checkpoint_ahead() else { return };
-        let Some(Content::Checkpoint { replies, parts }) = self.state.contents.get(&(sequence, digest)) else { return };
+        let Some(checkpoint) = self.checkpoint_ahead().filter(|_| self.state.missing_parts.is_empty()) else { return };
+        let (Vote { sequence, digest, .. }, contents) = (checkpoint, &self.state.contents);
+        let content = |key| contents.get(&key).map(|content| &**content);
+        let Some(Content::Checkpoint { replies, parts }) = content((sequence, digest)) else { return };
         let mut snapshot = Vec::new();
         for digest in parts {
-            let Some(Content::Part(part)) = self.state.contents.get(&(sequence, *digest)) else { return };
+            let Some(Content::Part(part)) = content((PARTS, *digest)) else { return };
             snapshot.push(part);
         }
         self.state.machine.restore(snapshot.into_iter());

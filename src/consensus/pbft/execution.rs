@@ -3,21 +3,39 @@
 use super::message::{Content, Message, Operation, Reply, Request, Signed};
 use super::{Keys, Machine, Process, Timer};
 use crate::event::Emit;
+use crate::size;
 use stateright::actor::Id;
+use std::hash::Hash;
 
 impl<M: Machine, K: Keys> Process<'_, M, K> {
     pub fn on_request(&mut self, from: Id, request: Signed<Request<M::Command>, K::Signature>) {
-        if !request.is_valid(&self.config.keys) {
+        if !self.is_valid_request(&request) {
             return;
         }
         if is_executed(&self.state.replies, &request) {
-            return self.reply(request.signer);
+            if from == request.signer {
+                self.reply(request.signer);
+            }
+            return;
         }
         // A backup must not suspect a primary that lacks the request. Repeated relays could cycle between views.
         let is_new = self.wait_for(request.clone());
         if (is_new || from == request.signer) && self.id != self.primary() {
             self.out.wire(self.primary(), Message::Request(request));
         }
+    }
+
+    pub fn is_valid_request(&self, request: &Signed<Request<M::Command>, K::Signature>) -> bool {
+        let operations = &request.value.operations;
+        // Without this: mutant request_limit_unchecked.
+        operations.len() <= self.config.max_request_operations
+            && self.fits(operations)
+            && request.is_valid(&self.config.keys)
+    }
+
+    /// Returns `true` if a correct process may send these items in one message.
+    pub fn fits(&self, items: &[impl Hash]) -> bool {
+        items.len() <= 1 || items.iter().map(size::of).sum::<u64>() <= self.config.max_message_bytes
     }
 
     /// Adds a pending request. Returns `true` if it is new.
@@ -56,7 +74,7 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
     /// Executes the next batch if it is committed and here. Returns `true` if it did.
     pub fn execute_next(&mut self) -> bool {
         let sequence = self.state.executed + 1;
-        let content = self.state.committed(sequence).and_then(|digest| self.state.contents.get(&(sequence, digest)));
+        let content = self.state.committed(sequence).and_then(|digest| self.state.content((sequence, digest)));
         let Some(Content::Batch(batch)) = content.cloned() else { return false };
         for request in &batch {
             if !is_executed(&self.state.replies, request) {

@@ -104,7 +104,7 @@ pub enum Content<C, O, P, S> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Request<C> {
-    /// The number of the request among those of its client, from 1.
+    /// The number of the request, which increases across all incarnations of its client.
     pub timestamp: u64,
     /// The operations, in order.
     pub operations: Arc<[Operation<C>]>,

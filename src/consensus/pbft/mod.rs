@@ -9,19 +9,22 @@
 //! request gets a response once message delays are bounded. [`Request::Propose`], [`Request::ProposeAll`] and
 //! [`Request::Read`] are supported.
 //!
-//! **Model**: n > 3f replicas, of which f may be Byzantine or crashed, and any number of Byzantine clients. The network
-//! loses, duplicates and reorders messages. Signatures cannot be forged, and digests do not collide. Nothing is saved,
-//! so a process must not restart. The state machine's snapshots must be deterministic too: a replica panics if more
-//! than f others sign a different checkpoint.
+//! **Model**: n > 3f replicas, of which f may be Byzantine or down, and any number of Byzantine clients. The network
+//! loses, duplicates and reorders messages. Signatures cannot be forged, and digests do not collide. The state
+//! machine's snapshots must be deterministic too: a replica panics if more than f others sign a different checkpoint.
 //!
-//! **Faults**: Byzantine, crash, loss, duplication, reordering.
+//! **Restarts.** Any number of [durable](Pbft::durable) processes may restart, also at once; `runtime::pbft::open`
+//! starts one. A plain [`Pbft`] saves nothing, so its replicas must not restart. A client may restart without storage,
+//! unless the network replays a quorum's replies to the first requests of an earlier incarnation.
+//!
+//! **Faults**: Byzantine, crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Castro and Liskov, *Practical Byzantine Fault Tolerance* (1999), §4.1 to §4.5.
 //!
-//! **Cost** of a batch: 2n(n-1) messages and three message delays, plus a request and n replies per client. A
-//! checkpoint copies and hashes the whole state. State transfer fetches one part per round trip, and finishes only if
-//! it outpaces the changes to the state. A Byzantine process can consume bandwidth and CPU time, and only the transport
-//! limits the size of its messages.
+//! **Cost** of a batch: 2n(n-1) messages, three message delays and three saves at each durable replica, plus a request
+//! and n replies per client. A checkpoint copies and hashes the whole state. State transfer fetches the parts that
+//! differ, and finishes only if it outpaces the changes to the state. A Byzantine process can consume bandwidth and CPU
+//! time, and only the transport limits the size of a single command.
 //!
 //! **Deviations.**
 //!
@@ -30,6 +33,8 @@
 //! - The paper leaves retransmission open. Here a replica that makes no progress reports its status, and the others
 //!   send what it lacks. It fetches batches and state by digest. Status and fetch messages are not signed.
 //! - A client's request carries up to 256 commands. Reads are ordered like commands.
+//! - A client has no clock. Each incarnation reserves a range of timestamps with an empty request instead.
+//! - A replica that is cut off, or is fetching the state, does not suspect the primary.
 //!
 //! **Checked by** systems of four replicas with one Byzantine process, through a view change, under the restrictions
 //! that `docs/use/pbft.md` states; conformance of its steps to `tla/consensus/Pbft.tla`; the harness
@@ -41,22 +46,26 @@
 mod agreement;
 mod checkpoint;
 mod client;
+mod durable;
 mod execution;
 mod fetch;
 pub mod message;
 mod process;
 mod state;
 mod status;
+mod storage;
 #[cfg(test)]
 mod tests;
 mod view_change;
 
+pub use durable::DurablePbft;
 pub use state::{State, Timer};
+pub use storage::Storage;
 
 use crate::consensus::replicated_log::{Indication, Request, StateMachine, WINDOW};
 use crate::crash_stop;
 use crate::event::Event;
-use crate::quorum::{Byzantine, Quorums};
+use crate::quorum::{Byzantine, ProcessSet, Quorums};
 use crate::signature::{Digest, Digests, Signatures};
 use message::MessageOf;
 use process::Process;
@@ -74,6 +83,8 @@ pub trait Keys: Signatures<Digest, Signature: Serialize> + Digests {}
 impl<K: Signatures<Digest, Signature: Serialize> + Digests> Keys for K {}
 
 /// A client of the state machine `M`, and one of its replicas if its ID is below their number.
+///
+/// It saves nothing. A service should run it [with storage](Self::durable).
 #[derive(Clone, Debug)]
 pub struct Pbft<M, K> {
     quorums: Byzantine,
@@ -138,13 +149,15 @@ impl<M, K> Pbft<M, K> {
     }
 
     /// Sets the maximum size of a request with several commands, and of a batch with several requests. The slowest link
-    /// must carry one in half of the view timeout. The default is 256 KiB.
+    /// must carry one in half of the view timeout. Replicas ignore larger ones, so it must be the same at all
+    /// processes. The default is 256 KiB.
     pub fn max_message_bytes(self, max_message_bytes: u64) -> Self {
         Pbft { max_message_bytes, ..self }
     }
 
-    /// Sets the maximum number of commands and reads in one request of this process. A reply has an output for each, so
-    /// lower it if outputs are large. The default is 256.
+    /// Sets the maximum number of commands and reads in one request. A reply has an output for each, so lower it if
+    /// outputs are large. Replicas ignore longer requests, so it must be the same at all of them, and no larger at a
+    /// client. The default is 256.
     ///
     /// # Panics
     ///
@@ -157,6 +170,16 @@ impl<M, K> Pbft<M, K> {
     /// Sets the number of pending commands and reads at which this process refuses more. The default is 4,096.
     pub fn max_pending_requests(self, max_pending_requests: usize) -> Self {
         Pbft { max_pending_requests, ..self }
+    }
+
+    /// Returns a process that saves its promises, and so may restart. It exchanges the same messages.
+    pub fn durable(self) -> DurablePbft<M, K> {
+        DurablePbft(self)
+    }
+
+    /// Returns the quorum system of the replicas.
+    pub fn quorums(&self) -> Byzantine {
+        self.quorums
     }
 
     /// Returns the primary of `view`.
@@ -183,10 +206,11 @@ impl<M: Machine, K: Keys> Actor for Pbft<M, K> {
     type Random = ();
 
     fn on_start(&self, id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
+        if !self.is_replica(id) {
+            return self.start(id, None, out);
+        }
         crash_stop::assume("pbft", out);
-        let mut state = State::new(self.initial.clone());
-        Process { config: self, id, state: &mut state, out }.on_start();
-        state
+        self.start(id, Some(&Storage::default()), out)
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
@@ -205,6 +229,7 @@ impl<M: Machine, K: Keys> Actor for Pbft<M, K> {
             Timer::View => process.on_view_timeout(),
             Timer::Status => process.report_status(),
             Timer::Fetch => process.fetch_elsewhere(),
+            Timer::Throttle => process.state.answered = ProcessSet::new(),
         }
     }
 

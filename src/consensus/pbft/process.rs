@@ -14,21 +14,9 @@ pub(super) struct Process<'a, M: Machine, K: Keys> {
 }
 
 impl<M: Machine, K: Keys> Process<'_, M, K> {
-    pub fn on_start(&mut self) {
-        let (keys, digest) = (&self.config.keys, self.config.keys.digest(&()));
-        let id = usize::from(self.id);
-        assert!(
-            keys.verify(self.id, &digest, &keys.sign(&digest)),
-            "process {id} has the secret key of another process"
-        );
-        if self.config.is_replica(self.id) {
-            self.set_timer(Timer::Status);
-        }
-    }
-
     pub fn on_message(&mut self, from: Id, message: MessageOf<M, K::Signature>) {
         match message {
-            Message::Reply(reply) => return self.on_reply(reply),
+            Message::Reply(reply) => return self.on_reply(from, reply),
             _ if !self.config.is_replica(self.id) => return,
             Message::Request(request) => self.on_request(from, request),
             _ if !self.config.is_replica(from) => return,
@@ -43,6 +31,7 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
             Message::Fetch(sequence, digest) => self.on_fetch(from, (sequence, digest)),
             Message::Content(content) => self.on_content(content),
         }
+        self.note_contact(from);
         self.restore();
         while self.execute_next() || self.propose() {}
         self.fetch_missing();
@@ -82,6 +71,7 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
             Timer::Request => (timeout / 2).saturating_mul(1 << self.state.client.retries),
             Timer::Fetch => timeout / 2,
             Timer::Status => timeout / 10,
+            Timer::Throttle => timeout / 20,
         };
         self.out.set_timer(timer, duration..duration);
     }

@@ -1,12 +1,17 @@
 //! The state of a process.
 
 use super::client::Client;
-use super::message::{Certificate, Content, Phase, Reply, Request, Signed, ViewChange, Vote, sequence_of};
+use super::fetch::Fetch;
+use super::message::{Certificate, Content, Reply, Request, Signed, ViewChange, Vote, sequence_of};
+use super::status::Silence;
+use super::storage::{Header, Key, NewView, Slot, Storage};
 use crate::consensus::replicated_log::StateMachine;
+use crate::quorum::ProcessSet;
+use crate::shared_map::SharedMap;
 use crate::signature::Digest;
 use serde::{Deserialize, Serialize};
-use stateright::actor::Id;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 pub(super) type ContentOf<M, S> =
     Content<<M as StateMachine>::Command, <M as StateMachine>::Output, <M as StateMachine>::Part, S>;
@@ -27,11 +32,17 @@ pub struct State<M: StateMachine, S> {
     pub view_changes: Vec<Signed<ViewChange<S>, S>>,
     pub(super) stable: Certificate<S>,
     /// The sequence numbers between the watermarks.
-    pub(super) log: BTreeMap<u64, Slot<S>>,
-    /// The batches and checkpoints from the stable checkpoint on, by sequence number and digest.
-    pub(super) contents: BTreeMap<(u64, Digest), Content<M::Command, M::Output, M::Part, S>>,
-    /// The content that is being fetched, and the replica that was asked.
-    pub(super) fetch: Option<((u64, Digest), Id)>,
+    pub(super) log: SharedMap<u64, Arc<Slot<S>>>,
+    /// The votes of other replicas that do not yet belong to a certificate, sorted. Each has at most one in a phase.
+    pub(super) received: BTreeMap<u64, Vec<Signed<Vote, S>>>,
+    /// The batches and checkpoints from the stable checkpoint on, and their parts.
+    pub(super) contents: SharedMap<Key, Arc<Content<M::Command, M::Output, M::Part, S>>>,
+    /// The parts that the replica lacks, of the last checkpoint that it has fetched.
+    pub(super) missing_parts: BTreeSet<Digest>,
+    pub(super) fetch: Option<Fetch>,
+    pub(super) silence: Option<Silence>,
+    /// The replicas whose status has recently had a response.
+    pub(super) answered: ProcessSet,
     /// The last unexecuted request of each client, oldest first, and whether this replica has proposed it in its view.
     pub(super) pending: Vec<(Signed<Request<M::Command>, S>, bool)>,
     /// The last reply to each client, sorted by client.
@@ -42,36 +53,11 @@ pub struct State<M: StateMachine, S> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Status<S> {
     /// The view has started, with this message unless it is the first.
-    Active(Option<Signed<Vec<Signed<ViewChange<S>, S>>, S>>),
+    Active(Option<Arc<NewView<S>>>),
     /// The replica has sent its view change, and does not know of a quorum of them.
     Changing,
     /// A quorum has left the earlier views, so the primary must start this one in time.
     Awaiting,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Slot<S> {
-    /// The votes of the current view and for a checkpoint, sorted. A replica has at most one in each phase.
-    pub votes: Vec<Signed<Vote, S>>,
-    /// The certificate of the last view in which the replica has prepared, or nothing.
-    pub prepared: Certificate<S>,
-    pub committed: Certificate<S>,
-}
-
-impl<S: Clone> Slot<S> {
-    pub fn new() -> Self {
-        Slot { votes: Vec::new(), prepared: Vec::new(), committed: Vec::new() }
-    }
-
-    pub fn vote_of(&self, signer: Id, phase: Phase) -> Option<Vote> {
-        self.votes.iter().find(|vote| (vote.signer, vote.value.phase) == (signer, phase)).map(|vote| vote.value)
-    }
-
-    pub fn matching(&self, wanted: Vote) -> Certificate<S> {
-        let mut votes = self.votes.clone();
-        votes.retain(|vote| vote.value == wanted);
-        votes
-    }
 }
 
 /// A timer of a process.
@@ -86,25 +72,47 @@ pub enum Timer {
     Status,
     /// The replica fetches from the next peer.
     Fetch,
+    /// The replica responds to each peer's status again.
+    Throttle,
 }
 
 impl<M: StateMachine, S> State<M, S> {
-    pub(super) fn new(machine: M) -> Self {
+    pub(super) fn new(machine: M, saved: Storage<M::Command, M::Output, M::Part, S>) -> Self {
+        let Storage { header: Header { view, new_view, stable, restart_timestamp }, log, contents } = saved;
         State {
-            view: 0,
+            view,
             executed: 0,
             machine,
-            status: Status::Active(None),
+            status: if view == 0 || new_view.is_some() { Status::Active(new_view) } else { Status::Changing },
             failed_views: 0,
             view_changes: Vec::new(),
-            stable: Vec::new(),
-            log: BTreeMap::new(),
-            contents: BTreeMap::new(),
+            stable,
+            log,
+            received: BTreeMap::new(),
+            contents,
+            missing_parts: BTreeSet::new(),
             fetch: None,
+            silence: None,
+            answered: ProcessSet::new(),
             pending: Vec::new(),
             replies: Vec::new(),
-            client: Client::new(),
+            client: Client::new(restart_timestamp),
         }
+    }
+
+    /// Returns what a durable process has saved in this state.
+    pub fn storage(&self) -> Storage<M::Command, M::Output, M::Part, S>
+    where
+        S: Clone,
+    {
+        let new_view = if let Status::Active(new_view) = &self.status { new_view.clone() } else { None };
+        let (stable, restart_timestamp) = (self.stable.clone(), self.client.restart_timestamp);
+        let header = Header { view: self.view, new_view, stable, restart_timestamp };
+        Storage { header, log: self.log.clone(), contents: self.contents.clone() }
+    }
+
+    pub(super) fn content(&self, key: Key) -> Option<&ContentOf<M, S>> {
+        Some(self.contents.get(&key)?)
     }
 
     /// Returns `true` unless a view change is in progress.
@@ -126,6 +134,7 @@ impl<M: StateMachine, S> State<M, S> {
     pub fn votes(&self) -> Vec<&Signed<Vote, S>> {
         let mut votes = Vec::new();
         self.log.values().for_each(|slot| votes.extend(&slot.votes));
+        self.received.values().for_each(|received| votes.extend(received));
         votes
     }
 }

@@ -4,6 +4,7 @@ use super::message::{Content, Message, Phase, Signed, ViewChange, Vote, sequence
 use super::state::Status;
 use super::{Keys, Machine, Process, Timer};
 use crate::event::Emit;
+use std::sync::Arc;
 
 type Change<S> = Signed<ViewChange<S>, S>;
 
@@ -12,7 +13,7 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
         self.start_view_change(self.state.view + 1);
     }
 
-    fn start_view_change(&mut self, view: u64) {
+    pub fn start_view_change(&mut self, view: u64) {
         self.leave_views_before(view);
         self.state.status = Status::Changing;
         self.out.cancel_timer(Timer::View);
@@ -28,10 +29,17 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
         self.state.view = view;
         self.state.failed_views += 1;
         self.state.view_changes.retain(|change| change.value.view >= view);
-        self.state.log.retain(|_, slot| {
-            slot.votes.retain(|vote| vote.value.phase == Phase::Checkpoint);
-            slot.votes.len() + slot.prepared.len() + slot.committed.len() > 0
-        });
+        let keep_checkpoints = |votes: &mut Vec<Signed<Vote, K::Signature>>| {
+            votes.retain(|vote| vote.value.phase == Phase::Checkpoint);
+            !votes.is_empty()
+        };
+        self.state.received.retain(|_, votes| keep_checkpoints(votes));
+        for (&sequence, slot) in std::mem::take(&mut self.state.log).iter() {
+            let mut slot = (**slot).clone();
+            if keep_checkpoints(&mut slot.votes) || slot.prepared.len() + slot.committed.len() > 0 {
+                self.state.log.insert(sequence, Arc::new(slot));
+            }
+        }
     }
 
     /// Returns `true` if `view` has neither started nor passed.
@@ -107,7 +115,7 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
             self.stabilize(change.value.stable.clone());
             prepared.extend(change.value.prepared.iter().map(|certificate| certificate[0].value));
         }
-        self.state.status = Status::Active(Some(new_view));
+        self.state.status = Status::Active(Some(Arc::new(new_view)));
         self.state.view_changes.retain(|change| change.value.view > view);
         let last = prepared.iter().fold(0, |last, vote| vote.sequence.max(last));
         for sequence in self.state.stable() + 1..=last {
@@ -118,7 +126,7 @@ impl<M: Machine, K: Keys> Process<'_, M, K> {
             self.vote(Vote { phase: Phase::Prepare(view), sequence, digest });
         }
         // Pre-prepares may have overtaken the new view.
-        for sequence in Vec::from_iter(self.state.log.keys().copied()) {
+        for sequence in Vec::from_iter(self.state.received.keys().copied()) {
             self.prepare(sequence);
         }
         let primary = self.primary();

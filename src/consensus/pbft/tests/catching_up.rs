@@ -1,4 +1,6 @@
 use super::*;
+use crate::{by_hand::Process, step::Input};
+use std::collections::BTreeMap;
 
 #[test]
 fn status_is_answered_with_what_the_sender_lacks() {
@@ -6,8 +8,8 @@ fn status_is_answered_with_what_the_sender_lacks() {
         "4 request 1",
         "settle 014",
         "3 Status => Status>012 +Status",
-        "3>0 Status => Prepare>3",
-        "3>1 Status => Prepare>3",
+        "3>0 Status => Prepare>3 +Throttle",
+        "3>1 Status => Prepare>3 +Throttle",
         "0>3 Prepare => Fetch>0 +Fetch",
         "1>3 Prepare =>",
         "3 Fetch => Fetch>1 +Fetch",
@@ -17,15 +19,17 @@ fn status_is_answered_with_what_the_sender_lacks() {
         "3>0 Fetch => Content>3",
         "0>3 Content => Prepare>012 Commit>012 +View -Fetch",
         "settle 0134",
+        "0 Throttle",
         "3 Status",
         "3>0 Status =>",
         "2 Status",
-        "2>0 Status => Proof>2",
-        "0>2 Proof => Fetch>3 +Fetch",
+        "2>0 Status => Proof>2 +Throttle",
+        "0>2 Proof => Fetch>0 +Fetch",
+        "0 Throttle",
         "2 Status",
         "2>0 Status =>",
-        "2>3 Fetch",
-        "3>2 Content => Reply>4 +Status -Fetch",
+        "2>0 Fetch",
+        "0>2 Content => Reply>4 +Status -Fetch",
     ]);
 }
 
@@ -40,22 +44,25 @@ fn state_transfer_fetches_only_the_parts_that_differ() {
         "4 request 4",
         "settle 0124",
         "3 Status",
-        "3>0 Status => Proof>3",
+        "3>0 Status => Proof>3 +Throttle",
         "0>3 Proof => Fetch>0 +Fetch",
         "3>0 Fetch",
-        "0>3 Content => Fetch>0 +Fetch",
+        "0>3 Content => Fetch>0",
         "0>3 Content =>",
         "3>0 Fetch",
-        "0>3 Content => Fetch>0 +Fetch",
+        "0>3 Content => Fetch>0",
         "3>0 Fetch",
         "0>3 Content => +Status -Fetch",
+        "0 Throttle",
         "3 Status",
         "3>0 Status =>",
     ]);
     assert_eq!(cluster.receive(4, 3, request(4, 4)), "Reply>4");
     for state in cluster.processes[..4].iter().map(|process| &process.state) {
         assert_eq!((state.executed, &state.machine.0[..]), (4, &[1, 2, 3, 4][..]));
-        assert!(state.log.is_empty() && state.fetch.is_none() && state.contents.keys().all(|key| key.0 == 4));
+        assert!(
+            state.log.is_empty() && state.fetch.is_none() && state.contents.keys().all(|key| key.0 == 4 || key.0 == 0)
+        );
     }
 }
 
@@ -74,8 +81,8 @@ fn the_primary_waits_at_the_high_watermark_for_lost_checkpoints() {
     cluster.run(&[
         "2 View",
         "0 Status",
-        "0>1 Status => Checkpoint>0 Checkpoint>0",
-        "0>2 Status => ViewChange>0 Checkpoint>0 Checkpoint>0",
+        "0>1 Status => Checkpoint>0 Checkpoint>0 +Throttle",
+        "0>2 Status => ViewChange>0 Checkpoint>0 Checkpoint>0 +Throttle",
         "1>0 Checkpoint =>",
         "2>0 Checkpoint => PrePrepare>123",
     ]);
@@ -103,4 +110,89 @@ fn a_replica_with_another_state_stops() {
     let mut cluster = configured(|node| node.checkpoint_interval(1));
     cluster.processes[3].state.machine.0.push(9);
     cluster.run(&["4 request 1", "settle 01234"]);
+}
+
+#[test]
+fn a_replica_that_hears_no_quorum_or_lacks_the_state_does_not_suspect_the_primary() {
+    let mut cluster = cluster();
+    cluster.run(&["4 request 1", "4 Request", "4>3 Request", "0 Status", "1 Status"]);
+    let (waits, postpones) = ("3 Status => Status>012 +Status", "3 Status => Status>012 +Status +View");
+    cluster.run(&[waits; 4]).run(&[postpones, "0>3 Status", "4>3 Request", postpones, "1>3 Status", waits]);
+    cluster.receive(0, 3, Message::Proof(certificate(Phase::Checkpoint, 2, &Vec::new())));
+    cluster.run(&[postpones]);
+}
+
+/// Makes replica 3 fetch a state of 200 parts, and returns the number of fetches in each round trip.
+fn windows(configure: fn(Node) -> Node, timeout_in_round: usize) -> Vec<usize> {
+    let mut replica = Process::new(configure(node(3)), 3, 4);
+    let (keys, parts) = (Ideal(0.into()), Vec::from_iter((0..200).map(Content::Part)));
+    let checkpoint =
+        Content::Checkpoint { replies: Vec::new(), parts: parts.iter().map(|it| keys.digest(it)).collect() };
+    let vote = Vote::new(Phase::Checkpoint, 128, keys.digest(&checkpoint));
+    let contents = BTreeMap::from_iter(parts.into_iter().chain([checkpoint]).map(|it| (keys.digest(&it), it)));
+    let proof = Message::Proof((0..3).map(|by| Signed::new(&Ideal(by.into()), by.into(), vote)).collect());
+    let (mut fetches, mut windows) = (replica.receive(0, proof).sent, Vec::new());
+    while !fetches.is_empty() {
+        if windows.len() == timeout_in_round {
+            fetches = replica.step(Input::Timeout(Timer::Fetch)).sent;
+        }
+        windows.push(fetches.len());
+        for (peer, fetch) in std::mem::take(&mut fetches) {
+            let Message::Fetch(128, digest) = fetch else { panic!("{fetch:?}") };
+            fetches.extend(replica.receive(peer.into(), Message::Content(contents[&digest].clone())).sent);
+        }
+    }
+    assert_eq!(replica.state.machine.0, Vec::from_iter(0..200));
+    windows
+}
+
+#[test]
+fn the_fetch_window_doubles_up_to_its_size_limit_and_shrinks_for_the_next_peer() {
+    assert_eq!(windows(|node| node, usize::MAX), [1, 1, 2, 4, 8, 16, 32, 64, 73]);
+    // A part counts as nine bytes, so 32 of them fill the window.
+    assert_eq!(windows(|node| node.max_message_bytes(9), 7), [1, 1, 2, 4, 8, 16, 32, 16, 32, 32, 32, 25]);
+}
+
+#[test]
+fn missing_batches_are_fetched_together() {
+    configured(|node| node).run(&["4 request 1", "5 request 2", "6 request 3", "settle 012456"]).run(&[
+        "3 Status",
+        "3>1 Status",
+        "1>3 Proof@1 => Fetch>0 +Fetch",
+        "1>3 Proof@2 =>",
+        "1>3 Proof@3 =>",
+        "3>0 Fetch",
+        "0>3 Content => Reply>4 Fetch>0 Fetch>0 +Status",
+    ]);
+}
+
+#[test]
+fn a_stable_checkpoint_discards_the_parts_that_it_lacks() {
+    let mut cluster = configured(|node| node.checkpoint_interval(1));
+    cluster.run(&["4 request 1", "settle 01234"]);
+    cluster.processes[..3].iter_mut().for_each(|process| process.state.machine.0.clear());
+    cluster.run(&["4 request 2", "settle 0124", "3 Status", "settle 0123"]);
+    for process in &cluster.processes[..4] {
+        assert_eq!((process.state.executed, process.state.contents.keys().filter(|key| key.0 == 0).count()), (2, 1));
+    }
+}
+
+#[test]
+fn a_vote_for_a_later_checkpoint_survives_a_stable_checkpoint_and_a_view_change() {
+    let (mut cluster, later) = (cluster(), vote(1, Phase::Checkpoint, 4, &Vec::new()));
+    cluster.receive(1, 0, Message::Vote(later.clone()));
+    assert_eq!(cluster.receive(1, 0, Message::Proof(certificate(Phase::Checkpoint, 2, &Vec::new()))), "Fetch>1 +Fetch");
+    assert_eq!(cluster.receive(4, 0, request(4, 1)), "PrePrepare>123");
+    cluster.processes[0].step(Input::Timeout(Timer::View));
+    let state = &cluster.processes[0].state;
+    assert_eq!((state.votes(), state.log.len()), (vec![&later], 0));
+}
+
+#[test]
+fn a_proposal_with_the_digest_of_a_checkpoint_is_ignored() {
+    let (mut cluster, keys) = (cluster(), Ideal(0.into()));
+    let content = Content::Checkpoint { replies: Vec::new(), parts: Vec::new() };
+    let proposal = Signed::new(&keys, 0.into(), Vote::new(Phase::Prepare(0), 1, keys.digest(&content)));
+    assert_eq!(cluster.receive(0, 1, Message::Vote(proposal)), "Fetch>0 +Fetch");
+    assert_ignored(&mut cluster, 0, 1, Message::Content(content));
 }

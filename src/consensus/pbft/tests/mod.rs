@@ -1,12 +1,16 @@
 //! The effects of each step, and each kind of invalid message. The systems check the guarantees.
 
 mod catching_up;
+mod client_replies;
+mod limits;
 mod normal;
+mod restarts;
 mod view_change;
 
 use super::message::{self, Content, Message, Operation, Phase, Signed, ViewChange, Vote};
 use super::*;
 use crate::by_hand::transcript::Transcript;
+use crate::event::Module;
 use crate::signature::Ideal;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -36,9 +40,19 @@ type Signature = (Id, Digest);
 type Wire = MessageOf<List, Signature>;
 type Batch = message::Batch<u8, Signature>;
 
-/// Returns four replicas and three clients. Request 0 is a read, and those from 100 on have that many commands twice.
+fn node(id: usize) -> Node {
+    Pbft::new(Byzantine::new(4, 1).unwrap(), List::default(), Ideal(id.into()))
+}
+
+/// Returns four replicas and three clients, which know that their IDs are unused.
 fn configured(configure: fn(Node) -> Node) -> Transcript<Node> {
-    let node = |id: usize| configure(Pbft::new(Byzantine::new(4, 1).unwrap(), List::default(), Ideal(id.into())));
+    let mut cluster = transcript(|id| configure(node(id)));
+    cluster.processes[4..].iter_mut().for_each(|process| process.state.client = client::Client::new(1));
+    cluster
+}
+
+/// Request 0 is a read, and those from 100 on have that many commands twice.
+fn transcript<A: Module<Request = Request<u8>>>(node: impl Fn(usize) -> A) -> Transcript<A> {
     let request = |command| match command {
         0 => Request::Read { number: 0, query: 0 },
         100.. => Request::ProposeAll { number: 100, commands: vec![0; 2 * usize::from(command)] },

@@ -25,7 +25,11 @@ fn a_command_takes_five_message_delays() {
         "4>0 Request => Reply>4",
         "settle 01234",
     ]);
-    assert!(cluster.processes[..4].iter().all(|process| process.state.votes().len() == 2));
+    assert!(
+        cluster.processes[..4]
+            .iter()
+            .all(|process| process.state.votes().len() == 2 && process.state.received.is_empty())
+    );
 }
 
 #[test]
@@ -114,7 +118,7 @@ fn invalid_requests_and_votes_are_ignored() {
 
     let forged = vec![attributed(batch[0].clone(), 5)];
     let proposal = Message::PrePrepare(vote(0, Phase::Prepare(0), 1, &forged), forged.clone());
-    assert_eq!(cluster.receive(0, 1, proposal), "Fetch>2 +Fetch");
+    assert_eq!(cluster.receive(0, 1, proposal), "Fetch>0 +Fetch");
     assert_ignored(&mut cluster, 2, 1, Message::Content(Content::Batch(forged)));
 }
 

@@ -35,12 +35,13 @@ fn the_timeout_runs_once_a_quorum_has_joined_and_doubles_until_a_request_execute
         "1>0 NewView => Prepare>123 Request>1 +View",
         "1>0 NewView =>",
         "2 Status",
-        "2>3 Status => ViewChange>2",
-        "2>0 Status => NewView>2 Prepare>2",
+        "2>3 Status => ViewChange>2 +Throttle",
+        "2>0 Status => NewView>2 Prepare>2 +Throttle",
     ]);
     assert_eq!(milliseconds(&cluster, 0, Timer::View), Some(2_000));
     cluster.run(&[
         "settle 01234",
+        "0 Throttle",
         "2 Status",
         "2>0 Status =>",
         "4 request 2 => Request>1 +Request",
@@ -61,7 +62,7 @@ fn a_replica_joins_the_lower_of_two_later_views() {
     assert_ignored(&mut cluster, 0, 1, Message::ViewChange(empty(0, 2)));
     assert_eq!(cluster.receive(2, 1, Message::ViewChange(empty(2, 5))), "ViewChange>023 +View");
     let state = &cluster.processes[1].state;
-    assert_eq!((state.view, state.log.len()), (5, 0));
+    assert_eq!((state.view, state.received.len()), (5, 0));
     let repeated = change(2, 5, Vec::new(), &[certificate(Phase::Prepare(0), 1, &batch(4, 1))]);
     assert_ignored(&mut cluster, 2, 1, Message::ViewChange(repeated));
     cluster.run(&["1 View => ViewChange>023"]);
