@@ -163,6 +163,20 @@ fn the_counter_survives_the_death_of_all_replicas() {
 }
 
 #[test]
+fn a_killed_leader_leads_again_with_a_larger_token() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let address = TcpListener::bind("127.0.0.1:0").and_then(|port| port.local_addr()).expect("a free port");
+    let tokens = [(); 2].map(|()| -> u64 {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_campaign"));
+        command.args(["0", &address.to_string()]).current_dir(&directory).stdout(Stdio::piped());
+        let mut scheduler = Running(command.spawn().expect("it starts"));
+        let line = BufReader::new(scheduler.0.stdout.as_mut().expect("a pipe")).lines().next().expect("a line");
+        line.expect("text").trim_start_matches("leading with token ").parse().expect("a number")
+    });
+    assert!(tokens[0] < tokens[1], "{tokens:?}");
+}
+
+#[test]
 fn an_application_is_upgraded_one_replica_at_a_time() {
     let output = run(env!("CARGO_BIN_EXE_upgrade"));
     assert_eq!(output.matches("without the upgrade: the encoding of version 0 has changed").count(), 3, "{output}");

@@ -1,11 +1,12 @@
 //! A state machine of all three kinds, whose state depends on the order of its commands.
 
 use serde::{Deserialize, Serialize};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use synod::consensus::raft::StateMachine;
 use synod::runtime::replica::{DiskStateMachine, MachineError, MemoryStateMachine, Upgrade};
 use synod::runtime::scenario::Scenario;
 
-pub const SCENARIOS: [(&str, fn() -> Scenario); 7] = [
+pub const SCENARIOS: [(&str, fn() -> Scenario); 8] = [
     ("in_memory", || Scenario::in_memory(Chain::default, command)),
     ("checkable", || Scenario::checkable(Chain::default, command)),
     ("on_disk", || Scenario::on_disk(Chain::default, command)),
@@ -17,6 +18,7 @@ pub const SCENARIOS: [(&str, fn() -> Scenario); 7] = [
     ("upgrade_on_disk", || {
         Scenario::on_disk(Chain::default, command).upgrade(Scenario::on_disk(Chain::default, command), Upgrade::to(1))
     }),
+    ("locks", Scenario::locks),
 ];
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -31,8 +33,13 @@ fn command(number: u64) -> (u64, String) {
     (number, "x".repeat([0, 10, 100, 600][number as usize % 4]))
 }
 
+/// Every third application of a command with this text has another effect.
+pub const FAULTY: &str = "faulty";
+
 impl Chain {
     fn push(&mut self, (number, last): (u64, String)) -> u64 {
+        static APPLIED: AtomicU64 = AtomicU64::new(0);
+        let number = number + u64::from(last == FAULTY && APPLIED.fetch_add(1, Relaxed) % 3 == 2);
         *self = Chain { index: self.index + 1, hash: (self.hash ^ number).wrapping_mul(0x100_0000_01b3), last };
         self.hash
     }

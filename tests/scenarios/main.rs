@@ -1,8 +1,11 @@
 //! The runtime in the deterministic simulation.
 
+mod divergence;
 mod encodings;
 mod handles;
+mod locks;
 mod machines;
+mod restarts;
 
 use machines::SCENARIOS;
 use serde::{Deserialize, Serialize};
@@ -28,7 +31,7 @@ async fn check(seeds: Range<u64>) -> Vec<Report> {
 
 #[tokio::test(start_paused = true)]
 async fn fixed_seeds_pass() {
-    for report in check(7..14).await {
+    for report in check(7..15).await {
         assert!(report.acknowledged() > 10, "{report}");
     }
 }

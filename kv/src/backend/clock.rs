@@ -8,8 +8,6 @@
 //! counting only time with a leader. The countdowns are written to a file, or restarts would extend them without bound.
 
 use super::Standing;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -18,6 +16,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 use synod::consensus::raft::{Indication, Request};
 use synod::runtime::Handle;
+use synod::runtime::lock::countdown::{Countdowns, Tick};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -32,74 +31,28 @@ const TICK: Duration = Duration::from_millis(100);
 /// The time between two writes of the file, which is the most that a restart adds to a lease.
 const CHECKPOINT: Duration = Duration::from_millis(500);
 
-/// The time after which the expiry of a lease is proposed again.
-const RETRY: Duration = Duration::from_secs(1);
-
-/// The countdowns of a node, by lease ID.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-struct Countdowns(BTreeMap<u64, Countdown>);
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-struct Countdown {
-    /// The renewal that it counts from.
-    renewals: u64,
-    left: Duration,
-    /// Whether a leader change has restarted it.
-    is_extended: bool,
+fn advance(countdowns: &mut Countdowns, store: &Keyspace, tick: Tick) {
+    // After a restart the store is behind the file, until the log is replayed. A lease's ID is a version.
+    countdowns.retain(|id| id > store.map().version() || store.lease(id).is_some());
+    countdowns.advance(store.leases(), tick);
 }
 
-/// What has happened since the last tick.
-#[derive(Clone, Copy)]
-enum Tick {
-    /// This time has passed under one leader.
-    Passed(Duration),
-    NewLeader,
+/// Reads the file. Without an intact one every countdown starts again, which is safe.
+fn read(file: &Path) -> Option<Countdowns> {
+    let bytes = fs::read(file).ok()?;
+    let (checksum, rest) = bytes.split_first_chunk()?;
+    let (countdowns, unused) = postcard::take_from_bytes(rest).ok()?;
+    (crc32fast::hash(&rest[..rest.len() - unused.len()]) == u32::from_le_bytes(*checksum)).then_some(countdowns)
 }
 
-impl Countdowns {
-    fn advance(&mut self, store: &Keyspace, tick: Tick) {
-        // After a restart the store is behind the file, until the log is replayed. A lease's ID is a version.
-        self.0.retain(|id, _| *id > store.map().version() || store.lease(*id).is_some());
-        for (id, lease) in store.leases() {
-            let ttl = Duration::from_millis(lease.ttl);
-            match (self.0.get_mut(&id).filter(|known| known.renewals >= lease.renewals), tick) {
-                (None, _) => {
-                    _ = self.0.insert(id, Countdown { renewals: lease.renewals, left: ttl, is_extended: false })
-                }
-                (Some(known), Tick::Passed(time)) => known.left = known.left.saturating_sub(time),
-                (Some(known), Tick::NewLeader) if !known.is_extended => (known.left, known.is_extended) = (ttl, true),
-                (Some(_), Tick::NewLeader) => {}
-            }
-        }
-    }
-
-    /// Returns the leases that are over, each with its number of renewals. They are returned again after [`RETRY`].
-    fn take_expired(&mut self) -> Vec<(u64, u64)> {
-        let expired = self.0.iter_mut().filter(|(_, countdown)| countdown.left.is_zero());
-        let retry = |(id, countdown): (&u64, &mut Countdown)| {
-            (countdown.left, countdown.is_extended) = (RETRY, true);
-            (*id, countdown.renewals)
-        };
-        expired.map(retry).collect()
-    }
-
-    /// Reads the file. Without an intact one every countdown starts again, which is safe.
-    fn read(file: &Path) -> Option<Self> {
-        let bytes = fs::read(file).ok()?;
-        let (checksum, rest) = bytes.split_first_chunk()?;
-        let (countdowns, unused) = postcard::take_from_bytes(rest).ok()?;
-        (crc32fast::hash(&rest[..rest.len() - unused.len()]) == u32::from_le_bytes(*checksum)).then_some(countdowns)
-    }
-
-    /// Overwrites the start of the file. It is not synced, since losing it only extends leases.
-    fn write(&self, file: &Path) -> io::Result<()> {
-        let bytes = postcard::to_stdvec(self).map_err(io::Error::other)?;
-        let mut options = OpenOptions::new();
-        #[cfg(unix)]
-        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-        let mut file = options.write(true).create(true).truncate(false).open(file)?;
-        file.write_all(&[&crc32fast::hash(&bytes).to_le_bytes()[..], &bytes].concat())
-    }
+/// Overwrites the start of the file. It is not synced, since losing it only extends leases.
+fn write(countdowns: &Countdowns, file: &Path) -> io::Result<()> {
+    let bytes = postcard::to_stdvec(countdowns).map_err(io::Error::other)?;
+    let mut options = OpenOptions::new();
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    let mut file = options.write(true).create(true).truncate(false).open(file)?;
+    file.write_all(&[&crc32fast::hash(&bytes).to_le_bytes()[..], &bytes].concat())
 }
 
 /// Runs until the node stops.
@@ -112,7 +65,7 @@ pub async fn run(
     let file: Arc<Path> = file.into();
     let read = spawn_blocking({
         let file = file.clone();
-        move || Countdowns::read(&file)
+        move || read(&file)
     });
     let mut countdowns = read.await.ok().flatten().unwrap_or_default();
     let (mut last, mut written, mut writing) = (None, Instant::now(), None::<JoinHandle<()>>);
@@ -125,7 +78,11 @@ pub async fn run(
         // Read after the state, so that a countdown never starts before its renewal.
         let now = Instant::now();
         let before = last.replace((term, now)).filter(|(before, _)| *before == term);
-        countdowns.advance(&replicated.machine, before.map_or(Tick::NewLeader, |(_, then)| Tick::Passed(now - then)));
+        advance(
+            &mut countdowns,
+            &replicated.machine,
+            before.map_or(Tick::NewLeader, |(_, then)| Tick::Passed(now - then)),
+        );
         for (lease, renewals) in if replicated.leads { countdowns.take_expired() } else { Vec::new() } {
             let command = Action::End { lease, renewals: Some(renewals) };
             let (node, number) = (node.clone(), requests.fetch_add(1, Relaxed));
@@ -134,11 +91,11 @@ pub async fn run(
                 let _ = node.call_numbered(Request::Propose { number, command }, number, super::log::number_of).await;
             });
         }
-        let is_due = !countdowns.0.is_empty() && now - written >= CHECKPOINT;
+        let is_due = !countdowns.is_empty() && now - written >= CHECKPOINT;
         if is_due && writing.as_ref().is_none_or(JoinHandle::is_finished) {
             let (countdowns, file) = (countdowns.clone(), file.clone());
             let write = move || {
-                countdowns.write(&file).unwrap_or_else(|error| tracing::debug!("cannot write {file:?}: {error}"));
+                write(&countdowns, &file).unwrap_or_else(|error| tracing::debug!("cannot write {file:?}: {error}"));
             };
             (written, writing) = (now, Some(spawn_blocking(write)));
         }
@@ -158,7 +115,7 @@ mod tests {
     }
 
     fn pass(countdowns: &mut Countdowns, store: &Keyspace, seconds: u64) -> Vec<(u64, u64)> {
-        countdowns.advance(store, Tick::Passed(Duration::from_secs(seconds)));
+        advance(countdowns, store, Tick::Passed(Duration::from_secs(seconds)));
         countdowns.take_expired()
     }
 
@@ -180,7 +137,7 @@ mod tests {
         for renewals in 0..2 {
             for seconds in [9, 3, 3, 3] {
                 assert_eq!(pass(&mut countdowns, &store, seconds), []);
-                countdowns.advance(&store, Tick::NewLeader);
+                advance(&mut countdowns, &store, Tick::NewLeader);
             }
             assert_eq!(pass(&mut countdowns, &store, 1), [(1, renewals)]);
             store.apply(&Action::Renew { lease: 1 });
@@ -194,8 +151,8 @@ mod tests {
         let (file, mut renewed) = (directory.path().join(FILE), granted.clone());
         renewed.apply(&Action::Renew { lease: 1 });
         assert_eq!([0, 9].map(|seconds| pass(&mut countdowns, &renewed, seconds)), [[], []]);
-        fs::write(&file, [7; 100]).and_then(|()| countdowns.write(&file)).expect("there is room");
-        let mut countdowns = Countdowns::read(&file).expect("it is intact");
+        fs::write(&file, [7; 100]).and_then(|()| write(&countdowns, &file)).expect("there is room");
+        let mut countdowns = read(&file).expect("it is intact");
         for replayed in [&Keyspace::default(), &granted] {
             assert_eq!(pass(&mut countdowns, replayed, 0), []);
         }
@@ -203,6 +160,6 @@ mod tests {
         let mut bytes = fs::read(&file).expect("it was written");
         bytes[7] ^= 1;
         fs::write(&file, bytes).expect("there is room");
-        assert_eq!(Countdowns::read(&file), None);
+        assert_eq!(read(&file), None);
     }
 }

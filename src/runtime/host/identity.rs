@@ -37,6 +37,11 @@ impl Members {
         self.set(LABEL, label);
     }
 
+    /// Makes the node believe that it has lost data only if more than `faulty` founders say so.
+    pub(in crate::runtime) fn tolerate_byzantine(&self, faulty: usize) {
+        self.live().byzantine = Some(faulty);
+    }
+
     /// Sets a field for the peers alone. The record keeps its value.
     pub(in crate::runtime) fn announce(&self, key: &str, value: impl Serialize) {
         self.live().announced.insert(key.into(), serde_json::to_value(value).expect("the fields are plain data"));
@@ -165,6 +170,15 @@ impl Introductions for Members {
                 && theirs.application.get(LABEL).zip(record.application.get(LABEL)).is_none_or(|(a, b)| a == b)
         };
         theirs.is_none_or(is_alike) && record.may_have_replaced(peer.into(), is_first_run)
+    }
+
+    fn believes_refusal(&self, peer: Id) -> bool {
+        let (founders, mut live) = (self.founders(), self.live());
+        let Some(faulty) = live.byzantine else { return true };
+        if usize::from(peer) < founders {
+            live.accusers.insert(peer);
+        }
+        live.accusers.len() > faulty
     }
 
     fn needs_gossip(&self) -> bool {

@@ -72,6 +72,10 @@ pub(super) struct Live {
     pub announced: Map<String, Value>,
     /// The peer that has rejected this node's storage.
     pub refused_by: Option<usize>,
+    /// The number of founders that may report a loss falsely, if peers may be Byzantine.
+    pub byzantine: Option<usize>,
+    /// The founders that have reported one.
+    pub accusers: ProcessSet,
     /// A file that was deleted under the node.
     pub deleted: Option<PathBuf>,
     /// Whether the admission is durable.

@@ -109,6 +109,7 @@ impl Subscribers {
         let (mut state, (sender, items)) = (self.state(), mpsc::unbounded_channel());
         if !state.is_closed {
             let (room, last) = (Arc::new(Semaphore::new(self.limit as usize)), state.last);
+            state.streams.retain(|stream| !stream.items.is_closed());
             state.streams.push(Subscriber { items: sender, room, last });
         }
         Applied { items, decode: Blob::decode }
@@ -166,7 +167,9 @@ mod tests {
     async fn a_slow_reader_learns_how_much_it_missed() {
         let command = Blob::encode(&7_u8, crate::runtime::Encoding::Cbor).unwrap();
         let subscribers = Subscribers::new(2 * command.weight() as u32);
+        drop(subscribers.subscribe::<u8>());
         let mut stream = subscribers.subscribe::<u8>();
+        assert_eq!(subscribers.state().streams.len(), 1, "dropped streams must not pile up on an idle replica");
         (1..=5).for_each(|index| subscribers.publish(index, &command));
         let entry = |index| Some(Ok(Entry { index, command: 7 }));
         assert_eq!([stream.next().await, stream.next().await], [entry(1), entry(2)]);

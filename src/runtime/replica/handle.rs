@@ -5,6 +5,7 @@ use super::call::{Action, Call, Claim, Input, Reply, Task};
 use super::shared::Shared;
 use super::{Engine, Error, Status};
 use crate::quorum::ProcessSet;
+use crate::runtime::env::{Spawner, simulated::Process};
 use crate::runtime::node;
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
@@ -221,6 +222,14 @@ impl<C, O> Replica<C, O> {
     /// Waits until the replica has stopped, and returns the reason.
     pub async fn stopped(&self) -> Error {
         self.shared.stopped().await
+    }
+
+    /// Returns a spawner for tasks that crash with this replica in a simulation.
+    pub(in crate::runtime) fn spawner(&self) -> Spawner {
+        self.shared
+            .process
+            .as_ref()
+            .map_or_else(Spawner::current, |process| Spawner::Simulated(Process::clone(process)))
     }
 
     pub(super) async fn call(&self, action: Action) -> Reply<O> {

@@ -31,6 +31,7 @@
 mod cluster;
 mod dynamo;
 mod ledger;
+mod locks;
 mod member;
 mod operator;
 mod plan;
@@ -56,7 +57,7 @@ use std::sync::Arc;
 
 /// A service with its workload, which can be simulated from any seed. See [the module](self) for an example.
 ///
-/// Each constructor takes a function that makes a command or a value from a number, which counts up from 1.
+/// The function that a constructor takes makes a command or a value from a number, which counts up from 1.
 #[must_use]
 pub struct Scenario {
     operator: Box<dyn Fn(Arc<Run>, Vec<Step>) -> BoxFuture<()> + Send + Sync>,
@@ -101,6 +102,12 @@ impl Scenario {
     /// Simulates [Dynamo](super::dynamo) with N = 3 and R = W = 2. The values must be distinct.
     pub fn dynamo<V: Data + Serialize + DeserializeOwned>(value: fn(u64) -> V) -> Self {
         Self::of(move |_| dynamo::Store::new(value))
+    }
+
+    /// Simulates [`Locks`](super::lock::Locks) with holders that crash, pause and are cut off.
+    #[inline]
+    pub fn locks() -> Self {
+        Self::of(|_| locks::Holders::default())
     }
 
     /// Sets the encoding with which clusters are founded. The default is CBOR. With postcard, the operator changes the

@@ -34,6 +34,9 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Returns whether this node needs the views of its peers even while it is connected to them.
     fn needs_gossip(&self) -> bool;
 
+    /// Notes that `peer` has rejected this node's storage, and returns whether the evidence of a loss now suffices.
+    fn believes_refusal(&self, peer: Id) -> bool;
+
     /// Returns whether this node may have just replaced one that the caller knew, even if the caller seems to belong to
     /// another cluster. Earlier releases send no introduction.
     fn may_have_replaced(&self, peer: Id, introduction: Option<&[u8]>) -> bool;

@@ -110,8 +110,10 @@ impl Known {
 
     /// Records that a peer has rejected this node's storage.
     pub(super) fn refused_by(&self, peer: Id) {
-        self.is_refused.send_replace(true);
-        self.others.refused_by(peer);
+        if self.host.as_ref().is_none_or(|host| host.believes_refusal(peer)) {
+            self.is_refused.send_replace(true);
+            self.others.refused_by(peer);
+        }
     }
 
     /// Whether a peer has refused this node.

@@ -21,7 +21,7 @@ use super::{Bytes, Condition, Held, Key, KeyValue};
 use crate::consensus::replicated_log::StateMachine;
 use answers::Answers;
 use history::History;
-use leases::Leases;
+pub(crate) use leases::Leases;
 
 /// The number of replies, leases or attached keys in one part of a snapshot. A name or a key may have a thousand bytes.
 const CHUNK: usize = 512;

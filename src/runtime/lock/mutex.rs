@@ -1,32 +1,37 @@
-//! A distributed lock with fencing tokens, on a node that runs any algorithm of [`mutex`](crate::mutex).
-//!
-//! ```no_run
-//! use std::time::Duration;
-//! use synod::link::perfect::PerfectLinks;
-//! use synod::runtime::{Config, Node, lock::Lock};
-//! use synod::{mutex::central::Central, stack::linked};
-//!
-//! # async fn example(config: Config) -> Result<(), Box<dyn std::error::Error>> {
-//! let node = Node::builder(linked(Central::new(), PerfectLinks::new())).config(config);
-//! let lock = Lock::new(node.open("lock", "central").await?);
-//! let guard = tokio::time::timeout(Duration::from_secs(5), lock.acquire()).await??;
-//! println!("holding the lock with token {}", guard.token());
-//! # Ok(())
-//! # }
-//! ```
-//!
-//! `examples/replicated_lock.rs` replicates the lock's server.
+//! A lock on a node that runs any algorithm of [`mutex`](crate::mutex).
 
-use super::Handle;
-use super::node::Error;
 use crate::mutex::{Indication, Request};
 use crate::replication::group;
+use crate::runtime::Handle;
+use crate::runtime::node::Error;
 use tokio::sync::{mpsc, oneshot};
 
 /// The way back to a caller of [`Lock::acquire`].
 type Waiter = oneshot::Sender<Result<Guard, Error>>;
 
-/// A node's access to a distributed lock. Clones share the node, and acquire the lock in the order of their calls.
+/// A node's access to a textbook [mutex](crate::mutex). Clones share the node, and acquire the lock in the order of
+/// their calls.
+///
+/// **It tolerates no crash.** A process that exits while it holds or awaits the lock blocks all others forever, unless
+/// the mutex [evicts](crate::mutex::evicting_queue) it, and no process can restart. A service should use
+/// [`Locks`](super::Locks).
+///
+/// ```no_run
+/// use synod::link::perfect::PerfectLinks;
+/// use synod::runtime::{Config, Node, lock::Lock};
+/// use synod::{mutex::central::Central, stack::linked};
+///
+/// # async fn example(config: Config) -> Result<(), Box<dyn std::error::Error>> {
+/// let node = Node::builder(linked(Central::new(), PerfectLinks::new())).config(config);
+/// let lock = Lock::new(node.open("lock", "central").await?);
+/// let guard = lock.acquire().await?;
+/// println!("holding the lock with token {}", guard.token());
+/// guard.release().await;
+/// # Ok(())
+/// # }
+/// ```
+///
+/// `examples/replicated_lock.rs` replicates the lock's server.
 #[derive(Clone, Debug)]
 pub struct Lock(mpsc::UnboundedSender<Waiter>);
 
@@ -104,7 +109,7 @@ impl Guard {
         self.is_held.recv().await;
     }
 
-    /// Releases the lock, and waits until the node has done so.
+    /// Releases the lock, and waits until the node has done so and, for up to a second, has sent its messages.
     pub async fn release(mut self) {
         self.release = None;
         self.lost().await;
@@ -156,6 +161,7 @@ async fn hold<I>(node: &Handle<Request, I>, inner: fn(I) -> Option<Indication>, 
         _ = released => {
             let _ = request(node, Request::Leave).await;
             let _ = next(node, inner).await;
+            node.flush().await;
         }
     }
 }

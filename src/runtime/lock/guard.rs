@@ -1,0 +1,61 @@
+//! The possession of a lock.
+
+use tokio::sync::{oneshot, watch};
+use tokio::time::{Instant, timeout_at};
+
+/// The possession of one of the [`Locks`](super::Locks). Its lease is renewed in the background.
+///
+/// Dropping the guard releases the lock in the background. If the process exits first, the lease expires instead.
+#[derive(Debug)]
+#[must_use = "the lock is released when its guard is dropped"]
+pub struct LeaseGuard {
+    pub(super) token: u64,
+    /// The time before which the lease cannot expire. The channel is closed when the renewals end.
+    pub(super) deadline: watch::Receiver<Instant>,
+    /// Dropped to release the lock. A sender that it carries is dropped after the release.
+    pub(super) release: oneshot::Sender<oneshot::Sender<()>>,
+}
+
+impl LeaseGuard {
+    /// Returns the fencing token, which is larger than that of every earlier holder of this lock, across all restarts.
+    ///
+    /// A paused holder may have lost the lock without knowing, so the protected resource must reject tokens below the
+    /// largest that it has seen.
+    pub fn token(&self) -> u64 {
+        self.token
+    }
+
+    /// Returns `true` until the lock may be [lost](Self::lost).
+    pub fn is_held(&self) -> bool {
+        self.deadline.has_changed().is_ok() && Instant::now() < *self.deadline.borrow()
+    }
+
+    /// Waits until the lock may be lost, because its lease could not be renewed in time or the replica has stopped.
+    /// That is a tenth of the lease before another process can get it. To continue, release the guard and acquire
+    /// the lock again.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe.
+    pub async fn lost(&self) {
+        passed(self.deadline.clone()).await;
+    }
+
+    /// Releases the lock, and waits until the cluster has done so. If no majority responds within the replica's
+    /// [timeout](crate::runtime::Options::timeout), the lease expires instead.
+    pub async fn release(self) {
+        let (sender, released) = oneshot::channel();
+        drop(self.release.send(sender));
+        let _ = released.await;
+    }
+}
+
+/// Waits until the deadline has passed, or is no longer extended.
+pub(super) async fn passed(mut deadline: watch::Receiver<Instant>) {
+    loop {
+        let current = *deadline.borrow_and_update();
+        if Instant::now() >= current || !matches!(timeout_at(current, deadline.changed()).await, Ok(Ok(()))) {
+            return;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+//! Distributed locks and leader election, which survive the failure of their holder.
+//!
+//! Each process of the application opens a replica of [`Locks`]. A lock is held under a lease that is renewed in the
+//! background, so a holder that exits, crashes or is cut off loses it. `docs/use/locks.md` has the guarantees.
+//!
+//! ```no_run
+//! use synod::runtime::{Options, lock::Locks};
+//!
+//! # async fn write_report(token: u64) {}
+//! # async fn example(id: usize) -> Result<(), Box<dyn std::error::Error>> {
+//! let locks = Locks::open(Options::new("locks", id, ["10.0.0.1:7400", "10.0.0.2:7400", "10.0.0.3:7400"])).await?;
+//! let guard = locks.acquire("report").await?;
+//! tokio::select! {
+//!     () = write_report(guard.token()) => {}
+//!     () = guard.lost() => eprintln!("another process may have the lock"),
+//! }
+//! guard.release().await;
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! [`Lock`] runs the textbook algorithms of [`mutex`](crate::mutex) instead, which tolerate no crash of a holder.
+
+#![doc(alias("leader election", "distributed lock", "fencing token"))]
+
+mod claim;
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub mod countdown;
+mod guard;
+mod handle;
+#[cfg(all(test, checkers))]
+mod model;
+mod monitor;
+mod mutex;
+mod table;
+
+pub use guard::LeaseGuard;
+pub use handle::Locks;
+pub use mutex::{Guard, Lock};
+pub use table::Holder;

@@ -1,0 +1,92 @@
+//! Durable nodes of [PBFT](crate::consensus::pbft): replicas and their clients.
+//!
+//! ```no_run
+//! use synod::consensus::{pbft::{Keys, Pbft}, replicated_log::Request};
+//! use synod::service::key_value::{Command, KeyValue};
+//! use synod::{quorum::Byzantine, runtime::{Config, pbft}};
+//!
+//! # type Fallible = Result<(), Box<dyn std::error::Error>>;
+//! # async fn example(config: Config, keys: impl Keys<Signature = Vec<u8>>, command: Command) -> Fallible {
+//! let process = Pbft::new(Byzantine::new(4, 1)?, KeyValue::default(), keys);
+//! let node = pbft::open(process, config, "data").await?;
+//! let response = node.call(Request::Propose { number: 1, command }, Request::is_answered_by).await?;
+//! # Ok(())
+//! # }
+//! ```
+
+use super::node::Error;
+use super::{Config, Handle, Node};
+use crate::consensus::pbft::{Keys, Machine, Pbft};
+use crate::consensus::replicated_log::{Indication, Request};
+use crate::quorum::Quorums;
+use crate::runtime::node::ConfigError;
+use serde::de::DeserializeOwned;
+use std::path::PathBuf;
+
+/// Starts a process on TCP, with its data in `directory`, which is created at the first start. `config` lists the
+/// addresses of the replicas, followed by those of the other clients.
+///
+/// A new cluster starts once all replicas have connected. A process that is only a client may lose its directory.
+///
+/// # Errors
+///
+/// See [`Builder::open`](super::node::Builder::open). A running replica stops with [`Error::LostState`] only once more
+/// than f replicas report the loss. After that error, use [`open_replacement`].
+pub async fn open<M, K>(
+    process: Pbft<M, K>,
+    config: Config,
+    directory: impl Into<PathBuf>,
+) -> Result<Handle<Request<M::Command>, Indication<M::Output>>, Error>
+where
+    M: Machine<Command: DeserializeOwned, Output: DeserializeOwned, Part: DeserializeOwned>,
+    K: Keys<Signature: DeserializeOwned>,
+{
+    let is_client = config.id >= process.quorums().processes();
+    start(process, config, directory.into(), is_client).await
+}
+
+/// Starts a replica that has lost its data on an empty directory. It fetches the state once it has connected to all
+/// other replicas. Later starts use [`open`].
+///
+/// The replica has forgotten its votes, so it counts as one of the f faulty replicas until the others have executed
+/// two checkpoint intervals, in a view that it had not left.
+///
+/// # Errors
+///
+/// See [`open`].
+pub async fn open_replacement<M, K>(
+    process: Pbft<M, K>,
+    config: Config,
+    directory: impl Into<PathBuf>,
+) -> Result<Handle<Request<M::Command>, Indication<M::Output>>, Error>
+where
+    M: Machine<Command: DeserializeOwned, Output: DeserializeOwned, Part: DeserializeOwned>,
+    K: Keys<Signature: DeserializeOwned>,
+{
+    start(process, config, directory.into(), true).await
+}
+
+async fn start<M, K>(
+    process: Pbft<M, K>,
+    mut config: Config,
+    directory: PathBuf,
+    may_be_empty: bool,
+) -> Result<Handle<Request<M::Command>, Indication<M::Output>>, Error>
+where
+    M: Machine<Command: DeserializeOwned, Output: DeserializeOwned, Part: DeserializeOwned>,
+    K: Keys<Signature: DeserializeOwned>,
+{
+    let (replicas, faulty) = (process.quorums().processes(), process.quorums().faulty());
+    if config.addresses.len() < replicas {
+        let reason = format!("there are {replicas} replicas, but only {} addresses", config.addresses.len());
+        return Err(ConfigError::Invalid { file: None, line: None, key: Some("addresses".into()), reason }.into());
+    }
+    config.found = config.found.filter(|_| !may_be_empty);
+    let builder = Node::builder(process.durable()).config(config);
+    let builder = if may_be_empty { builder.replaceable() } else { builder };
+    // Digests and signatures cover the encoding of these types, so like keys they must never change.
+    let storage = builder.open_storage::<(M::Command, M::Output, M::Part), ()>(directory, "pbft", replicas, None);
+    let (store, members, tcp) = storage.await?;
+    members.tolerate_byzantine(faulty);
+    builder.start_encoded(members, store, tcp).await
+}
