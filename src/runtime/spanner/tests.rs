@@ -123,6 +123,18 @@ async fn the_directory_of_28eb5bf0_opens() {
     assert_eq!(client.read_only([1, 2]).await.unwrap().values, [(1, Some(2)), (2, Some(300))].into());
 }
 
+/// The names of Spanner's own fields and variants are part of this format.
+#[tokio::test]
+async fn a_directory_in_cbor_opens() {
+    let (directory, addresses) = (tempfile::tempdir().unwrap(), [free_address(), free_address()]);
+    restore("cbor/spanner/0", directory.path());
+    let options = |id| Options::new(NodeConfig::new(id, &addresses), ClockSource::system(ERROR));
+    let config = Config::new(1, 1, |_: &u8| 0).unwrap();
+    let _server = Server::open::<u8, String>(config.clone(), options(0), directory.path()).await.unwrap();
+    let client = Client::<u8, String>::start(config, options(1)).await.unwrap();
+    assert_eq!(client.read_only([1]).await.unwrap().values[&1], Some("tea".into()));
+}
+
 #[tokio::test]
 async fn a_server_that_has_lost_its_disk_is_refused_and_replaced() {
     let (directory, addresses) = (tempfile::tempdir().unwrap(), [(); 4].map(|()| free_address()));
