@@ -197,9 +197,9 @@ fn replication() -> Vec<Algorithm> {
         }),
         Algorithm::new("pbft", |load| {
             run(
-                |id| Pbft::new(byzantine(), Sum(0), Ideal(id.into())).max_pending_requests(WINDOW),
+                |id| Pbft::new(byzantine(), Sum(0), Ideal(id.into())).max_pending_requests(WINDOW).durable(),
                 PROPOSALS,
-                whole,
+                changes,
                 load,
             )
         }),
@@ -310,6 +310,13 @@ fn crdts() -> Vec<Algorithm> {
     vec![
         Algorithm::new("last_writer", |load| edits(LastWriter::default(), put, load)),
         Algorithm::new("multi_value", |load| edits(MultiValue::default(), put, load)),
+        Algorithm::new("counter", |load| {
+            edits(crdt::counter::GCounter::default(), |number| crdt::Request::Edit { number, edit: 1 }, load)
+        }),
+        Algorithm::new("or_set", |load| {
+            let add = |number| crdt::Request::Edit { number, edit: crdt::or_set::Edit::Add(Value(number % 1000)) };
+            edits(crdt::or_set::OrSet::default(), add, load)
+        }),
         Algorithm::new("state_based/merkle", |load| {
             let finishes = |_, answer| matches!(answer, crdt::Indication::Edited(_)).into();
             let actor = |_| crdt::state_based::Merged::new(N, LastWriter::default(), INTERVAL).merkle();

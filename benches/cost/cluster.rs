@@ -9,6 +9,7 @@ use synod::event::Module;
 use synod::patch::Patch;
 use synod::random::Random;
 use synod::runtime::Core;
+use synod::runtime::store::disk::delta;
 use synod::runtime::transport::size_on_wire;
 use synod::step::{Change, Effects, Input, InputOf};
 
@@ -37,6 +38,8 @@ pub struct Load {
     pub measured: u64,
     /// The CPU time after which the measurement is aborted.
     pub limit: Duration,
+    /// Whether saves are measured as the deltas that `Builder::open` writes, whatever the storage supports.
+    pub deltas: bool,
 }
 
 /// The result of a measurement.
@@ -69,14 +72,19 @@ pub fn whole<S: Serialize>(_before: &S, now: &S) -> u64 {
     size_on_wire(now)
 }
 
+fn deltas<S: Serialize>(before: &S, now: &S) -> u64 {
+    let [before, now] = [before, now].map(|value| postcard::to_stdvec(value).expect("storage can be encoded"));
+    delta::between(&before, &now).len() as u64
+}
+
 /// Measures the actors that `actor` makes for each ID. Returns `None` if the operations do not finish within the limit.
-pub fn run<A: Module>(
+pub fn run<A: Module<Storage: Serialize>>(
     actor: impl Fn(usize) -> A,
     mut workload: impl Workload<A::Request, A::Indication>,
     written: Written<A::Storage>,
     load: Load,
 ) -> Option<Cost> {
-    let mut cost = None;
+    let (mut cost, written) = (None, if load.deltas { deltas } else { written });
     let heap = allocation_counter::measure(|| cost = Cluster::start(&actor, &mut workload, written, load).measure());
     cost.map(|cost| Cost { heap: heap.bytes_max, ..cost })
 }

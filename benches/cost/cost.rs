@@ -7,7 +7,8 @@ use std::time::Duration;
 use synod_cost::algorithms::{self, Algorithm};
 use synod_cost::{Cost, Load};
 
-const BASE: Load = Load { in_flight: 10, peer_down: false, earlier: 0, measured: 5_000, limit: Duration::MAX };
+const BASE: Load =
+    Load { in_flight: 10, peer_down: false, earlier: 0, measured: 5_000, limit: Duration::MAX, deltas: false };
 
 const LOADS: [(&str, Load); 5] = [
     ("10 in flight", BASE),

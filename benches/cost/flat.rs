@@ -4,7 +4,8 @@ use std::time::Duration;
 use synod_cost::algorithms::{self, Algorithm};
 use synod_cost::{Cost, Load};
 
-const BASE: Load = Load { in_flight: 10, peer_down: false, earlier: 100, measured: 200, limit: Duration::MAX };
+const BASE: Load =
+    Load { in_flight: 10, peer_down: false, earlier: 100, measured: 200, limit: Duration::MAX, deltas: false };
 
 const CROWDED: Load = Load { in_flight: 500, earlier: 0, measured: 500, ..BASE };
 const PEER_DOWN: Load = Load { peer_down: true, earlier: 800, ..BASE };
@@ -59,4 +60,44 @@ fn linear_growth_is_detected() {
     for kind in ["bytes allocated", "bytes per save"] {
         assert!(lines.iter().any(|line| line.contains(kind)), "{lines:?}");
     }
+}
+
+#[test]
+fn open_writes_no_more_after_many_operations() {
+    let mut lines = Vec::new();
+    for algorithm in algorithms::all().into_iter().filter(|algorithm| !algorithm.is_short_lived) {
+        let saved = |earlier| (algorithm.run)(Load { earlier, deltas: true, ..BASE }).unwrap().saved;
+        let early = saved(100);
+        // A delta is found in blocks of 64 bytes, so a few more bytes are no sign of growth.
+        if let Some(late) = (early > 0.0).then(|| saved(2_000)).filter(|late| *late > 3.0 * early.max(100.0)) {
+            lines.push(format!("{}: a save grows from {early:.0} to {late:.0} bytes", algorithm.name));
+        }
+    }
+    assert!(lines.is_empty(), "\n{}", lines.join("\n"));
+}
+
+/// Returns whether the peak of the heap stops growing. Logs are compacted only after thousands of operations.
+fn is_bounded(algorithm: &Algorithm) -> bool {
+    let heap = |earlier| (algorithm.run)(Load { earlier, measured: 10, ..BASE }).unwrap().heap as f64;
+    let lengths: &[u64] = if algorithm.is_short_lived { &[100] } else { &[1_000, 20_000, 60_000] };
+    lengths.iter().any(|length| heap(2 * length) < 1.2 * heap(*length))
+}
+
+#[test]
+fn the_table_of_algorithms_says_which_run_in_bounded_memory() {
+    let (all, mut lines) = (algorithms::all(), Vec::new());
+    for row in include_str!("../../docs/learn/algorithms.md").lines().filter(|line| line.starts_with("| [`")) {
+        let (name, stated) = (row.split('`').nth(1).unwrap(), row.split(" | ").nth(4).unwrap());
+        let measured = match all.iter().rfind(|algorithm| algorithm.name.split('/').next() == Some(name)) {
+            None => "not measured",
+            // These workloads keep adding keys, versions or characters.
+            Some(_) if ["dynamo", "spanner", "text"].contains(&name) => "not measured",
+            Some(algorithm) if is_bounded(algorithm) => "yes",
+            Some(_) => "no",
+        };
+        if stated.split(',').next() != Some(measured) {
+            lines.push(format!("{name}: the table says {stated:?} instead of {measured:?}"));
+        }
+    }
+    assert!(lines.is_empty(), "\n{}", lines.join("\n"));
 }
