@@ -82,7 +82,8 @@ where
         return Err(ConfigError::Invalid { file: None, line: None, key: Some("addresses".into()), reason }.into());
     }
     config.found = config.found.filter(|_| !may_be_empty);
-    let builder = Node::builder(process.durable()).config(config);
+    let label = process.shared_settings();
+    let builder = Node::builder(process.durable()).config(config).cluster_label(label);
     let builder = if may_be_empty { builder.replaceable() } else { builder };
     // Digests and signatures cover the encoding of these types, so like keys they must never change.
     let storage = builder.open_storage::<(M::Command, M::Output, M::Part), ()>(directory, "pbft", replicas, None);

@@ -95,6 +95,16 @@ async fn a_wiped_pbft_replica_stops_on_the_word_of_two_replicas_and_can_be_repla
     assert_eq!(propose(&open(&sandbox, 3).await.unwrap()).await, 8);
 }
 
+#[tokio::test(start_paused = true)]
+async fn pbft_rejects_a_peer_with_other_limits() {
+    let sandbox = Sandbox::new(5);
+    let replicas = [open(&sandbox, 0).await.unwrap(), open(&sandbox, 1).await.unwrap()];
+    let client = pbft::open(process(4).max_request_operations(999), config(&sandbox, 4, 5), sandbox.directory(4));
+    let _client = sandbox.run(4, client).await.unwrap();
+    sleep(LIMIT / 10).await;
+    assert_eq!([1, 4].map(|peer| replicas[0].status().traffic.peers[&peer].connected), [true, false]);
+}
+
 async fn broadcast(node: &Broadcaster, text: String) -> Result<(), Error> {
     timeout(LIMIT, node.call(Broadcast(text), |sent, delivered| sent.0 == delivered.payload)).await.unwrap().map(drop)
 }

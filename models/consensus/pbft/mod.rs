@@ -56,7 +56,9 @@ systems! {
     /// the durable client of one replica restarts between or during two commands, with loss and duplication
     client_restart: verified(126, service::client_restart(Disk::Empty).network(any_network()));
     /// the client of one replica restarts without storage; messages are reordered, but not duplicated
-    diskless_client_restart: verified(205, service::client_restart(Disk::Wiped).network(Network::unordered().fair_loss()));
+    diskless_client_restart: verified(
+        205, service::client_restart(Disk::Wiped).network(Network::unordered().fair_loss()),
+    );
     /// the network replays all replies to a client that restarts without storage: expects a wrong response
     replay_misleads_diskless_client: violated(
         136, "linearizability", 12, service::client_restart(Disk::Wiped).network(any_network()),

@@ -156,8 +156,8 @@ impl<M, K> Pbft<M, K> {
     }
 
     /// Sets the maximum number of commands and reads in one request. A reply has an output for each, so lower it if
-    /// outputs are large. Replicas ignore longer requests, so it must be the same at all of them, and no larger at a
-    /// client. The default is 256.
+    /// outputs are large. Replicas ignore longer requests, so it must be the same at all processes. The default is
+    /// 256.
     ///
     /// # Panics
     ///
@@ -180,6 +180,16 @@ impl<M, K> Pbft<M, K> {
     /// Returns the quorum system of the replicas.
     pub fn quorums(&self) -> Byzantine {
         self.quorums
+    }
+
+    /// Describes the settings that all processes must share.
+    #[doc(hidden)]
+    pub fn shared_settings(&self) -> String {
+        let Pbft { checkpoint_interval, max_message_bytes, max_request_operations, .. } = self;
+        format!(
+            "checkpoint_interval {checkpoint_interval}, max_message_bytes {max_message_bytes}, \
+             max_request_operations {max_request_operations}"
+        )
     }
 
     /// Returns the primary of `view`.
