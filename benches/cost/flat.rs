@@ -79,7 +79,12 @@ fn open_writes_no_more_after_many_operations() {
 /// Returns whether the peak of the heap stops growing. Logs are compacted only after thousands of operations.
 fn is_bounded(algorithm: &Algorithm) -> bool {
     let heap = |earlier| (algorithm.run)(Load { earlier, measured: 10, ..BASE }).unwrap().heap as f64;
-    let lengths: &[u64] = if algorithm.is_short_lived { &[100] } else { &[1_000, 20_000, 60_000] };
+    let lengths: &[u64] = match algorithm.name {
+        _ if algorithm.is_short_lived => &[500],
+        // Its first snapshot follows 4 MiB of inputs.
+        "group" => &[250_000],
+        _ => &[1_000, 20_000, 60_000],
+    };
     lengths.iter().any(|length| heap(2 * length) < 1.2 * heap(*length))
 }
 
