@@ -155,5 +155,9 @@ fn is_fifo(delivered: &[Vec<(Id, Payload)>]) -> bool {
 }
 
 fn two_broadcasts() -> Model {
-    broadcasting_twice(live(system(2, 0)), 1).always("FIFO order").history(|delivered| is_fifo(delivered))
+    broadcasting_twice(live(system(2, 0)), 1)
+        .always("FIFO order")
+        .history(|delivered| is_fifo(delivered))
+        .sometimes("both broadcasts are delivered")
+        .history(|delivered| delivered.iter().all(|own| own.len() == 2))
 }
