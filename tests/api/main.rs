@@ -50,6 +50,10 @@ const COMPATIBLE: &[&[&str]] = &[
     &["changed: pub struct synod::check::Check<'a, S: ", "::Subject>"],
     &["changed: impl<S: ", "::Subject> ", "::Check<'_, S>"],
     &["changed: impl<'a, S> core::", "::Check<'a, S>"],
+    // PBFT's state shares its log with its storage, so both traits now need both of a signature. `Signatures` has
+    // always required both, so every state that can be created keeps them.
+    &["impl<M, S> core::marker::Send for ", "::pbft::state::State<M, S>"],
+    &["impl<M, S> core::marker::Sync for ", "::pbft::state::State<M, S>"],
 ];
 
 /// For each selection, the result of [`Workspace::document`].
