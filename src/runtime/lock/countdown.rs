@@ -25,6 +25,7 @@ struct Countdown {
 
 /// What has happened since the last tick.
 #[derive(Clone, Copy)]
+#[non_exhaustive]
 pub enum Tick {
     /// This time has passed.
     Passed(Duration),

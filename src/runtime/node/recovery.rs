@@ -20,6 +20,7 @@ impl Recovery {
                 tracing::error!("cannot recover: {reason}");
                 modules.insert(module.into(), Some(reason));
             }
+            _ => {}
         });
     }
 

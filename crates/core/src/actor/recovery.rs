@@ -9,6 +9,7 @@ const MARK: &str = "\0recovery ";
 
 /// The progress of a process's recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum Report {
     /// The process has restarted, and does not yet take part in the protocol.
     Started,
