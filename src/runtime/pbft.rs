@@ -86,7 +86,8 @@ where
     let builder = Node::builder(process.durable()).config(config).cluster_label(label);
     let builder = if may_be_empty { builder.replaceable() } else { builder };
     // Digests and signatures cover the encoding of these types, so like keys they must never change.
-    let storage = builder.open_storage::<(M::Command, M::Output, M::Part), ()>(directory, "pbft", replicas, None);
+    let storage =
+        builder.open_storage::<(M::Command, M::Output, M::Part), ()>(directory, "pbft", replicas, None, |_| false);
     let (store, members, tcp) = storage.await?;
     members.tolerate_byzantine(faulty);
     builder.start_encoded(members, store, tcp).await

@@ -21,7 +21,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// The first part of a snapshot, which names its format.
-const FORMAT: &[u8] = b"group 1";
+pub const FORMAT: &[u8] = b"group 1";
 /// That part, if a [`Codec`] has encoded the snapshot.
 const CBOR_FORMAT: &[u8] = b"group cbor";
 /// The size of the other parts, which hold the encoded [`Process`].

@@ -63,6 +63,8 @@ pub use layout::Layout;
 pub use log::{Log, LogState};
 // Public for the copies of Spanner that its mutants need.
 #[doc(hidden)]
+pub use machine::FORMAT as POSTCARD_FORMAT;
+#[doc(hidden)]
 pub use machine::{Codec, CodecOf};
 pub use machine::{Command, CommandOf, Machine};
 pub use state::State;

@@ -1,6 +1,7 @@
 //! A replica of one shard, on TCP and a disk.
 
 use super::{Error, Options, Storable, Task};
+use crate::consensus::replicated_log::Piece;
 use crate::replication::group::{self, Codec, Group};
 use crate::runtime::host::{Exporter, Members, Site, blocking, micros};
 use crate::runtime::node::{self, Config as NodeConfig, Peers};
@@ -21,7 +22,8 @@ use std::sync::{Arc, OnceLock};
 
 pub(super) type Log<K, V> = Group<Shard<K, V>>;
 type Actor<K, V> = spanner::Server<K, V, Log<K, V>>;
-type Store<K, V> = Disk<<Actor<K, V> as stateright::actor::Actor>::Storage, CborChanges>;
+type Saved<K, V> = <Actor<K, V> as stateright::actor::Actor>::Storage;
+type Store<K, V> = Disk<Saved<K, V>, CborChanges>;
 
 const READINGS_PER_LEASE: u32 = 10;
 
@@ -115,7 +117,17 @@ impl Server {
                 store.converts = members.wants_cbor();
                 (store, Arc::new(members), tcp)
             }
-            None => builder.open_storage::<K, V>(directory.into(), &algorithm, config.servers(), Some(tcp)).await?,
+            None => {
+                builder
+                    .open_storage::<K, V>(
+                        directory.into(),
+                        &algorithm,
+                        config.servers(),
+                        Some(tcp),
+                        has_postcard_snapshot::<K, V>,
+                    )
+                    .await?
+            }
         };
         snapshots.0.get_or_init(|| members.clone());
         members.set_first_client(config.servers());
@@ -193,6 +205,12 @@ impl<T: Serialize + DeserializeOwned> Codec<T> for Snapshots {
     fn decode(&self, bytes: &[u8]) -> Result<T, String> {
         codec::decode(bytes).map_err(|error| error.to_string())
     }
+}
+
+fn has_postcard_snapshot<K: Storable, V: Storable>(storage: &Saved<K, V>) -> bool {
+    let Some(group::Storage::Log(durable)) = storage.log() else { return false };
+    let mut parts = durable.snapshot.iter().flat_map(|snapshot| snapshot.parts());
+    parts.any(|part| matches!(part, Piece::Machine(bytes) if **bytes == *group::POSTCARD_FORMAT))
 }
 
 /// The layout is part of the owner, because another layout would give the directory to another shard.

@@ -205,3 +205,29 @@ async fn a_value_that_needs_names_is_refused_in_postcard_and_survives_snapshots_
     }
     assert!(directory.path().join("new/log/synod.pieces").metadata().unwrap().len() > 256 << 10);
 }
+
+#[tokio::test]
+async fn the_value_type_cannot_change_while_a_converted_shard_has_a_snapshot_in_postcard() {
+    use crate::runtime::Encoding::{Cbor, Postcard};
+    let (directory, addresses) = (tempfile::tempdir().unwrap(), [(); 2].map(|()| free_address()));
+    let options = |id, encoding| {
+        Options::new(
+            NodeConfig { encoding: Some(encoding), ..NodeConfig::new(id, &addresses) },
+            ClockSource::system(ERROR),
+        )
+    };
+    for (encoding, keys) in [(Postcard, 24), (Cbor, 1)] {
+        let server = Server::open::<u8, String>(config(1), options(0, encoding), directory.path()).await.unwrap();
+        let listener = Tcp::bind("127.0.0.1:0").await.unwrap();
+        server.peers().change(1, listener.address().to_string()).unwrap();
+        let client = Client::<u8, String>::start(config(1), options(1, encoding).listener(listener)).await.unwrap();
+        for key in 0..keys {
+            client.run(async |transaction| transaction.write(key, "x".repeat(256 << 10)).await).await.unwrap();
+        }
+        server.shutdown().await.unwrap();
+    }
+    // CBOR reads a string as an optional one, so the log alone would open.
+    let refusal = Server::open::<u8, Option<String>>(config(1), options(0, Cbor), directory.path()).await.unwrap_err();
+    assert!(refusal.to_string().contains("written with other types"), "{refusal}");
+    Server::open::<u8, String>(config(1), options(0, Cbor), directory.path()).await.unwrap().shutdown().await.unwrap();
+}

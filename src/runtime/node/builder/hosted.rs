@@ -60,7 +60,8 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         tcp: Option<Tcp>,
         adapt: impl FnOnce(&mut host::Site),
     ) -> Result<Handle<A::Request, A::Indication>, Error> {
-        let (store, members, tcp) = open_site::<A::Storage, F>(self.site(directory, algorithm, adapt)?, tcp).await?;
+        let (store, members, tcp) =
+            open_site::<A::Storage, F>(self.site(directory, algorithm, adapt)?, tcp, |_| false).await?;
         self.on_host(members, store, tcp, Policy::NODE, |tcp| tcp).start().await
     }
 
@@ -74,17 +75,19 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     where
         A::Storage: Patch,
     {
-        let (store, members, tcp) = self.open_storage::<K, V>(directory, algorithm, founders, None).await?;
+        let (store, members, tcp) = self.open_storage::<K, V>(directory, algorithm, founders, None, |_| false).await?;
         self.start_encoded(members, store, tcp).await
     }
 
     /// The first half of [`open_encoded`](Self::open_encoded). It binds the port unless that is given.
+    /// `embeds_postcard` finds values that a conversion has left in postcard, whose type must not change.
     pub(in crate::runtime) fn open_storage<K: Serialize + DeserializeOwned, V: Serialize + DeserializeOwned>(
         &self,
         directory: PathBuf,
         algorithm: &str,
         founders: usize,
         tcp: Option<Tcp>,
+        embeds_postcard: fn(&A::Storage) -> bool,
     ) -> impl Future<Output = Result<(Disk<A::Storage, CborChanges>, Arc<Members>, Tcp), Error>> + use<A, K, V>
     where
         A::Storage: Patch,
@@ -96,7 +99,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
             if site.config.encoding == Some(Encoding::Postcard) {
                 check_postcard::<K>().and(check_postcard::<V>()).map_err(Error::Encoding)?;
             }
-            open_site(site, tcp).await
+            open_site(site, tcp, embeds_postcard).await
         }
     }
 
@@ -172,6 +175,7 @@ impl<A: Module, T, S> Builder<A, T, S> {
 async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>(
     site: host::Site,
     tcp: Option<Tcp>,
+    embeds_postcard: fn(&S) -> bool,
 ) -> Result<(Disk<S, F>, Arc<Members>, Tcp), Error> {
     if !F::SUPPORTS_CBOR && site.config.encoding == Some(Encoding::Cbor) {
         return Err(Error::Encoding(
@@ -187,7 +191,9 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
         let (mut store, members) = site.open::<S, F>(|_| true)?;
         store.writes_deltas = TypeId::of::<F>() == TypeId::of::<Whole>();
         if let Some(types) = &site.types {
-            members.set_types(types, store.encoding).map_err(Error::Encoding)?;
+            let stored =
+                if store.found.as_ref().is_some_and(embeds_postcard) { Encoding::Postcard } else { store.encoding };
+            members.set_types(types, stored).map_err(Error::Encoding)?;
         }
         if F::SUPPORTS_CBOR {
             members.choose_encoding(site.config.encoding).map_err(Error::Encoding)?;

@@ -167,7 +167,7 @@ pub struct Disk<S, F = Whole> {
     extent: Extent,
     history: History,
     /// The value that was found when the store was opened, until the process starts.
-    found: Option<S>,
+    pub(in crate::runtime) found: Option<S>,
     /// The last saved value, where changes to it are to be written.
     before: Option<S>,
     /// The encoding of the last saved value, where deltas to it are to be written.
