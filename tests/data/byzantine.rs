@@ -100,3 +100,25 @@ fn no_number_from_a_faulty_process_causes_a_panic() {
     assert_served(3, |_| PerfectLinks::new().in_order(), &sends);
     assert_served(3, |_| Stack::new(Once::new(), StubbornLinks::new()), &sends);
 }
+
+#[test]
+fn no_number_from_a_faulty_time_server_misleads_the_client() {
+    use synod::time::ntp::{Client, Indication, Message, Origin, Request, ServerTime};
+    let now = Duration::from_secs(100);
+    let (extremes, mut random) = ([Duration::ZERO, now, Duration::MAX], Random::new(0));
+    let mut client = synod::by_hand::Process::new(Client::new([1, 2, 3].map(Into::into)), 0, 4);
+    let mut respond = |server, asked, time| {
+        let arrived = client.receive(server, Message::Response(Origin::new(0, asked), time)).indications.pop();
+        let Some(Indication::Arrived(arrival)) = arrived else { panic!("{arrived:?}") };
+        client.request(Request::Timestamp(arrival, now)).indications.pop()
+    };
+    for server in [1, 2] {
+        respond(server, now, ServerTime::new(now, 1));
+    }
+    for _ in 0..3_000 {
+        let [asked, time, delay, dispersion] = [(); 4].map(|()| extremes[random.below(3)]);
+        let result =
+            respond(3, asked, ServerTime::new(time, [0, 1, 255][random.below(3)]).with_root(delay, dispersion));
+        assert!(matches!(&result, Some(Indication::Time(Ok(time))) if time.reading.contains(now)), "{result:?}");
+    }
+}
