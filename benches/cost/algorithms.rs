@@ -385,7 +385,7 @@ fn transactions() -> Vec<Algorithm> {
             run(|_| Stack::new(clock(), over_links(CommitWait::new(placement(), INTERVAL))), TimedWrites, whole, load)
         }),
         Algorithm::new("spanner", |load| {
-            run(crate::spanner::process, crate::spanner::Commits::default(), changes, load)
+            run(crate::spanner::process, crate::spanner::Commits::new(100_000, 1_000), changes, load)
         })
         .needing_all(),
     ]

@@ -1,7 +1,7 @@
 //! Drives the processes, and measures them.
 
 use crate::value;
-use crate::workloads::{Clients, Workload};
+use crate::workloads::{Clients, Requests, Workload};
 use serde::Serialize;
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::time::Duration;
@@ -40,6 +40,13 @@ pub struct Load {
     pub limit: Duration,
     /// Whether saves are measured as the deltas that `Builder::open` writes, whatever the storage supports.
     pub deltas: bool,
+}
+
+impl Load {
+    /// Returns a light load of this number of operations, and ten measured ones.
+    pub fn of(earlier: u64) -> Self {
+        Load { in_flight: 10, peer_down: false, earlier, measured: 10, limit: Duration::MAX, deltas: false }
+    }
 }
 
 /// The result of a measurement.
@@ -87,6 +94,21 @@ pub fn run<A: Module<Storage: Serialize>>(
     let (mut cost, written) = (None, if load.deltas { deltas } else { written });
     let heap = allocation_counter::measure(|| cost = Cluster::start(&actor, &mut workload, written, load).measure());
     cost.map(|cost| Cost { heap: heap.bytes_max, ..cost })
+}
+
+/// Returns the peak of the heap when process 0 gets `count` requests, one per message delay. Where there is no
+/// request, time passes instead.
+pub fn heap<A: Module>(actor: impl Fn(usize) -> A, request: fn(u64) -> Option<A::Request>, count: u64) -> u64 {
+    let mut workload = Requests { request: |_| unreachable!(), finishes: |_, _| 0 };
+    let run = || {
+        let mut cluster = Cluster::start(&actor, &mut workload, |_, _| 0, Load::of(count));
+        for number in 0..count {
+            cluster.clients.requests.extend(request(number).map(|request| (0, request)));
+            cluster.tick();
+        }
+        assert!(cluster.counts.steps >= count, "the processes must not be idle");
+    };
+    allocation_counter::measure(run).bytes_max
 }
 
 struct Cluster<'w, A: Module> {

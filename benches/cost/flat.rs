@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 use synod_cost::algorithms::{self, Algorithm};
-use synod_cost::{Cost, Load};
+use synod_cost::{Cost, Load, memory};
 
 const BASE: Load =
     Load { in_flight: 10, peer_down: false, earlier: 100, measured: 200, limit: Duration::MAX, deltas: false };
@@ -77,10 +77,12 @@ fn open_writes_no_more_after_many_operations() {
 }
 
 /// Returns whether the peak of the heap stops growing. Logs are compacted only after thousands of operations.
-fn is_bounded(algorithm: &Algorithm) -> bool {
-    let heap = |earlier| (algorithm.run)(Load { earlier, measured: 10, ..BASE }).unwrap().heap as f64;
-    let lengths: &[u64] = match algorithm.name {
-        _ if algorithm.is_short_lived => &[500],
+fn is_bounded(name: &str) -> bool {
+    let benchmark = algorithms::all().into_iter().rfind(|algorithm| algorithm.name.split('/').next() == Some(name));
+    let of_benchmark = |count| (benchmark.as_ref().expect(name).run)(Load::of(count)).unwrap().heap;
+    let heap = |count| memory::peak(name, count).unwrap_or_else(|| of_benchmark(count)) as f64;
+    let lengths: &[u64] = match name {
+        _ if benchmark.as_ref().is_some_and(|algorithm| algorithm.is_short_lived) => &[500],
         // Its first snapshot follows 4 MiB of inputs.
         "group" => &[250_000],
         _ => &[1_000, 20_000, 60_000],
@@ -90,16 +92,10 @@ fn is_bounded(algorithm: &Algorithm) -> bool {
 
 #[test]
 fn the_table_of_algorithms_says_which_run_in_bounded_memory() {
-    let (all, mut lines) = (algorithms::all(), Vec::new());
+    let mut lines = Vec::new();
     for row in include_str!("../../docs/learn/algorithms.md").lines().filter(|line| line.starts_with("| [`")) {
         let (name, stated) = (row.split('`').nth(1).unwrap(), row.split(" | ").nth(4).unwrap());
-        let measured = match all.iter().rfind(|algorithm| algorithm.name.split('/').next() == Some(name)) {
-            None => "not measured",
-            // These workloads keep adding keys, versions or characters.
-            Some(_) if ["dynamo", "spanner", "text"].contains(&name) => "not measured",
-            Some(algorithm) if is_bounded(algorithm) => "yes",
-            Some(_) => "no",
-        };
+        let measured = if is_bounded(name) { "yes" } else { "no" };
         if stated.split(',').next() != Some(measured) {
             lines.push(format!("{name}: the table says {stated:?} instead of {measured:?}"));
         }

@@ -8,6 +8,7 @@ pub mod algorithms;
 mod batch;
 mod cluster;
 mod gfs;
+pub mod memory;
 mod spanner;
 mod time;
 mod value;

@@ -16,9 +16,7 @@ type Request = Either<Reading, spanner::Request<Value, u64>>;
 type Indication = Either<Leading, spanner::Indication<Value, u64>>;
 
 const CLIENT: usize = 2;
-/// The time that passes for each operation.
-const STEP: Duration = Duration::from_micros(100);
-const OPERATIONS_PER_READING: u64 = 1_000;
+const READING_INTERVAL: Duration = Duration::from_millis(100);
 
 pub(crate) fn process(id: usize) -> Role<Server<Value, u64, Log>, Client<Value, u64, <Log as Module>::Wire>> {
     let config = Config::new(CLIENT, 1, |key: &Value| key.0 as usize % CLIENT).expect("the layout is valid");
@@ -26,12 +24,17 @@ pub(crate) fn process(id: usize) -> Role<Server<Value, u64, Log>, Client<Value, 
 }
 
 /// The commit workload. It also supplies the clock readings, from an exact clock.
-#[derive(Default)]
 pub(crate) struct Commits {
     now: Duration,
+    keys_per_shard: u64,
+    operations_per_reading: u32,
 }
 
 impl Commits {
+    pub(crate) fn new(keys_per_shard: u64, operations_per_reading: u32) -> Self {
+        Commits { now: Duration::ZERO, keys_per_shard, operations_per_reading }
+    }
+
     fn reading(&self) -> Reading {
         Reading { earliest: self.now, latest: self.now }
     }
@@ -39,12 +42,13 @@ impl Commits {
 
 impl Workload<Request, Indication> for Commits {
     fn start(&mut self, number: u64, clients: &mut Clients<Request>) {
-        self.now += STEP;
+        self.now += READING_INTERVAL / self.operations_per_reading;
         let now = self.reading();
-        if number.is_multiple_of(OPERATIONS_PER_READING) {
+        if number.is_multiple_of(self.operations_per_reading.into()) {
             clients.requests.extend((0..CLIENT).map(|server| (server, Either::First(now))));
         }
-        let write = |shard| spanner::Request::Write(number, Value(number % 100_000 * 2 + shard), Some(number));
+        let write =
+            |shard| spanner::Request::Write(number, Value(number % self.keys_per_shard * 2 + shard), Some(number));
         let begin = spanner::Request::Begin { number, now, first_begun: None };
         let requests = [begin, write(0), write(1), spanner::Request::Commit(number)];
         clients.requests.extend(requests.map(|request| (CLIENT, Either::Second(request))));
