@@ -25,7 +25,7 @@ systems! {
     three_processes: verified(3_192, succeeded(orderly(checked(3).crash_stop(2))));
     /// delays are initially unbounded: expects two leaders, because one has not heard from the other
     slow_network_split_brain: violated(
-        126, "at most one leader at a time", 5, one_at_a_time(checked(2).timing(Timing::PartialTicks { unit: DELAY })),
+        126, "at most one leader at a time", 5, one_at_a_time(untimely(2).timing(Timing::PartialTicks { unit: DELAY })),
     );
     /// four processes; any three may crash, also during an election; messages arrive before any timeout
     four_processes: verified(
@@ -36,17 +36,24 @@ systems! {
 }
 
 fn checked(n: usize) -> System<Bully, Reigns> {
+    untimely(n).assert_steps(move |step| {
+        let is_highest = usize::from(step.process()) + 1 == n;
+        assert!(!is_highest || step.after().role == Role::Leading, "the highest process must lead at once");
+    })
+}
+
+/// After a split brain, the highest process follows the other leader.
+fn untimely(n: usize) -> System<Bully, Reigns> {
     tracked(in_ticks(vec![Bully::new(n, DELAY); n]), |state| state.leader)
-        .assert_steps(move |step| check_step(step, n))
+        .assert_steps(check_step)
         .always("a process has the leader role iff it names itself")
         .processes(|all| all.states().all(|(id, state)| (state.role == Role::Leading) == (state.leader == Some(id))))
         .eventually_always("elections terminate")
         .processes(|all| all.states().all(|(_, state)| matches!(state.role, Role::Following | Role::Leading)))
 }
 
-fn check_step(step: &LocalStep<'_, Bully>, n: usize) {
+fn check_step(step: &LocalStep<'_, Bully>) {
     let role = step.after().role;
-    assert!(usize::from(step.process()) + 1 < n || role == Role::Leading, "the highest process must lead at once");
     match (step.message(), step.before().map(|before| before.role)) {
         (Some((from, Message::Election)), Some(before)) => {
             let response = if before == Role::Leading { Message::Leader } else { Message::Answer };
