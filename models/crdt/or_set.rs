@@ -1,12 +1,14 @@
 //! The systems of [`synod::crdt::or_set`].
 
+use crate::replicas::is_saved;
 use crate::semantics::{self, EXPECTED, History, Issued, Plain, Semantics, converging};
 use crate::{Edits, runs};
+use std::time::Duration;
 use synod::crdt::or_set::{Edit, OrSet};
 use synod::crdt::state_based::Merged;
-use synod::crdt::{MergeableMap, Versioned};
+use synod::crdt::{MergeableMap, Request, Versioned};
 use synod::event::Module;
-use synod::system::{Faults, Network, System};
+use synod::system::{Faults, Network, Script, System};
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::live::{any_network, over_fair_links};
@@ -28,6 +30,8 @@ systems! {
     operation_based: verified(1_426, broadcasting(&["aAb", "aBA"]));
     /// two processes add the same element, and one removes it; states are lost and duplicated, and one restarts
     state_based: verified(1_308, merging(&["aA", "a"]).network(any_network()).crash_recovery(1));
+    /// both replicas start from a set that an edit has built; one removes its element, and the other adds another
+    initial_content: verified(37, with_initial_content());
     /// liveness: the author of an edit may crash, and the other two replicas converge
     crash_liveness: verified(
         138, converging(over_fair_links(merging(&["a", "", ""]))).crash_stop(Faults::at_most(1).among([0])),
@@ -101,6 +105,22 @@ fn broadcasting(words: &[&str]) -> System<impl Module + use<>, History<Edit<char
 
 fn merging(words: &[&str]) -> System<Merged<Set>, History<Edit<char>>> {
     semantics::merging(ADD_WINS, edits(words))
+}
+
+fn with_initial_content() -> System<Merged<Set>> {
+    let mut built = Versioned::new(Set::default());
+    built.edit(0.into(), edit('a')).expect("any element can be added");
+    let script = |letter| Script::at_any_time([Request::Edit { number: 1, edit: edit(letter) }]);
+    let has_removal = |copy: &Versioned<Set>| copy.version.get(1.into()) > 0;
+    System::new(vec![Merged::new(2, built.value, Duration::from_millis(10)); 2])
+        .network(any_network())
+        .durable(is_saved)
+        .script(0, script('b'))
+        .script(1, script('A'))
+        .always("an initial element is present until its removal")
+        .processes(move |all| all.states().all(|(_, copy)| copy.value.iter().any(|it| *it == 'a') != has_removal(copy)))
+        .sometimes("both replicas have both edits")
+        .processes(|all| all.states().all(|(_, copy)| copy.value.iter().eq(&['b'])))
 }
 
 fn soaked() -> System<Merged<Set>, History<Edit<char>>> {

@@ -264,6 +264,8 @@ systems! {
     }).slow();
     /// two leaders alternate over four terms, and one replicates an entry from an old term (candidates: 0, 1, 0, 1)
     figure_8: verified(1_416, figure_8(one_at_a_time()));
+    /// Figure 8 with a client's command at each of the first two leaders (candidates: 0, 1, 0, 1)
+    figure_8_with_commands: verified(2_322, figure_8_with_commands());
     /// a leader steps down and is elected again, while responses from its first term are in flight (candidates: 0, 0)
     reelection: verified(14_246, reelection());
     /// one command is proposed to the leader (candidates: 0)
@@ -407,6 +409,22 @@ fn one_at_a_time() -> Vec<Server> {
 fn figure_8(servers: Vec<Server>) -> System<Server> {
     let system = following(contested(System::new(servers), FOUR_TURNS), &[&[], &[], &[0, 1]]);
     without_earlier_terms(properties::figure_8(properties::leader_of(system, 4)))
+}
+
+fn figure_8_with_commands() -> System<Server> {
+    let propose = |command| Script::at_any_time([Request::Propose { number: 1, command }]);
+    let is_forwarded = |body: &_| matches!(body, synod::consensus::raft::Body::Propose { .. });
+    figure_8(servers(3).into_iter().map(|server| server.max_message_entries(2)).collect())
+        .script(0, propose(1))
+        .script(1, propose(2))
+        .filter_messages("no command is forwarded", move |_, _, message| !is_forwarded(&message.body))
+        .explore_while("a leader gets its command in its first term")
+        .processes(|p| {
+            p.states().zip([1, 2]).all(|((id, state), first)| match p.get(id).asked {
+                0 => state.term() <= first,
+                _ => state.term() > first || state.is_leader(),
+            })
+        })
 }
 
 /// Messages of the first term are not declared dead, so a server that acts on one violates an invariant.
