@@ -1,4 +1,4 @@
-//! What differs between operating systems: memory, open files and text encodings.
+//! What differs between operating systems: memory, time, open files and text encodings.
 //!
 //! This is an internal package of Synod, and its interface is not stable.
 
@@ -6,4 +6,5 @@ mod cgroup;
 pub mod files;
 pub mod memory;
 pub mod text;
+pub mod time;
 pub mod toml;

@@ -3,8 +3,8 @@
 use crate::cgroup;
 use sysinfo::{MemoryRefreshKind, Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
-/// The memory that a machine is assumed to have if its operating system reports none.
-const ASSUMED: u64 = 8 << 30;
+/// The memory that a machine is assumed to have if its operating system reports none. A browser reports none.
+const ASSUMED: u64 = if cfg!(target_arch = "wasm32") { 2 << 30 } else { 8 << 30 };
 
 /// Returns the most memory that this process may ever use: the least of the machine's memory, the limits of its
 /// cgroups, and its resource limits.
@@ -29,7 +29,11 @@ pub fn available() -> u64 {
 /// Returns the resident memory of this process, if the operating system reports it. On Linux without `/proc`, this is
 /// the peak so far.
 pub fn resident() -> Option<u64> {
-    memory_stats::memory_stats().map(|stats| stats.physical_mem as u64).or_else(without_proc::peak_resident)
+    #[cfg(target_arch = "wasm32")]
+    let bytes = Some(core::arch::wasm32::memory_size::<0>() as u64 * 65_536);
+    #[cfg(not(target_arch = "wasm32"))]
+    let bytes = memory_stats::memory_stats().map(|stats| stats.physical_mem as u64);
+    bytes.or_else(without_proc::peak_resident)
 }
 
 /// Returns the resident memory of the process with this ID, if it exists and the operating system reports it.

@@ -11,7 +11,7 @@ use super::source::Source;
 use super::visited::Visited;
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
-use std::time::Instant;
+use synod_platform::time::Instant;
 
 /// The number of new states after which the OS is queried again for memory usage.
 const ANSWER_STATES: usize = 1 << 8;

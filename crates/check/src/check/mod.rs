@@ -114,8 +114,8 @@ use refused::{refuse, unless_refused};
 use share::{Explored, Share};
 use source::{NumberedStep, Source};
 use std::num::NonZeroUsize;
-use std::time::Instant;
 use subject::Form;
+use synod_platform::time::Instant;
 
 /// Prepares a check of `subject`. The methods of [`Check`] set options and expectations, and run it.
 pub fn check<S: Subject>(subject: &S) -> Check<'_, S> {

@@ -5,7 +5,8 @@ use super::visited::THREADS_MAX;
 use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use synod_platform::time::Instant;
 
 /// The options of a check.
 #[derive(Clone, Debug, Default)]

@@ -43,8 +43,8 @@ fn panic_message(payload: &(dyn Any + Send)) -> String {
 /// Installs the hook, once.
 fn hook() {
     static HOOK: Once = Once::new();
-    // A thread that panics cannot change the hook.
-    if HOOK.is_completed() || thread::panicking() {
+    // A thread that panics cannot change the hook. A panic that aborts is not caught, and so must be printed.
+    if HOOK.is_completed() || thread::panicking() || cfg!(panic = "abort") {
         return;
     }
     HOOK.call_once(|| {

@@ -87,8 +87,9 @@ impl<'a> Stored<'a> {
         let parts: Vec<Part> = std::thread::scope(|scope| {
             let index = &index;
             let threads: Vec<_> =
-                (0..visited.threads()).map(|part| scope.spawn(move || index.part(common, part, conditions))).collect();
-            threads.into_iter().map(|thread| thread.join().unwrap_or_else(|e| std::panic::resume_unwind(e))).collect()
+                (1..visited.threads()).map(|part| scope.spawn(move || index.part(common, part, conditions))).collect();
+            let others = threads.into_iter().map(|it| it.join().unwrap_or_else(|e| std::panic::resume_unwind(e)));
+            std::iter::once(index.part(common, 0, conditions)).chain(others).collect()
         });
         let whole = |of: &dyn Fn(&Part) -> &Bits| index.whole(parts.iter().map(of));
         let facts = Facts {

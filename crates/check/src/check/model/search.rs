@@ -12,7 +12,8 @@ use stateright::{Expectation, Model, Property};
 use std::hash::Hash;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Mutex, OnceLock, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use synod_platform::time::Instant;
 
 /// The number of states that a thread claims at once.
 const BATCH: usize = 128;
