@@ -8,6 +8,7 @@ use super::diagram::receivers;
 use super::structure::Value;
 use super::trace::TraceStep;
 use super::words::{Mark, ProcessInWords};
+use std::sync::Arc;
 
 const PREFIX: &str = "Δ ";
 const KINDS: [&str; 5] = ["ignored", "state", "saves", "timers", "choices"];
@@ -60,12 +61,12 @@ fn mark(kind: &str, text: impl std::fmt::Display) -> Mark {
 #[derive(Clone)]
 pub(crate) struct Effects {
     /// The state of each process when it was last up.
-    states: Vec<String>,
+    states: Vec<Arc<str>>,
 }
 
 impl Effects {
     pub fn new(processes: impl Iterator<Item = ProcessInWords>) -> Self {
-        Effects { states: processes.map(|process| process.state).collect() }
+        Effects { states: processes.map(|process| process.state.into()).collect() }
     }
 
     /// Returns the mark of a delivery that changed nothing and caused no output.
@@ -84,7 +85,10 @@ impl Effects {
             return saves(before, after, &[]);
         }
         let state = changes(&self.states[id], &after.state);
-        self.states[id].clone_from(&after.state);
+        // The Explorer keeps a clone for each step of a run.
+        if *self.states[id] != *after.state {
+            self.states[id] = after.state.as_str().into();
+        }
         let mut marks = listed("state", &state);
         marks.extend(saves(before, after, &state));
         marks.extend(timers(before, after, fired));

@@ -12,6 +12,8 @@ use crate::sort::sort_by;
 use crate::step::{self, Change, Effects, Input, Room};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
+use std::ops::Range;
+use std::time::Duration;
 
 /// A local event: one that a process handles without receiving a message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -135,6 +137,21 @@ impl<A: Module, H: Data> System<A, H> {
                 outcomes
             }
         }
+    }
+
+    /// Returns the timers that a step sets or resets, with their durations, which a state does not keep.
+    pub(crate) fn timers_set(
+        &self,
+        id: usize,
+        process: &Process<A>,
+        cause: Cause<&EnvelopeOf<A>, &LocalOf<A>>,
+    ) -> Vec<(String, Range<Duration>)> {
+        let Ok(Ok((_, effects))) = caught(|| self.handle(id.into(), process, cause)) else { return Vec::new() };
+        let set = |change| match change {
+            Change::SetTimer(timer, duration) => Some((super::readable(&timer), duration)),
+            _ => None,
+        };
+        effects.changes.into_iter().filter_map(set).collect()
     }
 
     fn whole_step(&self, me: Id, process: &Process<A>, cause: Cause<&EnvelopeOf<A>, &LocalOf<A>>) -> OutcomeOf<A> {

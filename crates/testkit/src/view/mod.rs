@@ -22,15 +22,37 @@ mod picture;
 pub use field::Field;
 pub use picture::Picture;
 
+use crate::run::Playground;
 use crate::{Algorithm, Case};
 use std::any::Any;
 use std::ops::Deref;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use synod::system::AnySystem;
 use synod::system::cursor::Cursor;
 use synod::system::structure::Value;
 
-type View = Box<dyn Fn(&Process<'_>) -> Picture + Send + Sync>;
+type View = Arc<dyn Fn(&Process<'_>) -> Picture + Send + Sync>;
+
+/// How a system is displayed.
+#[derive(Clone, Default)]
+struct Viewer {
+    view: Option<View>,
+    labels: Option<fn(Field<'_>) -> Option<String>>,
+    playground: Option<Playground>,
+}
+
+impl Viewer {
+    fn of(system: &AnySystem) -> Option<&Self> {
+        system.viewer.as_ref()?.downcast_ref()
+    }
+
+    fn change(system: &mut AnySystem, change: &dyn Fn(&mut Self)) {
+        let mut viewer = Self::of(system).cloned().unwrap_or_default();
+        change(&mut viewer);
+        system.viewer = Some(Arc::new(viewer));
+    }
+}
 
 /// A process that is up. It dereferences to its whole state as a [`Field`].
 pub struct Process<'a> {
@@ -69,8 +91,15 @@ impl<'a> Deref for Process<'a> {
 impl Case {
     /// Sets the [view](crate::view) of this system's processes. Its mutants use it too.
     pub fn view(mut self, view: impl Fn(&Process<'_>) -> Picture + Send + Sync + 'static) -> Self {
-        self.system.viewer = Some(Arc::<View>::new(Box::new(view)));
+        let view: View = Arc::new(view);
+        Viewer::change(&mut self.system, &|viewer| viewer.view = Some(view.clone()));
         self
+    }
+
+    #[doc(hidden)]
+    pub fn playground(mut self, playground: Playground) -> Self {
+        Viewer::change(&mut self.system, &|viewer| viewer.playground = Some(playground));
+        Case { slow: true, endless: true, ..self }
     }
 }
 
@@ -81,13 +110,29 @@ impl Algorithm {
     ///
     /// Panics if the algorithm has no systems yet.
     pub fn view(self, view: impl Fn(&Process<'_>) -> Picture + Send + Sync + 'static) -> Self {
-        self.share_view(Arc::new(Box::new(view)))
+        self.share_view(Arc::new(view))
     }
 
-    fn share_view(mut self, view: Arc<View>) -> Self {
+    /// Sets the Explorer's labels for the messages, timers, requests and indications of the systems added so far.
+    ///
+    /// `label` gets the whole value, and then what the wrappers of Synod's layers contain, until it returns a label.
+    /// Otherwise the label is the value's name, with its fields if they are short. An empty label hides an indication.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the algorithm has no systems yet.
+    pub fn labels(mut self, label: fn(Field<'_>) -> Option<String>) -> Self {
+        assert!(!self.systems.is_empty(), "{} has no systems yet: call `labels` after adding them", self.name);
+        for case in &mut self.systems {
+            Viewer::change(&mut case.system, &|viewer| viewer.labels = Some(label));
+        }
+        self
+    }
+
+    fn share_view(mut self, view: View) -> Self {
         assert!(!self.systems.is_empty(), "{} has no systems yet: call `view` after adding them", self.name);
         for case in &mut self.systems {
-            case.system.viewer.get_or_insert(view.clone());
+            Viewer::change(&mut case.system, &|viewer| _ = viewer.view.get_or_insert(view.clone()));
         }
         self
     }
@@ -95,7 +140,7 @@ impl Algorithm {
 
 /// Draws a process. Returns `None` if it is not up, or if the system has no view.
 pub(crate) fn draw(cursor: &Cursor, id: usize) -> Option<Picture> {
-    let view: &View = cursor.system().viewer.as_ref()?.downcast_ref()?;
+    let view = Viewer::of(cursor.system())?.view.as_ref()?;
     let (typed, text) = (cursor.typed_state(id)?, cursor.process(id).state);
     let (value, lookups) = (Value::of(&text), Default::default());
     let process = Process { id, count: cursor.system().process_count(), typed, state: Field::new(&value, &lookups) };
@@ -103,4 +148,16 @@ pub(crate) fn draw(cursor: &Cursor, id: usize) -> Option<Picture> {
     let mut picture = picture.unwrap_or_else(|_| Picture::new("").badge("the view panicked; see standard error"));
     picture.lookups = lookups.take();
     Some(picture)
+}
+
+/// Returns the label that the system's view gives a value.
+#[doc(hidden)]
+pub fn label(system: &AnySystem, value: &Value<'_>) -> Option<String> {
+    let label = Viewer::of(system)?.labels?;
+    catch_unwind(AssertUnwindSafe(|| label(Field::new(value, &Default::default())))).ok()?
+}
+
+#[doc(hidden)]
+pub fn playground(system: &AnySystem) -> Option<&Playground> {
+    Viewer::of(system)?.playground.as_ref()
 }

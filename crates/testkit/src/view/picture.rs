@@ -22,7 +22,7 @@ enum Block {
     Badge(String),
     Cut(String),
     Row(String, String),
-    Log(String, Vec<(String, usize)>, Vec<(String, usize)>),
+    Log(String, Vec<(String, usize)>, Vec<(String, usize)>, Option<usize>),
     Table(Vec<String>, Vec<Vec<String>>),
     Ring(Vec<(String, bool)>),
     Interval(String, f64, f64),
@@ -67,7 +67,16 @@ impl Picture {
     /// and the number of cells before it.
     pub fn log(self, name: &str, cells: Vec<(String, usize)>, markers: &[(&str, usize)]) -> Self {
         let markers = markers.iter().map(|(name, after)| (name.to_string(), *after)).collect();
-        self.add(true, Block::Log(name.to_string(), cells, markers))
+        self.add(true, Block::Log(name.to_string(), cells, markers, None))
+    }
+
+    /// Numbers the cells of the [log](Self::log) that was just added, starting at `first`. The numbered logs of all
+    /// processes are aligned by index.
+    pub fn numbered_from(mut self, first: usize) -> Self {
+        if let Some(Block::Log(.., index)) = self.blocks.last_mut() {
+            *index = Some(first);
+        }
+        self
     }
 
     /// Adds a table, unless it has no rows.

@@ -19,8 +19,10 @@ use crate::system::view::{Messages, Processes, View};
 use crate::system::words::{EnvelopeInWords, LocalInWords, ProcessInWords};
 use stateright::actor::Id;
 use std::any::Any;
+use std::ops::Range;
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
+use std::time::Duration;
 
 /// A state, of which the parts are [`Value`]s.
 pub(crate) type Untyped = Global<Value, Value, Value>;
@@ -41,6 +43,7 @@ pub(crate) trait Behaviour: Send + Sync {
     fn offers(&self, id: usize, process: &Value) -> Vec<(Value, Sort)>;
     /// Returns the reaction of process `id`. The observations are a value too.
     fn react(&self, id: usize, process: &Value, cause: Cause<&Value, &Value>) -> Vec<Outcome<Value, Value, Value>>;
+    fn timers_set(&self, id: usize, process: &Value, cause: Cause<&Value, &Value>) -> Vec<(String, Range<Duration>)>;
     fn tick(&self, process: &Value, tick: Tick) -> Value;
     /// Returns the observations of a step in which there is nothing to observe.
     fn nothing_seen(&self) -> Value;

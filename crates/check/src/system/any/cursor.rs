@@ -3,12 +3,16 @@
 use super::digested::{Digested, Kept};
 use super::model::{AnyState, AnyStep, AnySystem};
 use super::twin;
+use crate::event::Data;
 use crate::system::trace::{Follower, Position, start};
 use crate::system::{
-    CrashKind, Envelope, InFlight, Kind, Life, Local, Standing, Step, TraceStep, caught, format, readable,
+    Cause, Cells, CrashKind, Envelope, InFlight, Kind, Life, Local, Mark, Standing, Step, TraceStep, Words, caught,
+    format, readable,
 };
 use stateright::Model;
 use std::any::Any;
+use std::ops::Range;
+use std::time::Duration;
 
 /// A position in a run.
 #[derive(Clone)]
@@ -49,7 +53,7 @@ impl Cursor {
         Ok(Cursor { system: system.clone(), at, taken: 0, in_flight })
     }
 
-    /// Takes a step that is enabled, or one of [`Cursor::extra_faults`].
+    /// Takes a step that is enabled, one of [`Cursor::extra_faults`], or a [`Cursor::request`].
     pub fn take(&mut self, step: &AnyStep) -> TraceStep {
         let (cells, words) = (&mut self.system.cells(), &self.system.cells());
         let mut follower = Follower { rules: self.system.system.rules(), cells, words, at: &mut self.at };
@@ -57,6 +61,58 @@ impl Cursor {
         let step = follower.follow(self.taken, &step.0);
         self.in_flight = follower.in_flight();
         step
+    }
+
+    /// Takes a step that sends nothing, without counting it.
+    pub fn take_silently(&mut self, step: &AnyStep) {
+        self.system.system.rules().perform(&mut self.system.cells(), &mut self.at.state, &step.0);
+    }
+
+    /// Returns what the application would see of a step.
+    pub fn preview(&self, step: &AnyStep) -> Vec<Mark> {
+        let mut cells = self.system.cells();
+        let reaction = self.system.system.rules().reaction(&mut cells, &self.at.state, &step.0);
+        reaction.map(|(reaction, which)| cells.seen(&cells, &reaction, which)).unwrap_or_default()
+    }
+
+    /// Counts a step that changes nothing, and returns its number.
+    pub fn skip(&mut self) -> usize {
+        self.taken += 1;
+        self.taken
+    }
+
+    /// Returns a request that is in no script. It must have the actor's type, and the process must be up.
+    pub fn request<R: Data>(id: usize, request: R) -> AnyStep {
+        let local = twin::erased_local(Local::<R, (), ()>::Request(request)).into();
+        AnyStep(Step::Act { process: id.into(), local, death: None })
+    }
+
+    /// Returns the timers that process `id` sets in `step`, or without a step, when it first starts.
+    pub fn timers_set(&self, id: usize, step: Option<&AnyStep>) -> Vec<(String, Range<Duration>)> {
+        let system = &self.system.system;
+        let cause = match step.map(|step| &step.0) {
+            None => return system.timers_set(id, &system.unborn(), Cause::Start),
+            Some(Step::Deliver { envelope, .. } | Step::Lie { envelope, .. }) => Cause::Message(&envelope.value),
+            Some(Step::Act { local, .. }) => Cause::Local(&local.value),
+            Some(_) => return Vec::new(),
+        };
+        system.timers_set(id, &self.at.state.processes[id].value, cause)
+    }
+
+    /// Returns the timers of a process that can still fire.
+    pub fn timers(&self, id: usize) -> Vec<String> {
+        let offers = self.system.cells().offers(id, &self.at.state.processes[id]);
+        let locals = offers.iter().map(|(local, _)| self.system.system.local_in_words(&local.value));
+        locals.filter_map(|local| if let Local::Timeout(timer) = local { Some(timer) } else { None }).collect()
+    }
+
+    pub fn is_up(&self, id: usize) -> bool {
+        self.at.state.processes.get(id).is_some_and(|it| self.system.system.standing(&it.value) == Standing::Up)
+    }
+
+    /// Returns `true` if one of the system's partitions blocks this link.
+    pub fn is_severed(&self, from: usize, to: usize) -> bool {
+        self.system.system.rules().network.severed(self.at.state.spent.cut, from.into(), to.into())
     }
 
     pub fn system(&self) -> &AnySystem {

@@ -16,7 +16,9 @@ use crate::system::view::{Messages, Processes, View};
 use crate::system::words::{self, EnvelopeInWords, LocalInWords, ProcessInWords};
 use crate::system::{Mark, Reduction, Rules, Spent, System, caught, plain};
 use stateright::actor::Id;
+use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
 type Observations = Vec<Observation<Value, Value>>;
 
@@ -187,13 +189,6 @@ impl Behaviour for Erased {
     }
 
     fn react(&self, id: usize, value: &Value, cause: Cause<&Value, &Value>) -> Vec<Outcome<Value, Value, Value>> {
-        let cause = match cause {
-            Cause::Start => Cause::Start,
-            Cause::Message(sent) => Cause::Message(envelope(sent)),
-            Cause::Local(local) => Cause::Local(known::<AnyLocal>(&**local)),
-            Cause::Crash(kind) => Cause::Crash(kind),
-            Cause::Corrupt => Cause::Corrupt,
-        };
         let wrapped = |Outcome { process, sent, seen, death, ignored }| Outcome {
             process: self.twins.process(process),
             sent: sent.into_iter().map(|sent| self.twins.envelope(sent)).collect(),
@@ -201,7 +196,11 @@ impl Behaviour for Erased {
             death,
             ignored,
         };
-        self.system.react(id, process(value), cause).into_iter().map(wrapped).collect()
+        self.system.react(id, process(value), unwrapped(cause)).into_iter().map(wrapped).collect()
+    }
+
+    fn timers_set(&self, id: usize, value: &Value, cause: Cause<&Value, &Value>) -> Vec<(String, Range<Duration>)> {
+        self.system.timers_set(id, process(value), unwrapped(cause))
     }
 
     fn tick(&self, value: &Value, tick: Tick) -> Value {
@@ -295,5 +294,15 @@ impl Behaviour for Erased {
             Local::Random(key, _) => Local::Random(key.clone(), ()),
             Local::Recover => Local::Recover,
         }
+    }
+}
+
+fn unwrapped<'a>(cause: Cause<&'a Value, &'a Value>) -> Cause<&'a AnyEnvelope, &'a AnyLocal> {
+    match cause {
+        Cause::Start => Cause::Start,
+        Cause::Message(sent) => Cause::Message(envelope(sent)),
+        Cause::Local(local) => Cause::Local(known(&**local)),
+        Cause::Crash(kind) => Cause::Crash(kind),
+        Cause::Corrupt => Cause::Corrupt,
     }
 }

@@ -11,7 +11,9 @@ use crate::system::rules::Rules;
 use crate::system::timing::Tick;
 use crate::system::words::{EnvelopeInWords, LocalInWords, ProcessInWords};
 use stateright::actor::Id;
+use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
 /// A function that calls its argument once.
 pub(crate) type Scope = Arc<dyn Fn(&mut dyn FnMut()) + Send + Sync>;
@@ -67,6 +69,7 @@ impl Behaviour for Scoped {
         fn ends(envelope: &Value) -> (Id, Id);
         fn offers(id: usize, process: &Value) -> Vec<(Value, Sort)>;
         fn react(id: usize, process: &Value, cause: Cause<&Value, &Value>) -> Vec<Outcome<Value, Value, Value>>;
+        fn timers_set(id: usize, process: &Value, cause: Cause<&Value, &Value>) -> Vec<(String, Range<Duration>)>;
         fn tick(process: &Value, tick: Tick) -> Value;
         fn nothing_seen() -> Value;
         fn observe(history: &Value, seen: &Value) -> Option<Value>;
