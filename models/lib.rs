@@ -11,6 +11,8 @@ mod showcases;
 mod topics;
 
 pub use lessons::lessons;
+#[doc(hidden)]
+pub use showcases::mark as mark_showcase;
 pub use synod_models_batch as batch;
 pub use synod_models_broadcast as broadcast;
 pub use synod_models_broadcast::broadcasts;

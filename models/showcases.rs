@@ -2,9 +2,10 @@
 
 use synod_testkit::Algorithm;
 
-const SHOWCASES: [(&str, &str); 13] = [
+const SHOWCASES: [(&str, &str); 14] = [
     ("abd", "message_loss"),
     ("abd_fast_reads", "crash_liveness"),
+    ("bracha", "byzantine_receiver"),
     ("eventually_perfect", "two_peers"),
     ("group", "ping_answered_once"),
     ("multi_paxos", "one_leader"),
@@ -18,6 +19,7 @@ const SHOWCASES: [(&str, &str); 13] = [
     ("two_phase", "timeouts_only"),
 ];
 
+/// Marks the showcase of an algorithm, if it has one.
 pub fn mark(mut algorithm: Algorithm) -> Algorithm {
     if let Some((_, system)) = SHOWCASES.iter().find(|(name, _)| *name == algorithm.name) {
         let case = algorithm.systems.iter_mut().find(|case| case.name == *system);

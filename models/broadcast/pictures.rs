@@ -94,5 +94,8 @@ fn primary_log(picture: Picture, p: &Process<'_>, log: Field<'_>) -> Picture {
         (format!("{term}: msg {}", entry.get("payload")), term + 1)
     };
     let delivered = p.get("client.delivered").number().unwrap_or(0);
-    picture.log("log", each(log, &cell), &[("delivered", delivered)]).rows(p, &["fetching from=transfer.source"])
+    picture
+        .log("log", each(log, &cell), &[("delivered", delivered)])
+        .numbered_from(1)
+        .rows(p, &["fetching from=transfer.source"])
 }

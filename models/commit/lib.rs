@@ -5,7 +5,8 @@ extern crate synod_testkit;
 
 pub mod first_vote;
 pub mod paxos_commit;
-mod pictures;
+#[doc(hidden)]
+pub mod pictures;
 pub mod runs;
 pub mod spec;
 pub mod three_phase;

@@ -72,25 +72,36 @@ pub fn replicated_log(p: &Process<'_>) -> Picture {
         let payload = match (kind, entry.get("operation")) {
             ("Nothing", _) => "no-op".to_string(),
             ("Configuration", _) => "config".to_string(),
-            (_, operation) if operation.name() == "Apply" => format!("cmd {}", operation.item(0)),
+            (_, operation) if operation.name() == "Apply" => command(operation.item(0)),
             (_, operation) if operation.exists() => operation.to_string(),
             _ => kind.to_lowercase(),
         };
         let term = if commit.exists() { term.parse().ok() } else { ballot_of_vote(p.get("acceptor.votes"), index) };
         term.map_or((payload.clone(), 0), |term| (format!("{term}: {payload}"), term))
     };
-    let mut cells = Vec::from_iter((base + 1..).zip(log.items()).map(cell));
-    if base > 0 {
-        cells.insert(0, (format!("snapshot to {base}"), 0));
-    }
+    let cells = Vec::from_iter((base + 1..).zip(log.items()).map(cell));
     let (rows, marker, index): (&[_], _, _) = match commit.exists() {
         true => {
             (&["term=ballot.term", "voted for=ballot.vote", "leader", "votes=role.tally.granted"], "commit", commit)
         }
         false => (&["promised ballot=ballot.term", "leader"], "decided", p.get("votes.decided")),
     };
-    let before = index.number().unwrap_or(0).saturating_sub(base) + usize::from(base > 0);
-    Picture::new(&role).rows(p, rows).log("log", cells, &[(&format!("{marker} {index}"), before)])
+    let before = index.number().unwrap_or(0).saturating_sub(base);
+    Picture::new(&role)
+        .rows(p, rows)
+        .log("log", cells, &[(&format!("{marker} {index}"), before)])
+        .numbered_from(base + 1)
+}
+
+/// Returns the text of a command. Those of the checked systems are numbers.
+pub fn command(command: Field<'_>) -> String {
+    if command.text().starts_with('"') { unquoted(command) } else { format!("cmd {command}") }
+}
+
+/// Returns the content of a string, or the brief text of any other value.
+pub fn unquoted(field: Field<'_>) -> String {
+    let content = field.text().strip_prefix('"').and_then(|text| text.strip_suffix('"'));
+    content.map_or_else(|| field.to_string(), |text| text.replace("\\\"", "\"").replace("\\\\", "\\"))
 }
 
 /// Returns the ballot in which a Multi-Paxos acceptor voted for a slot. It forgets those of decided slots.

@@ -12,7 +12,8 @@ pub mod first_delivered;
 pub mod multi_paxos;
 pub mod paxos;
 pub mod pbft;
-mod pictures;
+#[doc(hidden)]
+pub mod pictures;
 pub mod runs;
 pub mod spec;
 
@@ -28,7 +29,7 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
         multi_paxos::algorithm().view(pictures::log),
         raft::algorithm().view(pictures::log),
         ben_or::algorithm().view(pictures::ben_or),
-        pbft::algorithm().view(pictures::pbft),
+        pictures::pbft(pbft::algorithm()),
     ]
 }
 

@@ -1,6 +1,7 @@
 //! The roles and pictures of the processes.
 
-use synod_models_common::pictures::{cells, each, replicated_log};
+use synod_models_common::pictures::{cells, configured, each, replicated_log};
+use synod_testkit::Algorithm;
 use synod_testkit::view::{Field, Picture, Process};
 
 pub fn arbiter(p: &Process<'_>) -> Picture {
@@ -39,13 +40,25 @@ pub fn ben_or(p: &Process<'_>) -> Picture {
     picture.badge(if p.is_empty() { "decided" } else { "" })
 }
 
-/// It assumes four replicas, as most systems have.
-pub fn pbft(p: &Process<'_>) -> Picture {
-    if p.id() >= 4 && p.get("log").is_empty() && p.get("stable").is_empty() {
+pub fn pbft(algorithm: Algorithm) -> Algorithm {
+    let replicas = |system: &str| match system {
+        _ if system.contains("seven") => 7,
+        _ if system.contains("client_restart") || system.contains("diskless") => 1,
+        _ => 4,
+    };
+    configured(algorithm, replicas, |p, replicas| match pbft_process(p, replicas, "") {
+        client if client.role() == "client" => client,
+        replica => replica.log("applied commands", cells(p.get("machine").item(0)), &[]),
+    })
+}
+
+/// `prefix` qualifies the role of a replica.
+pub fn pbft_process(p: &Process<'_>, replicas: usize, prefix: &str) -> Picture {
+    if p.id() >= replicas && p.get("log").is_empty() && p.get("stable").is_empty() {
         return Picture::new("client").rows(p, &["timestamp=client.timestamp", "waiting=queue"]);
     }
     let role = match p.get("status").name() {
-        "Active" if p.get("view").number().map(|view| view % 4) == Some(p.id()) => "primary",
+        "Active" if p.get("view").number().map(|view| view % replicas) == Some(p.id()) => "primary",
         "Active" => "backup",
         _ => "changing view",
     };
@@ -54,9 +67,8 @@ pub fn pbft(p: &Process<'_>) -> Picture {
         let (path, stage, color) = stages.into_iter().find(|it| !slot.get(it.0).is_empty()).unwrap_or(stages[2]);
         (format!("{}: {} {stage}", slot.key(), slot.get(path).item(0).get("digest")), color)
     };
-    Picture::new(role)
+    Picture::new(&format!("{prefix}{role}"))
         .rows(p, &["view", "executed"])
         .row("stable checkpoint", p.get("stable").item(0).get("sequence"))
         .log("log", each(p.get("log"), &cell), &[])
-        .log("applied commands", cells(p.get("machine").item(0)), &[])
 }

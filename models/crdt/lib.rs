@@ -16,7 +16,8 @@ pub mod counter;
 pub mod last_writer;
 pub mod multi_value;
 pub mod or_set;
-mod pictures;
+#[doc(hidden)]
+pub mod pictures;
 pub mod replicas;
 pub mod runs;
 pub mod semantics;

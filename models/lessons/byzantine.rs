@@ -47,43 +47,70 @@ pub const LESSONS: &[Lesson] = &[
             ("→ p3 => sends Reply", "p3 executes it too."),
             ("→ p4 => indicates", "Two matching replies include a correct one. p1 was never needed."),
         ]),
-    Lesson::new("pbft-view-change", "PBFT: replacing a Byzantine primary", "pbft/equivocating_primary")
+    Lesson::new("pbft-view-change", "PBFT: replacing a Byzantine primary", "pbft/play")
         .about(
             "A primary that equivocates can delay a command, but a prepared certificate carries it into the next \
              view.",
         )
         .cues(&[
-            ("corrupt p0", "The primary is Byzantine."),
-            ("p0 → p1 PrePrepare", "It proposes command 2 to p1."),
-            ("p0 → p2 PrePrepare", "It proposes command 1 to p2, with the same sequence number."),
-            ("p0 → p3 PrePrepare", "p3 also gets command 1."),
+            ("type p0 lie", "The primary is Byzantine."),
+            ("type p4 put x 1", "The client sends it a request."),
+            ("deliver p0 → p1 PrePrepare", "The primary proposes one batch to p1."),
+            (
+                "deliver p0 → p2 PrePrepare",
+                "To p2 it proposes a batch with another digest, under the same sequence number.",
+            ),
+            ("deliver p0 → p3 PrePrepare", "p3 gets the same as p2."),
             (
                 "deliver p3 → p2 => sends * Commit",
-                "p2 has a prepared certificate for command 1. Another replica might now execute it.",
+                "p2 has a prepared certificate. For all it knows, another replica might execute that batch.",
             ),
-            ("timeout p2", "Nothing executes in time, so p2 asks for view 1, and attaches its certificate."),
-            ("p0 → p1 ViewChange", "The Byzantine replica claims to have no certificate."),
             (
-                "deliver p2 → p1 ViewChange => NewView",
-                "p1 joins, and starts view 1. The certificate forces it to propose command 1 instead of the one it \
-                 had accepted.",
+                "timeout p2 * View => ViewChange",
+                "Nothing executes in time, so p2 asks for view 1, and attaches its certificate.",
+            ),
+            ("timeout p3 * View => ViewChange", "So does p3."),
+            ("deliver p2 → p1 ViewChange", ""),
+            (
+                "deliver p3 → p1 ViewChange => NewView",
+                "p1 joins them, and starts view 1. The certificate forces it to propose the prepared batch instead \
+                 of the one it had accepted.",
             ),
             ("deliver p1 → p2 NewView", "p2 verifies the three view changes, and derives the same proposal."),
-            ("deliver p1 → p3 NewView", "So does p3."),
-            ("→ p1 => sends * Commit", ""),
-            ("→ p3 => sends * Commit", ""),
-            ("→ p2 => Signs * Commit", "All three correct replicas are prepared."),
-            ("→ p2 => executed", "p2 executes command 1."),
+            ("deliver p1 → p3 NewView", ""),
+            ("deliver p1 → p2 Fetch", ""),
+            ("deliver p2 → p1 Content", "p1 has fetched the batch, of which it knew only the digest."),
+            ("deliver p2 → p1 Prepare( * Prepare(1)", ""),
+            ("deliver p3 → p1 Prepare( * Prepare(1)", ""),
+            ("deliver p1 → p2 Prepare( * Prepare(1)", ""),
+            ("deliver p3 → p2 Prepare( * Prepare(1)", ""),
+            ("deliver p1 → p3 Prepare( * Prepare(1)", ""),
+            ("deliver p2 → p3 Prepare( * Prepare(1) => sends * Commit", "All three correct replicas are prepared."),
+            ("deliver p2 → p1 Commit( * Commit(1)", ""),
+            ("deliver p3 → p1 Commit( * Commit(1) => executed", ""),
+            ("deliver p1 → p2 Commit( * Commit(1)", ""),
+            ("deliver p3 → p2 Commit( * Commit(1) => executed", ""),
+            ("deliver p1 → p3 Commit( * Commit(1)", ""),
+            ("deliver p2 → p3 Commit( * Commit(1) => executed", ""),
+            ("deliver p1 → p4 Reply", ""),
+            (
+                "deliver p2 → p4 => indicates * ok",
+                "The correct replicas have executed the command, and the client has two matching replies.",
+            ),
         ]),
     Lesson::new("pbft-checkpoints", "PBFT: a checkpoint and a state transfer", "pbft/state_transfer")
         .about("A replica has missed a command that the others have discarded. It fetches their state instead.")
         .cues(&[
             ("request p0", "The primary proposes a command. No vote reaches p3."),
             ("→ p0 => executed", "p0 executes the command, and signs the digest of its state."),
+            ("→ p1 => executed", ""),
+            ("→ p2 => executed", ""),
             (
                 "→ p0 Checkpoint => stable",
                 "Three matching digests make the checkpoint stable, and p0 truncates its log.",
             ),
+            ("→ p1 Checkpoint => stable", ""),
+            ("→ p2 Checkpoint => stable", "So do p1 and p2. No log has the command now."),
             ("timeout p3", "p3 has made no progress, and reports its status."),
             ("→ p3 Proof", "The three signatures prove the digest, so p3 may fetch the state from any one replica."),
             ("→ p3 Content => executed", "The state matches the digest, and p3 has caught up."),

@@ -27,23 +27,25 @@ pub const LESSONS: &[Lesson] = &[
             ("deliver p2 → p1 => indicates * 1", "p1 decides 1."),
             ("deliver p2 → p0 => indicates * 1", "p0 decides the same."),
         ]),
-    Lesson::new("dueling-proposers", "Dueling proposers and FLP", "paxos/dueling_proposers_livelock")
+    Lesson::new("dueling-proposers", "Dueling proposers and FLP", "paxos/play")
         .about(
-            "Paxos is always safe, but need not terminate. By FLP, no deterministic asynchronous consensus that \
-             tolerates a crash can guarantee both.",
+            "Three processes tolerate a crash, and Paxos is always safe. By FLP, such an algorithm must have a run \
+             that never decides.",
         )
         .cues(&[
-            ("request p0 * Propose", "p0 starts a ballot."),
-            ("deliver p1 → p0 Promise => Accept", "It completes phase 1, and sends Accept."),
-            ("request p1 * Propose", "Before that arrives, p1 starts a higher ballot."),
-            ("deliver p0 → p1 Accept => ignored", "p1 has promised the higher ballot, so the Accept of p0 fails."),
-            ("deliver p0 → p1 Promise => Accept", "Now p1 completes phase 1."),
+            ("type p0 propose red", "p0 starts a ballot."),
+            ("deliver p2 → p0 Promise => Accept", "With the promise of p2, it completes phase 1, and sends Accept."),
+            ("type p1 propose blue", "p1 cannot tell whether p0 is slow or has crashed, and starts a higher ballot."),
+            ("deliver p1 → p2 Prepare", "Its Prepare reaches p2 first."),
+            ("deliver p0 → p2 Accept => ignored", "p2 has promised the higher ballot, so the Accept of p0 fails."),
+            ("deliver p2 → p1 Promise => Accept", "Now p1 completes phase 1."),
             ("timeout p0", "p0 times out, and tries a still higher ballot."),
-            ("deliver p1 → p0 Accept => ignored", "So the Accept of p1 fails too."),
+            ("deliver p0 → p2 Prepare", ""),
+            ("deliver p1 → p2 Accept => ignored", "So the Accept of p1 fails too."),
             (
-                "deliver p1 → p0 Promise => Accept",
-                "p0 is back where it was, and this can repeat forever. Real systems break the cycle with a leader \
-                 or random backoff.",
+                "deliver p2 → p0 Promise => Accept",
+                "p0 is back where it was, and this can repeat forever, without any crash. Real systems break the \
+                 cycle with a leader or random backoff.",
             ),
         ]),
     Lesson::new("quorums-of-half", "Bug: quorums that do not overlap", "paxos/two_ballots")
@@ -63,16 +65,20 @@ pub const LESSONS: &[Lesson] = &[
             ),
         ])
         .violates("agreement"),
-    Lesson::new("multi-paxos", "Multi-Paxos fills a log", "multi_paxos/one_leader")
+    Lesson::new("multi-paxos", "Multi-Paxos fills a log", "multi_paxos/play")
         .about("A leader runs phase 1 once for all slots. Each command then needs only phase 2.")
+        .resize(&[("servers", 3)])
         .cues(&[
-            (
-                "deliver p1 → p0 * Promise => Leader",
-                "A quorum has promised the ballot for every slot, so its owner leads.",
-            ),
-            ("deliver * Accept => log", "An acceptor votes for the leader's value in the first slot."),
-            ("deliver p1 → p0 * Accepted => decided: 0 → 1", "A quorum has voted, so the slot is decided."),
-            ("deliver * => indicates", "A client gets its response, without another phase 1."),
+            ("timeout p0 * Election", "p0 starts phase 1."),
+            ("await => Leader", "A quorum has promised the ballot for every slot, so its owner leads."),
+            ("type p0 put x 1", "The leader proposes a command for the first slot."),
+            ("await Accept * x=1", "An acceptor votes for it."),
+            ("await => indicates", "A quorum has voted, so the slot is decided, and the client gets its response."),
+            ("type p0 put y 2", "The second slot needs no phase 1."),
+            ("type p0 put x 3", "Nor must the third wait for the second."),
+            ("await => indicates put x 3", "All three slots are decided, and the leader has applied them in order."),
+            ("await Accept * decided: 3", ""),
+            ("await Accept * decided: 3", "The leader's next messages tell the others, which apply the same commands."),
         ]),
     Lesson::new("two-generals", "The two generals problem", "two_generals/lost_message_breaks_agreement")
         .about("No number of acknowledgments gives certain agreement over a link that may lose messages.")
@@ -82,19 +88,28 @@ pub const LESSONS: &[Lesson] = &[
             ("deliver p1 → p0 => indicates", "p0 sends the protocol's last message, and attacks."),
             ("lose p0 → p1", "That message is lost, so p0 attacks alone. Every protocol has a last message."),
         ]),
-    Lesson::new("three-generals", "Three generals and a traitor", "oral_messages/three_generals_disagree")
-        .about("Without signatures, Byzantine agreement needs more than three times as many generals as traitors.")
+    Lesson::new("three-generals", "Three generals and a traitor", "oral_messages/single_round_no_relays")
+        .about(
+            "Without signatures, Byzantine agreement needs more than three times as many generals as traitors. \
+             These three try anyway.",
+        )
+        .mutant("three_generals_relay")
         .cues(&[
-            ("corrupt p0", "The commander is a traitor."),
-            ("lie p0 → p1 * path: [], order: 1", "It orders p1 to attack (1)."),
-            ("lie p0 → p2 * path: [], order: 0", "It orders p2 to retreat (0)."),
+            ("corrupt p2", "The lieutenant p2 is a traitor."),
+            ("request p0 * Order(1)", "The loyal commander orders an attack."),
+            ("deliver p0 → p1", "p1 relays the order, and waits to hear what p2 was told."),
             (
-                "timeout p1 => Obey(1)",
-                "p1 attacks. Asking p2 would not help: p1 could not tell a lying commander from a lying p2, and it \
-                 must obey a loyal commander. So three generals relay nothing.",
+                "lie p2 → p1 * path: [p0], order: 0",
+                "p2 claims that the order was to retreat. p1 would see exactly the same if p2 were loyal and the \
+                 commander had lied.",
             ),
-            ("timeout p2 => Obey(0)", "For the same reason, p2 retreats. The loyal generals disagree."),
-        ]),
+            (
+                "timeout p1 => Obey(0)",
+                "With no majority, p1 retreats, and the commander attacks alone. Always trusting the commander \
+                 would fail in the other case.",
+            ),
+        ])
+        .violates("validity"),
     Lesson::new("four-generals", "Four generals outvote a traitor", "oral_messages/byzantine_commander")
         .about(
             "With a fourth general, the lieutenants reach Byzantine agreement by relaying their orders and taking \
@@ -119,5 +134,22 @@ pub const LESSONS: &[Lesson] = &[
                 "p0 gets no reply in time, concludes that p1 has crashed, and leads too. A timeout cannot \
                  distinguish a crash from a delay.",
             ),
+        ]),
+    Lesson::new("ring-election", "An election on a ring", "ring/four_processes")
+        .about("One message goes around the ring and collects the live processes. The highest ID among them leads.")
+        .cues(&[
+            ("stop p3", "The process with the highest ID crashes."),
+            (
+                "deliver p2 → p2",
+                "The failure detector notifies p2, which starts an election and skips the crashed process.",
+            ),
+            ("deliver p2 → p0 Election", "Each process adds itself, and passes the message on."),
+            ("deliver p0 → p1 Election({0, 2})", ""),
+            (
+                "deliver p1 → p2 Election => Leads(p2)",
+                "The message is back at its initiator, with all live processes. The highest is p2.",
+            ),
+            ("→ p0 => Leads(p2)", "A second round announces the result."),
+            ("→ p1 => Leads(p2)", "All live processes follow p2."),
         ]),
 ];

@@ -114,4 +114,63 @@ pub const LESSONS: &[Lesson] = &[
             ("timeout p1 => sends", "The caller cannot tell a lost request from a lost response, and retransmits."),
             ("deliver p1 → p0 => machine", "p0 runs the command again."),
         ]),
+    Lesson::new("total-order", "Total order broadcast with a sequencer", "sequencer/three_senders")
+        .about("One process numbers all messages, and every process delivers them in the order of those numbers.")
+        .cues(&[
+            ("request p1", "p1 broadcasts message 2. It may not deliver even its own message yet."),
+            ("request p2", "Concurrently, p2 broadcasts message 3."),
+            ("deliver p2 → p0", "Message 3 reaches the sequencer first, and gets number 0."),
+            ("deliver p1 → p0", "Message 2 gets number 1."),
+            (
+                "deliver p0 → p1 => indicates * payload: 3",
+                "p1 delivers message 3 first, although it had sent its own earlier.",
+            ),
+            ("deliver p0 → p1 => indicates * payload: 2", ""),
+            ("deliver p0 → p2 * number: 0", ""),
+            (
+                "deliver p0 → p2 => indicates * payload: 2",
+                "All deliver 3 before 2. Replacing a crashed sequencer would need consensus.",
+            ),
+        ]),
+    Lesson::new("uniform-broadcast", "Uniform reliable broadcast", "uniform/two_senders")
+        .about("If any process delivers a message, even one that then crashes, all correct processes do.")
+        .cues(&[
+            (
+                "request p0",
+                "p0 broadcasts, but does not deliver yet: it might crash as the only process that has the message.",
+            ),
+            (
+                "deliver p0 → p1 => indicates",
+                "p1 relays the message. It knows of two copies among three processes, so it delivers.",
+            ),
+            (
+                "deliver p1 → p0 => indicates",
+                "The relay tells p0 that a majority has the message. Now it delivers too.",
+            ),
+            ("stop p0", "p0 crashes, and its message to p2 may be lost."),
+            ("deliver p1 → p2 => indicates", "Every majority contains a correct process, whose relay reaches p2."),
+        ]),
+    Lesson::new("ntp", "NTP estimates the time", "ntp/two_servers")
+        .about(
+            "A client cannot know how a round trip divides into its two directions, so it learns the time only \
+             within an interval.",
+        )
+        .cues(&[
+            ("deliver p0 → p1 Query", "The client asks two servers, and notes its own time."),
+            ("deliver p0 → p2 Query", ""),
+            (
+                "deliver p1 → p0 Response * 10.14s",
+                "One server says 10.14 s. It read its clock at some moment during the round trip, and has an error \
+                 of its own.",
+            ),
+            (
+                "deliver p2 → p0 Response * 10.06s",
+                "The other says 10.06 s. Each response gives an interval that contains the true time.",
+            ),
+            (
+                "timeout p0 => indicates Time",
+                "The intervals overlap, so neither server is a falseticker. The client reports a range that \
+                 contains the true time.",
+            ),
+        ]),
 ];

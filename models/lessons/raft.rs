@@ -29,10 +29,11 @@ pub const LESSONS: &[Lesson] = &[
             ("deliver p0 → p2 * AppendEntries", "p2 follows p0 too, although it never voted."),
             ("deliver p1 → p0 * Appended => commit: 0 → 1", "A majority stores the entry, so the leader commits it."),
         ]),
-    Lesson::new("raft-split-vote", "A split vote in Raft", "raft/soak")
+    Lesson::new("raft-split-vote", "A split vote in Raft", "raft/play")
+        .resize(&[("servers", 3)])
         .about("If every candidate votes for itself, a term has no leader. Randomized timeouts make a repeat unlikely.")
         .cues(&[
-            ("timeout p0 * Election", "p0 times out. Three servers vote; p3 and p4 have not joined the cluster."),
+            ("timeout p0 * Election", "p0 times out."),
             ("timeout p1 * Election", "p1 times out at nearly the same time."),
             (
                 "deliver p2 → p0 * PreVoteGranted => Candidate",
@@ -67,80 +68,131 @@ pub const LESSONS: &[Lesson] = &[
                 "The leader's next message carries the commit index, and p1 applies the command too.",
             ),
         ]),
-    Lesson::new("raft-figure-8", "Raft's Figure 8", "raft/figure_8")
-        .about("An entry of an earlier term can be replaced even if a majority stores it. Here, three servers show it.")
+    Lesson::new("raft-figure-8", "Raft's Figure 8", "raft/figure_8_with_commands")
+        .about(
+            "An entry of an earlier term can be replaced even if a majority stores it. Here, three servers show \
+             it.",
+        )
         .cues(&[
+            ("deliver p1 → p0 * term: 1 * VoteGranted => Leader", ""),
             (
-                "deliver p1 → p0 * term: 1 * VoteGranted => Leader",
-                "p0 leads term 1. Its entry reaches no other server.",
+                "request p0",
+                "p0 leads term 1, and appends command 1 after its no-op. Neither entry reaches another server.",
             ),
             ("timeout p1 * Election", ""),
             ("deliver p2 → p1 * PreVoteGranted", ""),
             ("deliver p1 → p0 * term: 2 * RequestVote", ""),
-            (
-                "deliver p2 → p1 * term: 2 * VoteGranted => Leader",
-                "p1 leads term 2, and appends a different entry at index 1. That too stays local.",
-            ),
+            ("deliver p2 → p1 * term: 2 * VoteGranted => Leader", ""),
+            ("request p1", "p1 leads term 2, and appends command 2 at the same index. That too stays local."),
             ("timeout p0 * Election", ""),
             ("deliver p2 → p0 * term: 2 * PreVoteGranted", ""),
             ("deliver p0 → p1 * term: 3 * RequestVote", ""),
             ("deliver p2 → p0 * term: 3 * VoteGranted => Leader", "p0 leads again, in term 3."),
             ("deliver p1 → p2 * term: 3 * PreVote", ""),
             (
-                "deliver p0 → p2 * term: 3 * previous: 0.0",
-                "p0 copies its entry of term 1 to p2, so two of three servers store it.",
+                "deliver p0 → p2 * term: 3 * previous: 0.0 => log",
+                "p0 copies command 1 to p2, so two of three servers store it.",
             ),
             (
-                "deliver p2 → p0 * Appended { matched: 1 }",
-                "p0 knows that a majority stores the entry. It must not commit it, because the entry is not of its \
-                 current term.",
+                "deliver p2 → p0 * Appended { matched: 2 }",
+                "p0 knows that a majority stores the command. It must not commit it, because the entry is not of \
+                 its current term.",
             ),
             (
                 "deliver p2 → p1 * term: 4 * VoteGranted => Leader",
                 "p1 wins term 4: its last entry, of term 2, is newer than that of p2.",
             ),
             (
-                "deliver p1 → p2 * term: 4 * previous: 0.0 => [1:Nothing] → [2:Nothing]",
-                "p1 overwrites the entry that was on a majority. It was never committed, so no harm is done.",
+                "deliver p1 → p2 * term: 4 * previous: 0.0 => log",
+                "Command 2 has replaced the command that was on a majority. That was never acknowledged, so no harm \
+                 is done.",
             ),
         ]),
-    Lesson::new("raft-figure-8-bug", "Bug: committing an old entry by counting", "raft/figure_8")
-        .about("Figure 8 without Raft's commit rule: two servers apply different entries at the same index.")
-        .mutant("commits_old_term_by_counting")
+    Lesson::new("raft-figure-8-bug", "Bug: committing an old entry by counting", "raft/figure_8_with_commands")
+        .about("Figure 8 without Raft's commit rule: two servers apply different commands at the same index.")
+        .mutant("acknowledges_old_term_by_counting")
         .cues(&[
+            ("deliver p1 → p0 * term: 1 * VoteGranted => Leader", ""),
             (
-                "deliver p1 → p0 * term: 1 * VoteGranted => Leader",
-                "p0 leads term 1. Its entry reaches no other server.",
+                "request p0",
+                "p0 leads term 1, and appends command 1 after its no-op. Neither entry reaches another server.",
             ),
             ("timeout p1 * Election", ""),
             ("deliver p2 → p1 * PreVoteGranted", ""),
             ("deliver p1 → p0 * term: 2 * RequestVote", ""),
-            (
-                "deliver p2 → p1 * term: 2 * VoteGranted => Leader",
-                "p1 leads term 2, and appends a different entry at index 1. That too stays local.",
-            ),
+            ("deliver p2 → p1 * term: 2 * VoteGranted => Leader", ""),
+            ("request p1", "p1 leads term 2, and appends command 2 at the same index. That too stays local."),
             ("timeout p0 * Election", ""),
             ("deliver p2 → p0 * term: 2 * PreVoteGranted", ""),
             ("deliver p0 → p1 * term: 3 * RequestVote", ""),
             ("deliver p2 → p0 * term: 3 * VoteGranted => Leader", "p0 leads again, in term 3."),
             ("deliver p1 → p2 * term: 3 * PreVote", ""),
             (
-                "deliver p0 → p2 * term: 3 * previous: 0.0",
-                "p0 copies its entry of term 1 to p2, so two of three servers store it.",
+                "deliver p0 → p2 * term: 3 * previous: 0.0 => log",
+                "p0 copies command 1 to p2, so two of three servers store it.",
             ),
             (
-                "deliver p2 → p0 * Appended { matched: 1 } => commit: 0 → 1",
-                "The bug: p0 counts two replicas, and commits the entry of term 1.",
-            ),
-            ("deliver p2 → p1 * term: 4 * VoteGranted => Leader", "p1 wins term 4 without the committed entry."),
-            (
-                "deliver p1 → p2 * term: 4 * previous: 0.0 => [1:Nothing] → [2:Nothing]",
-                "It overwrites that entry on p2.",
+                "deliver p2 → p0 * Appended { matched: 2 } => indicates Applied",
+                "The bug: p0 counts two replicas, commits command 1, and tells its client.",
             ),
             (
-                "deliver p2 → p1 * term: 4 * Appended => commit: 0 → 1",
-                "p1 commits its own entry at index 1. The replicas have diverged permanently.",
+                "deliver p2 → p1 * term: 4 * VoteGranted => Leader",
+                "p1 wins term 4: its last entry, of term 2, is newer than that of p2.",
+            ),
+            ("deliver p1 → p2 * term: 4 * previous: 0.0 => log", "It overwrites the acknowledged command on p2."),
+            (
+                "deliver p2 → p1 * term: 4 * Appended => indicates Applied",
+                "p1 applies command 2 at index 2, where p0 has applied command 1. The replicas have diverged.",
             ),
         ])
         .violates("state machine safety"),
+    Lesson::new("raft-failover", "Raft replaces a crashed leader", "raft/play")
+        .about("Followers that miss their heartbeats elect a new leader, which has every committed command.")
+        .resize(&[("servers", 3)])
+        .cues(&[
+            ("timeout p0 * Election", ""),
+            ("await => Leader", "p0 is elected."),
+            ("type p0 put x 1", "A client writes x."),
+            ("await => indicates", "A majority stores the write, so it is acknowledged."),
+            ("crash p0", "The leader crashes, and its heartbeats stop."),
+            (
+                "await timeout * Election",
+                "One follower times out first. The other still trusts the leader, and will ignore this pre-vote.",
+            ),
+            ("await timeout * Election", "Now the other times out too."),
+            (
+                "await => Leader",
+                "Two of three servers elect a leader for term 2. A voter refuses a candidate whose log is behind \
+                 its own.",
+            ),
+            ("type p2 get x", "A client reads x."),
+            ("await => indicates * → 1", "The acknowledged write has survived."),
+            ("recover p0", "The old leader restarts from its disk, as a follower in term 1."),
+            (
+                "await → p0 => term: 1 → 2 * log",
+                "The new leader retransmits the entry that p0 has missed, and p0 follows it.",
+            ),
+        ]),
+    Lesson::new("raft-log-repair", "Raft repairs a log", "raft/play")
+        .about("A leader makes each follower's log match its own, and so removes entries that were never committed.")
+        .resize(&[("servers", 3)])
+        .cues(&[
+            ("timeout p0 * Election", ""),
+            ("await => Leader", "p0 is elected."),
+            ("await → p0 * Appended", ""),
+            ("await → p0 * Appended", ""),
+            ("type p0 put x 1", "It appends a write at index 2."),
+            ("lose p0 → p1 * x=1", ""),
+            ("lose p0 → p2 * x=1", ""),
+            ("crash p0", "It crashes before any other server has that entry. The client gets no response."),
+            ("await => Leader", "The new leader puts its own entry at index 2."),
+            ("type p1 put x 2", ""),
+            ("await => indicates", "Another write is committed at index 3."),
+            ("recover p0", "p0 restarts. Its log conflicts with the leader's at index 2."),
+            (
+                "await → p0 * x=2 => log",
+                "The leader sends everything after index 1, where the logs agree. p0 discards x=1, which no client \
+                 was told had succeeded.",
+            ),
+        ]),
 ];

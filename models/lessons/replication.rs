@@ -99,50 +99,51 @@ pub const LESSONS: &[Lesson] = &[
                 "Both replicas show \"axb\". Convergence does not prevent interleaving.",
             ),
         ]),
-    Lesson::new("dynamo-siblings", "Dynamo's shopping cart", "dynamo/removed_cart_item_reappears")
+    Lesson::new("dynamo-siblings", "Dynamo's shopping cart", "dynamo/play")
         .about("Concurrent writes become siblings. Merging carts by union loses no addition, but can undo a removal.")
+        .resize(&[("nodes", 3)])
         .cues(&[
-            ("request p0 * AddItem", "A client adds an item to the cart."),
             (
-                "deliver p0 → p1 Fetched => indicates",
-                "A second client reads the cart, with a context that identifies its version.",
+                "type p0 add cart milk",
+                "A customer adds milk. Every change reads the cart, and then writes it with the version that it \
+                 read.",
             ),
-            ("request p0 * RemoveItem", "The first client removes the item."),
-            ("request p1 * Put", "The second client writes the cart that it read, which still has the item."),
+            ("await => indicates", ""),
+            ("await Stored", "All three replicas have the cart."),
+            ("type p0 remove cart milk", "The customer removes the milk at p0."),
             (
-                "deliver p1 → p0 Store => siblings",
-                "Its context does not cover the removal, so the node keeps both versions.",
+                "type p1 add cart eggs",
+                "Concurrently, another device adds eggs at p1, to the cart that still has the milk.",
             ),
             (
-                "request p0 * Get => indicates * false * true",
-                "A read returns both siblings. Their union contains the removed item.",
+                "await Store( => siblings * added",
+                "Neither write has seen the other, so a replica keeps both as siblings.",
             ),
+            ("await => indicates", ""),
+            ("await => indicates", ""),
+            ("type p2 add cart tea", "The next change reads both siblings, and merges them by union."),
+            ("await => indicates", ""),
+            ("type p2 get cart", ""),
+            ("await => indicates * eggs, milk, tea", "No addition is lost, but the milk is back."),
         ]),
-    Lesson::new("hinted-handoff", "Hinted handoff", "dynamo/soak")
+    Lesson::new("hinted-handoff", "Hinted handoff", "dynamo/play")
         .about("With N = 3 and W = 2, Dynamo's sloppy quorum accepts a write while two of its replicas are down.")
         .cues(&[
+            ("crash p3", ""),
+            ("crash p2", "The replicas of x are p3, p0 and p2, in ring order. Two of them crash."),
+            ("type p0 put x 1", "A client writes x at p0, which needs a second node."),
             (
-                "deliver p1 → p0 Fetched => indicates",
-                "A client reads key 0 at p0. Its replicas are p0, p1 and p2, in ring order.",
-            ),
-            ("deliver p2 → p0 Fetched", ""),
-            ("crash p1", ""),
-            ("crash p2", "Two of the three replicas crash."),
-            ("request p0 * Put => storage.data", "p0 stores a write, but needs a second acknowledgment."),
-            (
-                "timeout p0 => sends Store * p3",
+                "await timeout p0 * Request => sends * p1",
                 "The replicas do not respond, so p0 turns to the next node on the ring.",
             ),
-            ("deliver p0 → p3 Store => hints", "p3 is not a replica. It keeps the write as a hint for p1."),
-            ("deliver p3 → p0 => indicates Done", "Two nodes store the write, so it succeeds."),
-            ("recover p1", "p1 restarts without the write."),
-            ("timeout p3 * Gossip => to p1", ""),
-            (
-                "deliver p1 → p3 Alive => sends Handoff",
-                "p1 responds to the periodic gossip of p3, which shows that it is back.",
-            ),
-            ("deliver p3 → p1 Handoff => storage.data", "p3 hands the write off to it."),
-            ("deliver p1 → p3 HandedOff => hints * removed", "p1 has acknowledged the write, so p3 deletes its hint."),
+            ("await → p1 Store => hints", "p1 is not a replica. It keeps the write as a hint for p3."),
+            ("await => indicates * ok", "Two nodes store the write, so it succeeds."),
+            ("recover p3", "p3 restarts without the write."),
+            ("timeout p1 * Gossip => to p3", ""),
+            ("deliver p1 → p3 Gossip", ""),
+            ("deliver p3 → p1 Alive => sends Handoff", "The periodic gossip shows p1 that p3 is back."),
+            ("deliver p1 → p3 Handoff => storage.data", "p1 hands the write off to it."),
+            ("deliver p3 → p1 HandedOff => hints * removed", "p3 has acknowledged the write, so p1 deletes its hint."),
         ]),
     Lesson::new("gfs-duplicate-append", "A duplicate append in GFS", "gfs/retry_duplicates_record")
         .about(
@@ -177,5 +178,59 @@ pub const LESSONS: &[Lesson] = &[
             ("deliver p0 → p2 * Assign * Map, index: 0", "p2 runs a backup of the same task."),
             ("deliver p0 → p2 * Assign * Reduce", "All map outputs exist, so the reduce phase starts."),
             ("deliver p2 → p0 => indicates Ended(Ok", "The job finishes without p1."),
+        ]),
+    Lesson::new("primary-backup", "Primary-backup replication", "primary_backup/one_of_two_members_crashes")
+        .about("The primary orders the writes, and acknowledges one only when its backup has it.")
+        .cues(&[
+            ("request p2 * Write", "A client sends a write to the primary."),
+            ("deliver p2 → p0 * Apply", "The primary applies and forwards it, but does not respond yet."),
+            ("deliver p0 → p1 * Apply", "The backup applies it too."),
+            ("deliver p0 → p2 => indicates Written", "Only now is the write acknowledged."),
+            ("stop p0", "The primary crashes."),
+            (
+                "deliver * → p1 * News",
+                "The backup becomes the primary of a new view. That must be decided reliably, or two primaries \
+                 could serve at once.",
+            ),
+            ("→ p2 => indicates Value * Some(1)", "The client reads its write from the new primary."),
+        ]),
+    Lesson::new("chain-replication", "Chain replication", "chain/two_of_three_members_crash")
+        .about(
+            "Writes enter at the head and flow down the chain. The tail serves all reads, so they see only what \
+             every replica has.",
+        )
+        .cues(&[
+            ("request p0 * Write", "The head applies a write, and passes it on."),
+            ("deliver p0 → p1 * Apply", "Two of three replicas have it."),
+            ("request p3 * Read", "A client sends a read to the tail."),
+            (
+                "deliver p2 → p3 => indicates * None",
+                "It returns the old value. That is linearizable, because the write is not acknowledged yet.",
+            ),
+            ("deliver p1 → p2 * Apply", "The write takes effect when it reaches the tail."),
+            ("deliver p2 → p0 => indicates Written", "The tail acknowledges it."),
+            ("deliver p2 → p3 => indicates * Some(1)", "Every later read returns the new value."),
+        ]),
+    Lesson::new("consistent-hashing", "Consistent hashing", "dynamo/play")
+        .about(
+            "Nodes and keys have positions on a ring, and a key belongs to the next node clockwise. Here each key \
+             has one replica.",
+        )
+        .resize(&[("nodes", 3), ("replicas", 1)])
+        .cues(&[
+            ("type p0 put a 1", "The hash of a lies between p1 and p0, so p0 stores it."),
+            ("type p0 put x 1", "So does that of x."),
+            ("type p1 put b 1", "The key b belongs to p1."),
+            ("type p2 put y 1", "The key y belongs to p2."),
+            ("type p0 join", "A fourth node joins, and its position falls between x and a."),
+            (
+                "await → p3 => storage.data",
+                "Gossip has spread the news, and p3 copies the keys between its predecessor and itself: only x.",
+            ),
+            (
+                "await → p0 => storage.data * removed",
+                "p0 deletes its copy. No other key moves, whereas hashing modulo the number of nodes would move \
+                 most.",
+            ),
         ]),
 ];

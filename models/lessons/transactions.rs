@@ -109,4 +109,42 @@ pub const LESSONS: &[Lesson] = &[
                 "Its write becomes a new version, at the commit timestamp.",
             ),
         ]),
+    Lesson::new("optimistic", "Optimistic concurrency control", "optimistic/no_lost_update")
+        .about(
+            "A transaction reads without locks. At commit, each shard validates that what it read is still \
+             current.",
+        )
+        .cues(&[
+            ("request p0", "A transaction has read that key 1 is empty. It asks to write 1, if that is still so."),
+            ("request p1 => indicates * Ok", "Another has read the same, and is validated first. It writes 2."),
+            ("deliver p0 → p1 Part", "The shard validates the first transaction, and finds its read outdated."),
+            (
+                "deliver p1 → p0 => indicates * Err",
+                "That transaction aborts instead of overwriting an update that it never saw.",
+            ),
+            (
+                "deliver p1 → p0 => indicates * 1: Some(2)",
+                "Its client reads again, and sees the 2. No transaction had to wait for a lock.",
+            ),
+        ]),
+    Lesson::new("read-only-transactions", "Spanner's read-only transactions", "spanner/play")
+        .about("A read-only transaction takes no locks. It reads the versions that all shards had at one timestamp.")
+        .resize(&[("replicas", 1)])
+        .cues(&[
+            ("await => is_leader: false → true", ""),
+            ("await => is_leader: false → true", "Both shards have a leader."),
+            ("type p2 put x 5 y 5", "A transaction writes two accounts, on different shards."),
+            ("await => indicates * committed", "Both versions have the commit timestamp."),
+            ("type p2 add x -1 y 1", "A transfer starts, and locks x."),
+            ("await → p0 ReadForUpdate", ""),
+            ("type p3 get x y", "Another client reads both accounts, at the upper end of its clock's interval."),
+            (
+                "await → p0 ReadAt => sends Snapshot",
+                "The shard responds despite the lock. It will give later commits a higher timestamp.",
+            ),
+            ("await => indicates * x=5 y=5", "The snapshot has none of the transfer, and has not delayed it."),
+            ("await => indicates * committed", "The transfer adds new versions, and keeps the old ones."),
+            ("type p3 get x y", ""),
+            ("await => indicates * x=4 y=6", "A later snapshot has all of it."),
+        ]),
 ];

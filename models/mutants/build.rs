@@ -35,6 +35,14 @@ const ON_NODES: &[(&str, &str)] = &[
     ("uniform", "delivers_without_quorum"),
 ];
 
+/// The mutants that are built without the feature `all`.
+const IN_LESSONS: &[&str] = &[
+    "commit_wait/no_commit_wait.diff",
+    "oral_messages/three_generals_relay.diff",
+    "paxos/half_is_a_quorum.diff",
+    "raft/acknowledges_old_term_by_counting.diff",
+];
+
 /// The name of the copy that an algorithm's mutants share.
 const SHARED: &str = "switched";
 
@@ -49,7 +57,8 @@ fn main() -> Result<()> {
     println!("cargo::rerun-if-changed={}", here.display());
     let (mut modules, mut table) = (String::new(), Vec::new());
     for directory in sorted(&here)?.iter().filter(|path| path.is_dir()) {
-        let diffs: Vec<_> = sorted(directory)?.into_iter().filter(|path| has_extension(path, "diff")).collect();
+        let mut diffs: Vec<_> = sorted(directory)?.into_iter().filter(|path| has_extension(path, "diff")).collect();
+        diffs.retain(|path| cfg!(feature = "all") || IN_LESSONS.iter().any(|diff| path.ends_with(diff)));
         if diffs.is_empty() {
             continue;
         }
@@ -81,7 +90,10 @@ fn copies(original: &Original, diffs: &[PathBuf], out: &Path, table: &mut Vec<St
                 let copy = if is_switched { SHARED } else { name };
                 switched.extend(is_switched.then_some((number, changed)));
                 let systems = format!("{algorithm}::{copy}::systems");
-                let suite = head.refused.map(|_| format!("Some({systems}::{})", original.suite()));
+                let suite = head
+                    .refused
+                    .filter(|_| cfg!(feature = "all"))
+                    .map(|_| format!("Some({systems}::{})", original.suite()));
                 (format!("Ok({systems}::{system})"), suite)
             }
             Err(why) => (format!("Err({:?})", format!("{}: {why}", diff.display())), None),

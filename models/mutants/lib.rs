@@ -87,11 +87,16 @@ pub fn with_mutant<T>(algorithm: &str, name: &str, run: impl FnOnce() -> T) -> O
     Variant::of(algorithm).find(|variant| variant.name == name).map(|variant| switch::with(variant.number, run))
 }
 
+/// Returns the mutants of an algorithm.
+pub fn of(algorithm: &str) -> Vec<Mutant> {
+    Variant::of(algorithm).map(Variant::mutant).collect()
+}
+
 /// Returns [`synod_models::algorithms`], with this package's mutants added.
 pub fn algorithms() -> Vec<Algorithm> {
     let mut algorithms = synod_models::algorithms();
     for algorithm in &mut algorithms {
-        algorithm.mutants.extend(Variant::of(algorithm.name).map(Variant::mutant));
+        algorithm.mutants.extend(of(algorithm.name));
     }
     algorithms
 }

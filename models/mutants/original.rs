@@ -81,7 +81,7 @@ impl<'a> Original<'a> {
             out.join("algorithm/mod.rs"),
             out.join("systems/mod.rs"),
             if is_public { "pub use {algorithm::*, systems::spec};\n" } else { "" },
-            if self.algorithm == "raft" { "pub use systems::soak;\n" } else { "" },
+            if self.algorithm == "raft" && cfg!(feature = "all") { "pub use systems::soak;\n" } else { "" },
         ))
     }
 

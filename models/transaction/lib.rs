@@ -12,7 +12,8 @@ use synod::transaction::{self, Abort, Tables};
 
 pub mod commit_wait;
 pub mod optimistic;
-mod pictures;
+#[doc(hidden)]
+pub mod pictures;
 pub mod runs;
 pub mod spanner;
 pub mod spec;

@@ -26,11 +26,11 @@ pub fn spanner(algorithm: Algorithm) -> Algorithm {
         _ => 1,
     };
     configured(algorithm, replicas, |p, replicas| {
-        if p.get("is_leader").exists() { spanner_server(p, p.id() / replicas) } else { spanner_client(p) }
+        if p.get("holder").exists() { spanner_server(p, p.id() / replicas) } else { spanner_client(p) }
     })
 }
 
-fn spanner_server(p: &Process<'_>, shard: usize) -> Picture {
+pub fn spanner_server(p: &Process<'_>, shard: usize) -> Picture {
     let locks = each(p.get("held").item(0), &|it| lock(it.key()));
     let picture = Picture::new(&format!("shard {shard}"))
         .badge(if p.get("is_leader").text() == "true" { "leader" } else { "" })
@@ -48,7 +48,7 @@ fn lock(text: &str) -> (String, usize) {
     (format!("key {key}: {} {client}", mode.to_lowercase()), if mode == "Exclusive" { 5 } else { 1 })
 }
 
-fn spanner_client(p: &Process<'_>) -> Picture {
+pub fn spanner_client(p: &Process<'_>) -> Picture {
     let open = each(p.get("open"), &|it| (format!("{} {}", it.name(), it.get("phase").name()), 2));
     let mut picture = Picture::new("client").log("transactions", open, &[]);
     // The application above the client has a clock reading too.

@@ -164,7 +164,7 @@ Examples:
 Prints the URL once the server is ready; press Ctrl-C to stop. There is no authentication, so keep
 the address on 127.0.0.1 unless others should have access.")]
 pub struct Explore {
-    /// System or lessons/NAME to start at; an algorithm opens its soak system
+    /// System or lessons/NAME to start at; an algorithm opens its playground, or a small system
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub name: Option<String>,
     /// Serve stateright's own Explorer instead, where an algorithm opens a small system
@@ -173,7 +173,7 @@ pub struct Explore {
     /// Write the lessons and counterexamples as a static site, and exit
     #[arg(long, value_name = "DIRECTORY", conflicts_with_all = ["stateright", "addr"])]
     pub export: Option<PathBuf>,
-    /// Build the mutants that some lessons run
+    /// Build the mutants that some lessons run, if the program lacks them
     #[arg(long)]
     pub mutants: bool,
     /// Address to listen on

@@ -17,6 +17,18 @@ pub struct Catalog {
     pub renamed: &'static [(&'static str, &'static str)],
     /// The table of [`Tool::former_names`](crate::Tool::former_names).
     pub former_names: &'static str,
+    pub course: Option<Course>,
+}
+
+/// What a program adds to the Explorer and to its lessons.
+#[derive(Clone, Copy)]
+pub struct Course {
+    /// Adds an algorithm's playground, its labels, and the mutants of its lessons.
+    pub extend: fn(synod_testkit::Algorithm) -> synod_testkit::Algorithm,
+    /// Returns each topic with the text and address of its links. A command has no address.
+    pub topics: fn() -> Vec<(String, Vec<(String, Option<String>)>)>,
+    /// Returns the text of a file that a lesson links to.
+    pub source: fn(&str) -> Option<&'static str>,
 }
 
 static CATALOG: OnceLock<Catalog> = OnceLock::new();

@@ -1,20 +1,33 @@
 //! `synod explore`: serves the Explorer, a site with every algorithm and the states of its systems.
 //! With `--stateright`, serves stateright's Explorer on one system instead.
 
+pub mod embedded;
 pub mod export;
 mod frames;
+#[cfg(not(target_family = "wasm"))]
 mod http;
 mod index;
 mod labels;
 mod layout;
 mod model;
 mod page;
+mod routes;
 mod searches;
 mod site;
 mod standing;
 mod stateright;
 mod status;
 mod subject;
+mod thumbnail;
+
+#[cfg(target_family = "wasm")]
+mod http {
+    use super::{Arc, Refusal, TcpListener, routes::Routes};
+
+    pub fn serve(_: Arc<dyn Routes>, _: TcpListener) -> Result<(), Refusal> {
+        Err(Refusal("WebAssembly cannot serve HTTP".to_string()))
+    }
+}
 
 pub use model::explore_model;
 
@@ -59,7 +72,7 @@ pub fn run(args: &args::Explore, algorithms: Vec<Algorithm>, out: &mut Output<'_
 /// Returns a line that says how to open a run in the Explorer, or `None` if the system has no such run.
 pub fn directions(chosen: &Chosen<'_>, trace: &Trace) -> Option<String> {
     let (name, system) = (chosen.name(), &chosen.case.system);
-    let path = subject::address(&name, system, &Run::of(system, trace)?.path);
+    let path = subject::address(&name, system, &Run::of(system, trace)?.moves());
     let set = system.resized_to().map(|values| format!(" --set {values}")).unwrap_or_default();
     Some(format!("To explore this run, start `{} explore {name}{set}` and open http://{ADDRESS}{path}", program()))
 }

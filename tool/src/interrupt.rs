@@ -1,8 +1,6 @@
 //! Handles Ctrl-C: the first stops the search gracefully, and the second exits immediately.
 
-use crate::exit::{INTERRUPTED, Refusal};
-use signal_hook::consts::SIGINT;
-use signal_hook::flag;
+use crate::exit::Refusal;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -14,20 +12,13 @@ impl Interrupt {
     /// Installs the handlers.
     pub fn listen() -> Result<Self, Refusal> {
         let interrupt = Interrupt::default();
-        let told = interrupt.flag();
-        // The order matters: the first signal must find the flag unset, and set it.
-        flag::register_conditional_shutdown(SIGINT, INTERRUPTED.into(), told.clone())
-            .and_then(|_| flag::register(SIGINT, told))
-            .map_err(|error| Refusal(format!("cannot install the Ctrl-C handler: {error}")))?;
+        install(interrupt.flag())?;
         Ok(interrupt)
     }
 
     /// Makes Ctrl-C end the program at once, with the exit code of an interrupt.
     pub fn ends_the_program() -> Result<(), Refusal> {
-        let always = Arc::new(AtomicBool::new(true));
-        flag::register_conditional_shutdown(SIGINT, INTERRUPTED.into(), always)
-            .map(|_| ())
-            .map_err(|error| Refusal(format!("cannot install the Ctrl-C handler: {error}")))
+        install(Arc::new(AtomicBool::new(true)))
     }
 
     /// Returns whether the user has pressed Ctrl-C.
@@ -39,4 +30,20 @@ impl Interrupt {
     pub fn flag(&self) -> Arc<AtomicBool> {
         self.0.clone()
     }
+}
+
+/// Makes Ctrl-C set a flag, or end the program if the flag is set.
+#[cfg(not(target_family = "wasm"))]
+fn install(is_set: Arc<AtomicBool>) -> Result<(), Refusal> {
+    use signal_hook::{consts::SIGINT, flag};
+    // The order matters: the first signal must find the flag unset, and set it.
+    flag::register_conditional_shutdown(SIGINT, crate::exit::INTERRUPTED.into(), is_set.clone())
+        .and_then(|_| flag::register(SIGINT, is_set))
+        .map(drop)
+        .map_err(|error| Refusal(format!("cannot install the Ctrl-C handler: {error}")))
+}
+
+#[cfg(target_family = "wasm")]
+fn install(_: Arc<AtomicBool>) -> Result<(), Refusal> {
+    Ok(())
 }

@@ -20,7 +20,8 @@ pub fn find(name: &str) -> Result<Option<&'static Lesson>, Refusal> {
 /// Returns `true` if a lesson runs a mutant that is not compiled into this program.
 pub fn needs_build(lesson: &Lesson) -> bool {
     let algorithm = lesson.system.split('/').next().unwrap_or_default();
-    lesson.mutant.is_some_and(|mutant| catalog::get().mutants.contains(&(algorithm, mutant)))
+    catalog::get().course.is_none()
+        && lesson.mutant.is_some_and(|mutant| catalog::get().mutants.contains(&(algorithm, mutant)))
 }
 
 /// Returns the run of a lesson, and the narration of each of its states.

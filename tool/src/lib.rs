@@ -46,6 +46,7 @@ mod list;
 mod mutants;
 mod panics;
 mod program;
+#[cfg(not(target_family = "wasm"))]
 mod progress;
 mod recordings;
 mod resize;
@@ -73,8 +74,19 @@ pub mod svg_file;
 #[doc(hidden)]
 pub mod text;
 
+/// A browser has no terminal.
+#[cfg(target_family = "wasm")]
+mod progress {
+    pub fn show_while<T>(_: &str, _: Option<u64>, _: &synod::check::Progress, search: impl FnOnce() -> T) -> T {
+        search()
+    }
+}
+
 #[cfg(test)]
 mod samples;
+
+#[doc(hidden)]
+pub use {catalog::Course, explore::embedded};
 
 pub use clap;
 pub use explore::explore_model;

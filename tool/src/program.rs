@@ -73,7 +73,7 @@ impl Algorithms {
     }
 }
 
-fn pass_views_to_mutants(algorithm: &mut Algorithm) {
+pub(crate) fn pass_views_to_mutants(algorithm: &mut Algorithm) {
     for mutant in &mut algorithm.mutants {
         let original = algorithm.systems.iter().find(|case| case.name == mutant.alters);
         if let (Wrong::System(system), Some(original)) = (&mut mutant.system, original) {
@@ -102,6 +102,7 @@ pub struct Tool {
     algorithms: Algorithms,
     catalog: Catalog,
     run_mutants: Option<fn() -> Outcome>,
+    run_course: Option<fn() -> Outcome>,
     extensions: Vec<Extension>,
 }
 
@@ -118,6 +119,7 @@ impl Tool {
             algorithms: Algorithms(Box::new(|| algorithms().into_iter().collect())),
             catalog: Catalog::default(),
             run_mutants: None,
+            run_course: None,
             extensions: Vec::new(),
         }
     }
@@ -190,6 +192,18 @@ impl Tool {
     pub fn mutation_targets(mut self, targets: crate::generated::Targets) -> Self {
         self.catalog.mutation_targets = Some(targets);
         self
+    }
+
+    #[doc(hidden)]
+    pub fn course(mut self, course: catalog::Course) -> Self {
+        self.catalog.course = Some(course);
+        self
+    }
+
+    /// Calls `run` in place of the commands that need a [course](Self::course).
+    #[doc(hidden)]
+    pub fn external_course(self, run: fn() -> Outcome) -> Self {
+        Tool { run_course: Some(run), ..self }
     }
 
     /// Adds the commands of `C`, which derives [`clap::Subcommand`]. `run` is called if the user chooses one of them.
@@ -274,6 +288,15 @@ impl Tool {
             return (extension.run)(matches, self.algorithms, out);
         }
         let command = parse(matches)?;
+        if needs_course(&command) {
+            if let Some(course) = self.catalog.course {
+                let extended = move || self.algorithms.0().into_iter().map(course.extend).collect();
+                return crate::run(&command, Algorithms(Box::new(extended)), out);
+            }
+            if let Some(run) = self.run_course {
+                return run();
+            }
+        }
         match self.run_mutants {
             Some(run) if needs_mutants(&command) => run(),
             _ => crate::run(&command, self.algorithms, out),
@@ -283,6 +306,14 @@ impl Tool {
 
 fn parse<C: FromArgMatches>(matches: &ArgMatches) -> Result<C, Refusal> {
     C::from_arg_matches(matches).map_err(|error| Refusal(usage::one_line(&error.to_string())))
+}
+
+fn needs_course(command: &Command) -> bool {
+    match command {
+        Command::Trace(args) => args.name.starts_with("lessons/") || args.html.is_some() && args.mutant.is_none(),
+        Command::Explore(args) => !args.stateright,
+        _ => false,
+    }
 }
 
 fn needs_mutants(command: &Command) -> bool {

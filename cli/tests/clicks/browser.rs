@@ -1,4 +1,4 @@
-//! Controls Chromium by the WebDriver protocol of `chromedriver`, which is plain HTTP.
+//! Controls Chromium by the WebDriver protocol, which is plain HTTP. `SYNOD_WEBDRIVER=geckodriver` selects Firefox.
 
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -29,7 +29,11 @@ impl Browser {
         let mut browser = Browser { driver, port, session: String::new(), _files: files };
         // There is no sandbox for root, and the pages are our own.
         let arguments = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--window-size=1280,900"];
-        let options = json!({ "goog:chromeOptions": { "args": arguments }, "timeouts": { "implicit": TIMEOUT } });
+        let options = json!({
+            "goog:chromeOptions": { "args": arguments },
+            "moz:firefoxOptions": { "args": ["-headless"] },
+            "timeouts": { "implicit": TIMEOUT, "script": 10 * TIMEOUT },
+        });
         let session = browser.ask("POST", "", &json!({ "capabilities": { "alwaysMatch": options } }));
         browser.session = format!("/{}", session["sessionId"].as_str().expect("a session"));
         browser
@@ -105,7 +109,7 @@ impl Browser {
     fn answer(&self, method: &str, command: &str, body: &Value) -> Value {
         let mut stream = TcpStream::connect(format!("127.0.0.1:{}", self.port)).expect("the driver listens");
         let body = if body.is_null() { String::new() } else { body.to_string() };
-        let head = format!("{method} /session{}{command} HTTP/1.1\r\nHost: 127.0.0.1\r\n", self.session);
+        let head = format!("{method} /session{}{command} HTTP/1.1\r\nHost: 127.0.0.1:{}\r\n", self.session, self.port);
         write!(stream, "{head}Connection: close\r\nContent-Length: {}\r\n\r\n{body}", body.len()).expect("it listens");
         // The driver keeps the connection open, so the body is read by its length.
         let mut answer = BufReader::new(stream);
@@ -123,14 +127,19 @@ impl Browser {
 
 /// Starts `chromedriver` and returns it with its port, or `None` if it exits instead of listening.
 fn start_driver(files: &TempDir) -> Option<(Child, String)> {
-    let mut driver = Command::new("chromedriver")
+    let mut driver = Command::new(std::env::var("SYNOD_WEBDRIVER").unwrap_or("chromedriver".to_string()))
         .arg("--port=0")
         .env("TMPDIR", files.path())
         .stdout(Stdio::piped())
         .spawn()
         .expect("chromedriver must be installed: on Debian, the package chromium-driver");
-    for line in BufReader::new(driver.stdout.take().expect("a pipe")).lines().map_while(Result::ok) {
-        if let Some((_, port)) = line.split_once("started successfully on port ") {
+    let mut lines = BufReader::new(driver.stdout.take().expect("a pipe")).lines();
+    while let Some(Ok(line)) = lines.next() {
+        if let Some((_, port)) =
+            line.split_once("started successfully on port ").or(line.split_once("Listening on 127.0.0.1:"))
+        {
+            // geckodriver ends if it cannot write its log.
+            std::thread::spawn(|| lines.count());
             return Some((driver, port.trim_end_matches('.').to_string()));
         }
     }

@@ -7,6 +7,7 @@ mod files;
 mod play;
 #[path = "../tool/explorer/process.rs"]
 mod process;
+mod site;
 
 use browser::Browser;
 use process::Explorer;
@@ -72,7 +73,7 @@ fn the_search_box_knows_the_usual_names() {
     assert_eq!(search("RPC"), json!(["rpc"]));
     assert_eq!(search("two-phase lock"), json!(["two_phase_locking"]));
     assert_eq!(search("no such thing"), json!([]));
-    assert_eq!(browser.text("//*[@id='matches']"), "0 lessons, 0 algorithms");
+    assert_eq!(browser.text("//*[@id='matches']"), "0 lessons, 0 algorithms, 0 topics");
     for (query, lesson) in [
         ("CAP", "cap-consistency"),
         ("FLP", "dueling-proposers"),
@@ -81,6 +82,11 @@ fn the_search_box_knows_the_usual_names() {
     ] {
         search(query);
         assert!(!browser.text(&format!("//a[@href='/lessons/{lesson}']")).is_empty(), "{query}");
+    }
+    for row in include_str!("../../../docs/learn/topics.md").lines().filter(|line| line.contains("| [`")) {
+        let topic = json!(row.split(['|', '(']).nth(1).unwrap());
+        let found = format!("filterIndex({topic}), !!document.querySelector('.topic:not([hidden])')");
+        assert_eq!(browser.evaluate(&found), true, "{topic}");
     }
     assert_eq!(search(""), all);
     assert_eq!(search("2pc"), json!(["two_phase"]));

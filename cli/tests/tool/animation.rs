@@ -1,4 +1,4 @@
-//! The README's animation is the lesson `raft-election`. `SYNOD_WRITE=1` rewrites it.
+//! The manual's animation is the lesson `raft-election`. `SYNOD_WRITE=1` rewrites it.
 
 use serde_json::Value;
 use std::fs;

@@ -54,6 +54,37 @@ fn one_explorer_serves_all_algorithms() {
 }
 
 #[test]
+fn an_algorithm_opens_its_playground_or_a_small_system() {
+    for (arguments, title) in
+        [("raft", "raft/play "), ("raft --set servers=3", "raft/play"), ("tcp", "tcp/three_processes ")]
+    {
+        let page = Explorer::start(&format!("explore {arguments} --addr 127.0.0.1:0")).get("/");
+        assert!(page.contains(&format!("<title>{title}")), "{arguments}");
+    }
+}
+
+#[test]
+fn labels_show_the_point_of_a_lesson() {
+    let explorer = Explorer::start("explore --addr 127.0.0.1:0");
+    for (lesson, label) in [
+        ("vector-clocks", "L=5 V=[2, 2, 2]"),
+        ("raft-split-vote", "RequestVote(term 2)"),
+        ("raft-failover", "AppendEntries(term 1, x=1)"),
+        ("paxos-ballot", "Promise(1.p1, accepted 1 in 1.p0)"),
+        ("wound-wait", "Ended(abort: Conflict)"),
+        ("three-phase-partition", "Decided(Commit)"),
+        ("three-generals", "p0 said retreat"),
+        ("abd-write-back", "Answer(1 at 1.p0)"),
+        ("dynamo-siblings", "Store(eggs milk)"),
+    ] {
+        assert!(explorer.get(&format!("/lessons/{lesson}")).contains(&format!("\"{label}\"")), "{label}");
+    }
+    for lesson in synod_models::lessons() {
+        assert!(!explorer.get(&format!("/lessons/{}", lesson.name)).contains("\"outside\":\""), "{}", lesson.name);
+    }
+}
+
+#[test]
 fn three_steps_can_be_walked() {
     let explorer = Explorer::start("explore paxos/two_ballots --addr 127.0.0.1:0");
     assert!(explorer.get("/").contains("<html"));
@@ -74,8 +105,8 @@ fn three_steps_can_be_walked() {
 }
 
 #[test]
-fn an_algorithm_s_name_stands_for_its_soak_system() {
-    let mut explorer = Explorer::start("explore paxos --addr 127.0.0.1:0");
+fn the_json_interface_lists_a_system_s_properties() {
+    let mut explorer = Explorer::start("explore paxos/soak --addr 127.0.0.1:0");
     let list = super::run("list --json").json();
     let first = list.iter().find(|row| row["system"] == "paxos/soak").expect("paxos is there");
     let names: Vec<String> = explorer.states("/")[0]["properties"]

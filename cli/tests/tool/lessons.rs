@@ -8,10 +8,8 @@ fn every_lesson_shows_its_events_and_has_a_topic() {
     for lesson in synod_models::lessons() {
         let link = format!("(http://127.0.0.1:3000/lessons/{})", lesson.name);
         assert!(include_str!("../../../docs/learn/topics.md").contains(&link), "topics.md lacks {link}");
-        if lesson.mutant.is_none() || cfg!(feature = "mutants") {
-            let ended = run(&format!("trace lessons/{}", lesson.name));
-            assert_eq!((ended.code, ended.stdout.lines().next()), (Some(0), Some(lesson.title)), "{}", ended.stderr);
-        }
+        let ended = run(&format!("trace lessons/{}", lesson.name));
+        assert_eq!((ended.code, ended.stdout.lines().next()), (Some(0), Some(lesson.title)), "{}", ended.stderr);
     }
 }
 

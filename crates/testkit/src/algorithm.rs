@@ -64,7 +64,9 @@ impl Algorithm {
     }
 
     /// Sets the checks of conformance to a TLA+ specification. `spec` is its file name, which lists show.
+    #[inline]
     pub fn conformance(self, spec: &'static str, suite: fn() -> Suite) -> Self {
-        Algorithm { spec, conformance: suite, ..self }
+        // The static site cannot check conformance, and should not make a browser load that code.
+        Algorithm { spec, conformance: if cfg!(static_site) { || unreachable!() } else { suite }, ..self }
     }
 }

@@ -48,7 +48,9 @@ pub fn site(directory: &Path, name: Option<&str>, all: &[Algorithm], out: &mut O
 pub fn lesson(lesson: &Lesson, run: &Run, narration: &[&'static str], home: Option<&str>) -> String {
     let about = subject::describe(lesson);
     let mut page = Page::new(lesson.title, &about, run);
-    (page.home, page.lesson) = (home, Some((&run.path[..], narration)));
+    (page.home, page.lesson) = (home, Some((run.moves(), narration)));
+    let external = lesson.links.iter().filter(|(_, address)| !address.starts_with('/'));
+    page.links = external.map(|(text, address)| (text.to_string(), address.to_string())).collect();
     page.html().0
 }
 

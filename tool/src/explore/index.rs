@@ -3,11 +3,12 @@
 use super::layout::{self, Origin};
 use super::searches::{self, Known, Searches};
 use super::standing::{self, Standing};
+use crate::catalog::Course;
 use crate::output::program;
 use crate::select::{Chosen, full_name, titled};
 use crate::{catalog, lessons, text};
 use maud::{Markup, html};
-use synod_testkit::{Algorithm, Case, Expectation, Lesson};
+use synod_testkit::{Algorithm, Case, Expectation, Lesson, view};
 
 /// The lessons, and the algorithms by family, each with its guarantee and its systems.
 pub fn page(algorithms: &[Algorithm], searches: &Searches) -> Markup {
@@ -24,8 +25,42 @@ pub fn page(algorithms: &[Algorithm], searches: &Searches) -> Markup {
                 @for algorithm in family { (entry(algorithm, searches)) }
             }
         }
+        @if let Some(course) = catalog::get().course { (topics(&course)) }
     };
-    index(Origin::Server, &Vec::from_iter(catalog::get().lessons), &content)
+    index(Origin::Server, &playgrounds(algorithms), &Vec::from_iter(catalog::get().lessons), &content)
+}
+
+fn playgrounds(algorithms: &[Algorithm]) -> Markup {
+    html! {
+        section hidden[catalog::get().course.is_none()] {
+            h2 { "Playgrounds" }
+            div.cards.small {
+                @for it in algorithms.iter().filter(|it| it.systems.iter().any(is_playground)) {
+                    a href={ "/" (it.name) } data-names=(it.usual_name()) { strong { (it.usual_name()) } }
+                }
+            }
+        }
+    }
+}
+
+fn is_playground(case: &Case) -> bool {
+    view::playground(&case.system).is_some()
+}
+
+fn topics(course: &Course) -> Markup {
+    html! {
+        section {
+            h2 { "Textbook topics" }
+            @for (topic, links) in (course.topics)() {
+                p.topic data-names=(topic) {
+                    (topic)
+                    @for (text, address) in links {
+                        " · " @if let Some(address) = address { a href=(address) { (text) } } @else { code { (text) } }
+                    }
+                }
+            }
+        }
+    }
 }
 
 /// The index of a static site.
@@ -42,10 +77,10 @@ pub fn exported(lessons: &[&Lesson], counterexamples: &[Chosen<'_>]) -> Markup {
             }
         }
     };
-    index(Origin::File, lessons, &content)
+    index(Origin::File, &html! {}, lessons, &content)
 }
 
-fn index(origin: Origin, lessons: &[&Lesson], content: &Markup) -> Markup {
+fn index(origin: Origin, first: &Markup, lessons: &[&Lesson], content: &Markup) -> Markup {
     let content = html! {
         main.text {
             h1 { "Synod Explorer" }
@@ -53,9 +88,13 @@ fn index(origin: Origin, lessons: &[&Lesson], content: &Markup) -> Markup {
                 input id="search" type="search" aria-label="Search" placeholder="Search by name or topic";
                 " " small id="matches" role="status" {}
             }
-            section hidden[lessons.is_empty()] {
-                h2 { "Lessons" }
-                div.cards { @for lesson in lessons { (card(origin, lesson)) } }
+            (first)
+            @for (index, lessons) in lessons.chunk_by(|one, next| one.chapter == next.chapter).enumerate() {
+                section {
+                    @let chapter = lessons[0].chapter;
+                    h2 { @if chapter.is_empty() { "Lessons" } @else { (index + 1) ". " (chapter) } }
+                    div.cards { @for lesson in lessons { (card(origin, lesson)) } }
+                }
             }
             (content)
         }
@@ -67,7 +106,8 @@ fn card(origin: Origin, lesson: &Lesson) -> Markup {
     let Lesson { name, title, system, about, .. } = *lesson;
     let address = if origin == Origin::File { format!("lessons/{name}.html") } else { format!("/lessons/{name}") };
     html! {
-        a.lesson href=(address) data-names=([name, title, system, about].join(" ")) {
+        a.lesson href=(address) data-names=([name, title, system, about].join(" ")) data-system=(system) {
+            @if origin == Origin::Server { img src={ "/.thumbnails/" (name) ".svg" } alt="" loading="lazy"; }
             strong { (title) } span.about { (about) }
             @if lessons::needs_build(lesson) { small { "Needs " code { (program()) " explore --mutants" } } }
         }
@@ -75,17 +115,20 @@ fn card(origin: Origin, lesson: &Lesson) -> Markup {
 }
 
 fn entry(algorithm: &Algorithm, searches: &Searches) -> Markup {
-    let (holds, fails): (Vec<_>, Vec<_>) =
-        algorithm.systems.iter().partition(|case| case.expects == Expectation::Verified);
+    let (holds, fails): (Vec<_>, Vec<_>) = algorithm
+        .systems
+        .iter()
+        .filter(|case| !is_playground(case))
+        .partition(|case| case.expects == Expectation::Verified);
     let mut names = [&[algorithm.name, algorithm.usual_name(), algorithm.family], &algorithm.aliases()[..]].concat();
     let is_shown = |systems: &[&str]| systems.iter().any(|it| it.starts_with(&full_name(algorithm, "")));
     names.extend(catalog::get().topics.iter().filter(|(_, systems)| is_shown(systems)).map(|(topic, _)| *topic));
     html! {
-        details.algorithm id=(algorithm.name) data-names=(names.join(" ")) {
+        details.algorithm id=(algorithm.name) data-names=(names.join(" ")) data-family=(algorithm.family) {
             summary {
                 strong { (algorithm.name) }
                 @if algorithm.usual_name() != algorithm.name { " – " (algorithm.usual_name()) }
-                " " small { (text::counted(algorithm.systems.len() as u64, "system")) }
+                " " small { (text::counted((holds.len() + fails.len()) as u64, "system")) }
                 span.about { (algorithm.summary) }
             }
             p { a href={ "/" (algorithm.name) } { "Play with " (algorithm.usual_name()) } }

@@ -1,9 +1,12 @@
 //! Short labels for messages, and the lines of the full state.
 
+use super::frames::cut;
+use synod::system::AnySystem;
 use synod::system::structure::Value;
+use synod_testkit::view;
 
 /// The length up to which a label includes the fields of a message.
-const LABEL_MAX: usize = 16;
+const LABEL_MAX: usize = 24;
 /// The length up to which a value is one line of the full state.
 const LINE_MAX: usize = 72;
 /// The number of elements of a collection above which they share one elided line.
@@ -17,15 +20,27 @@ const WRAPPERS: [&str; 16] = [
 
 /// Returns the label of an arrow: the name of the innermost message, with its fields if they are short.
 pub fn label(text: &str) -> String {
+    label_with(text, &|_| None)
+}
+
+/// Returns the label that the system's view supplies, or else the default one.
+pub fn label_in(system: &AnySystem, text: &str) -> String {
+    label_with(text, &|value| view::label(system, value))
+}
+
+fn label_with(text: &str, supplied: &dyn Fn(&Value<'_>) -> Option<String>) -> String {
     let whole = Value::of(text);
     let mut value = &whole;
-    while WRAPPERS.contains(&value.head) {
+    loop {
+        if let Some(label) = supplied(value) {
+            return cut(&label);
+        }
         let mut parts = value.parts.iter().rev();
         let inner = parts.find(|part| match part.label {
             Some(name) => ["body", "message", "payload"].contains(&name),
             None => part.value.text.starts_with(|first: char| first.is_uppercase() || first == '('),
         });
-        let Some(inner) = inner else { break };
+        let Some(inner) = inner.filter(|_| WRAPPERS.contains(&value.head)) else { break };
         value = &inner.value;
     }
     let fields = Vec::from_iter(value.parts.iter().map(|part| part.value.text)).join(", ");
@@ -62,10 +77,13 @@ mod tests {
 
     #[test]
     fn a_label_names_the_innermost_message() {
-        assert_eq!(label("Message { term: 1, body: AppendEntries { commit: 0, entries: [] } }"), "AppendEntries");
+        assert_eq!(
+            label("Message { term: 1, body: AppendEntries { commit: 0, entries: [1, 2, 3, 4] } }"),
+            "AppendEntries"
+        );
         assert_eq!(label("Message(p0.1, {1}, Vote(Yes))"), "Vote(Yes)");
         assert_eq!(label("Prepare { ballot: 1.p0 }"), "Prepare(1.p0)");
-        assert_eq!(label(&format!("{:?}", "é".repeat(65_536))).chars().count(), 33);
+        assert_eq!(label(&format!("{:?}", "é".repeat(65_536))).chars().count(), 49);
     }
 
     #[test]

@@ -7,12 +7,16 @@ pub static STYLE: &str = include_str!("assets/page.css");
 /// The files form one script, because a page from `file://` cannot load modules.
 pub static SCRIPT: &str = concat!(
     include_str!("assets/common.js"),
+    include_str!("assets/server.js"),
     include_str!("assets/index.js"),
     include_str!("assets/pictures.js"),
     include_str!("assets/network.js"),
     include_str!("assets/diagram.js"),
     include_str!("assets/panels.js"),
+    include_str!("assets/console.js"),
     include_str!("assets/random.js"),
+    include_str!("assets/playback.js"),
+    include_str!("assets/check.js"),
     include_str!("assets/player.js"),
     include_str!("assets/main.js"),
 );

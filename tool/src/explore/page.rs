@@ -7,7 +7,8 @@ use super::status::Status;
 use maud::{Markup, PreEscaped, html};
 use serde::Serialize;
 use synod::system::Kind;
-use synod_testkit::run::Run;
+use synod_testkit::run::{Move, Playground, Run};
+use synod_testkit::view;
 
 #[derive(Serialize)]
 pub struct Page<'a> {
@@ -15,18 +16,29 @@ pub struct Page<'a> {
     about: &'a str,
     /// The address of the index page, if there is one.
     pub home: Option<&'a str>,
-    path: &'a [usize],
+    path: Vec<Move>,
     /// The number of steps after which the first state is shown.
     pub at: usize,
+    /// The last states of the run.
     frames: Vec<Frame<'a>>,
     properties: Vec<(&'static str, String)>,
     pub assumptions: Vec<String>,
     pub initial_states: usize,
     /// The path of a lesson, and the narration of each of its states.
-    pub lesson: Option<(&'a [usize], &'a [&'static str])>,
+    pub lesson: Option<(Vec<Move>, &'a [&'static str])>,
+    /// The text and the address of each of a lesson's links.
+    pub links: Vec<(String, String)>,
+    playback: Playback,
     /// What the whole run shows.
     pub banner: String,
     pub live: Option<Live<'a>>,
+}
+
+/// What the script needs of a [`Playground`].
+#[derive(Default, Serialize)]
+struct Playback {
+    examples: &'static [(&'static str, &'static str)],
+    background: &'static [&'static str],
 }
 
 /// What a page needs to ask the server for other steps, sizes and systems.
@@ -38,25 +50,32 @@ pub struct Live<'a> {
     pub parameters: Vec<(&'static str, usize, usize, usize)>,
     pub system: &'a str,
     pub siblings: &'a [&'static str],
-    /// `None` for a lesson.
+    /// `None` for a lesson or a playground.
     pub status: Option<Status>,
 }
 
 impl<'a> Page<'a> {
     /// Creates a page that needs no server, and starts at the initial state.
     pub fn new(title: &'a str, about: &'a str, run: &'a Run) -> Self {
+        Self::since(title, about, run, 0)
+    }
+
+    /// Creates a page that must request the states before the one after `first` steps.
+    pub fn since(title: &'a str, about: &'a str, run: &'a Run, first: usize) -> Self {
         let system = run.last().cursor.system();
-        let frames = (0..run.path.len()).map(|at| Frame::new(run, at, false)).collect();
+        let frames = Frame::since(run, first, false);
+        let Playground { examples, background, .. } = view::playground(system).copied().unwrap_or_default();
         Page {
             assumptions: system.assumptions(),
-            ..Self::of_frames(title, about, &run.path, frames, &properties(system))
+            playback: Playback { examples, background },
+            ..Self::of_frames(title, about, run.moves(), frames, &properties(system))
         }
     }
 
     pub fn of_frames(
         title: &'a str,
         about: &'a str,
-        path: &'a [usize],
+        path: Vec<Move>,
         frames: Vec<Frame<'a>>,
         properties: &[(&'static str, Kind)],
     ) -> Self {
@@ -71,6 +90,8 @@ impl<'a> Page<'a> {
             assumptions: Vec::new(),
             initial_states: 1,
             lesson: None,
+            links: Vec::new(),
+            playback: Playback::default(),
             banner: String::new(),
             live: None,
         }

@@ -14,7 +14,8 @@ use std::thread;
 use std::time::Duration;
 use synod::check::{Limit, Options, Progress, PropertyReport, Report, available_memory};
 use synod::system::{AnySystem, Kind, NO_PANIC};
-use synod_testkit::{Case, run};
+use synod_testkit::Case;
+use synod_testkit::run::{self, Move};
 
 /// How often a search checks that its results were requested since the last check. A page polls twice a second.
 const WATCH_INTERVAL: Duration = Duration::from_secs(10);
@@ -41,7 +42,7 @@ pub struct Known {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
     /// The places of the initial state and of the steps.
-    pub places: Vec<usize>,
+    pub places: Vec<Move>,
     /// The continuation of an infinite run, in words.
     pub continuation: Option<String>,
 }
@@ -110,6 +111,12 @@ impl Searches {
         let search = Search::default();
         known.search = Some(search.clone());
         let (report, searches, name) = (known.report.clone(), self.clone(), name.to_string());
+        drop(all);
+        // A browser has no threads. It runs each search in a worker of its own.
+        if cfg!(target_family = "wasm") {
+            let found = work(&search, report.as_deref());
+            return self.lock().entry(name).or_default().learn(found);
+        }
         let ((running, ended), watched) = (mpsc::channel::<()>(), search.clone());
         let interval = self.watch_interval.unwrap_or(WATCH_INTERVAL);
         thread::spawn(move || {
@@ -220,7 +227,8 @@ impl Look<'_> {
 fn runs(system: &AnySystem, report: &Report) -> BTreeMap<usize, Result<Run, String>> {
     let run = |(place, property): (usize, &PropertyReport)| {
         let trace = property.trace.as_ref()?;
-        let run = run::Run::of(system, trace).map(|run| Run { places: run.path, continuation: trace.continuation() });
+        let run =
+            run::Run::of(system, trace).map(|run| Run { places: run.moves(), continuation: trace.continuation() });
         Some((place, run.ok_or_else(|| "the Explorer cannot display this run; use the trace command".to_string())))
     };
     report.properties.iter().enumerate().filter_map(run).collect()
@@ -286,8 +294,8 @@ mod tests {
             let place = report.properties.iter().position(|property| property.name == first).expect("it is there");
             let run = runs(&case.system, &report).remove(&place).expect("it has a run");
             let run = run.unwrap_or_else(|why| panic!("{}: {why}", case.name));
-            let walk = run::Run::new(&case.system).unwrap().branch(&run.places).expect("it can be walked");
-            let steps = Vec::from_iter(walk.moments.iter().filter_map(|moment| Some(moment.step.clone()?.1)));
+            let walk = run::Run::new(&case.system).unwrap().with_moves(&run.places).expect("it can be walked");
+            let steps = Vec::from_iter(walk.moments.iter().filter_map(|moment| moment.trace().cloned()));
             assert_eq!(steps, case.system.trace(&walk.steps()).steps);
             walked += 1;
         }

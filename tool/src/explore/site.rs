@@ -4,25 +4,28 @@
 //! | --- | --- |
 //! | `/` | the system that the command names, or else all algorithms |
 //! | `/algorithms` | all algorithms |
-//! | `/NAME/SYSTEM/0/3/1` | the state at the end of a run, given by the indices of the initial state and of each step |
+//! | `/NAME/SYSTEM/0/3/1` | the state at the end of a run, given by the index of the initial state and each [`Move`] |
 //! | `…?at=1` | the state after the first step of that run |
 //! | `/NAME/SYSTEM?run=2` | a redirect to the end of a shortest run that decides the third property |
 //! | `…?set=servers=5` | the same at another size |
 //! | `/lessons/NAME` | a lesson; indices may follow, as for a system |
 //! | `/NAME/SYSTEM/.frame/0/3`, `/NAME/SYSTEM/.check` | a state and the verdict, as JSON for the page's script |
+//! | `/NAME/SYSTEM/.frames/0/3?from=1&until=900` | the states from step 1 on, and the events up to 900 µs |
+//! | `/.thumbnails/LESSON.svg`, `/.source/PATH` | a lesson's thumbnail, and a file that it links to |
 //! | `/NAME/SYSTEM/.states/0/3`, `/NAME/SYSTEM/.status` | the interface of stateright's Explorer, as JSON |
 
 use super::frames::Frame;
-use super::http::{Answer, Routes, TIMEOUT, asked, html, json, numbers, parameter, redirect};
-use super::searches::{Known, Searches, properties};
+use super::routes::{Answer, Response, Routes, TIMEOUT, asked, content, html, json, parameter, plain, redirect};
+use super::searches::{Searches, properties};
 use super::status::Status;
-use super::subject::{Subject, address};
-use super::{index, stateright};
+use super::subject::{FRAMES_MAX, Subject, address};
+use super::{index, stateright, thumbnail};
 use crate::exit::Refusal;
-use axum::http::StatusCode;
-use axum::response::{IntoResponse, Response};
+use crate::{catalog, lessons};
 use std::sync::{Arc, Mutex, PoisonError};
-use synod_testkit::{Algorithm, Case};
+use std::time::Duration;
+use synod_testkit::run::Move;
+use synod_testkit::{Algorithm, Case, view};
 
 /// The number of systems and lessons whose runs stay in memory.
 const SUBJECTS_MAX: usize = 8;
@@ -35,6 +38,7 @@ pub struct Site {
     searches: Arc<Searches>,
     /// The subjects that were requested last, each with the name and size in its request.
     subjects: Mutex<Vec<(String, Arc<Subject>)>>,
+    thumbnails: Mutex<Vec<(String, String)>>,
 }
 
 impl Routes for Site {
@@ -42,14 +46,19 @@ impl Routes for Site {
         match (path, &self.start) {
             ([""], None) | (["algorithms"], _) => Ok(html(&index::page(&self.algorithms, &self.searches))),
             ([""], Some(start)) => self.page(&*self.subject(start, query)?, &[], query),
+            ([".thumbnails", file], _) => self.thumbnail(file.trim_end_matches(".svg")),
+            ([".source", path @ ..], _) => {
+                let text = catalog::get().course.and_then(|course| (course.source)(&path.join("/")));
+                Ok(plain(200, text.ok_or_else(nothing)?))
+            }
             ([asked, places @ ..], Some(start)) if asked.starts_with('.') => {
-                self.for_programs(&*self.subject(start, query)?, asked, places)
+                self.for_programs(&*self.subject(start, query)?, asked, places, query)
             }
             ([name], _) => Ok(see(&*self.subject(name, query)?, &[])),
             ([name, system, rest @ ..], _) => {
                 let subject = self.subject(&format!("{name}/{system}"), query)?;
                 match rest {
-                    [asked, places @ ..] if asked.starts_with('.') => self.for_programs(&subject, asked, places),
+                    [asked, places @ ..] if asked.starts_with('.') => self.for_programs(&subject, asked, places, query),
                     places => self.page(&subject, places, query),
                 }
             }
@@ -69,17 +78,17 @@ impl Routes for Site {
                 self.searches.stop(&name);
                 self.searches.wait(&name, TIMEOUT);
             }
-            "search" | ".runtocompletion" => self.searches.start(&name, &subject.case, None),
+            "search" | ".runtocompletion" => self.searches.start(&name, &subject.case, wanted_run(&subject, query)?),
             _ => return Err(nothing()),
         }
-        Ok(if *asked == ".runtocompletion" { StatusCode::OK.into_response() } else { see(&subject, &[]) })
+        Ok(if *asked == ".runtocompletion" { plain(200, "") } else { see(&subject, &[]) })
     }
 }
 
 impl Site {
     /// A site with all systems of these algorithms. The first page is that of the system `start`, if there is one.
     pub fn new(algorithms: Vec<Algorithm>, start: Option<String>) -> Self {
-        Site { algorithms, start, searches: Arc::default(), subjects: Mutex::default() }
+        Site { algorithms, start, searches: Arc::default(), subjects: Mutex::default(), thumbnails: Mutex::default() }
     }
 
     fn subject(&self, name: &str, query: &str) -> Result<Arc<Subject>, Refusal> {
@@ -95,50 +104,63 @@ impl Site {
         Ok(subject)
     }
 
+    fn thumbnail(&self, name: &str) -> Answer {
+        let lesson = lessons::find(&format!("lessons/{name}"))?.ok_or_else(nothing)?;
+        let mut all = self.thumbnails.lock().unwrap_or_else(PoisonError::into_inner);
+        let index = all.iter().position(|(known, _)| known == lesson.name).unwrap_or(all.len());
+        if index == all.len() {
+            all.push((lesson.name.to_string(), thumbnail::of(&lessons::run(&self.algorithms, lesson)?.0).0));
+        }
+        Ok(content("image/svg+xml", &all[index].1))
+    }
+
     /// The page of a state, or the redirection to the run that the query asks for.
     fn page(&self, subject: &Subject, places: &[&str], query: &str) -> Answer {
         let (name, case) = (subject.title(), &subject.case);
-        let run = subject.run(&numbers(places)?)?;
-        let wanted = asked(query, "run")?;
-        if wanted.is_some_and(|wanted| wanted >= properties(&case.system).len()) {
-            return Err(Refusal(format!("{name} has no property with this index")));
-        }
-        let at = asked(query, "at")?.unwrap_or(places.len().saturating_sub(1));
+        let (run, wanted) = (subject.run(places, None)?, wanted_run(subject, query)?);
+        let at = asked(query, "at")?.unwrap_or(if places.is_empty() { 0 } else { run.path.len() - 1 });
         if at >= run.path.len() {
             return Err(Refusal(format!("this run of {name} has no step {at}")));
         }
-        if subject.lesson.is_some() {
+        if subject.lesson.is_some() || view::playground(&case.system).is_some() {
             return Ok(html(&subject.page(&run, at, None)));
         }
-        let known = self.known_soon(&name, case, wanted);
-        match wanted.and_then(|wanted| known.runs.get(&wanted)) {
-            Some(Ok(run)) => Ok(see(subject, &run.places)),
-            _ => Ok(html(&subject.page(&run, at, Some(Status::new(case, &known))))),
+        let mut is_due = self.needs_search(&name, case, wanted);
+        if is_due && !cfg!(target_family = "wasm") {
+            self.searches.start(&name, case, wanted);
+            self.searches.wait(&name, TIMEOUT);
+            is_due = false;
         }
+        let known = self.searches.known(&name);
+        if let Some(Ok(run)) = wanted.and_then(|wanted| known.runs.get(&wanted)) {
+            return Ok(see(subject, &run.places));
+        }
+        let mut status = Status::new(case, &known);
+        status.is_due = is_due;
+        Ok(html(&subject.page(&run, at, Some(status))))
     }
 
-    /// The results for a system. Starts a search if the system is quick or a run is wanted, and waits for it for a
-    /// moment.
-    fn known_soon(&self, name: &str, case: &Case, wanted: Option<usize>) -> Known {
+    /// Returns `true` if the system is quick or a run is wanted, and no search has been started for that.
+    fn needs_search(&self, name: &str, case: &Case, wanted: Option<usize>) -> bool {
         let known = self.searches.known(name);
         let is_settled = match wanted {
             Some(wanted) => known.runs.contains_key(&wanted),
             None => known.report.is_some() || case.slow,
         };
-        if is_settled || known.refused.is_some() || known.search.is_some() {
-            return known;
-        }
-        self.searches.start(name, case, wanted);
-        self.searches.wait(name, TIMEOUT);
-        self.searches.known(name)
+        !is_settled && known.refused.is_none() && known.search.is_none()
     }
 
     /// The routes that respond with JSON.
-    fn for_programs(&self, subject: &Subject, asked: &str, places: &[&str]) -> Answer {
+    fn for_programs(&self, subject: &Subject, route: &str, places: &[&str], query: &str) -> Answer {
         let (system, known) = (&subject.case.system, self.searches.known(&subject.title()));
-        let run = || subject.run(&numbers(places)?);
-        match asked {
-            ".frame" => Ok(json(&Frame::new(&run()?, places.len().saturating_sub(1), true))),
+        let until = parameter(query, "until").and_then(|micros| micros.parse().ok()).map(Duration::from_micros);
+        let run = || subject.run(places, until);
+        match route {
+            ".frame" => run().map(|run| json(&Frame::since(&run, run.path.len() - 1, true)[0])),
+            ".frames" => {
+                let (run, first) = (run()?, asked(query, "from")?.unwrap_or(0));
+                Ok(json(&Frame::since(&run, first.max(run.path.len().saturating_sub(FRAMES_MAX)), true)))
+            }
             ".check" => Ok(json(&Status::new(&subject.case, &known))),
             ".status" => Ok(json(&stateright::status(system, &known))),
             ".states" if places.is_empty() => Ok(json(&stateright::states(system, &known, None))),
@@ -148,12 +170,21 @@ impl Site {
     }
 }
 
+/// Returns the index of the property whose run the query asks for.
+fn wanted_run(subject: &Subject, query: &str) -> Result<Option<usize>, Refusal> {
+    let wanted = asked(query, "run")?;
+    if wanted >= Some(properties(&subject.case.system).len()) {
+        return Err(Refusal(format!("{} has no property with this index", subject.title())));
+    }
+    Ok(wanted)
+}
+
 fn nothing() -> Refusal {
     Refusal("Expected /algorithms or the path of a system, /NAME/SYSTEM.".to_string())
 }
 
 /// Redirects to the end of a run.
-fn see(subject: &Subject, path: &[usize]) -> Response {
+fn see(subject: &Subject, path: &[Move]) -> Response {
     redirect(address(&subject.name, &subject.case.system, path))
 }
 
@@ -161,18 +192,15 @@ fn see(subject: &Subject, path: &[usize]) -> Response {
 mod tests {
     use super::*;
     use crate::samples;
-    use axum::http::{Method, header::LOCATION};
-    use std::time::Duration;
 
     /// The status of an answer, and the address of a redirection.
-    fn answer(site: &Site, method: Method, address: &str) -> (u16, String) {
-        let answer = site.answer(&method, &address.parse().expect("an address"));
-        let location = answer.headers().get(LOCATION).map(|to| to.to_str().expect("text").to_string());
-        (answer.status().as_u16(), location.unwrap_or_default())
+    fn answer(site: &Site, method: &str, address: &str) -> (u16, String) {
+        let answer = site.answer(method, address);
+        (answer.status, answer.location.unwrap_or_default())
     }
 
     fn get(site: &Site, address: &str) -> (u16, String) {
-        answer(site, Method::GET, address)
+        answer(site, "GET", address)
     }
 
     #[test]
@@ -202,11 +230,14 @@ mod tests {
             "/flood/fails/.nothing",
             "/flood/fails/.states/7",
             "/.states",
+            "/flood/fails/0/t0_put",
+            "/flood/fails/0/n18446744073709551615",
+            "/.source/Cargo.toml",
         ] {
             assert_eq!(get(&site, address).0, 404, "{address}");
         }
-        assert_eq!(answer(&site, Method::POST, "/flood/fails").0, 404);
-        assert_eq!(answer(&site, Method::PUT, "/flood/fails").0, 405);
+        assert_eq!(answer(&site, "POST", "/flood/fails").0, 404);
+        assert_eq!(answer(&site, "PUT", "/flood/fails").0, 405);
     }
 
     #[test]
@@ -215,7 +246,7 @@ mod tests {
         assert_eq!(get(&site, "/").0, 200);
         let known = || site.searches.known("flood/slow");
         assert!(known().report.is_none() && known().search.is_none());
-        assert_eq!(answer(&site, Method::POST, "/flood/slow/search"), (303, "/flood/slow".to_string()));
+        assert_eq!(answer(&site, "POST", "/flood/slow/search"), (303, "/flood/slow".to_string()));
         site.searches.wait("flood/slow", Duration::from_secs(60));
         assert!(known().report.is_some());
     }

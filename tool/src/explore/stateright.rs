@@ -95,7 +95,8 @@ fn properties(system: &AnySystem, known: &Known) -> Vec<Property> {
     let names = searches::properties(system);
     let discovery = |name: &str| {
         let place = names.iter().position(|(known, _)| *known == name)?;
-        let places: Vec<String> = known.runs.get(&place)?.as_ref().ok()?.places.iter().map(usize::to_string).collect();
+        let places: Vec<String> =
+            known.runs.get(&place)?.as_ref().ok()?.places.iter().map(ToString::to_string).collect();
         Some(places.join("/"))
     };
     // The entries that mark liveness as unchecked do not apply, because the search is not stateright's.

@@ -7,17 +7,22 @@ use crate::text;
 use serde::Serialize;
 use synod::system::Kind;
 use synod_testkit::Case;
+use synod_testkit::run::Move;
 
 #[derive(Serialize)]
 pub struct Status {
     verdict: Standing,
     detail: String,
     searching: bool,
+    /// Whether the page must start the search, because the site cannot do so in the background.
+    pub is_due: bool,
+    /// The number of states that the last search found.
+    states: Option<u64>,
     /// The cost of a check, if one can be started.
     cost: Option<String>,
     properties: Vec<Standing>,
     /// For each property whose run was searched for: its index, and the path and banner, or no path and the reason.
-    runs: Vec<(usize, Vec<usize>, String)>,
+    runs: Vec<(usize, Vec<Move>, String)>,
 }
 
 impl Status {
@@ -50,6 +55,8 @@ impl Status {
             verdict,
             detail: detail(case, known),
             searching: known.search.is_some(),
+            is_due: false,
+            states: known.report.as_ref().map(|report| report.unique),
             cost: is_open.then(|| cost(case)),
             properties,
             runs: runs.collect(),

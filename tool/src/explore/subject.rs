@@ -7,12 +7,19 @@ use crate::select::{self, Chosen};
 use crate::{catalog, lessons, resize};
 use maud::Markup;
 use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
 use synod::system::AnySystem;
-use synod_testkit::run::Run;
-use synod_testkit::{Algorithm, Case, Lesson};
+use synod_testkit::run::{Move, Run};
+use synod_testkit::{Algorithm, Case, Lesson, showcase, view};
 
-/// The maximum number of steps of a run, all of which are in its URL.
-const STEPS_MAX: usize = 5_000;
+/// The maximum number of steps of a run, all of whose states are in memory.
+const STEPS_MAX: usize = 20_000;
+
+/// The maximum number of states in a response, unless it is a lesson.
+pub const FRAMES_MAX: usize = 200;
+
+/// The maximum number of events by which one request extends a run, so that the page stays responsive.
+const EVENTS_MAX: usize = 40;
 
 pub struct Subject {
     /// `NAME/SYSTEM` or `lessons/NAME`.
@@ -29,7 +36,7 @@ impl Subject {
     /// Finds a lesson or a system. `sizes` is empty, or has the format of `--set`.
     pub fn find(algorithms: &[Algorithm], name: &str, sizes: &str) -> Result<Self, Refusal> {
         let lesson = lessons::find(name)?;
-        let chosen = opening(algorithms, lesson.map_or(name, |lesson| lesson.system), soak)?;
+        let chosen = opening(algorithms, lesson.map_or(name, |lesson| lesson.system), for_play)?;
         let (system, siblings) = (chosen.name(), chosen.algorithm.systems.iter().map(|case| case.name).collect());
         if let Some(lesson) = lesson {
             let (run, narration) = lessons::run(algorithms, lesson)?;
@@ -49,13 +56,19 @@ impl Subject {
     }
 
     /// Returns the run with this path. The empty path selects the lesson's run, or else the initial state.
-    pub fn run(&self, path: &[usize]) -> Result<Run, Refusal> {
-        limit_steps(path)?;
-        let default = self.lesson.as_ref().map_or(&[0][..], |(_, run, _)| &run.path);
+    /// With `until`, it continues with the events up to that time.
+    pub fn run(&self, path: &[&str], until: Option<Duration>) -> Result<Run, Refusal> {
+        let path = moves(path)?;
+        let default = self.lesson.as_ref().map_or(vec![Move::Choice(0)], |(_, run, _)| run.moves());
         let mut recent = self.recent.lock().unwrap_or_else(PoisonError::into_inner);
-        let run = recent.branch(if path.is_empty() { default } else { path });
-        let run = run.ok_or_else(|| Refusal("This system has no run with these steps.".to_string()))?;
-        if !recent.path.starts_with(&run.path) {
+        let mut run = recent.with_moves(if path.is_empty() { &default } else { &path }).map_err(Refusal)?;
+        for _ in run.path.len()..STEPS_MAX.min(run.path.len() + EVENTS_MAX) {
+            if run.last().scheduled().is_none_or(|(due, _)| Some(due) > until) {
+                break;
+            }
+            run.make(Move::Next).map_err(Refusal)?;
+        }
+        if !recent.moments.get(run.moments.len() - 1).is_some_and(|moment| std::ptr::eq(&**moment, run.last())) {
             recent.clone_from(&run);
         }
         Ok(run)
@@ -68,9 +81,11 @@ impl Subject {
             None => (self.title(), self.case.about.to_string()),
         };
         let home = if self.lesson.is_some() { "/algorithms".to_string() } else { format!("/algorithms#{}", self.name) };
-        let mut page = Page::new(&title, &about, run);
+        let whole = self.lesson.as_ref().map_or(0, |(_, run, _)| run.path.len());
+        let mut page = Page::since(&title, &about, run, run.path.len().saturating_sub(FRAMES_MAX.max(whole)));
+        page.links = self.lesson.as_ref().map(|(lesson, ..)| links(lesson)).unwrap_or_default();
         (page.home, page.at) = (Some(home.as_str()), at);
-        page.lesson = self.lesson.as_ref().map(|(_, run, narration)| (&run.path[..], &narration[..]));
+        page.lesson = self.lesson.as_ref().map(|(_, run, narration)| (run.moves(), &narration[..]));
         let parameters = if self.lesson.is_none() { self.case.system.parameters() } else { &[] };
         let parameters = parameters.iter().map(|it| (it.name(), it.value(), *it.range().start(), *it.range().end()));
         let Subject { name, system, siblings, .. } = self;
@@ -86,7 +101,7 @@ pub fn describe(lesson: &Lesson) -> String {
 }
 
 /// Returns the address of the state at the end of a run.
-pub fn address(name: &str, system: &AnySystem, path: &[usize]) -> String {
+pub fn address(name: &str, system: &AnySystem, path: &[Move]) -> String {
     let address = path.iter().fold(format!("/{name}"), |address, index| format!("{address}/{index}"));
     let sizes = Vec::from_iter(system.parameters().iter().map(|it| format!("{}={}", it.name(), it.value())));
     if sizes.is_empty() { address } else { format!("{address}?set={}", sizes.join(",")) }
@@ -103,13 +118,30 @@ pub fn opening<'a>(
     Ok(Chosen { case: preferred(first.algorithm).filter(|_| !is_named).unwrap_or(first.case), ..first })
 }
 
-fn soak(algorithm: &Algorithm) -> Option<&Case> {
-    algorithm.systems.iter().find(|case| case.system.is_soak())
+fn for_play(algorithm: &Algorithm) -> Option<&Case> {
+    algorithm.systems.iter().find(|case| view::playground(&case.system).is_some()).or(showcase::of(algorithm))
 }
 
-pub fn limit_steps(path: &[usize]) -> Result<(), Refusal> {
-    if path.len() > STEPS_MAX + 1 {
-        return Err(Refusal(format!("A run can have at most {STEPS_MAX} steps.")));
+fn links(lesson: &Lesson) -> Vec<(String, String)> {
+    let mut links = Vec::from_iter(lesson.links.iter().map(|(text, address)| (text.to_string(), address.to_string())));
+    let next = catalog::get().lessons.iter().skip_while(|it| it.name != lesson.name).nth(1);
+    links.extend(next.map(|next| (format!("Next: {}", next.title), format!("/lessons/{}", next.name))));
+    links
+}
+
+fn moves(path: &[&str]) -> Result<Vec<Move>, Refusal> {
+    let mut moves = Vec::new();
+    for text in path {
+        let (next, count) = Move::parse(text).ok_or_else(|| Refusal(format!("\"{text}\" is not a step")))?;
+        limit_steps(moves.len().saturating_add(count))?;
+        moves.resize(moves.len() + count, next);
+    }
+    Ok(moves)
+}
+
+pub fn limit_steps(states: usize) -> Result<(), Refusal> {
+    if states > STEPS_MAX + 1 {
+        return Err(Refusal(format!("A run can have at most {STEPS_MAX} steps. Go back, or start again.")));
     }
     Ok(())
 }

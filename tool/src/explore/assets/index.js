@@ -11,7 +11,7 @@ function filterIndex(query) {
   for (const section of document.querySelectorAll("section")) {
     section.hidden = !section.querySelector("[data-names]:not([hidden])");
   }
-  byId("matches").textContent = ["lesson", "algorithm", "counterexample"]
+  byId("matches").textContent = ["lesson", "algorithm", "counterexample", "topic"]
     .filter((kind) => document.querySelector(`.${kind}`))
     .map((kind) => counted(document.querySelectorAll(`.${kind}:not([hidden])`).length, kind))
     .join(", ");

@@ -5,7 +5,8 @@ function startPlayer(page) {
   const player = new Player(page);
   byId("title").textContent = page.title;
   fill(byId("about"), [page.about], { title: page.about });
-  Object.assign(byId("home"), { href: page.home ?? "", hidden: !page.home });
+  Object.assign(byId("home"), { href: server.link(page.home ?? ""), hidden: !page.home });
+  fill(byId("links"), page.links.map(([text, address]) => html("a", { href: server.link(address) }, text)));
   for (const control of document.querySelectorAll(".live")) control.toggleAttribute("hidden", !page.live);
   if (!player.frame.processes.length) {
     byId("explorer").classList.add("no-processes");
@@ -13,16 +14,24 @@ function startPlayer(page) {
       byId(id).ariaLabel = byId(id).children[0].textContent = name;
     }
   }
+  const layout = byId("explorer").classList;
+  const hasConsole = player.isPlayground && !!page.live;
+  layout.toggle("is-lesson", !!page.lesson);
+  layout.toggle("has-console", hasConsole);
+  layout.toggle("has-partition", player.frames.some((frame) => frame.world?.blocked.length));
+  byId("show-details").hidden = !layout.toggle("is-simple", !!page.lesson || hasConsole);
+  if (hasConsole) startConsole(player);
   const actions = {
     first: () => player.seek(0),
-    back: () => player.act(() => player.show(player.at - 1)),
-    forward: () => player.act(() => player.show(player.at + 1)),
-    play: () => player.playback ? player.pause() : player.play(),
-    random: () => page.live && player.act(() => player.take(randomChoice(player))),
-    check: () => player.enqueue(() => player.toggleCheck()),
+    back: () => player.act(() => skip(player, -1)),
+    forward: () => player.act(() => skip(player, 1)),
+    play: () => player.playback ? player.pause() : play(player),
+    random: () => page.live && player.act(() => player.isPlayground ? skip(player, 1) : takeRandomStep(player)),
+    check: () => player.enqueue(() => player.check.toggle()),
     partition: () => partitionMenu(player),
-    heal: () => {
-      player.side.clear();
+    heal: () => player.intervene(() => player.partition([])),
+    "show-details": () => {
+      byId("show-details").ariaPressed = String(!layout.toggle("is-simple"));
       player.draw();
     },
     "show-state": () => showState(player, input("filter").value),
@@ -38,19 +47,38 @@ function startPlayer(page) {
     End: () => player.seek(Infinity),
     ArrowLeft: actions.back,
     ArrowRight: actions.forward,
+    PageUp: actions.back,
+    PageDown: actions.forward,
+    " ": actions.forward,
     p: actions.play,
     r: actions.random,
     s: actions["show-state"],
   });
   addEventListener("resize", () => player.draw());
+  addEventListener(
+    "pointerdown",
+    ({ target }) => player.isPressed = target instanceof Element && !!target.closest("main button, rect"),
+  );
+  for (const event of ["pointerup", "pointercancel", "contextmenu"]) {
+    addEventListener(event, () => player.isPressed = false);
+  }
+  const at = parseInt(player.query.get("at") ?? "") || page.at;
+  if (player.frames[at]) player.at = at;
   player.draw();
-  player.enqueue(() => player.show(player.at)).then(() => player.followCheck());
+  player.enqueue(() => player.show(at)).then(() => player.check.follow());
+  const side = player.query.get("partition")?.split(",").map(Number);
+  if (side) player.enqueue(() => player.partition(player.sides.map((_, id) => +side.includes(id))));
 }
 
 /** @param {Record<string, () => unknown>} keys */
 function bindKeys(keys) {
+  // Space must still press a control that was reached with the keyboard.
+  let usesTab = false;
+  addEventListener("pointerdown", () => usesTab = false);
   addEventListener("keydown", (event) => {
-    const isTaken = document.querySelector("dialog[open]") || document.activeElement?.matches("select");
+    usesTab ||= event.key === "Tab";
+    const controls = `select, #line${usesTab && event.key === " " ? ", button, input" : ""}`;
+    const isTaken = document.querySelector("dialog[open]") || document.activeElement?.matches(controls);
     if (isTaken || event.altKey || event.ctrlKey || event.metaKey || !keys[event.key]) return;
     event.preventDefault();
     keys[event.key]();

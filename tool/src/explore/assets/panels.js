@@ -9,31 +9,37 @@ const VERBS = { lose: "drop", stop: "crash permanently", recover: "restart", cor
 function drawStep(player) {
   const { at, frame: { step }, page } = player;
   byId("step-number").textContent = `Step ${at} of ${page.path.length - 1}`;
-  const found = player.status?.runs.find(([, path]) => String(path) === String(page.path));
+  const found = player.check.status?.runs.find(([, path]) => String(path) === String(page.path));
   const banner = found?.[2] ?? page.banner;
   const clicks = player.frame.processes.length
     ? ", choose a step, or click a process or a message"
     : " or choose a step";
-  const hint = page.live ? ` Press Play${clicks}.` : "";
-  const nextStart = { href: player.address(`/${(page.path[0] + 1) % page.initial_states}`) };
+  const hint = page.lesson ? " Press Space for the next step." : page.live ? ` Press Play${clicks}.` : "";
+  const nextStart = { href: player.address(`/${(Number(page.path[0]) + 1) % page.initial_states}`) };
   const texts = player.isInLesson && page.lesson?.[1].slice(0, at + 1) || [];
   const last = texts.findLastIndex(Boolean);
   const narration = last > 0 && last < at ? `After step ${last}: ${texts[last]}` : texts[last];
+  fill(byId("problem"), [player.problem && html("p", { class: "bad", role: "alert" }, player.problem)]);
   const details = [...step?.effects ?? [], ...step && sentence(step) !== step.text ? [["step", step.text]] : []];
   const effects = details.flatMap(([kind, text]) => [html("dt", {}, kind), html("dd", {}, text)]);
   fill(byId("step"), [
-    player.problem && html("p", { class: "bad", role: "alert" }, player.problem),
     banner && html("p", { class: "banner" }, banner),
     narration && html("p", { id: "narration", class: player.narration ? "banner" : "banner quiet" }, narration),
-    page.lesson && !player.isInLesson && html("a", { href: `/${page.live?.name}` }, "Return to the lesson"),
+    page.lesson && !player.isInLesson &&
+    html("a", { href: server.link(`/${page.live?.name}`) }, "Return to the lesson"),
     html("p", { id: "sentence" }, step ? sentence(step) : `The initial state.${hint}`),
     !step && page.initial_states > 1 && html("a", nextStart, `Show the next of ${page.initial_states} initial states`),
     html("dl", {}, ...effects),
   ]).scrollTop = 0;
 }
 
-/** Shortens a delivery, whose text is `SENDER → RECEIVER  MESSAGE`. @param {Step} step */
+/** Shortens a step. The text of a delivery is `SENDER → RECEIVER  MESSAGE`. @param {Step} step */
 function sentence({ kind, text, label }) {
+  if (kind === "request" && !text.includes(", but the process")) {
+    return `${text.split(" is asked to ")[0]} is asked to ${label}`;
+  }
+  if (kind === "timeout") return shortened(text.replace(/: (Layer\()?\(\)\)?$/, ""), 200);
+  if (kind === "lie") return `${text.match(/^.*? → .*?(?= {2})/)?.[0]}: ${label}, a Byzantine message.`;
   const parts = text.match(/^(.*?)(p\d.*?) → (.*?) {2}.*?(, (?:and a copy stays|but the process) .*)?$/);
   if (!parts || !["deliver", "duplicate"].includes(kind)) return shortened(text, 200);
   const [, time, sender, receiver, rest = ""] = parts;
@@ -45,7 +51,9 @@ function choiceButton(player, choice) {
   const { kind, from, process, label } = choice;
   const ends = `${from === null ? "" : `p${from} → `}p${process}`;
   const isBrief = process !== null && !choice.crashes && !["request", "lie"].includes(kind);
-  const text = isBrief ? `${ends} ${label === kind ? "" : label}` : choice.text.replace(" is asked to", "");
+  const text = isBrief
+    ? `${ends} ${label === kind || kind === "corrupt" ? "" : label}`
+    : choice.text.replace(" is asked to", "");
   const take = () => {
     dialog("menu").close();
     player.choose(choice);
@@ -69,7 +77,7 @@ function drawNext(player) {
   shown.sort((a, b) => +isNext(b) - +isNext(a) || +player.isDuplicate(a) - +player.isDuplicate(b));
   const items = page.live
     ? shown.map((choice) => choiceButton(player, choice))
-    : page.frames.slice(at + 1).map(({ step }, ahead) =>
+    : player.frames.slice(at + 1).map(({ step }, ahead) =>
       button({}, () => player.seek(at + 1 + ahead), html("b", {}, `${step?.kind} `), shortened(step?.text ?? "", 70))
     );
   const none = page.live ? "No step is enabled, apart from any faults." : "The run ends here.";
@@ -80,11 +88,14 @@ function drawNext(player) {
 function drawProperties(player) {
   const { verdicts, outside } = player.frame;
   const rows = player.page.properties.map(([name, kind], index) => {
-    const [here, checked] = [verdicts[index], player.status?.properties[index]];
+    const [here, checked] = [verdicts[index], player.check.status?.properties[index]];
     // One state cannot satisfy a liveness property.
     const isMet = here.startsWith("reached") || here.startsWith("holds") && ["always", "finally"].includes(kind);
     const mark = here.startsWith("VIOLATED") ? "bad" : isMet ? "good" : "open";
-    const link = { href: player.address("", [`run=${index}`]), class: checked?.is_found ? "" : "expected" };
+    const link = {
+      href: server.link(player.address("", [`run=${index}`])),
+      class: checked?.is_found ? "" : "expected",
+    };
     const row = html(
       "p",
       {},
@@ -98,7 +109,7 @@ function drawProperties(player) {
 }
 
 /** @param {Player} player */
-function drawVerdict({ frame: { outside }, status }) {
+function drawVerdict({ frame: { outside, verdicts }, check: { status }, page }) {
   if (outside) {
     fill(byId("verdict"), [html("span", { class: "outside" }, `Outside the checked region: ${outside}`)]);
   } else if (status) {
@@ -106,7 +117,8 @@ function drawVerdict({ frame: { outside }, status }) {
     const verdict = html("span", { class: `verdict ${mark}${is_found ? "" : " expected"}` }, `${SIGNS[mark]} ${words}`);
     fill(byId("verdict"), [verdict, " ", html("small", {}, status.detail)]);
   } else {
-    fill(byId("verdict"), []);
+    const violated = page.properties.filter((_, index) => verdicts[index].startsWith("VIOLATED")).slice(0, 1);
+    fill(byId("verdict"), violated.map(([name]) => html("b", { class: "bad" }, `${SIGNS.bad} ${name} `)));
   }
   fill(byId("check"), [status?.searching ? "Stop" : "Run the model checker"], { title: status?.cost ?? "" });
   byId("check").hidden = !status?.searching && !status?.cost;
@@ -114,7 +126,7 @@ function drawVerdict({ frame: { outside }, status }) {
 
 /** @param {Player} player @param {string} title @param {Child[]} items */
 function showMenu(player, title, items) {
-  player.pause();
+  if (!player.playback?.isTimed) player.pause();
   byId("menu-title").textContent = title;
   fill(byId("menu-items"), items);
   dialog("menu").showModal();
@@ -132,12 +144,14 @@ function systemMenu(player) {
   form.onsubmit = (event) => {
     event.preventDefault();
     const values = [...form.querySelectorAll("input")].map((size) => `${size.name}=${size.valueAsNumber}`);
-    location.href = `/${live?.name}?set=${values}`;
+    location.href = server.link(`/${live?.name}?set=${values}`);
   };
-  const links = live?.siblings.map((name) => html("a", { href: `/${live.system.split("/")[0]}/${name}` }, name));
+  const links = live?.siblings.map((name) =>
+    html("a", { href: server.link(`/${live.system.split("/")[0]}/${name}`) }, name)
+  );
   showMenu(player, live?.system ?? "System", [
     html("p", {}, about),
-    html("ul", {}, ...assumptions.map((line) => html("li", {}, line))),
+    !player.isPlayground && html("ul", {}, ...assumptions.map((line) => html("li", {}, line))),
     sizes.length > 0 && form,
     !!links?.length && html("p", { class: "siblings" }, "All systems of this algorithm:", ...links),
   ]);

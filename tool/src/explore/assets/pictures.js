@@ -2,7 +2,7 @@
 
 /** @param {Player} player */
 function drawProcesses(player) {
-  const { processes, step, environment } = player.frame;
+  const { processes, frame: { step, environment } } = player;
   if (!processes.length) {
     fill(byId("processes"), [
       html("div", { class: "blocks" }, ...stateLines(environment, player.previous.environment)),
@@ -12,25 +12,31 @@ function drawProcesses(player) {
   const blocks = processes.flatMap((process) => process.picture?.blocks ?? []);
   const times = blocks.flatMap(({ interval }) => interval ? [interval[1], interval[2]] : []);
   const axis = [Math.min(...times), Math.max(...times)];
+  const indices = visibleIndices(blocks);
   const rows = processes.map((process, id) => {
     const before = player.previous.processes[id];
     const old = before.picture?.blocks.map((block) => JSON.stringify(block)) ?? [];
     const parts = process.picture?.blocks.map((block) => {
-      const element = drawBlock(block, axis);
+      const element = drawBlock(block, axis, indices);
       element.classList.toggle("changed", !old.includes(JSON.stringify(block)));
       return element;
     });
     const status = process.status !== "up" && html("span", { class: "bad" }, process.status);
-    const hasLines = !parts?.length || process.status === "panicked";
+    const results = process.results.slice(player.isPlayground && processes.length > 3 ? -1 : -3)
+      .map(([at, text]) =>
+        html("span", { class: `result ${at === player.at ? "changed" : ""}` }, `⇒ ${shortened(text, 90)}`)
+      );
+    const hasLines = !parts || !parts.length && !player.isPlayground || process.status === "panicked";
     return html(
       "article",
       { class: `${process.status} ${step?.process === id ? "current" : ""}` },
-      html("h3", { class: player.roleColor(process) }, html("b", {}, `p${id} `), process.picture?.role, " ", status),
-      html("div", { class: "blocks" }, ...hasLines ? stateLines(process.lines, before.lines) : parts),
+      html("h3", { class: roleColor(process) }, html("b", {}, `p${id} `), process.picture?.role, " ", status),
+      html("div", { class: "blocks" }, ...hasLines ? stateLines(process.lines, before.lines) : parts, ...results),
     );
   });
   const panel = fill(byId("processes"), rows);
   const row = rows[step?.process ?? 0];
+  if (!row || player.playback?.isTimed) return;
   const bottom = row.offsetTop + row.offsetHeight - panel.clientHeight;
   panel.scrollTop = Math.min(row.offsetTop, Math.max(panel.scrollTop, bottom));
 }
@@ -41,10 +47,10 @@ function stateLines(lines, before) {
   return lines.map((line) => html("code", { class: old.has(line) ? "line" : "line changed" }, line));
 }
 
-/** @param {Block} block @param {number[]} axis @returns {Element} */
-function drawBlock({ badge, cut, row, log, table, ring, interval }, axis) {
+/** @param {Block} block @param {number[]} axis @param {number[]} indices @returns {Element} */
+function drawBlock({ badge, cut, row, log, table, ring, interval }, axis, indices) {
   if (row) return html("span", { title: row[1] }, html("small", {}, `${row[0]} `), shortened(row[1], 120));
-  if (log) return drawLog(log);
+  if (log) return log[3] === null ? drawLog(log) : drawNumberedLog(log, indices);
   if (table) return drawTable(...table);
   if (ring) return drawRing(ring);
   if (interval) return drawInterval(interval, axis);
@@ -65,6 +71,30 @@ function drawLog([name, cells, markers]) {
   return html("div", { class: markers.length ? "log marked" : "log" }, ...parts);
 }
 
+/** Returns the indices that all numbered logs show: the last that fit. @param {Block[]} blocks */
+function visibleIndices(blocks) {
+  const spans = blocks.flatMap(({ log }) => log && log[3] !== null ? [log[3], log[3] + log[1].length] : []);
+  const panel = byId("processes");
+  const room = Math.max(2, Math.floor((panel.clientWidth / parseFloat(getComputedStyle(panel).fontSize) - 13) / 5.4));
+  const end = Math.max(...spans);
+  const first = Math.max(Math.min(...spans), end - room);
+  return Array.from({ length: Math.max(1, end - first) }, (_, offset) => first + offset);
+}
+
+/** @param {Log} log @param {number[]} indices */
+function drawNumberedLog([name, cells, markers, first], indices) {
+  const skipped = indices[0] - (first ?? 0);
+  /** @type {Log[1]} */
+  const shown = indices.map((_, at) => cells[skipped + at] ?? [skipped + at < 0 ? "snapshot" : "", 0]);
+  const element = drawLog([name, shown, markers.map(([text, after]) => [text, Math.max(0, after - skipped)]), null]);
+  element.classList.add("numbered");
+  element.querySelectorAll(".cell").forEach((cell, at) => {
+    cell.setAttribute("data-index", String(indices[at]));
+    cell.classList.toggle("empty", !cells[skipped + at]);
+  });
+  return element;
+}
+
 /** @param {string[]} headings @param {string[][]} rows */
 function drawTable(headings, rows) {
   /** @type {(tag: string, cells: string[]) => HTMLElement} */
@@ -74,13 +104,16 @@ function drawTable(headings, rows) {
 
 /** @param {[string, boolean][]} points */
 function drawRing(points) {
+  const radius = Math.max(25, 4 * points.length);
+  const middle = radius + 13;
   const dots = points.flatMap(([name, isHighlighted], index) => {
     const angle = 2 * Math.PI * index / points.length;
-    const [x, y] = [36 + 25 * Math.sin(angle), 36 - 25 * Math.cos(angle)];
-    const dot = svg("circle", { cx: x, cy: y, r: 10, class: color(isHighlighted ? 2 : 0) });
+    const [x, y] = [middle + radius * Math.sin(angle), middle - radius * Math.cos(angle)];
+    const dot = svg("circle", { cx: x, cy: y, r: 12, class: color(isHighlighted ? 2 : 0) });
     return [dot, svg("text", { x, y: y + 4 }, name)];
   });
-  return svg("svg", { class: "ring", width: 72, height: 72 }, svg("circle", { cx: 36, cy: 36, r: 25 }), ...dots);
+  const attributes = { class: "ring", width: `${middle / 6.5}em`, viewBox: `0 0 ${2 * middle} ${2 * middle}` };
+  return svg("svg", attributes, svg("circle", { cx: middle, cy: middle, r: radius }), ...dots);
 }
 
 /** @param {[string, number, number]} interval @param {number[]} axis */

@@ -1,39 +1,64 @@
 // Moves along a run, extends it with steps from the server, and keeps the URL current.
 
+/** The number of earlier states that are loaded with a state, for the diagram. */
+const CONTEXT = 100;
+
 class Player {
   /** @param {Page} page */
   constructor(page) {
     this.page = page;
-    const query = new URLSearchParams(page.live ? location.search : location.hash.slice(1));
-    this.at = this.clamp(parseInt(query.get("at") ?? "") || page.at);
-    /** One side of the user's partition. It only holds messages back, so the run remains one of the system. */
-    this.side = new Set(query.get("partition")?.split(",").map(Number));
-    /** The index of the property whose run the server is searching for. */
-    this.wanted = query.get("run");
-    this.status = page.live?.status;
+    this.query = new URLSearchParams(page.live ? server.query() : location.hash.slice(1));
+    /** The states of the run. Those of a long run are loaded on demand. @type {Frame[]} */
+    this.frames = [];
+    this.store(page.frames, page.path.length - page.frames.length);
+    this.at = page.path.length - 1;
+    /** The simulated time in microseconds. During playback it is between two events. */
+    this.time = 0;
+    /** The user's partition of a stateright model, which has no such step. @type {number[]} */
+    this.modelSides = [];
+    this.check = new Check(this);
     this.problem = "";
-    /** @type {string[]} */
-    this.roles = [];
-    /** Identifies the current playback. @type {object | null} */
+    /** Identifies the current playback. @type {{isTimed: boolean} | null} */
     this.playback = null;
+    /** Functions that move the drawing to a simulated time. @type {((time: number) => void)[]} */
+    this.animations = [];
+    this.isPressed = false;
+    this.lastSaved = 0;
     this.queue = Promise.resolve();
-    page.frames.forEach((frame, at) => this.complete(frame, at));
   }
 
   get frame() {
-    return this.page.frames[this.at];
+    return this.frames[this.at];
   }
 
   get previous() {
-    return this.page.frames[Math.max(0, this.at - 1)];
+    return this.frames[this.at - 1] ?? this.frame;
+  }
+
+  /** The processes, without the spare ones that have not been added. */
+  get processes() {
+    const { processes, messages } = this.frame;
+    const last = processes.findLastIndex((it, id) =>
+      it.picture?.role !== "spare" || messages.some(({ to }) => to === id)
+    );
+    return processes.slice(0, this.isPlayground ? last + 1 : Infinity);
   }
 
   get isAtEnd() {
     return this.at === this.page.path.length - 1;
   }
 
+  get isPlayground() {
+    return this.page.playback.examples.length > 0;
+  }
+
   get isInLesson() {
-    return this.page.path.every((index, at) => at > this.at || this.page.lesson?.[0][at] === index);
+    return this.page.path.every((move, at) => at > this.at || this.page.lesson?.[0][at] === move);
+  }
+
+  /** A redraw would replace the element that is being clicked, or outdate an open menu. */
+  get isHeld() {
+    return this.isPressed || !!document.querySelector("dialog[open]");
   }
 
   get narration() {
@@ -44,13 +69,20 @@ class Player {
     return Number(input("speed").value);
   }
 
+  get sides() {
+    return this.frame.world?.sides ?? this.frame.processes.map((_, id) => this.modelSides[id] ?? 0);
+  }
+
   get choices() {
-    return this.frame.choices?.filter((it) => it.kind === "lose" || !this.separates(it.from, it.process)) ?? [];
+    const count = this.processes.length;
+    const visible = this.frame.choices?.filter((it) => !this.isPlayground || (it.process ?? 0) < count) ?? [];
+    return visible.filter((it) => it.kind === "lose" || !this.separates(it.from, it.process));
   }
 
   /** @param {number | null} from @param {number | null} to */
   separates(from, to) {
-    return from !== null && to !== null && this.side.has(from) !== this.side.has(to);
+    if (from === null || to === null) return false;
+    return this.frame.world ? isBlocked(this.frame, from, to) : (this.sides[from] ?? 0) !== (this.sides[to] ?? 0);
   }
 
   /** @param {Choice} choice */
@@ -58,21 +90,32 @@ class Player {
     return messages.length > 0 && messages.every((index) => this.frame.messages[index].duplicate);
   }
 
-  /** @param {Process} process */
-  roleColor({ picture }) {
-    return color(this.roles.indexOf(picture?.role ?? ""));
+  /** @param {string} label */
+  isBackground(label) {
+    return this.page.playback.background.some((start) => label.startsWith(start));
   }
 
-  /** @param {number} at */
-  clamp(at) {
-    return Math.max(0, Math.min(at, this.page.path.length - 1));
+  /** Returns whether a step is periodic traffic without a visible effect. @param {number} at @returns {boolean} */
+  isRoutine(at) {
+    const [frame, before] = [this.frames[at], this.frames[at - 1]];
+    const step = frame?.step;
+    if (!step || !before || step.indications.length || this.page.lesson?.[1][at]) return false;
+    if (this.page.path[at] === "n" && step.kind === "lose" && this.isRoutine(step.arrow?.[2] ?? 0)) return true;
+    const isPeriodic = this.isPlayground ? step.kind === "timeout" : this.page.lesson && step.kind === "tick";
+    if (!isPeriodic && !this.isBackground(step.label)) return false;
+    const [now, then] = [frame, before].map((it) => JSON.stringify(it.processes[step.process ?? 0].picture));
+    /** @type {(message: Message) => boolean} */
+    const isQuiet = ({ label, from, to }) =>
+      this.isBackground(label) || isBlocked(frame, from, to) || frame.processes[to]?.status !== "up";
+    return now === then && frame.messages.every((it) => it.sent < at || isQuiet(it));
   }
 
-  /** Fills in the processes that the server omits because they are unchanged. @param {Frame} frame @param {number} at */
-  complete(frame, at) {
-    frame.processes = frame.processes.map((process, id) => process ?? this.page.frames[at - 1].processes[id]);
-    this.roles = [...new Set([...this.roles, ...frame.processes.map(({ picture }) => picture?.role ?? "")])];
-    return frame;
+  /** Fills in the unchanged processes, which the server omits. @param {Frame[]} frames @param {number} first */
+  store(frames, first) {
+    for (const [offset, frame] of frames.entries()) {
+      frame.processes = frame.processes.map((process, id) => process ?? frames[offset - 1].processes[id]);
+      this.frames[first + offset] = frame;
+    }
   }
 
   /** @param {string} path @param {(string | false)[]} parameters */
@@ -80,15 +123,6 @@ class Player {
     const sizes = this.page.live?.parameters.map(([name, value]) => `${name}=${value}`).join();
     const query = [sizes && `set=${sizes}`, ...parameters].filter(Boolean).join("&");
     return `/${this.page.live?.name}${path}${query && "?"}${query}`;
-  }
-
-  /** @param {string} path @param {string} method */
-  async request(path, method = "GET") {
-    const response = await fetch(this.address(path), { method }).catch(() => null);
-    if (!response) throw new Error("The Explorer's server does not respond. Start it again to continue.");
-    if (response.ok) return response;
-    const refusal = new DOMParser().parseFromString(await response.text(), "text/html");
-    throw new Error((refusal.getElementById("why") ?? refusal.body).textContent ?? "");
   }
 
   /** Runs actions one at a time, and shows their errors. @param {() => unknown} action */
@@ -106,6 +140,12 @@ class Player {
     this.enqueue(action);
   }
 
+  /** Makes a move of the user, during which simulated time keeps running. @param {() => unknown} action */
+  intervene(action) {
+    if (!this.playback?.isTimed) this.pause();
+    this.enqueue(action);
+  }
+
   /** @param {number} at */
   seek(at) {
     this.act(() => this.show(at));
@@ -114,101 +154,91 @@ class Player {
   /** @param {Choice} choice */
   choose(choice) {
     // A double click must not apply the index to the next state.
-    this.act(() => this.choices.includes(choice) && this.take(choice));
+    this.intervene(() => this.choices.includes(choice) && this.take(choice.index));
   }
 
-  /** @param {number[]} path @returns {Promise<Frame>} */
-  async load(path) {
-    return (await this.request(`/.frame/${path.join("/")}`)).json();
+  /** @param {Move[]} path @param {number} first @param {number} [until] @returns {Promise<Frame[]>} */
+  async load(path, first, until) {
+    if (!this.frame.world) return [JSON.parse(await request(this.address(`/.frame${pathText(path)}`)))];
+    const parameters = [`from=${first}`, until !== undefined && `until=${Math.floor(until)}`];
+    return JSON.parse(await request(this.address(`/.frames${pathText(path)}`, parameters)));
   }
 
   /** @param {number} wanted */
   async show(wanted) {
-    const [at, { frames, path, live }] = [this.clamp(wanted), this.page];
-    if (live) frames[at].choices ??= (await this.load(path.slice(0, at + 1))).choices;
+    const { path, live } = this.page;
+    const at = Math.max(0, Math.min(wanted, path.length - 1));
+    let first = Math.max(0, at - CONTEXT);
+    while (first < at && this.frames[first]) first++;
+    if (live && (first < at || !this.frames[at]?.choices)) {
+      this.store(await this.load(path.slice(0, at + 1), first), first);
+    }
     const isNext = at === this.at + 1;
     // An open menu offers the steps of the state that it was opened in.
-    if (at !== this.at) dialog("menu").close();
+    if (at !== this.at && !byId("sides")) dialog("menu").close();
     [this.at, this.problem] = [at, ""];
+    this.time = this.frame.world?.now ?? 0;
     this.draw(isNext);
   }
 
-  /** @param {Choice | undefined} choice */
-  async take(choice) {
-    if (!choice) throw new Error("Only faults, duplicates and restarts remain. Choose one, or select Random faults.");
-    const next = this.at + 1;
-    if (this.page.path[next] !== choice.index) {
-      const path = [...this.page.path.slice(0, next), choice.index];
-      this.page.frames.splice(next, Infinity, this.complete(await this.load(path), next));
-      [this.page.path, this.wanted] = [path, null];
-    }
-    await this.show(next);
+  /** Replaces the rest of the run. @param {Move} move @param {Frame[]} frames the states after it and later events */
+  append(move, frames) {
+    this.page.path.splice(this.at + 1, Infinity, move, ...frames.slice(1).map(() => "n"));
+    this.frames.length = this.at + 1;
+    this.store(frames, this.at + 1);
+    this.check.wanted = null;
   }
 
-  /** Moves a process across the partition. Drops the later steps, which may cross it. @param {number} id */
-  changeSide(id) {
-    if (!this.side.delete(id)) this.side.add(id);
-    this.page.path.length = this.page.frames.length = this.at + 1;
+  /** @param {Move} move @param {number} [until] */
+  preview(move, until) {
+    return this.load([...this.page.path.slice(0, this.at + 1), move], this.at + 1, until);
+  }
+
+  /** @param {Move} move */
+  async take(move) {
+    if (this.page.path[this.at + 1] !== move) this.append(move, await this.preview(move));
+    await this.show(this.at + 1);
+  }
+
+  /** @param {number[]} sides */
+  async partition(sides) {
+    if (this.frame.world) return await this.take(`p${sides.join("")}`);
+    this.modelSides = sides;
+    // The later steps may cross the partition.
+    this.page.path.length = this.frames.length = this.at + 1;
     this.draw();
   }
 
-  /** Plays the rest of the run. At its end, continues with random steps, or without a server starts again. */
-  async play() {
-    const playback = this.playback = {};
-    byId("play").textContent = "Pause";
-    await this.queue;
-    const isRandom = this.isAtEnd && this.page.live;
-    const advance = () => isRandom ? this.take(randomChoice(this)) : this.show(this.isAtEnd ? 0 : this.at + 1);
-    const violations = (/** @type {Frame} */ frame) => frame.verdicts.filter((it) => it.startsWith("VIOLATED")).length;
-    while (this.playback === playback) {
-      await this.enqueue(advance);
-      if (isRandom ? violations(this.frame) > violations(this.previous) : this.isAtEnd) this.pause();
-      await new Promise((wake) => setTimeout(wake, (900 + 45 * this.narration.length) / this.speed));
-    }
-  }
-
   pause() {
+    const wasTimed = this.playback?.isTimed;
     this.playback = null;
     byId("play").textContent = "Play";
-  }
-
-  /** Follows a check until it ends, and then opens the run that was asked for. */
-  async followCheck() {
-    const wasSearching = this.status?.searching;
-    while (this.status?.searching && !this.problem) {
-      await new Promise((wake) => setTimeout(wake, 500));
-      await this.enqueue(() => this.loadStatus());
-    }
-    if (this.wanted === null || this.problem) return;
-    if (wasSearching) return location.replace(this.address("", [`run=${this.wanted}`]));
-    this.problem = this.status?.runs.find(([index]) => String(index) === this.wanted)?.[2] ?? "";
-    drawStep(this);
-  }
-
-  async toggleCheck() {
-    this.wanted = null;
-    await this.request(this.status?.searching ? "/stop" : "/search", "POST");
-    await this.loadStatus();
-    this.followCheck();
-  }
-
-  async loadStatus() {
-    this.status = await (await this.request("/.check")).json();
-    drawVerdict(this);
-    if (!this.status?.searching) this.draw();
+    if (wasTimed) this.draw();
   }
 
   draw(isAnimated = false) {
     const focused = document.activeElement;
     const panel = focused?.closest("section > div");
-    for (const draw of [drawVerdict, drawStep, drawNext, drawProperties, drawProcesses, drawDiagram]) draw(this);
+    const panels = [drawVerdict, drawStep, drawNext, drawProperties, drawProcesses, drawDiagram, drawConsole];
+    for (const draw of panels) draw(this);
     drawNetwork(this, isAnimated);
+    this.animate();
     Object.assign(input("position"), { max: this.page.path.length - 1, value: this.at });
     if (focused && !focused.isConnected) {
       (document.getElementById(focused.id) ?? panel?.querySelector("button"))?.focus({ preventScroll: true });
     }
-    const query = [!this.isAtEnd && `at=${this.at}`, this.side.size > 0 && `partition=${[...this.side]}`];
-    const address = this.page.live ? this.address(`/${this.page.path.join("/")}`, query) : `#at=${this.at}`;
+    if (!this.playback || performance.now() > this.lastSaved + 1000) this.saveAddress();
+  }
+
+  animate() {
+    for (const animation of this.animations) animation(this.time);
+  }
+
+  saveAddress() {
+    const side = this.modelSides.flatMap((side, id) => side ? [id] : []);
+    const query = [!this.isAtEnd && `at=${this.at}`, side.length > 0 && `partition=${side}`];
+    const address = this.page.live ? server.link(this.address(pathText(this.page.path), query)) : `#at=${this.at}`;
+    this.lastSaved = performance.now();
     try {
       history.replaceState(null, "", address);
     } catch {

@@ -19,6 +19,29 @@ const LONG_TIMERS = /elect|quorum|suspect|deadline|expir|timeout|votes/i;
 /** @param {Choice} choice */
 const isFault = ({ kind, crashes }) => crashes || !(kind in WEIGHTS || kind === "recover");
 
+const ONLY_FAULTS = "Only faults, duplicates and restarts remain. Choose one, or select Random faults.";
+
+/** @param {Player} player */
+async function takeRandomStep(player) {
+  const choice = randomChoice(player);
+  if (!choice) throw new Error(ONLY_FAULTS);
+  await player.take(choice.index);
+}
+
+/** Takes a fault, a lie or a restart. Each kind is equally likely. @param {Player} player */
+async function takeRandomFault(player) {
+  /** @type {<T>(all: T[]) => T | undefined} */
+  const any = (all) => all[Math.floor(Math.random() * all.length)];
+  // A playground has no budget, so permanent faults would soon end it.
+  const allowed = player.choices.filter((it) => !it.extra && !(player.isPlayground && /stop|corrupt/.test(it.kind)));
+  const faults = allowed.filter((it) =>
+    !it.crashes && (isFault(it) || player.isDuplicate(it) || /lie|recover/.test(it.kind))
+  );
+  const kind = any([...new Set(faults.map((it) => it.kind))]);
+  const fault = any(faults.filter((it) => it.kind === kind));
+  if (fault) await player.take(fault.index);
+}
+
 /** @param {Player} player @returns {Choice | undefined} */
 function randomChoice(player) {
   const choices = player.choices.filter((choice) => !choice.extra);

@@ -55,7 +55,7 @@ pub fn state<'a>(value: &Value<'a>) -> Option<State<'a>> {
 fn process(state: &Value<'_>, index: usize) -> Option<Process<'static>> {
     let own = |name| item(field(state, name)?, index);
     let status = if own("crashed")?.text == "true" { "down" } else { "up" };
-    let mut process = Process { status, picture: None, lines: Vec::new() };
+    let mut process = Process { status, picture: None, results: Vec::new(), lines: Vec::new() };
     lines("state", own("actor_states")?, &mut process.lines);
     for (label, name) in [("stored", "storages"), ("timers", "timers_set"), ("choices", "random_choices")] {
         let value = item(own(name)?, 0).filter(|value| value.text != "{}");

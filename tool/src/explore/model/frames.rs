@@ -6,6 +6,7 @@ use crate::explore::labels::{label, lines};
 use synod::check::{ActionText, Replay, Visit};
 use synod::system::Kind;
 use synod::system::structure::Value;
+use synod_testkit::run::Move;
 
 struct InFlight<'a> {
     envelope: Envelope<'a>,
@@ -40,7 +41,7 @@ pub fn of<'a>(replay: &'a Replay, properties: &[(&str, Kind)]) -> Vec<Frame<'a>>
         let choices = (number + 1 == replay.visits.len())
             .then(|| replay.next.iter().enumerate().map(|(index, text)| network.choice(index, text)).collect());
         let (messages, verdicts) = (network.messages.iter().map(message).collect(), verdicts(visit, properties));
-        frames.push(Frame { step, processes, messages, environment, verdicts, outside, choices });
+        frames.push(Frame { step, processes, messages, environment, verdicts, outside, choices, world: None });
     }
     frames
 }
@@ -72,7 +73,17 @@ impl<'a> Network<'a> {
         let Action { kind, process, envelope, subject } = self.action(text);
         let messages = (0..self.messages.len()).filter(|at| Some(self.messages[*at].envelope) == envelope).collect();
         let (text, from) = (cut(&text.formatted), envelope.map(|(from, ..)| from));
-        Choice { index, kind, text, label: label(subject), process, from, messages, crashes: false, extra: false }
+        Choice {
+            index: Move::Choice(index),
+            kind,
+            text,
+            label: label(subject),
+            process,
+            from,
+            messages,
+            crashes: false,
+            extra: false,
+        }
     }
 
     fn take(&mut self, text: &ActionText, effects: Vec<(&'static str, String)>) -> Taken {
@@ -89,7 +100,7 @@ impl<'a> Network<'a> {
         // An initial message may come from outside the model.
         let arrow = arrow.filter(|(from, ..)| *from < self.actors);
         let process = process.filter(|_| kind != "lose");
-        Taken { kind, text, process, label, arrow, effects, indications: Vec::new() }
+        Taken { kind, text, process, label, arrow, effects, indications: Vec::new(), receivers: Vec::new() }
     }
 
     fn update(&mut self, state: &actors::State<'a>, step: usize) {

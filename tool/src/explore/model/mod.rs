@@ -3,19 +3,20 @@
 mod actors;
 mod frames;
 
-use super::http::{self, Answer, Routes, TIMEOUT, asked, html, json, numbers};
+use super::http;
 use super::page::{Live, Page};
+use super::routes::{self, Answer, Response, Routes, TIMEOUT, asked, html, json, numbers};
 use super::searches::{Found, Run, Search, Searches};
 use super::status::Status;
 use super::subject::limit_steps;
 use crate::exit::Refusal;
 use crate::output::Output;
-use axum::response::Response;
 use std::any::type_name;
 use std::io;
 use std::sync::Arc;
 use synod::check::{AnyModel, Replay};
 use synod::system::{Kind, NO_PANIC};
+use synod_testkit::run::Move;
 
 const NAME: &str = "model";
 
@@ -63,7 +64,7 @@ impl ModelSite {
     }
 
     fn replay(&self, path: &[usize]) -> Result<Replay, Refusal> {
-        limit_steps(path)?;
+        limit_steps(path.len())?;
         self.model.replay(path).ok_or_else(|| Refusal("This model has no run with these steps.".to_string()))
     }
 
@@ -77,8 +78,8 @@ impl ModelSite {
             return Ok(redirect(&run.places));
         }
         let replay = self.replay(path)?;
-        let frames = frames::of(&replay, &self.properties);
-        let mut page = Page::of_frames(&self.title, "a stateright model", path, frames, &self.properties);
+        let (frames, moves) = (frames::of(&replay, &self.properties), Move::choices(path));
+        let mut page = Page::of_frames(&self.title, "a stateright model", moves, frames, &self.properties);
         (page.at, page.initial_states) = (asked(query, "at")?.unwrap_or(path.len() - 1), replay.initial_states);
         page.assumptions = known.report.map(|report| report.assumptions.clone()).unwrap_or_default();
         let status = Some(self.status());
@@ -108,7 +109,7 @@ impl Routes for ModelSite {
             _ => return Err(not_found()),
         }
         self.searches.wait(NAME, TIMEOUT);
-        Ok(redirect(&[0]))
+        Ok(redirect(&[Move::Choice(0)]))
     }
 }
 
@@ -118,13 +119,13 @@ fn check(model: &dyn AnyModel, search: &Search) -> Found {
         Err(refused) => return Found::refused(refused.why),
     };
     let runs = paths.into_iter().zip(&report.properties).enumerate().filter_map(|(index, (path, property))| {
-        Some((index, Ok(Run { places: path?, continuation: property.trace.as_ref()?.continuation() })))
+        Some((index, Ok(Run { places: Move::choices(&path?), continuation: property.trace.as_ref()?.continuation() })))
     });
     Found { runs: runs.collect(), report: Some(report), refused: None }
 }
 
-fn redirect(path: &[usize]) -> Response {
-    http::redirect(path.iter().fold(format!("/{NAME}"), |address, index| format!("{address}/{index}")))
+fn redirect(path: &[Move]) -> Response {
+    routes::redirect(path.iter().fold(format!("/{NAME}"), |address, index| format!("{address}/{index}")))
 }
 
 fn not_found() -> Refusal {

@@ -43,7 +43,7 @@ fn a_check_links_to_its_counterexample() {
     assert_eq!(json!(site.status())["verdict"]["words"], "not checked yet");
     site.post(&[NAME, "search"], "").unwrap();
     site.searches.wait(NAME, Duration::from_secs(600));
-    assert_eq!(site.get(&[NAME], "run=0").unwrap().headers()["location"], "/model/1/1/1");
+    assert_eq!(site.get(&[NAME], "run=0").unwrap().location.unwrap(), "/model/1/1/1");
     let last = frame(&site, &[1, 1, 1]);
     assert_eq!(last["verdicts"], json!(["VIOLATED here", "holds here"]));
     assert_eq!((&last["environment"], &last["outside"]), (&json!(["state: 14"]), &Value::Null));

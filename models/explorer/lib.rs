@@ -1,0 +1,18 @@
+//! The playgrounds, labels and topics of Synod's Explorer.
+//!
+//! This is a separate package so that `cargo run -- check` does not compile it.
+
+pub mod families;
+mod host;
+mod labels;
+mod playgrounds;
+mod topics;
+
+pub use families::extend;
+pub use topics::topics;
+
+/// Returns the text of a handler or a specification that a lesson links to.
+pub fn source(path: &str) -> Option<&'static str> {
+    const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/sources.rs"));
+    FILES.iter().find(|(name, _)| *name == path).map(|(_, text)| *text)
+}

@@ -1,0 +1,25 @@
+//! The rows of the manual's table of topics, for the index and its search.
+
+/// Returns each topic with the text and address of its lessons and systems, and with its other commands.
+pub fn topics() -> Vec<(String, Vec<(String, Option<String>)>)> {
+    let rows = include_str!("../../docs/learn/topics.md").lines().filter(|line| line.contains("| [`"));
+    rows.map(|row| (without_links(row.split('|').nth(1).unwrap_or_default().trim()), links(row))).collect()
+}
+
+fn without_links(text: &str) -> String {
+    let mut pieces = text.split("](");
+    let first = pieces.next().unwrap_or_default().to_string();
+    pieces.fold(first, |text, piece| text + piece.split_once(')').unwrap_or_default().1).replace('[', "")
+}
+
+fn links(row: &str) -> Vec<(String, Option<String>)> {
+    let lessons = row.split("/lessons/").skip(1).filter_map(|rest| rest.split(')').next());
+    let mut links = Vec::from_iter(lessons.map(|name| (format!("lesson {name}"), Some(format!("/lessons/{name}")))));
+    for command in row.split('|').nth(3).unwrap_or_default().split('`').skip(1).step_by(2) {
+        links.push(match Vec::from_iter(command.split(' '))[..] {
+            ["synod", "check" | "trace", name] => (name.to_string(), Some(format!("/{name}"))),
+            _ => (command.to_string(), None),
+        });
+    }
+    links
+}
