@@ -70,3 +70,13 @@ with_chrony() { # with_chrony COMMAND…
     fi
     "$@"
 }
+
+with_mdbook() { # with_mdbook COMMAND…
+    local root=$target/mdbook
+    if [ -n "$conda" ]; then
+        root=$(conda_environment mdbook=0.5.2) || return
+    else
+        cargo install --locked --root "$root" mdbook@0.5.2 || return
+    fi
+    PATH=$root/bin:$PATH "$@"
+}

@@ -14,7 +14,8 @@ sys.exit("\n".join(wide) or 0)'
 
 # The TLC driver (tla/check, tool/tlc) is older than this check.
 python_checks() {
-    local files=(benches/checkers/run benches/builds/{measure,ceilings} models/coverage/check .ci/test-targets)
+    local files=(benches/checkers/run benches/builds/{measure,ceilings} models/coverage/check .ci/test-targets
+        web/build)
     pip install --quiet --target "$scratch/python" ruff==0.17.8 mypy==2.5.0 &&
         "$scratch/python/bin/ruff" check --no-cache --line-length 120 "${files[@]}" &&
         PYTHONPATH=$scratch/python python3 -m mypy --strict --cache-dir "$scratch/mypy" --scripts-are-modules "${files[@]}"
@@ -27,8 +28,8 @@ script_checks() {
     pip install --quiet --target "$scratch/deno" deno==2.9.9 || return 1
     echo '{"compilerOptions": {"checkJs": true, "lib": ["dom", "dom.iterable", "es2023"]}}' >"$scratch/deno.json"
     grep -o '[a-z]*\.js")' tool/src/explore/layout.rs | sed "s|\(.*\)\")|$assets/\1|" | xargs cat >"$script" &&
-        "$deno" fmt --check --line-width 120 "$assets"/*.js &&
-        "$deno" lint "$script" && "$deno" check --config "$scratch/deno.json" "$script"
+        "$deno" fmt --check --line-width 120 "$assets"/*.js web/*.js &&
+        "$deno" lint "$script" web/*.js && "$deno" check --config "$scratch/deno.json" "$script" web/*.js
 }
 
 # Checks the relative links and anchors of all pages, the pages that Rust files name, and the book's table of contents.
