@@ -45,7 +45,7 @@ its store, remove it, then add a new one.
 SYNOD_TOKEN gives the admin token, and SYNOD_CA_FILE the CA of a node that uses TLS.")]
 pub struct Members {
     /// HTTP address of any node of the cluster
-    #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT")]
+    #[arg(long = "endpoint", alias = "at", value_name = "HOST:PORT")]
     pub at: String,
     /// The change to make; without one, the members are listed.
     #[command(subcommand)]
@@ -96,7 +96,7 @@ Its checksums are verified before it is saved. A stopped node may lack the lates
 SYNOD_TOKEN gives the admin token, and SYNOD_CA_FILE the CA of a node that uses TLS.")]
 pub struct Backup {
     /// HTTP address of any node of the cluster
-    #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT", required_unless_present = "config")]
+    #[arg(long = "endpoint", alias = "at", value_name = "HOST:PORT", required_unless_present = "config")]
     pub at: Option<String>,
     /// Read the data directory of the stopped node with this configuration file instead
     #[arg(long, value_name = "FILE", conflicts_with = "at")]
