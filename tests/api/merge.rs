@@ -5,7 +5,8 @@
 
 use crate::Result;
 use rustdoc_types::{
-    Crate, FORMAT_VERSION, Id, Item, ItemEnum, ItemKind, ItemSummary, Module, Target, Type, Use, Visibility,
+    Crate, FORMAT_VERSION, GenericArg, GenericArgs, GenericParamDefKind, Generics, Id, Item, ItemEnum, ItemKind,
+    ItemSummary, Module, StructKind, Target, Type, Use, Visibility,
 };
 use serde::Deserialize;
 use serde_json::Value;
@@ -60,6 +61,7 @@ pub fn merge(directory: &Path, crates: &[String], public: &[String]) -> Result<C
         format_version: FORMAT_VERSION,
     };
     attach_impls(&mut whole);
+    resolve_former_names(&mut whole);
     expand_globs(&mut whole);
     require_targets_of_re_exports(&whole)?;
     Ok(whole)
@@ -182,6 +184,43 @@ fn attach_impls(whole: &mut Crate) {
             impls.push(id);
         }
     }
+}
+
+/// Replaces each alias that only renames a struct by a re-export, because programs can use both in the same ways.
+fn resolve_former_names(whole: &mut Crate) {
+    let as_re_export = |item: &Item| {
+        let (name, target) = (item.name.clone()?, renamed_struct(whole, item)?);
+        let inner = ItemEnum::Use(Use { source: name.clone(), name, id: Some(target), is_glob: false });
+        Some((item.id, Item { name: None, inner, ..item.clone() }))
+    };
+    let re_exports = Vec::from_iter(whole.index.values().filter_map(as_re_export));
+    whole.index.extend(re_exports);
+}
+
+/// Returns the struct of which `item` is a deprecated alias with the same parameters and defaults. Its fields must have
+/// names, because an alias cannot be called as a constructor.
+fn renamed_struct(whole: &Crate, item: &Item) -> Option<Id> {
+    let ItemEnum::TypeAlias(alias) = &item.inner else { return None };
+    let Type::ResolvedPath(path) = &alias.type_ else { return None };
+    let ItemEnum::Struct(target) = &whole.index.get(&path.id)?.inner else { return None };
+    let arguments = match path.args.as_deref() {
+        Some(GenericArgs::AngleBracketed { args, .. }) => &args[..],
+        _ => &[],
+    };
+    let parameters = type_parameters(&alias.generics)?;
+    let forwarded =
+        Vec::from_iter(parameters.iter().map(|(name, _)| GenericArg::Type(Type::Generic(name.to_string()))));
+    let is_same = arguments == forwarded && parameters == type_parameters(&target.generics)?;
+    (item.deprecation.is_some() && is_same && matches!(target.kind, StructKind::Plain { .. })).then_some(path.id)
+}
+
+/// Returns the name and the default of each parameter, or `None` if one is not a type.
+fn type_parameters(generics: &Generics) -> Option<Vec<(&str, &Option<Type>)>> {
+    let parameters = generics.params.iter().map(|parameter| match &parameter.kind {
+        GenericParamDefKind::Type { default, .. } => Some((&*parameter.name, default)),
+        _ => None,
+    });
+    parameters.collect()
 }
 
 /// Replaces each glob by the items that it imports. `public-api` would also list those that the module shadows.

@@ -76,6 +76,17 @@ fn each_kind_of_break_is_found() {
         ("Derived", "#[derive(Clone)] pub struct Derived;", "pub struct Derived;"),
         ("Method::a", "pub struct Method; impl Method { pub fn a() {} }", "pub struct Method;"),
         ("expand", "#[macro_export] macro_rules! expand { () => {} }", ""),
+        ("Tuple", "pub struct Tuple(pub u8);", "pub struct A(pub u8); #[deprecated] pub type Tuple = A;"),
+        (
+            "Defaulted",
+            "pub struct Defaulted<T = u8> { a: T }",
+            "pub struct B<T = u8> { a: T } #[deprecated] pub type Defaulted<T> = B<T>;",
+        ),
+        (
+            "Swapped",
+            "pub struct Swapped<T, U> { a: (T, U) }",
+            "pub struct C<T, U> { a: (T, U) } #[deprecated] pub type Swapped<T, U> = C<U, T>;",
+        ),
         ("removed", "pub fn removed() {}", ""),
     ];
     for breaks in breaks(&changes) {
@@ -106,6 +117,12 @@ fn compatible_changes_pass() {
             "unexported",
             "mod outer { mod a { pub fn unexported() {} } pub use a::unexported; pub struct K; } pub use outer::K;",
             "pub struct K;",
+        ),
+        (
+            "Former",
+            "#[derive(Clone)] pub struct Former<T = u8> { pub a: T } impl Former { pub fn a() {} }",
+            "#[derive(Clone)] pub struct Current<T = u8> { pub a: T } impl Current { pub fn a() {} }
+             mod compat { #[deprecated] pub type Former<T = u8> = crate::Current<T>; } pub use compat::*;",
         ),
         ("added", "", "pub fn added() {}"),
         (
