@@ -9,7 +9,7 @@ use process::{Process, addresses};
 use std::error::Error;
 use std::io::stdin;
 use std::path::Path;
-use synod::broadcast::durable_causal::{BYTES, Indication, Log, Logged, Request, Snapshot};
+use synod::broadcast::durable_causal::{BYTES, DurableCausal, Indication, Log, Request, Snapshot};
 use synod::bytes::Bytes;
 use synod::runtime::store::{Disk, Owner, disk::Changes};
 use synod::runtime::{Handle, Node, transport::tcp::Tcp};
@@ -49,7 +49,8 @@ async fn serve(id: usize, directory: &Path) -> Fallible {
     let read_line = || tokio::task::spawn_blocking(|| stdin().lines().next()?.ok());
     let addresses = read_line().await?.ok_or("no addresses")?;
     // The period is short, so that a server that was down needs a snapshot.
-    let node = Node::builder(Logged::bytes(3).period(200)).id(id).addresses(addresses.split(' ')).transport(port);
+    let node =
+        Node::builder(DurableCausal::bytes(3).period(200)).id(id).addresses(addresses.split(' ')).transport(port);
     let node = node.store(Store::open(directory.join(id.to_string()), &owner(id))?).start().await?;
     // Each start has a new client ID, so yrs never reuses a sequence number either.
     let document = Doc::new();

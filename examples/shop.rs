@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use synod::check::check;
-use synod::link::rpc::{Answer, Call, Calls};
+use synod::link::rpc::{Answer, Call, Rpc};
 use synod::stack::{Layer, Outputs, Stack};
 use synod::stateright::actor::Id;
 use synod::system::{Limit, Network, Processes, Script, System};
@@ -91,7 +91,7 @@ fn call(order: Order, step: Step, out: &mut Outputs<Shop>) {
     out.request(Call { to, number: order, command: (step, order) });
 }
 
-type Process = Stack<Shop, Calls<Books, (Step, Order), bool>>;
+type Process = Stack<Shop, Rpc<Books, (Step, Order), bool>>;
 
 /// The records of the payment service or the warehouse.
 fn books(processes: &Processes<'_, Process>, whose: usize) -> Books {
@@ -101,7 +101,7 @@ fn books(processes: &Processes<'_, Process>, whose: usize) -> Books {
 
 /// Two orders for an item with one unit in stock.
 fn system(steps: [Step; 2]) -> System<Process> {
-    let process = Stack::new(Shop { steps }, Calls::at_least_once(Books::default(), apply));
+    let process = Stack::new(Shop { steps }, Rpc::at_least_once(Books::default(), apply));
     System::new(vec![process; 3])
         .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
         .crash_recovery(1)

@@ -7,35 +7,37 @@ use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, gfs, run, time, w
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::time::Duration;
-use synod::broadcast::{best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, raft_broadcast::Agreed};
 use synod::broadcast::{
-    bracha::Bracha, consensus_broadcast::Rounds, durable_causal, full_history::FullHistory, gossip::Gossip,
-    lamport_broadcast::Stamped, sequencer::Sequencer, uniform::Uniform, viewstamped::Viewstamped, zab::Zab,
+    best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, raft_broadcast::RaftBroadcast,
+};
+use synod::broadcast::{
+    bracha::Bracha, consensus_broadcast::ConsensusBroadcast, durable_causal, full_history::FullHistory, gossip::Gossip,
+    lamport_broadcast::LamportBroadcast, sequencer::Sequencer, uniform::Uniform, viewstamped::Viewstamped, zab::Zab,
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{self, Configuration, Raft, StateMachine, compaction::Compaction};
-use synod::consensus::{impatient::ProposalRetry, multi_paxos::MultiPaxos, paxos::Paxos, pbft::Pbft};
+use synod::consensus::{multi_paxos::MultiPaxos, paxos::Paxos, pbft::Pbft, proposal_retry::ProposalRetry};
 use synod::crdt::{self, Put, Replica, Splice, last_writer::LastWriter, multi_value::MultiValue, text::Text};
 use synod::detector::ping::Ping;
 use synod::event::{Data, Emit, Event, Module};
 use synod::generals::two_generals::General;
-use synod::link::rpc::Calls;
-use synod::link::{self, fifo_link::OrderedLinks, mailbox::Mailboxes, perfect::PerfectLinks, tcp::Tcp};
+use synod::link::rpc::Rpc;
+use synod::link::{self, fifo_link::FifoLinks, mailbox::Mailboxes, perfect::PerfectLinks, tcp::Tcp};
 use synod::mutex::{central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue};
 use synod::mutex::{ricart_agrawala::RicartAgrawala, token::Token};
 use synod::quorum::{Byzantine, Majority, ProcessSet};
 use synod::register::abd::{Abd, Stubborn};
 use synod::register::bitwise::Bitwise;
 use synod::register::{
-    abd_fast_reads::Announcing, invalidation::Invalidation, many_readers::ManyReaders, quorum_locking::Locked,
+    abd_fast_reads::AbdFastReads, invalidation::Invalidation, many_readers::ManyReaders, quorum_locking::QuorumLocking,
 };
 use synod::register::{many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed};
 use synod::replication::dynamo::{self, Dynamo};
 use synod::replication::group::{self, Group, Layout};
 use synod::replication::view::{self, View};
-use synod::replication::{chain::Chain, primary_backup::PrimaryBackup, state_machine::Active};
+use synod::replication::{chain::Chain, primary_backup::PrimaryBackup, state_machine::StateMachineReplication};
 use synod::service::job_handler::{self, Handle, JobHandler};
-use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, dsm::Ownership, single_copy::SingleCopy};
+use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, dsm::Dsm, single_copy::SingleCopy};
 use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease, release};
 use synod::signature::Ideal;
 use synod::stack::{Both, Linked, Many, Stack, linked};
@@ -103,7 +105,7 @@ fn detector() -> Ping {
     Ping::new(N, INTERVAL)
 }
 
-fn fifo_links<M: Data>() -> OrderedLinks<M> {
+fn fifo_links<M: Data>() -> FifoLinks<M> {
     PerfectLinks::new().in_order()
 }
 
@@ -111,7 +113,7 @@ fn over_links<A: Module>(actor: A) -> Linked<A> {
     linked(actor, PerfectLinks::new())
 }
 
-fn over_fifo_links<A: Module>(actor: A) -> Linked<A, OrderedLinks<A::Wire>> {
+fn over_fifo_links<A: Module>(actor: A) -> Linked<A, FifoLinks<A::Wire>> {
     linked(actor, fifo_links())
 }
 
@@ -230,7 +232,7 @@ fn replication() -> Vec<Algorithm> {
             run(|id| group(id).configure(|raft| raft.max_pending_requests(WINDOW)), ADDITIONS, changes, load)
         }),
         Algorithm::new("state_machine", |load| {
-            let layer = || Active::new((), |(), command: &Value| command.clone());
+            let layer = || StateMachineReplication::new((), |(), command: &Value| command.clone());
             run(|_| Stack::new(layer(), over_fifo_links(Sequencer::new(N))), Broadcasts, whole, load)
         }),
     ]
@@ -249,7 +251,7 @@ fn links() -> Vec<Algorithm> {
         })
         .short_lived(),
         Algorithm::new("rpc", |load| {
-            run(|_| Calls::exactly_once(0, |sum: &mut u64, more: &Value| *sum += more.0), Rpcs, changes, load)
+            run(|_| Rpc::exactly_once(0, |sum: &mut u64, more: &Value| *sum += more.0), Rpcs, changes, load)
         }),
     ]
 }
@@ -273,14 +275,16 @@ fn broadcasts() -> Vec<Algorithm> {
         Algorithm::new("two_generals", |load| run(|_| over_links(General::new(N, N)), Broadcasts, whole, load))
             .needing_all(),
         Algorithm::new("sequencer", |load| run(|_| over_fifo_links(Sequencer::new(N)), Broadcasts, whole, load)),
-        Algorithm::new("lamport_broadcast", |load| run(|_| over_fifo_links(Stamped::new(N)), Broadcasts, whole, load))
-            .needing_all(),
+        Algorithm::new("lamport_broadcast", |load| {
+            run(|_| over_fifo_links(LamportBroadcast::new(N)), Broadcasts, whole, load)
+        })
+        .needing_all(),
         Algorithm::new("consensus_broadcast", |load| {
             let consensus = || Stack::new(ProposalRetry::new(INTERVAL..3 * INTERVAL), Paxos::new(majority()));
             let below = || Both::new(Eager::new(N), Many::new(consensus()).forgetting());
-            run(|_| over_links(Stack::new(Rounds::new(N), below())), Broadcasts, changes, load)
+            run(|_| over_links(Stack::new(ConsensusBroadcast::new(N), below())), Broadcasts, changes, load)
         }),
-        Algorithm::new("raft_broadcast", |load| run(|_| Agreed::new(N), Broadcasts, changes, load)),
+        Algorithm::new("raft_broadcast", |load| run(|_| RaftBroadcast::new(N), Broadcasts, changes, load)),
         Algorithm::new("viewstamped", |load| run(|_| Viewstamped::new(N), Broadcasts, whole, load)),
         Algorithm::new("zab", |load| run(|_| Zab::new(N), Broadcasts, changes, load)),
         Algorithm::new("bracha", |load| run(|_| over_links(Bracha::new(byzantine())), Broadcasts, whole, load)),
@@ -302,7 +306,12 @@ fn crdts() -> Vec<Algorithm> {
         T::Part: Serialize + serde::de::DeserializeOwned,
     {
         let workload = Requests { request, finishes: |_, answer| matches!(answer, crdt::Indication::Edited(_)).into() };
-        run(|_| Stack::new(Replica::on_log(first.clone()), durable_causal::Logged::new(N)), workload, changes, load)
+        run(
+            |_| Stack::new(Replica::on_log(first.clone()), durable_causal::DurableCausal::new(N)),
+            workload,
+            changes,
+            load,
+        )
     }
     fn put(number: u64) -> crdt::Request<Put<u64, Value>> {
         crdt::Request::Edit { number, edit: Put { key: number % 1000, value: Some(Value(number)) } }
@@ -319,7 +328,7 @@ fn crdts() -> Vec<Algorithm> {
         }),
         Algorithm::new("state_based/merkle", |load| {
             let finishes = |_, answer| matches!(answer, crdt::Indication::Edited(_)).into();
-            let actor = |_| crdt::state_based::Merged::new(N, LastWriter::default(), INTERVAL).merkle();
+            let actor = |_| crdt::state_based::StateBased::new(N, LastWriter::default(), INTERVAL).merkle();
             run(actor, Requests { request: put, finishes }, changes, load)
         }),
         Algorithm::new("text", |load| {
@@ -434,7 +443,7 @@ fn registers() -> Vec<Algorithm> {
     }
     let single = [
         Algorithm::new("abd_fast_reads", |load| {
-            run(|_| over_links(Announcing::one_writer(majority(), 0.into())), InTurn::default(), whole, load)
+            run(|_| over_links(AbdFastReads::one_writer(majority(), 0.into())), InTurn::default(), whole, load)
         }),
         // Three processes tolerate no Byzantine fault, and signatures are ideal: these two measure only the protocols.
         Algorithm::new("masking", |load| {
@@ -457,7 +466,7 @@ fn registers() -> Vec<Algorithm> {
             run(|_| over_fifo_links(Invalidation::new(0.into())), InTurn::default(), whole, load)
         }),
         Algorithm::new("quorum_locking", |load| {
-            run(|_| over_links(Locked::new(majority())), InTurn::default(), whole, load)
+            run(|_| over_links(QuorumLocking::new(majority())), InTurn::default(), whole, load)
         })
         .needing_all(),
         Algorithm::new("bitwise", |load| {
@@ -472,10 +481,8 @@ fn registers() -> Vec<Algorithm> {
         Algorithm::new("atomic_snapshot", |load| {
             run(|_| Stack::new(AtomicSnapshot::new(N), cells()), InTurn::default(), changes, load)
         }),
-        Algorithm::new("dsm", |load| {
-            run(|_| over_fifo_links(Ownership::new(N, 0.into())), InTurn::default(), whole, load)
-        })
-        .needing_all(),
+        Algorithm::new("dsm", |load| run(|_| over_fifo_links(Dsm::new(N, 0.into())), InTurn::default(), whole, load))
+            .needing_all(),
     ];
     let keyed = [
         Algorithm::new("abd", |load| run(|_| cells(), Keys::default(), changes, load)),

@@ -6,7 +6,7 @@
 use serde::Serialize;
 use std::time::Duration;
 use synod::by_hand::Cluster;
-use synod::crdt::{Put, Request, Versioned, last_writer::LastWriter, state_based::Merged};
+use synod::crdt::{Put, Request, Versioned, last_writer::LastWriter, state_based::StateBased};
 use synod::event::Module;
 use synod::runtime::transport::size_on_wire;
 
@@ -44,7 +44,7 @@ where
 fn main() {
     let mut stored = Versioned::new(Map::default());
     (0..KEYS).for_each(|key| _ = stored.edit(0.into(), put(key, 0)).expect("no counter overflows"));
-    let merged = Merged::new(2, Map::default(), Duration::from_secs(1));
+    let merged = StateBased::new(2, Map::default(), Duration::from_secs(1));
     println!("{DIFFERING} of {KEYS} keys differ\n\n{:<16}{:>10}{:>12}", "variant", "messages", "bytes");
     measure("whole states", merged.clone(), &stored);
     measure("probing", merged.clone().probing(), &stored);

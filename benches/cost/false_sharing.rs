@@ -9,7 +9,7 @@ use synod::event::Module;
 use synod::register;
 use synod::runtime::transport::size_on_wire;
 use synod::shared_memory::release::{Config, Operation, Request};
-use synod::shared_memory::{dsm::Ownership, eager_release::EagerRelease, lazy_release::LazyRelease};
+use synod::shared_memory::{dsm::Dsm, eager_release::EagerRelease, lazy_release::LazyRelease};
 use synod::stack::Keyed;
 
 const PROCESSES: usize = 4;
@@ -81,7 +81,7 @@ fn main() {
     for (name, workload) in workloads {
         let (config, request) = (Config::new(PROCESSES), |operation| Some(Request { number: 0, operation }));
         let costs = [
-            measure(Ownership::new(PROCESSES, 0.into()), workload, without_locks, |accessed| {
+            measure(Dsm::new(PROCESSES, 0.into()), workload, without_locks, |accessed| {
                 synod::shared_memory::found(accessed)
             }),
             measure(EagerRelease::new(config), workload, request, |response| response.result.expect("it is valid")),

@@ -4,15 +4,15 @@ use crate::cluster::heap;
 use crate::workloads::{Clients, Workload};
 use crate::{Load, PROCESSES as N, changes, run, spanner};
 use std::time::Duration;
-use synod::broadcast::{best_effort::BestEffort, durable_causal::Logged, sequencer::Sequencer};
+use synod::broadcast::{best_effort::BestEffort, durable_causal::DurableCausal, sequencer::Sequencer};
 use synod::consensus::{Propose, arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, paxos::Paxos};
 use synod::crdt::{self, Replica, Splice, counter::GCounter, text::Text, transformation::Transformed};
 use synod::detector::{eventually_perfect::EventuallyPerfect, oracle::Oracle, ping::Ping};
 use synod::election::{bully::Bully, monarch::Monarch, ring::Ring};
 use synod::generals::{Order, oral_messages::OralMessages, signed_messages::SignedMessages};
-use synod::link::authenticated::{Keys, Sealed};
+use synod::link::authenticated::{AuthenticatedLinks, Keys};
 use synod::link::handshake::{Handshake, Open};
-use synod::link::{Send, deduplication::Once, fair_loss::PlainLinks, stubborn::StubbornLinks};
+use synod::link::{Send, deduplication::Deduplication, fair_loss::FairLossLinks, stubborn::StubbornLinks};
 use synod::quorum::Majority;
 use synod::replication::dynamo::{Dynamo, Indication, Request};
 use synod::signature::Ideal;
@@ -32,15 +32,15 @@ pub fn peak(algorithm: &str, count: u64) -> Option<u64> {
     let increment = |number| Some(crdt::Request::Edit { number, edit: 1 });
     let ping = || Ping::new(N, DELAY);
     Some(match algorithm {
-        "fair_loss" => heap(|_| PlainLinks::new(), send, count),
+        "fair_loss" => heap(|_| FairLossLinks::new(), send, count),
         "stubborn" => heap(|_| StubbornLinks::new().interval(60 * DELAY..60 * DELAY), send, count),
-        "deduplication" => heap(|_| Stack::new(Once::new(), PlainLinks::new()), send, count),
-        "authenticated" => heap(|_| Stack::new(Sealed::new(Trusting), PlainLinks::new()), send, count),
+        "deduplication" => heap(|_| Stack::new(Deduplication::new(), FairLossLinks::new()), send, count),
+        "authenticated" => heap(|_| Stack::new(AuthenticatedLinks::new(Trusting), FairLossLinks::new()), send, count),
         "handshake" => heap(|_| Handshake::new(), |_| Some(Open { to: 1.into() }), count),
         "durable_causal" => {
-            heap(|_| Stack::new(Replica::on_log(GCounter::default()), Logged::new(N)), increment, count)
+            heap(|_| Stack::new(Replica::on_log(GCounter::default()), DurableCausal::new(N)), increment, count)
         }
-        "text" => heap(|_| Stack::new(Replica::on_log(Text::from("x")), Logged::new(N)), replace, count),
+        "text" => heap(|_| Stack::new(Replica::on_log(Text::from("x")), DurableCausal::new(N)), replace, count),
         "transformation" => {
             let replica = |id: usize| Replica::on_broadcast(Transformed::new(id.into(), N, "x"));
             heap(|id| Stack::new(replica(id), Sequencer::new(N)), replace, count)
@@ -55,10 +55,10 @@ pub fn peak(algorithm: &str, count: u64) -> Option<u64> {
         "eventually_perfect" => heap(|_| EventuallyPerfect::new(N, DELAY, 3 * DELAY), |_| None, count),
         "oracle" => heap(|_| Both::new(Oracle::erring([0.into()]), ping()), |_| None, count),
         "monarch" => heap(|_| Stack::new(Monarch::new(N), ping()), |_| None, count),
-        "ring" => heap(|_| Stack::new(Ring::new(N), Both::new(ping(), PlainLinks::new())), |_| None, count),
+        "ring" => heap(|_| Stack::new(Ring::new(N), Both::new(ping(), FairLossLinks::new())), |_| None, count),
         "bully" => heap(|_| Bully::new(N, DELAY), |_| None, count),
         "chandy_lamport" => {
-            let process = |_| Stack::new(ChandyLamport::new(N, BestEffort::<u8>::new(N)), PlainLinks::new());
+            let process = |_| Stack::new(ChandyLamport::new(N, BestEffort::<u8>::new(N)), FairLossLinks::new());
             heap(process, |_| Some(snapshot::Request::Record), count)
         }
         "dynamo" => {

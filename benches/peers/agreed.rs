@@ -8,7 +8,7 @@
 //! delivered or applied them.
 
 use std::time::{Duration, Instant};
-use synod::broadcast::raft_broadcast::{self, Agreed};
+use synod::broadcast::raft_broadcast::{self, RaftBroadcast};
 use synod::broadcast::{Broadcast, Deliver};
 use synod::consensus::raft::{Indication, Request};
 use synod::runtime::store::disk::Changes;
@@ -79,7 +79,7 @@ fn value() -> Bytes {
 
 async fn deliveries(clients: usize) -> f64 {
     // The election timeout equals that of the store's servers, and the log is about as long.
-    let actor = Agreed::forgetting(SERVERS, 100_000, 100_000)
+    let actor = RaftBroadcast::forgetting(SERVERS, 100_000, 100_000)
         .election_timeout(Duration::from_secs(1)..Duration::from_secs(2))
         .heartbeat_interval(Duration::from_millis(100));
     rate(actor, clients, |node, number| async move {

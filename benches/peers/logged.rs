@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 use std::time::Instant;
-use synod::broadcast::durable_causal::{BYTES, Indication, Log, Logged, Request, Snapshot};
+use synod::broadcast::durable_causal::{BYTES, DurableCausal, Indication, Log, Request, Snapshot};
 use synod::bytes::Bytes;
 use synod::runtime::Core;
 use synod::step::{Input, InputOf};
@@ -51,13 +51,13 @@ impl Server for YSync {
 }
 
 struct OnLog {
-    core: Core<Logged<Bytes>>,
+    core: Core<DurableCausal<Bytes>>,
     saved: Option<Log<Bytes, Bytes>>,
     document: Doc,
 }
 
 impl OnLog {
-    fn step(&mut self, input: InputOf<Logged<Bytes>>) -> Sent {
+    fn step(&mut self, input: InputOf<DurableCausal<Bytes>>) -> Sent {
         let is_own = matches!(input, Input::Request(_));
         let effects = self.core.react(input).unwrap();
         self.saved = effects.saved.or(self.saved.take());
@@ -86,7 +86,11 @@ impl OnLog {
 
 impl Server for OnLog {
     fn new(id: usize, document: Doc) -> Self {
-        OnLog { core: Core::start(Logged::bytes(SERVERS), id.into(), SERVERS, None).unwrap().0, saved: None, document }
+        OnLog {
+            core: Core::start(DurableCausal::bytes(SERVERS), id.into(), SERVERS, None).unwrap().0,
+            saved: None,
+            document,
+        }
     }
 
     fn publish(&mut self, update: Vec<u8>) -> Sent {

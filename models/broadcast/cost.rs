@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::causal::Causal;
 use synod::broadcast::eager::Eager;
-use synod::broadcast::lamport_broadcast::Stamped;
+use synod::broadcast::lamport_broadcast::LamportBroadcast;
 use synod::broadcast::uniform::{State, Uniform};
 use synod::broadcast::{Broadcast, Deliver};
 use synod::by_hand::Cluster;
@@ -81,7 +81,7 @@ fn uniform_sends_as_many_messages_as_eager_and_takes_two_delays() {
 
 #[test]
 fn lamport_timestamps_cost_an_acknowledgement_from_each_process_to_each_other() {
-    costs(Stamped::new, |n| Cost { messages: n - 1 + (n - 1) * (n - 1), delays: 2 });
+    costs(LamportBroadcast::new, |n| Cost { messages: n - 1 + (n - 1) * (n - 1), delays: 2 });
 }
 
 /// The first `broadcasts` messages of process 0, each of which has been delivered.

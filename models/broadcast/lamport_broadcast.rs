@@ -1,9 +1,9 @@
 //! The systems of [`synod::broadcast::lamport_broadcast`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
-use synod::broadcast::lamport_broadcast::{Message, Stamped, State};
+use synod::broadcast::lamport_broadcast::{LamportBroadcast, Message, State};
 use synod::event::Data;
-use synod::link::fifo_link::OrderedLinks;
+use synod::link::fifo_link::FifoLinks;
 use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
 use synod::system::{Faults, Network, System};
@@ -68,16 +68,16 @@ pub fn suite() -> Suite {
 }
 
 /// Creates one process of a group of `processes`. It requires FIFO links.
-pub fn process<P: Data>(processes: usize) -> Stamped<P> {
-    Stamped::new(processes)
+pub fn process<P: Data>(processes: usize) -> LamportBroadcast<P> {
+    LamportBroadcast::new(processes)
 }
 
 /// Creates one process of a group of `processes`, over FIFO perfect links.
-pub fn over_links<P: Data>(processes: usize) -> Linked<Stamped<P>, OrderedLinks<Message<P>>> {
+pub fn over_links<P: Data>(processes: usize) -> Linked<LamportBroadcast<P>, FifoLinks<Message<P>>> {
     linked(process(processes), PerfectLinks::new().in_order())
 }
 
-fn group(n: usize) -> Vec<Stamped<Payload>> {
+fn group(n: usize) -> Vec<LamportBroadcast<Payload>> {
     vec![process(n); n]
 }
 
@@ -87,7 +87,7 @@ fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
 }
 
 /// Uses FIFO links, and adds the invariants.
-fn clocks(system: System<Stamped<Payload>, Deliveries>) -> System<Stamped<Payload>, Deliveries> {
+fn clocks(system: System<LamportBroadcast<Payload>, Deliveries>) -> System<LamportBroadcast<Payload>, Deliveries> {
     invariants(system.network(Network::fifo()), |state| state)
 }
 
@@ -107,7 +107,7 @@ fn invariants<A: Broadcasting>(
         })
 }
 
-fn alone() -> System<Stamped<Payload>, Deliveries> {
+fn alone() -> System<LamportBroadcast<Payload>, Deliveries> {
     happens::everything_arrives(broadcasting(super::validity(super::system(group(1))), 0, [1, 2]), 2)
 }
 
@@ -126,7 +126,7 @@ fn over_lossy_links<A: Broadcasting>(system: System<A, Deliveries>) -> System<A,
     happens::losses(happens::duplications(system, 2), 2)
 }
 
-fn soaked() -> System<Stamped<Payload>, Deliveries> {
+fn soaked() -> System<LamportBroadcast<Payload>, Deliveries> {
     clocks(runs::soak(super::fifo_order(super::totally_ordered_system(group(4))), 1))
         .finally("validity without crashes")
         .history(|seen| !seen.crashed.is_empty() || seen.delivered_by_the_correct(&seen.broadcast))

@@ -5,7 +5,7 @@ use crate::line::Line;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::broadcast::Broadcast;
-use synod::broadcast::raft_broadcast::{Agreed, Indication, Order};
+use synod::broadcast::raft_broadcast::{Indication, Order, RaftBroadcast};
 use synod::consensus::raft::{DurableOf, Role, StateOf, Timer};
 use synod::event::{Data, Module};
 use synod::stack::Linked;
@@ -77,30 +77,30 @@ pub fn suite() -> Suite {
 }
 
 /// Creates one process of a group of `processes`.
-pub fn process<P: Data>(processes: usize) -> Agreed<P> {
-    Agreed::new(processes)
+pub fn process<P: Data>(processes: usize) -> RaftBroadcast<P> {
+    RaftBroadcast::new(processes)
 }
 
 /// Creates one process of a group of `processes`, over perfect links.
-pub fn over_links<P: Data>(processes: usize) -> Linked<Agreed<P>> {
+pub fn over_links<P: Data>(processes: usize) -> Linked<RaftBroadcast<P>> {
     runs::over_perfect_links(process(processes))
 }
 
 /// The maximum message delay.
 const DELAY: Duration = Duration::from_millis(1);
 
-fn group(n: usize) -> Vec<Agreed<Payload>> {
+fn group(n: usize) -> Vec<RaftBroadcast<Payload>> {
     patient(vec![process(n); n])
 }
 
 /// Each process compacts a message out of its log as soon as it has delivered it.
-fn forgetting(n: usize) -> Vec<Agreed<Payload, Indication<Payload>>> {
-    patient(vec![Agreed::forgetting(n, 1, 0); n])
+fn forgetting(n: usize) -> Vec<RaftBroadcast<Payload, Indication<Payload>>> {
+    patient(vec![RaftBroadcast::forgetting(n, 1, 0); n])
 }
 
 /// The election timeouts of the processes expire one after the other.
-fn patient<I>(group: Vec<Agreed<Payload, I>>) -> Vec<Agreed<Payload, I>> {
-    let in_turn = |(turn, process): (u32, Agreed<_, _>)| {
+fn patient<I>(group: Vec<RaftBroadcast<Payload, I>>) -> Vec<RaftBroadcast<Payload, I>> {
+    let in_turn = |(turn, process): (u32, RaftBroadcast<_, _>)| {
         process.election_timeout(8 * turn * DELAY..8 * turn * DELAY).heartbeat_interval(4 * DELAY)
     };
     (1..).zip(group).map(in_turn).collect()
@@ -215,7 +215,7 @@ fn recovers<A: Agreeing + Module<Request = Broadcast<Payload>>>(system: System<A
 }
 
 /// A process broadcasts before and after it restarts.
-fn restarting(system: System<Agreed<Payload>, Line>, sender: usize) -> System<Agreed<Payload>, Line> {
+fn restarting(system: System<RaftBroadcast<Payload>, Line>, sender: usize) -> System<RaftBroadcast<Payload>, Line> {
     let system = system.network(Network::fifo().fair_loss().copies(1));
     let system = system.crash_recovery(Faults::at_most(1).among([sender])).fair_recovery();
     in_step(system.script(sender, Script::at_any_time([Broadcast(1), Broadcast(2)])))
@@ -223,7 +223,7 @@ fn restarting(system: System<Agreed<Payload>, Line>, sender: usize) -> System<Ag
         .history(|line| line.owed.len() == 1 && line.places.iter().all(|place| *place == 2))
 }
 
-fn alone() -> System<Agreed<Payload>, Line> {
+fn alone() -> System<RaftBroadcast<Payload>, Line> {
     restarting(in_line(group(1)), 0)
         .eventually_always("every message of a live sender is eventually delivered")
         .history(|line| line.owed.iter().all(|owed| line.has(owed)) && line.places == [line.messages.len() as u64])
@@ -247,8 +247,8 @@ fn misses<A: Agreeing>(system: System<A, Line>) -> System<A, Line> {
         .history(|line| line.missed.contains(&Some(1)))
 }
 
-fn soaked() -> System<Agreed<Payload, Indication<Payload>>, Line> {
-    let system = soak::restarting(in_line(vec![Agreed::forgetting(3, 4, 2); 3])).crash_stop(1);
+fn soaked() -> System<RaftBroadcast<Payload, Indication<Payload>>, Line> {
+    let system = soak::restarting(in_line(vec![RaftBroadcast::forgetting(3, 4, 2); 3])).crash_stop(1);
     soak::scripted(system, |_| Script::at_any_time((1..=10).map(Broadcast)))
         .without_property("a sender keeps its message until it is delivered")
         .sometimes("a process misses a message")

@@ -3,7 +3,7 @@
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
 use synod::broadcast::sequencer::{Message, Sequencer};
 use synod::event::Data;
-use synod::link::fifo_link::OrderedLinks;
+use synod::link::fifo_link::FifoLinks;
 use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
 use synod::stateright::actor::Id;
@@ -73,7 +73,7 @@ pub fn process<P: Data>(processes: usize) -> Sequencer<P> {
 }
 
 /// Creates one process of a group of `processes`, over FIFO perfect links.
-pub fn over_links<P: Data>(processes: usize) -> Linked<Sequencer<P>, OrderedLinks<Message<P>>> {
+pub fn over_links<P: Data>(processes: usize) -> Linked<Sequencer<P>, FifoLinks<Message<P>>> {
     linked(process(processes), PerfectLinks::new().in_order())
 }
 

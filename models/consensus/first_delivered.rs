@@ -3,7 +3,7 @@
 use super::runs::{deciding, terminating, three_proposals, two_proposals};
 use super::{Decisions, Value, spec, system, terminating_fairly};
 use synod::broadcast::eager::Eager;
-use synod::broadcast::lamport_broadcast::Stamped;
+use synod::broadcast::lamport_broadcast::LamportBroadcast;
 use synod::broadcast::sequencer::Sequencer;
 use synod::consensus::Propose;
 use synod::consensus::first_delivered::FirstDelivered;
@@ -29,7 +29,7 @@ systems! {
     /// as `over_sequencer`, but any two processes other than the sequencer may crash
     crash: verified(386, three_proposals(system(on_sequencer(3)).crash_stop(Faults::at_most(2).among([1, 2]))));
     /// two processes whose messages are ordered by timestamps
-    over_lamport_broadcast: verified(22, two_proposals(terminating(vec![over(Stamped::new(2)); 2])));
+    over_lamport_broadcast: verified(22, two_proposals(terminating(vec![over(LamportBroadcast::new(2)); 2])));
     /// process 1 proposes twice, process 2 proposes and may crash, and the sequencer never proposes: every correct
     /// process eventually decides
     liveness: verified(184, live());

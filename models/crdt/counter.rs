@@ -3,7 +3,7 @@
 use crate::semantics::{self, EXPECTED, History, Semantics, converging};
 use crate::{Edits, runs};
 use synod::crdt::counter::PnCounter;
-use synod::crdt::state_based::Merged;
+use synod::crdt::state_based::StateBased;
 use synod::crdt::{Mergeable, Versioned};
 use synod::event::Module;
 use synod::system::{Faults, Network, System};
@@ -88,11 +88,11 @@ fn reordered() -> System<impl Module, History<i64>> {
         .history(|it| it.all_have(11))
 }
 
-fn merging(amounts: &[&[i64]]) -> System<Merged<PnCounter>, History<i64>> {
+fn merging(amounts: &[&[i64]]) -> System<StateBased<PnCounter>, History<i64>> {
     semantics::merging(SUM, adding(amounts))
 }
 
-fn soaked() -> System<Merged<PnCounter>, History<i64>> {
+fn soaked() -> System<StateBased<PnCounter>, History<i64>> {
     let system = converging(semantics::merging(SUM, vec![vec![vec![-5, -1, 0, 1, 3]; 8]; 3]));
     soak::patching(soak::restarting(system)).crash_stop(1)
 }

@@ -6,7 +6,7 @@ use super::runs::{briefly, logged, lossy, putting, restarting, unordered, whole}
 use super::spec::{LOSSY, held};
 use super::{Copies, lossless, single_valued};
 use synod::crdt::last_writer::LastWriter;
-use synod::crdt::state_based::Merged;
+use synod::crdt::state_based::StateBased;
 use synod::event::Module;
 use synod::system::{Network, System};
 use synod_testkit::Algorithm;
@@ -79,15 +79,15 @@ fn broadcasting(words: &[&str]) -> System<impl Module + use<>, Copies> {
     identical(single_valued(unordered(words.len(), empty()), putting(words)), |state| &state.layer.copy, letters)
 }
 
-fn merging(words: &[&str]) -> System<Merged<Map>, Copies> {
+fn merging(words: &[&str]) -> System<StateBased<Map>, Copies> {
     state_based(single_valued(whole(empty()), putting(words)), letters)
 }
 
-fn three_replicas(words: &[&str]) -> System<Merged<Map>, Copies> {
+fn three_replicas(words: &[&str]) -> System<StateBased<Map>, Copies> {
     state_based(single_valued(runs::three_merging(empty()), putting(words)), letters)
 }
 
-fn soaked_states() -> System<Merged<Map>, Copies> {
+fn soaked_states() -> System<StateBased<Map>, Copies> {
     let system = single_valued(runs::three_merging(empty()), runs::random_puts());
     runs::restorable(eventually_identical(runs::soak(state_based(system, letters)), |copy| copy))
 }

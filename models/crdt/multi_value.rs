@@ -6,7 +6,7 @@ use super::runs::{briefly, causal, logged, lossy, putting, restarting, unordered
 use super::spec::{LOSSLESS, held};
 use super::{Copies, lossless, map};
 use synod::crdt::multi_value::MultiValue;
-use synod::crdt::state_based::Merged;
+use synod::crdt::state_based::StateBased;
 use synod::event::Module;
 use synod::system::System;
 use synod_testkit::Algorithm;
@@ -70,15 +70,15 @@ fn broadcasting(words: &[&str]) -> System<impl Module + use<>, Copies> {
     identical(lossless(map(causal(words.len(), empty()), putting(words))), |state| &state.layer.copy, letters)
 }
 
-fn merging(words: &[&str]) -> System<Merged<Map>, Copies> {
+fn merging(words: &[&str]) -> System<StateBased<Map>, Copies> {
     state_based(lossless(map(whole(empty()), putting(words))), letters)
 }
 
-fn three_replicas(words: &[&str]) -> System<Merged<Map>, Copies> {
+fn three_replicas(words: &[&str]) -> System<StateBased<Map>, Copies> {
     state_based(lossless(map(runs::three_merging(empty()), putting(words))), letters)
 }
 
-fn soaked_states() -> System<Merged<Map>, Copies> {
+fn soaked_states() -> System<StateBased<Map>, Copies> {
     let system = lossless(map(runs::three_merging(empty()), runs::random_puts()));
     runs::restorable(eventually_identical(runs::soak(state_based(system, letters)), |copy| copy))
 }

@@ -5,7 +5,7 @@ use crate::semantics::{self, EXPECTED, History, Issued, Plain, Semantics, conver
 use crate::{Edits, runs};
 use std::time::Duration;
 use synod::crdt::or_set::{Edit, OrSet};
-use synod::crdt::state_based::Merged;
+use synod::crdt::state_based::StateBased;
 use synod::crdt::{MergeableMap, Request, Versioned};
 use synod::event::Module;
 use synod::system::{Faults, Network, Script, System};
@@ -103,16 +103,16 @@ fn broadcasting(words: &[&str]) -> System<impl Module + use<>, History<Edit<char
         .network(Network::fifo())
 }
 
-fn merging(words: &[&str]) -> System<Merged<Set>, History<Edit<char>>> {
+fn merging(words: &[&str]) -> System<StateBased<Set>, History<Edit<char>>> {
     semantics::merging(ADD_WINS, edits(words))
 }
 
-fn with_initial_content() -> System<Merged<Set>> {
+fn with_initial_content() -> System<StateBased<Set>> {
     let mut built = Versioned::new(Set::default());
     built.edit(0.into(), edit('a')).expect("any element can be added");
     let script = |letter| Script::at_any_time([Request::Edit { number: 1, edit: edit(letter) }]);
     let has_removal = |copy: &Versioned<Set>| copy.version.get(1.into()) > 0;
-    System::new(vec![Merged::new(2, built.value, Duration::from_millis(10)); 2])
+    System::new(vec![StateBased::new(2, built.value, Duration::from_millis(10)); 2])
         .network(any_network())
         .durable(is_saved)
         .script(0, script('b'))
@@ -123,7 +123,7 @@ fn with_initial_content() -> System<Merged<Set>> {
         .processes(|all| all.states().all(|(_, copy)| copy.value.iter().eq(&['b'])))
 }
 
-fn soaked() -> System<Merged<Set>, History<Edit<char>>> {
+fn soaked() -> System<StateBased<Set>, History<Edit<char>>> {
     let system = converging(semantics::merging(ADD_WINS, vec![vec![['a', 'b', 'A', 'B'].map(edit).to_vec(); 8]; 3]));
     soak::patching(soak::restarting(system)).crash_stop(1)
 }

@@ -1,8 +1,8 @@
 //! The properties of CRDTs that read the replicas themselves, and not only their indications.
 
 use super::Copies;
-use synod::broadcast::durable_causal::Logged;
-use synod::crdt::state_based::Merged;
+use synod::broadcast::durable_causal::DurableCausal;
+use synod::crdt::state_based::StateBased;
 use synod::crdt::{Crdt, Mergeable, Replica, Versioned};
 use synod::event::Module;
 use synod::stack::Stack;
@@ -16,7 +16,7 @@ pub type Locate<A, T> = fn(&<A as Actor>::State) -> &Versioned<T>;
 pub type Letters<T> = fn(&T) -> Vec<char>;
 
 /// A replica on a log with snapshots.
-pub type OnLog<T> = Stack<Replica<T>, Logged<<T as Crdt>::Update, <T as Mergeable>::Part>>;
+pub type OnLog<T> = Stack<Replica<T>, DurableCausal<<T as Crdt>::Update, <T as Mergeable>::Part>>;
 
 /// Adds the invariant that an application which applies all indicated changes has its replica's version and value.
 pub fn mirrored<A: Module, T: Crdt>(
@@ -61,7 +61,10 @@ pub fn is_saved<T: Crdt>(copy: &Versioned<T>, saved: Option<&Versioned<T>>) -> b
 }
 
 /// Adds the properties of replicas that exchange full states.
-pub fn state_based<T: Mergeable>(system: System<Merged<T>, Copies>, letters: Letters<T>) -> System<Merged<T>, Copies> {
+pub fn state_based<T: Mergeable>(
+    system: System<StateBased<T>, Copies>,
+    letters: Letters<T>,
+) -> System<StateBased<T>, Copies> {
     identical(system, |copy| copy, letters).durable(is_saved)
 }
 

@@ -5,8 +5,8 @@ use super::{Copies, Edits};
 use std::time::Duration;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::causal::{Causal, Clocked};
-use synod::broadcast::durable_causal::Logged;
-use synod::crdt::state_based::Merged;
+use synod::broadcast::durable_causal::DurableCausal;
+use synod::crdt::state_based::StateBased;
 use synod::crdt::{Crdt, Mergeable, OnBroadcast, Put, Replica, Splice, Versioned};
 use synod::event::Module;
 use synod::patch::Patch;
@@ -30,12 +30,12 @@ pub fn causal<T: Crdt>(
 
 /// Returns two replicas of `first` over a log that takes a snapshot after each update.
 pub fn logged<T: Mergeable>(first: T) -> Vec<OnLog<T>> {
-    vec![Stack::new(Replica::on_log(first), Logged::new(2).period(1)); 2]
+    vec![Stack::new(Replica::on_log(first), DurableCausal::new(2).period(1)); 2]
 }
 
 /// Returns two state-based replicas of `first`, which exchange full states.
-pub fn whole<T: Mergeable>(first: T) -> Vec<Merged<T>> {
-    vec![Merged::new(2, first, Duration::from_millis(10)); 2]
+pub fn whole<T: Mergeable>(first: T) -> Vec<StateBased<T>> {
+    vec![StateBased::new(2, first, Duration::from_millis(10)); 2]
 }
 
 /// Uses fair-loss links, which lose and duplicate messages but eventually deliver one that is retransmitted forever.
@@ -83,12 +83,12 @@ pub fn splicing() -> Edits<Splice> {
 
 /// Returns three replicas on a log that they compact every few updates.
 pub fn three_logged<T: Mergeable>(first: T) -> Vec<OnLog<T>> {
-    [2, 3, 5].map(|period| Stack::new(Replica::on_log(first.clone()), Logged::new(3).period(period))).to_vec()
+    [2, 3, 5].map(|period| Stack::new(Replica::on_log(first.clone()), DurableCausal::new(3).period(period))).to_vec()
 }
 
 /// Returns three state-based replicas.
-pub fn three_merging<T: Mergeable>(first: T) -> Vec<Merged<T>> {
-    vec![Merged::new(3, first, Duration::from_millis(10)); 3]
+pub fn three_merging<T: Mergeable>(first: T) -> Vec<StateBased<T>> {
+    vec![StateBased::new(3, first, Duration::from_millis(10)); 3]
 }
 
 /// Allows all faults, for a soak system.
@@ -125,7 +125,7 @@ pub fn crashing<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
 }
 
 /// Asserts that each saved value can be restored from its changes, and from the parts of its snapshot.
-pub fn restorable<T: Mergeable>(system: System<Merged<T>, Copies>) -> System<Merged<T>, Copies>
+pub fn restorable<T: Mergeable>(system: System<StateBased<T>, Copies>) -> System<StateBased<T>, Copies>
 where
     Versioned<T>: Patch,
 {

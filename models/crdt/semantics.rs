@@ -3,7 +3,7 @@
 use crate::Edits;
 use crate::replicas::{Locate, is_saved};
 use std::time::Duration;
-use synod::crdt::state_based::Merged;
+use synod::crdt::state_based::StateBased;
 use synod::crdt::{Crdt, Dot, Indication, Mergeable, Request, Versioned};
 use synod::event::Module;
 use synod::system::{Observation, Script, System, View};
@@ -114,8 +114,8 @@ fn observe<T: Crdt>(
 pub fn merging<T: Mergeable + Default>(
     semantics: Semantics<T>,
     edits: Edits<T::Edit>,
-) -> System<Merged<T>, History<T::Edit>> {
-    let actors = vec![Merged::new(edits.len(), T::default(), Duration::from_millis(10)); edits.len()];
+) -> System<StateBased<T>, History<T::Edit>> {
+    let actors = vec![StateBased::new(edits.len(), T::default(), Duration::from_millis(10)); edits.len()];
     system(actors, |copy| copy, semantics, edits).durable(is_saved).assert_steps(|step| {
         let value = &step.after().value;
         assert!(T::from_parts(&value.parts()) == *value, "a restored snapshot must equal its original");
@@ -123,7 +123,9 @@ pub fn merging<T: Mergeable + Default>(
 }
 
 /// Requires that all replicas eventually become identical, including their metadata.
-pub fn converging<T: Mergeable>(system: System<Merged<T>, History<T::Edit>>) -> System<Merged<T>, History<T::Edit>> {
+pub fn converging<T: Mergeable>(
+    system: System<StateBased<T>, History<T::Edit>>,
+) -> System<StateBased<T>, History<T::Edit>> {
     system
         .eventually_always("replicas converge")
         .processes(|all| all.states().is_sorted_by(|one, next| one.1 == next.1))
@@ -131,7 +133,7 @@ pub fn converging<T: Mergeable>(system: System<Merged<T>, History<T::Edit>>) -> 
 
 /// Maps state-based replicas to the variables `replica` and `msgs`.
 pub fn state<T: Mergeable>(
-    view: View<'_, Merged<T>, History<T::Edit>>,
+    view: View<'_, StateBased<T>, History<T::Edit>>,
     map: fn(&Versioned<T>, usize) -> Value,
 ) -> State {
     let n = view.processes.count();

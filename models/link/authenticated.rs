@@ -4,8 +4,8 @@ use super::{Linking, Payload, Traffic, delivery, happens, reliable_delivery, sen
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use synod::event::{Data, Emit, Event};
-use synod::link::authenticated::{AuthenticatedMessage, Keys, Sealed};
-use synod::link::deduplication::{Numbered, Once};
+use synod::link::authenticated::{AuthenticatedLinks, AuthenticatedMessage, Keys};
+use synod::link::deduplication::{Deduplication, Numbered};
 use synod::link::{Deliver, Send};
 use synod::stack::Stack;
 use synod::stateright::actor::{Actor, Id, Out};
@@ -158,24 +158,27 @@ fn changed(letter: &Coded<Numbered<Payload>>) -> Vec<Coded<Numbered<Payload>>> {
 type Coded<M> = AuthenticatedMessage<M, (Id, Id, M)>;
 
 /// A process that delivers each authentic message once.
-type Process = Stack<Once<Payload>, Stack<Sealed<Numbered<Payload>, Ideal>, Insecure<Coded<Numbered<Payload>>>>>;
+type Process = Stack<
+    Deduplication<Payload>,
+    Stack<AuthenticatedLinks<Numbered<Payload>, Ideal>, Insecure<Coded<Numbered<Payload>>>>,
+>;
 
 fn sealed() -> Vec<Process> {
-    vec![Stack::new(Once::new(), Stack::new(Sealed::new(Ideal), Insecure::new(changed))); 3]
+    vec![Stack::new(Deduplication::new(), Stack::new(AuthenticatedLinks::new(Ideal), Insecure::new(changed))); 3]
 }
 
-fn without_numbers() -> Vec<Stack<Sealed<Payload, Ideal>, Insecure<Coded<Payload>>>> {
-    vec![Stack::new(Sealed::new(Ideal), Insecure::new(copies)); 3]
+fn without_numbers() -> Vec<Stack<AuthenticatedLinks<Payload, Ideal>, Insecure<Coded<Payload>>>> {
+    vec![Stack::new(AuthenticatedLinks::new(Ideal), Insecure::new(copies)); 3]
 }
 
-fn without_codes() -> Vec<Stack<Once<Payload>, Insecure<Numbered<Payload>>>> {
-    vec![Stack::new(Once::new(), Insecure::new(copies)); 3]
+fn without_codes() -> Vec<Stack<Deduplication<Payload>, Insecure<Numbered<Payload>>>> {
+    vec![Stack::new(Deduplication::new(), Insecure::new(copies)); 3]
 }
 
 /// The two layers, the other way round.
 fn numbered_below() -> Vec<impl Linking + Clone> {
-    let links: Stack<Once<Coded<Payload>>, _> = Stack::new(Once::new(), Insecure::new(renumbered));
-    vec![Stack::new(Sealed::new(Ideal), links); 3]
+    let links: Stack<Deduplication<Coded<Payload>>, _> = Stack::new(Deduplication::new(), Insecure::new(renumbered));
+    vec![Stack::new(AuthenticatedLinks::new(Ideal), links); 3]
 }
 
 fn two_messages<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {

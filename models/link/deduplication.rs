@@ -1,7 +1,7 @@
 //! The systems of [`synod::link::deduplication`].
 
 use super::{Payload, Traffic, delivery, happens, reliable_delivery, sending, system};
-use synod::link::deduplication::{Numbered, Once};
+use synod::link::deduplication::{Deduplication, Numbered};
 use synod::link::stubborn::StubbornLinks;
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, System};
@@ -60,12 +60,12 @@ pub fn suite() -> Suite {
     )
 }
 
-type Process = Stack<Once<Payload>, StubbornLinks<Numbered<Payload>>>;
+type Process = Stack<Deduplication<Payload>, StubbornLinks<Numbered<Payload>>>;
 
 /// Builds a system on fair-loss links: they lose, duplicate and reorder, but deliver a message retransmitted forever.
 fn links(n: usize) -> System<Process, Traffic> {
     let network = Network::unordered().fair_loss().duplication(Limit::Unlimited);
-    system(vec![Stack::new(Once::new(), StubbornLinks::new()); n]).network(network)
+    system(vec![Stack::new(Deduplication::new(), StubbornLinks::new()); n]).network(network)
 }
 
 /// Builds a system with the guarantees of the layer over stubborn links.

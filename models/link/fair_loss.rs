@@ -1,7 +1,7 @@
 //! The systems of [`synod::link::fair_loss`].
 
 use super::{Payload, Traffic, delivery, happens, sending};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::system::{Limit, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
@@ -56,32 +56,32 @@ pub fn suite() -> Suite {
     )
 }
 
-fn pair() -> [PlainLinks<Payload>; 2] {
-    [PlainLinks::new(), PlainLinks::new()]
+fn pair() -> [FairLossLinks<Payload>; 2] {
+    [FairLossLinks::new(), FairLossLinks::new()]
 }
 
 /// Builds a system with the guarantees of plain links on a reliable network.
-fn guarantees() -> System<PlainLinks<Payload>, Traffic> {
+fn guarantees() -> System<FairLossLinks<Payload>, Traffic> {
     super::reliable_delivery(super::system(pair()))
 }
 
 /// One process sends two messages to the other, and one to itself.
-fn three_messages(system: System<PlainLinks<Payload>, Traffic>) -> System<PlainLinks<Payload>, Traffic> {
+fn three_messages(system: System<FairLossLinks<Payload>, Traffic>) -> System<FairLossLinks<Payload>, Traffic> {
     happens::everything_arrives(sending(system, 0, [(1, 1), (1, 2), (0, 3)]), 3)
 }
 
-fn one_message(system: System<PlainLinks<Payload>, Traffic>) -> System<PlainLinks<Payload>, Traffic> {
+fn one_message(system: System<FairLossLinks<Payload>, Traffic>) -> System<FairLossLinks<Payload>, Traffic> {
     sending(system, 0, [(1, 1)])
 }
 
-fn any_faults() -> System<PlainLinks<Payload>, Traffic> {
+fn any_faults() -> System<FairLossLinks<Payload>, Traffic> {
     super::system(pair())
         .without_property("no duplication")
         .network(Network::unordered().loss(Limit::Unlimited).duplication(1))
         .crash_recovery(1)
 }
 
-fn soaked() -> System<PlainLinks<Payload>, Traffic> {
-    let system = super::system(vec![PlainLinks::new(); 3]).without_property("no duplication");
+fn soaked() -> System<FairLossLinks<Payload>, Traffic> {
+    let system = super::system(vec![FairLossLinks::new(); 3]).without_property("no duplication");
     super::all_sending(soak::restarting(system).crash_stop(1), 20)
 }

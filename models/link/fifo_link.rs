@@ -1,7 +1,7 @@
 //! The systems of [`synod::link::fifo_link`].
 
 use super::{Linking, Payload, Traffic, delivery, happens, sending};
-use synod::link::fifo_link::{Incoming, OrderedLinks};
+use synod::link::fifo_link::{FifoLinks, Incoming};
 use synod::link::perfect::{Frame, Outgoing, PerfectLinks};
 use synod::system::{Faults, Network, Processes, System, processes};
 use synod_testkit::Algorithm;
@@ -62,16 +62,16 @@ fn links() -> PerfectLinks<Payload> {
     PerfectLinks::new()
 }
 
-fn pair() -> [OrderedLinks<Payload>; 2] {
-    [OrderedLinks::new(links()), OrderedLinks::new(links())]
+fn pair() -> [FifoLinks<Payload>; 2] {
+    [FifoLinks::new(links()), FifoLinks::new(links())]
 }
 
-fn windowed(messages: u64) -> OrderedLinks<Payload> {
-    OrderedLinks::new(links().max_inflight_messages(messages))
+fn windowed(messages: u64) -> FifoLinks<Payload> {
+    FifoLinks::new(links().max_inflight_messages(messages))
 }
 
 /// Builds a system with the guarantees of FIFO perfect links.
-fn guarantees(actors: impl IntoIterator<Item = OrderedLinks<Payload>>) -> System<OrderedLinks<Payload>, Traffic> {
+fn guarantees(actors: impl IntoIterator<Item = FifoLinks<Payload>>) -> System<FifoLinks<Payload>, Traffic> {
     super::in_order(super::reliable_delivery(super::system(actors)))
         .durable(|state, saved| saved == Some(&state.incarnation))
         .always("the timer runs exactly while a message is unacknowledged")
@@ -84,11 +84,11 @@ fn guarantees(actors: impl IntoIterator<Item = OrderedLinks<Payload>>) -> System
         .processes(|p| p.states().all(|(_, state)| state.outgoing.values().all(Outgoing::is_acknowledged)))
 }
 
-fn eventually(system: System<OrderedLinks<Payload>, Traffic>) -> System<OrderedLinks<Payload>, Traffic> {
+fn eventually(system: System<FifoLinks<Payload>, Traffic>) -> System<FifoLinks<Payload>, Traffic> {
     super::silence_eventually(super::reliable_delivery_eventually(over_fair_links(system)))
 }
 
-fn sender_recovers() -> System<OrderedLinks<Payload>, Traffic> {
+fn sender_recovers() -> System<FifoLinks<Payload>, Traffic> {
     let system = guarantees(pair()).network(any_links()).crash_recovery(Faults::at_most(1).among([0])).fair_recovery();
     happens::recoveries(sending(system, 0, [(1, 1), (1, 2), (1, 3), (1, 4)]))
         .always("a crash of the sender leaves no gap")
@@ -99,7 +99,7 @@ fn sender_recovers() -> System<OrderedLinks<Payload>, Traffic> {
         })
 }
 
-fn narrow_receiver() -> System<OrderedLinks<Payload>, Traffic> {
+fn narrow_receiver() -> System<FifoLinks<Payload>, Traffic> {
     let system = guarantees([windowed(3), windowed(2), windowed(3)]).network(any_links());
     happens::everything_arrives(sending(sending(system, 0, [(1, 1), (1, 2), (1, 3)]), 2, [(1, 4), (1, 5)]), 5)
         .always("a delivered message is acknowledged at once")
@@ -116,8 +116,8 @@ fn narrow_receiver() -> System<OrderedLinks<Payload>, Traffic> {
 }
 
 /// An early message is buffered until all earlier ones have arrived, and no longer.
-fn waits(system: System<OrderedLinks<Payload>, Traffic>) -> System<OrderedLinks<Payload>, Traffic> {
-    let some_wait = |processes: Processes<'_, OrderedLinks<Payload>>| {
+fn waits(system: System<FifoLinks<Payload>, Traffic>) -> System<FifoLinks<Payload>, Traffic> {
+    let some_wait = |processes: Processes<'_, FifoLinks<Payload>>| {
         let mut received = processes.states().flat_map(|(_, state)| state.incoming.values());
         received.any(|Incoming { messages, .. }| messages.early().next().is_some())
     };
@@ -146,12 +146,12 @@ fn both_send<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
 }
 
 /// One process sends two messages, and these crashes happen.
-fn recovering(crashes: Faults) -> System<OrderedLinks<Payload>, Traffic> {
+fn recovering(crashes: Faults) -> System<FifoLinks<Payload>, Traffic> {
     two_messages(guarantees(pair()).network(any_links()).crash_recovery(crashes).fair_recovery())
 }
 
-fn soaked() -> System<OrderedLinks<Payload>, Traffic> {
-    let narrow = OrderedLinks::new(links().max_inflight_messages(4).max_inflight_bytes(70));
+fn soaked() -> System<FifoLinks<Payload>, Traffic> {
+    let narrow = FifoLinks::new(links().max_inflight_messages(4).max_inflight_bytes(70));
     let system = guarantees([windowed(2), windowed(5), narrow]).without_property("every message is acknowledged");
     waits(super::all_sending(soak::restarting(system).crash_stop(1), 20))
         .finally("every message to a live process is acknowledged")

@@ -70,7 +70,7 @@ impl<'a> Original<'a> {
             let text = match place.strip_prefix("systems") {
                 Ok(below) if below == Path::new("spec.rs") && !has_spec => NO_SPECIFICATION.to_string(),
                 Ok(below) => self.redirect(text, name, below),
-                Err(_) => text.replace("crate::", "::synod::"),
+                Err(_) => without_former_names(text).replace("crate::", "::synod::"),
             };
             let copy = out.join(place);
             fs::create_dir_all(copy.parent().ok_or("a copy has no directory")?)?;
@@ -120,6 +120,11 @@ fn read_module(root: &Path, module: &Path) -> Result<Files> {
         }
     }
     Ok(files)
+}
+
+/// Disables the re-export of former names, which refer to the original algorithm.
+fn without_former_names(source: &str) -> String {
+    source.replace("pub use crate::compat::", "#[cfg(any())] use crate::compat::")
 }
 
 /// Disables unit tests and removes module documentation, whose examples use the original algorithm.

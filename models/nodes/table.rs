@@ -8,27 +8,28 @@ use crate::{Deployment, Erased, Faults, Links, Payload, Tolerance};
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::broadcast::{
-    best_effort::BestEffort, bracha::Bracha, causal::Causal, consensus_broadcast::Rounds, durable_causal::Logged,
-    eager::Eager, fifo::Fifo, full_history::FullHistory, gossip::Gossip, lamport_broadcast::Stamped,
-    raft_broadcast::Agreed, sequencer::Sequencer, uniform::Uniform, viewstamped::Viewstamped, zab::Zab,
+    best_effort::BestEffort, bracha::Bracha, causal::Causal, consensus_broadcast::ConsensusBroadcast,
+    durable_causal::DurableCausal, eager::Eager, fifo::Fifo, full_history::FullHistory, gossip::Gossip,
+    lamport_broadcast::LamportBroadcast, raft_broadcast::RaftBroadcast, sequencer::Sequencer, uniform::Uniform,
+    viewstamped::Viewstamped, zab::Zab,
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{Configuration, Raft, compaction::Compaction};
 use synod::consensus::{
-    arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, impatient::ProposalRetry,
-    multi_paxos::MultiPaxos, paxos::Paxos, pbft::Pbft,
+    arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, multi_paxos::MultiPaxos, paxos::Paxos,
+    pbft::Pbft, proposal_retry::ProposalRetry,
 };
 use synod::crdt::{
-    Replica, counter::PnCounter, last_writer::LastWriter, multi_value::MultiValue, or_set::OrSet, state_based::Merged,
-    text::Text, transformation::Transformed,
+    Replica, counter::PnCounter, last_writer::LastWriter, multi_value::MultiValue, or_set::OrSet,
+    state_based::StateBased, text::Text, transformation::Transformed,
 };
 use synod::detector::{eventually_perfect::EventuallyPerfect, ping::Ping};
 use synod::election::{bully::Bully, monarch::Monarch, ring::Ring};
 use synod::event::{Data, processes};
 use synod::generals::{oral_messages::OralMessages, signed_messages::SignedMessages, two_generals::General};
 use synod::link::{
-    authenticated::Sealed, deduplication::Once, fair_loss::PlainLinks, handshake::Handshake, hmac::SharedKeys,
-    mailbox::Mailboxes, perfect::PerfectLinks, rpc::Calls, stubborn::StubbornLinks, tcp::Tcp,
+    authenticated::AuthenticatedLinks, deduplication::Deduplication, fair_loss::FairLossLinks, handshake::Handshake,
+    hmac::SharedKeys, mailbox::Mailboxes, perfect::PerfectLinks, rpc::Rpc, stubborn::StubbornLinks, tcp::Tcp,
 };
 use synod::map_reduce::{Coordinator, Worker};
 use synod::mutex::{
@@ -38,16 +39,16 @@ use synod::mutex::{
 use synod::quorum::{Byzantine, Majority};
 use synod::register::abd::{Abd, Stubborn};
 use synod::register::{
-    abd_fast_reads::Announcing, bitwise::Bitwise, invalidation::Invalidation, many_readers::ManyReaders,
-    many_writers::ManyWriters, masking::Masking, quorum_locking::Locked, read_one::ReadOne, signed::Signed,
+    abd_fast_reads::AbdFastReads, bitwise::Bitwise, invalidation::Invalidation, many_readers::ManyReaders,
+    many_writers::ManyWriters, masking::Masking, quorum_locking::QuorumLocking, read_one::ReadOne, signed::Signed,
 };
 use synod::replication::gfs::{self, ChunkServer, Master};
 use synod::replication::group::Group;
 use synod::replication::{
-    chain::Chain, dynamo::Dynamo, primary_backup::PrimaryBackup, state_machine::Active, view::View,
+    chain::Chain, dynamo::Dynamo, primary_backup::PrimaryBackup, state_machine::StateMachineReplication, view::View,
 };
 use synod::service::job_handler::JobHandler;
-use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, dsm::Ownership, single_copy};
+use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, dsm::Dsm, single_copy};
 use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease, release::Config};
 use synod::signature::Ed25519;
 use synod::snapshot::chandy_lamport::ChandyLamport;
@@ -103,17 +104,19 @@ pub fn deployments() -> Vec<Deployment> {
     let atomic = Memory(Cells::ManyWriters, Atomic);
     table! { |n, id|
         fair_loss: link(true, Order::None), Transport, Faults { loss: Tolerance::Safe, ..RECOVERS } =>
-            PlainLinks::<P>::new();
+            FairLossLinks::<P>::new();
         stubborn: link(false, Order::None), Transport, RECOVERS => StubbornLinks::<P>::new();
-        deduplication: link(true, Order::None), Transport, STOPS => Stack::new(Once::<P>::new(), StubbornLinks::new());
+        deduplication: link(true, Order::None), Transport, STOPS =>
+            Stack::new(Deduplication::<P>::new(), StubbornLinks::new());
         perfect: link(true, Order::None), Transport, RECOVERS => PerfectLinks::<P>::new();
         fifo_link: link(true, Order::Fifo), Transport, RECOVERS => PerfectLinks::<P>::new().in_order();
-        rpc: StateMachine(Machine::Calls), Transport, RECOVERS => Calls::exactly_once(Head::default(), Head::apply);
+        rpc: StateMachine(Machine::Calls), Transport, RECOVERS => Rpc::exactly_once(Head::default(), Head::apply);
         handshake: Problem::Handshake, Transport, RECOVERS => Handshake::new();
         tcp: Problem::Stream, Transport, RECOVERS => Tcp::<P>::new();
         mailbox: link(true, Order::Fifo), Perfect, STOPS => Stack::new(Mailboxes::<P>::new(n, DELAY), cells(n));
         authenticated: link(true, Order::None), Transport, RECOVERS =>
-            Stack::new(Sealed::<P, _>::new(SharedKeys::deal(&[0; 32], Id::from(id), n)), PerfectLinks::new());
+            Stack::new(AuthenticatedLinks::<P, _>::new(SharedKeys::deal(&[0; 32], Id::from(id), n)),
+                PerfectLinks::new());
 
         best_effort: broadcast(Order::None, Reach::Validity), Perfect, RECOVERS => BestEffort::<P>::new(n);
         eager: broadcast(Order::None, Reach::Agreement), Perfect, STOPS => Eager::<P>::new(n);
@@ -125,12 +128,15 @@ pub fn deployments() -> Vec<Deployment> {
         full_history: broadcast(Order::Causal, Reach::Validity), Perfect, STOPS =>
             Stack::new(FullHistory::<P>::new(), BestEffort::new(n));
         sequencer: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, STOPS => Sequencer::<P>::new(n);
-        lamport_broadcast: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, BLOCKS => Stamped::<P>::new(n);
-        raft_broadcast: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Agreed::<P>::new(n);
+        lamport_broadcast: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, BLOCKS =>
+            LamportBroadcast::<P>::new(n);
+        raft_broadcast: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS =>
+            RaftBroadcast::<P>::new(n);
         consensus_broadcast: broadcast(Order::Total, Reach::Uniform), Perfect, STOPS =>
-            Stack::new(Rounds::<P>::new(n), Both::new(Eager::new(n), Many::new(impatient_paxos(n)).forgetting()));
+            Stack::new(ConsensusBroadcast::<P>::new(n),
+                Both::new(Eager::new(n), Many::new(impatient_paxos(n)).forgetting()));
         durable_causal: Problem::Broadcast { order: Order::Causal, reach: Reach::Agreement, logged: true }, Transport,
-            RECOVERS => Logged::<P>::new(n);
+            RECOVERS => DurableCausal::<P>::new(n);
         bracha: broadcast(Order::Fifo, Reach::Agreement), Perfect, Faults { stopped: 1, ..STOPS } =>
             Bracha::<P>::new(byzantine(n));
         viewstamped: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Viewstamped::<P>::new(n);
@@ -160,15 +166,15 @@ pub fn deployments() -> Vec<Deployment> {
         two_generals: broadcast(Order::None, Reach::Validity), Perfect, BLOCKS => General::<P>::new(n, 2 * n);
 
         abd: atomic, Transport, RECOVERS => Stubborn::new(Abd::<P, _>::many_writers(Majority::new(n)));
-        abd_fast_reads: atomic, Perfect, RECOVERS => Announcing::<P, _>::many_writers(Majority::new(n));
+        abd_fast_reads: atomic, Perfect, RECOVERS => AbdFastReads::<P, _>::many_writers(Majority::new(n));
         bitwise: Memory(Cells::Bits, Safe), Perfect, STOPS => Stack::new(Bitwise::new(Id::from(SERVER)), cells(n));
         many_readers: Memory(OneWriter, Atomic), Perfect, STOPS =>
             Stack::new(ManyReaders::<P>::new(n, Id::from(SERVER)), cells(n));
         many_writers: atomic, Perfect, STOPS => Stack::new(ManyWriters::<P>::new(n), cells(n));
         read_one: Memory(OneWriter, Regular), Perfect, TIMED =>
-            Stack::new(ReadOne::<P>::new(n, Id::from(SERVER)), Both::new(Ping::new(n, DELAY), PlainLinks::new()));
+            Stack::new(ReadOne::<P>::new(n, Id::from(SERVER)), Both::new(Ping::new(n, DELAY), FairLossLinks::new()));
         invalidation: atomic, Ordered, BLOCKS => Invalidation::<P>::new(Id::from(SERVER));
-        quorum_locking: atomic, Perfect, BLOCKS => Locked::<P, _>::new(Majority::new(n));
+        quorum_locking: atomic, Perfect, BLOCKS => QuorumLocking::<P, _>::new(Majority::new(n));
         signed: Memory(OneWriter, Regular), Perfect, Faults { stopped: 1, ..RECOVERS } =>
             Signed::<P, _>::new(n, 1, Id::from(SERVER), keys(n, id)).expect("there are more than three replicas");
         masking: Memory(OneWriter, Safe), Perfect, Faults { stopped: 1, ..RECOVERS } =>
@@ -176,7 +182,7 @@ pub fn deployments() -> Vec<Deployment> {
 
         single_copy: atomic, Perfect, STOPS => single_copy::Register::<P>::register(Id::from(SERVER));
         atomic_snapshot: Memory(Scanned, Atomic), Perfect, STOPS => Stack::new(AtomicSnapshot::<P>::new(n), cells(n));
-        dsm: Memory(Keyed, Atomic), Perfect, BLOCKS => Ownership::<P, P>::new(n, Id::from(SERVER));
+        dsm: Memory(Keyed, Atomic), Perfect, BLOCKS => Dsm::<P, P>::new(n, Id::from(SERVER));
         eager_release: Problem::ReleaseConsistency, Perfect, BLOCKS => EagerRelease::<P>::new(Config::new(n));
         lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS => LazyRelease::<P>::new(Config::new(n));
         lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS =>
@@ -185,16 +191,16 @@ pub fn deployments() -> Vec<Deployment> {
         two_phase: Commit, Transport, WAITS => two_phase();
         two_phase: Commit, Transport, WAITS => two_phase().scalable();
         three_phase: Commit, Perfect, TIMED =>
-            Stack::new(ThreePhase, Both::new(Ping::new(n, DELAY), PlainLinks::new()));
+            Stack::new(ThreePhase, Both::new(Ping::new(n, DELAY), FairLossLinks::new()));
         first_vote: Commit, Ordered, STOPS =>
             Stack::new(FirstVote, Both::new(eventually_perfect(n), Sequencer::new(n)));
         paxos_commit: Commit, Transport, RECOVERS => Stack::new(
             PaxosCommit::new(n, 5 * DELAY..10 * DELAY),
-            Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting()),
+            Both::new(FairLossLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting()),
         );
         paxos_commit: Commit, Transport, RECOVERS => Stack::new(
             PaxosCommit::new(n, 5 * DELAY..10 * DELAY).scalable(),
-            Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting()),
+            Both::new(FairLossLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting()),
         );
 
         two_phase_locking: Transaction { clocked: false }, Transport, WAITS => Stack::new(
@@ -226,7 +232,7 @@ pub fn deployments() -> Vec<Deployment> {
         monarch: Election { orderly: true }, Transport, TIMED => Stack::new(Monarch::new(n), Ping::new(n, DELAY));
         monarch: Election { orderly: false }, Perfect, STOPS => Stack::new(Monarch::new(n), eventually_perfect(n));
         ring: Election { orderly: true }, Perfect, TIMED =>
-            Stack::new(Ring::new(n), Both::new(Ping::new(n, DELAY), PlainLinks::new()));
+            Stack::new(Ring::new(n), Both::new(Ping::new(n, DELAY), FairLossLinks::new()));
         bully: Election { orderly: true }, Transport, TIMED => Bully::new(n, 2 * DELAY);
 
         central: Mutex, Perfect, BLOCKS => Central::new();
@@ -238,9 +244,9 @@ pub fn deployments() -> Vec<Deployment> {
             Stack::new(EvictingQueue, Both::new(Ping::new(n, DELAY), Sequencer::new(n)));
 
         state_machine: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, STOPS =>
-            Stack::new(Active::new(Head::default(), apply_and_echo), Sequencer::new(n));
+            Stack::new(StateMachineReplication::new(Head::default(), apply_and_echo), Sequencer::new(n));
         state_machine: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS =>
-            Stack::new(Active::new(Head::default(), apply_and_echo), Agreed::new(n));
+            Stack::new(StateMachineReplication::new(Head::default(), apply_and_echo), RaftBroadcast::new(n));
         primary_backup: StateMachine(Machine::Views), Transport, RECOVERS => Stack::new(
             PrimaryBackup::new(n, View::new(0, 0..n), Ledger::default()).expect("the view has all processes"),
             PerfectLinks::new().in_order(),
@@ -258,25 +264,25 @@ pub fn deployments() -> Vec<Deployment> {
         });
 
         last_writer: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
-            Stack::new(Replica::on_log(LastWriter::<P, P>::default()), Logged::new(n));
+            Stack::new(Replica::on_log(LastWriter::<P, P>::default()), DurableCausal::new(n));
         multi_value: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
-            Stack::new(Replica::on_log(MultiValue::<P, P>::default()), Logged::new(n));
+            Stack::new(Replica::on_log(MultiValue::<P, P>::default()), DurableCausal::new(n));
         counter: Problem::Crdt(Crdt::Counter), Transport, RECOVERS =>
-            Stack::new(Replica::on_log(PnCounter::default()), Logged::new(n));
+            Stack::new(Replica::on_log(PnCounter::default()), DurableCausal::new(n));
         or_set: Problem::Crdt(Crdt::OrSet), Transport, RECOVERS =>
-            Stack::new(Replica::on_log(OrSet::<P>::default()), Logged::new(n));
+            Stack::new(Replica::on_log(OrSet::<P>::default()), DurableCausal::new(n));
         state_based: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
-            Merged::new(n, LastWriter::<P, P>::default(), DELAY);
+            StateBased::new(n, LastWriter::<P, P>::default(), DELAY);
         state_based: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
-            Merged::new(n, LastWriter::<P, P>::default(), DELAY).probing();
+            StateBased::new(n, LastWriter::<P, P>::default(), DELAY).probing();
         state_based: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
-            Merged::new(n, LastWriter::<P, P>::default(), DELAY).merkle();
+            StateBased::new(n, LastWriter::<P, P>::default(), DELAY).merkle();
         state_based: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
-            Merged::new(n, MultiValue::<P, P>::default(), DELAY).merkle();
+            StateBased::new(n, MultiValue::<P, P>::default(), DELAY).merkle();
         state_based: Problem::Crdt(Crdt::OrSet), Transport, RECOVERS =>
-            Merged::new(n, OrSet::<P>::default(), DELAY).merkle();
+            StateBased::new(n, OrSet::<P>::default(), DELAY).merkle();
         text: Problem::Crdt(Crdt::Text), Transport, RECOVERS =>
-            Stack::new(Replica::on_log(Text::default()), Logged::new(n));
+            Stack::new(Replica::on_log(Text::default()), DurableCausal::new(n));
         transformation: Problem::Crdt(Crdt::Transformed), Ordered, STOPS =>
             Stack::new(Replica::on_broadcast(Transformed::new(Id::from(id), n, "")), Sequencer::new(n));
 

@@ -12,7 +12,7 @@ use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Majority, Quorums};
 use synod::register::abd;
-use synod::register::abd_fast_reads::{Announcing, Message};
+use synod::register::abd_fast_reads::{AbdFastReads, Message};
 use synod::system::System;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
@@ -66,14 +66,14 @@ pub fn suite() -> Suite {
     Suite::of(held(ATOMIC, explored).taking(82), held(ATOMIC, recording(group(5), TWICE).crash_stop(2)))
 }
 
-type Process = Announcing<Value, Majority>;
+type Process = AbdFastReads<Value, Majority>;
 
 fn group(n: usize) -> Vec<Process> {
-    vec![Announcing::one_writer(Majority::new(n), Id::from(0)); n]
+    vec![AbdFastReads::one_writer(Majority::new(n), Id::from(0)); n]
 }
 
 fn shared(n: usize) -> Vec<Process> {
-    vec![Announcing::many_writers(Majority::new(n)); n]
+    vec![AbdFastReads::many_writers(Majority::new(n)); n]
 }
 
 /// Adds all invariants: those of ABD, and that announcements are true.

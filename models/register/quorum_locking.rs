@@ -9,7 +9,7 @@ use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Quorums, ReadWrite};
 use synod::register::abd::timestamp;
-use synod::register::quorum_locking::Locked;
+use synod::register::quorum_locking::QuorumLocking;
 use synod::system::{Faults, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
@@ -57,8 +57,8 @@ pub fn suite() -> Suite {
 }
 
 /// Returns `n` processes with read quorums of size `read`.
-fn group(n: usize, read: usize) -> Vec<Locked<Value, ReadWrite>> {
-    vec![Locked::new(quorums(n, read)); n]
+fn group(n: usize, read: usize) -> Vec<QuorumLocking<Value, ReadWrite>> {
+    vec![QuorumLocking::new(quorums(n, read)); n]
 }
 
 fn quorums(n: usize, read: usize) -> ReadWrite {
@@ -66,7 +66,7 @@ fn quorums(n: usize, read: usize) -> ReadWrite {
 }
 
 /// Creates a system of [`group`] with all invariants.
-fn checked(n: usize, read: usize) -> System<Locked<Value, ReadWrite>, Atomic> {
+fn checked(n: usize, read: usize) -> System<QuorumLocking<Value, ReadWrite>, Atomic> {
     let quorums = quorums(n, read);
     new_reads(atomic(group(n, read)), move |p| {
         let unlocked = || p.states().filter(|(_, state)| state.queue.is_empty());

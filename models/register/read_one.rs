@@ -8,7 +8,7 @@ use crate::runs;
 use stateright::actor::Id;
 use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::event::Data;
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::register::read_one::{Message, ReadOne};
 use synod::stack::{Both, Either, Stack};
 use synod::system::System;
@@ -59,10 +59,10 @@ pub fn suite() -> Suite {
     Suite::of(twice(3, 1).taking(154), twice(5, 3))
 }
 
-type Process = Stack<ReadOne<Value>, Both<Oracle, PlainLinks<Message<Value>>>>;
+type Process = Stack<ReadOne<Value>, Both<Oracle, FairLossLinks<Message<Value>>>>;
 
 fn process(n: usize, detector: Oracle) -> Process {
-    Stack::new(ReadOne::new(n, Id::from(0)), Both::new(detector, PlainLinks::new()))
+    Stack::new(ReadOne::new(n, Id::from(0)), Both::new(detector, FairLossLinks::new()))
 }
 
 fn group(n: usize) -> Vec<Process> {

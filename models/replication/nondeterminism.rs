@@ -6,7 +6,7 @@
 use stateright::actor::Id;
 use synod::broadcast::sequencer::Sequencer;
 use synod::broadcast::{Broadcast, Deliver};
-use synod::replication::state_machine::Active;
+use synod::replication::state_machine::StateMachineReplication;
 use synod::stack::{Layer, Outputs, Stack};
 use synod::system::{Script, System};
 
@@ -67,10 +67,10 @@ impl Layer for Coin {
     }
 }
 
-type Replica = Stack<Active<Vec<Command>, Command, ()>, Stack<Coin, Sequencer<Command>>>;
+type Replica = Stack<StateMachineReplication<Vec<Command>, Command, ()>, Stack<Coin, Sequencer<Command>>>;
 
 fn replicas(coin: Coin) -> System<Replica> {
-    let machine = Active::new(Vec::new(), |list: &mut Vec<_>, result| list.push(*result));
+    let machine = StateMachineReplication::new(Vec::new(), |list: &mut Vec<_>, result| list.push(*result));
     System::new(vec![Stack::new(machine, Stack::new(coin, Sequencer::new(2))); 2])
         .script(SENDER, Script::at_any_time([Broadcast(Command::Flip)]))
         .finally("the replicas are equal")

@@ -7,7 +7,7 @@ use super::views::{Replicating, as_command};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use synod::link::{Deliver, Send, fair_loss::PlainLinks};
+use synod::link::{Deliver, Send, fair_loss::FairLossLinks};
 use synod::register::{Indication, Refusal, Request};
 use synod::replication::view::{self, View};
 use synod::stack::{Both, Either, Layer, Outputs, Stack};
@@ -146,11 +146,11 @@ impl Layer for Application {
 }
 
 /// A process whose replication layer and links are `A`.
-pub type Process<A> = Stack<Application, Both<PlainLinks<Report>, A>>;
+pub type Process<A> = Stack<Application, Both<FairLossLinks<Report>, A>>;
 
 /// Returns the system. `reader` returns the member of a view that serves reads.
 pub fn system<A: Replicating>(member: A, reader: fn(&View) -> Id) -> System<Process<A>, Atomic> {
-    let process = Stack::new(Application { reader }, Both::new(PlainLinks::new(), member));
+    let process = Stack::new(Application { reader }, Both::new(FairLossLinks::new(), member));
     termination(runs::soak_restarts(atomic(vec![process; PROCESSES]), 2))
         .script(SERVICE, Script::choosing(runs::reads_or_writes(SERVICE)))
         .crash_recovery(Faults::at_most(4).among(1..SERVICE))

@@ -3,7 +3,7 @@
 use super::views::{Replicating, as_command};
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
-use synod::link::{Deliver, Send, fair_loss::PlainLinks};
+use synod::link::{Deliver, Send, fair_loss::FairLossLinks};
 use synod::register::{Indication, Request};
 use synod::replication::view::{self, View};
 use synod::stack::{Both, Either, Layer, Outputs, Stack};
@@ -66,8 +66,8 @@ const SCRIPTS: Scripts = &[&[Write(1)], &[Read]];
 pub fn restarting<A: Replicating>(
     member: A,
     planned: &'static [&'static [usize]],
-) -> System<Stack<Operator, Both<PlainLinks<()>, A>>, Atomic> {
-    doing(atomic(vec![Stack::new(Operator { planned }, Both::new(PlainLinks::new(), member)); 2]), SCRIPTS)
+) -> System<Stack<Operator, Both<FairLossLinks<()>, A>>, Atomic> {
+    doing(atomic(vec![Stack::new(Operator { planned }, Both::new(FairLossLinks::new(), member)); 2]), SCRIPTS)
         .without_property("termination")
         .network(Network::unordered().loss(Limit::Unlimited).duplication(1))
         // A late message and a duplicate stand for the retransmissions.

@@ -3,11 +3,11 @@
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::causal::Causal;
 use synod::broadcast::eager::Eager;
-use synod::broadcast::raft_broadcast::Agreed;
+use synod::broadcast::raft_broadcast::RaftBroadcast;
 use synod::broadcast::sequencer::Sequencer;
 use synod::broadcast::{Broadcast, Deliver};
 use synod::consensus::raft::Role;
-use synod::replication::state_machine::Active;
+use synod::replication::state_machine::StateMachineReplication;
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, Observation, Processes, Script, System};
 use synod_models_common::broadcast::{Broadcasting, Payload, delivery};
@@ -62,7 +62,7 @@ systems! {
 /// outputs each appended command, and each output counts as a delivery.
 pub fn suite() -> Suite {
     delivery::sequenced(|processes| {
-        vec![Stack::new(Active::new(List::new(), append), Sequencer::new(processes)); processes]
+        vec![Stack::new(StateMachineReplication::new(List::new(), append), Sequencer::new(processes)); processes]
     })
 }
 
@@ -95,14 +95,14 @@ fn reply(list: &mut List, command: &Payload) -> Payload {
     *command
 }
 
-type Replica<B> = Stack<Active<List, Payload, Payload>, B>;
+type Replica<B> = Stack<StateMachineReplication<List, Payload, Payload>, B>;
 
 /// Builds three replicas over `below`, and asserts that from some point on all live replicas are equal.
 fn copies<B: Broadcasting + Clone>(apply: Machine, below: B) -> System<Replica<B>> {
     let of = |processes: Processes<'_, Replica<B>>| -> Vec<List> {
         processes.states().map(|(_, state)| state.layer.clone()).collect()
     };
-    System::new(vec![Stack::new(Active::new(List::new(), apply), below); 3])
+    System::new(vec![Stack::new(StateMachineReplication::new(List::new(), apply), below); 3])
         .eventually_always("replicas converge")
         .processes(move |processes| of(processes).windows(2).all(|two| two[0] == two[1]))
         .sometimes("one replica lags behind another")
@@ -126,8 +126,8 @@ fn conversation<B: Broadcasting>(system: System<Replica<B>>) -> System<Replica<B
 }
 
 /// Process 0 gives two commands, and process 1 restarts.
-fn restarts() -> System<Replica<Agreed<Payload>>> {
-    System::new(vec![Stack::new(Active::new(List::new(), append), Agreed::new(2)); 2])
+fn restarts() -> System<Replica<RaftBroadcast<Payload>>> {
+    System::new(vec![Stack::new(StateMachineReplication::new(List::new(), append), RaftBroadcast::new(2)); 2])
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .firings(1)
         .crash_recovery(Faults::at_most(1).among([1]))
@@ -157,7 +157,7 @@ fn outputs() -> System<Replica<Sequencer<Payload>>, [Vec<Deliver<Payload>>; 3]> 
         outputs.iter().zip(before).all(|(output, sum)| output.payload == sum + [0, 1, 4][usize::from(output.sender)])
     };
     let are_complete = |all: &[Vec<Deliver<Payload>>; 3]| all.iter().all(|outputs| outputs.len() == 3);
-    System::new(vec![Stack::new(Active::new(vec![FIRST], add), Sequencer::new(3)); 3])
+    System::new(vec![Stack::new(StateMachineReplication::new(vec![FIRST], add), Sequencer::new(3)); 3])
         .script(1, Script::at_any_time([Broadcast(1), Broadcast(1)]))
         .script(2, Script::at_any_time([Broadcast(4)]))
         .observing(Default::default(), |outputs: &mut [Vec<_>; 3], seen| {
@@ -176,9 +176,9 @@ fn outputs() -> System<Replica<Sequencer<Payload>>, [Vec<Deliver<Payload>>; 3]> 
 }
 
 /// The table of [`synod::replication`], cell by cell.
-fn soaked() -> System<Replica<Agreed<Payload>>> {
+fn soaked() -> System<Replica<RaftBroadcast<Payload>>> {
     let commands = |id| Script::at_any_time((10 * id as Payload..).take(10).map(Broadcast));
-    soak::scripted(soak::restarting(copies(append, Agreed::new(3))).crash_stop(1), commands)
+    soak::scripted(soak::restarting(copies(append, RaftBroadcast::new(3))).crash_stop(1), commands)
         .always("each replica is a prefix of the longest")
         .processes(|all| {
             let lists = || all.states().map(|(_, state)| &state.layer);

@@ -4,7 +4,7 @@ use super::{Among, Ended, Outcomes, Scripts, Submit, Transacting, Transaction};
 use std::time::Duration;
 use synod::commit::two_phase::TwoPhase;
 use synod::event::{Data, Module};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::stack::Both;
 use synod::system::{Limit, Network, Script, System};
 use synod::transaction::Placement;
@@ -24,8 +24,8 @@ pub fn commit() -> TwoPhase {
 }
 
 /// Returns the lower layers: links and two-phase commit.
-pub fn below<M: Data>() -> Both<PlainLinks<M>, TwoPhase> {
-    Both::new(PlainLinks::new(), commit())
+pub fn below<M: Data>() -> Both<FairLossLinks<M>, TwoPhase> {
+    Both::new(FairLossLinks::new(), commit())
 }
 
 /// Returns a transaction that writes one key.

@@ -16,6 +16,7 @@
 
 pub mod broadcast;
 pub mod commit;
+mod compat;
 pub mod consensus;
 pub mod nodes;
 pub mod register;

@@ -18,8 +18,8 @@
 //! **Bounds.** A round orders at most [`BATCH_BYTES`] of messages, or a single larger message. When more are waiting,
 //! the senders take turns to go first, so none starves.
 //!
-//! Once per [period](Rounds::period) a process broadcasts its current round, and the rounds that all processes have
-//! delivered are garbage-collected. After a process crashes, all later rounds are kept.
+//! Once per [period](ConsensusBroadcast::period) a process broadcasts its current round, and the rounds that all
+//! processes have delivered are garbage-collected. After a process crashes, all later rounds are kept.
 //! [`raft_broadcast`](super::raft_broadcast) can discard old messages in that case too, and tolerates restarts.
 //!
 //! **Deviations.** A decision may arrive before that of an earlier round, or before the process has proposed. It is
@@ -44,39 +44,41 @@ use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 
-/// The total order layer for payloads `P`: `Stack::new(Rounds::new(n), Both::new(broadcast,
+pub use crate::compat::consensus_broadcast::*;
+
+/// The total order layer for payloads `P`: `Stack::new(ConsensusBroadcast::new(n), Both::new(broadcast,
 /// Many::new(consensus).forgetting()))`.
 #[derive(Clone, Debug)]
-pub struct Rounds<P> {
+pub struct ConsensusBroadcast<P> {
     processes: usize,
     period: u64,
     batch_bytes: u64,
     payloads: PhantomData<fn() -> P>,
 }
 
-impl<P> Rounds<P> {
+impl<P> ConsensusBroadcast<P> {
     /// Creates the layer for one of `processes` processes. Panics if `processes` is 0.
     pub fn new(processes: usize) -> Self {
         assert!(processes > 0, "the number of processes must be at least 1, but is 0");
-        Rounds { processes, period: PERIOD, batch_bytes: BATCH_BYTES, payloads: PhantomData }
+        ConsensusBroadcast { processes, period: PERIOD, batch_bytes: BATCH_BYTES, payloads: PhantomData }
     }
 
     /// Sets the number of rounds between a process's progress reports. With 0 it never reports, and no round is
     /// garbage-collected.
     pub fn period(self, period: u64) -> Self {
-        Rounds { period, ..self }
+        ConsensusBroadcast { period, ..self }
     }
 
     /// Sets the largest size of a proposal, as estimated by [`size::of`]. A proposal always has at least one message.
     pub fn max_proposal_bytes(self, batch_bytes: u64) -> Self {
-        Rounds { batch_bytes, ..self }
+        ConsensusBroadcast { batch_bytes, ..self }
     }
 }
 
-/// The default of [`Rounds::max_proposal_bytes`].
+/// The default of [`ConsensusBroadcast::max_proposal_bytes`].
 pub const BATCH_BYTES: u64 = 256 << 10;
 
-/// The default of [`Rounds::period`].
+/// The default of [`ConsensusBroadcast::period`].
 pub const PERIOD: u64 = 64;
 
 /// A payload of the broadcast below.
@@ -108,7 +110,7 @@ pub struct State<P> {
     pub reached: Vec<u64>,
 }
 
-impl<P: Data> Layer for Rounds<P> {
+impl<P: Data> Layer for ConsensusBroadcast<P> {
     type Request = Broadcast<P>;
     type Indication = Deliver<P>;
     type RequestBelow = Either<Broadcast<Message<P>>, ToInstances<u64, Propose<Batch<P>>>>;
@@ -171,7 +173,7 @@ impl<P: Data> Layer for Rounds<P> {
     }
 }
 
-impl<P: Data> Rounds<P> {
+impl<P: Data> ConsensusBroadcast<P> {
     /// Returns the proposal for the current round. It has the earliest messages of each sender that it includes.
     fn batch(&self, state: &State<P>) -> Batch<P> {
         let Some(mut turn) = state.unordered.first().cloned() else { return Batch::new() };
@@ -199,7 +201,7 @@ mod tests {
     #[test]
     fn a_process_proposes_once_per_round_and_later_messages_share_the_next() {
         let below = Both::new(Eager::new(2), Many::new(Arbiter::new(2)).forgetting());
-        let mut cluster = Cluster::new(vec![Stack::new(Rounds::new(2), below); 2]);
+        let mut cluster = Cluster::new(vec![Stack::new(ConsensusBroadcast::new(2), below); 2]);
         (0..5).for_each(|payload| cluster.request(1, Broadcast(payload)));
         cluster.in_flight.retain(|(_, _, message)| matches!(message, Either::Second(_)));
         assert_eq!(cluster.settle(), 2 * 2, "two proposals and their decisions");
@@ -209,7 +211,7 @@ mod tests {
     #[test]
     fn a_backlog_is_ordered_in_bounded_batches_and_no_sender_starves() {
         let below = Both::new(Eager::new(3), Many::new(Arbiter::new(3)).forgetting());
-        let mut cluster = Cluster::new(vec![Stack::new(Rounds::new(3), below); 3]);
+        let mut cluster = Cluster::new(vec![Stack::new(ConsensusBroadcast::new(3), below); 3]);
         let payload = |number: u8| vec![number; if number == 30 { 2 * BATCH_BYTES as usize } else { 64_000 }];
         for number in 0..40 {
             (1..3).for_each(|id| cluster.request(id, Broadcast(payload(number))));

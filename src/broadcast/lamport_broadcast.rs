@@ -6,9 +6,9 @@
 //! not acknowledged are never delivered.
 //!
 //! **Model**: asynchronous processes that do not crash, and FIFO perfect links. On any other network, use
-//! `linked(Stamped::new(n), PerfectLinks::new().in_order())`. Total order still holds after a crash. It does not hold
-//! on links that reorder, because a process takes the last timestamp from a peer as a promise that no earlier one will
-//! follow.
+//! `linked(LamportBroadcast::new(n), PerfectLinks::new().in_order())`. Total order still holds after a crash. It does
+//! not hold on links that reorder, because a process takes the last timestamp from a peer as a promise that no earlier
+//! one will follow.
 //!
 //! **Faults**: crash.
 //!
@@ -36,16 +36,18 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
+pub use crate::compat::lamport_broadcast::*;
+
 /// A process that broadcasts payloads `P` in total order.
 ///
 /// Two processes broadcast at the same time, and everyone delivers the two messages in the same order:
 ///
 /// ```
-/// use synod::broadcast::{Broadcast, Deliver, lamport_broadcast::Stamped};
+/// use synod::broadcast::{Broadcast, Deliver, lamport_broadcast::LamportBroadcast};
 /// use synod::check::check;
 /// use synod::system::{Network, Observation, Script, System};
 ///
-/// let system = System::new(vec![Stamped::new(2); 2])
+/// let system = System::new(vec![LamportBroadcast::new(2); 2])
 ///     .network(Network::fifo())
 ///     .script(0, Script::at_any_time([Broadcast("tea")]))
 ///     .script(1, Script::at_any_time([Broadcast("coffee")]))
@@ -59,16 +61,16 @@ use std::marker::PhantomData;
 /// check(&system).verified();
 /// ```
 #[derive(Clone, Debug)]
-pub struct Stamped<P> {
+pub struct LamportBroadcast<P> {
     processes: usize,
     payloads: PhantomData<fn() -> P>,
 }
 
-impl<P> Stamped<P> {
+impl<P> LamportBroadcast<P> {
     /// Creates one of `processes` processes. Panics if `processes` is 0.
     pub fn new(processes: usize) -> Self {
         assert!(processes > 0, "the number of processes must be at least 1, but is 0");
-        Stamped { processes, payloads: PhantomData }
+        LamportBroadcast { processes, payloads: PhantomData }
     }
 }
 
@@ -92,7 +94,7 @@ pub struct State<P> {
     pub waiting: BTreeMap<Timestamp, P>,
 }
 
-impl<P: Data> Actor for Stamped<P> {
+impl<P: Data> Actor for LamportBroadcast<P> {
     type Msg = Event<Broadcast<P>, Deliver<P>, Message<P>>;
     type State = State<P>;
     type Storage = ();

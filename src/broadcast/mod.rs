@@ -73,30 +73,7 @@ pub mod uniform;
 pub mod viewstamped;
 pub mod zab;
 
-/// The former name of [`lamport_broadcast`].
-#[deprecated(note = "renamed to `lamport_broadcast`")]
-pub mod stamped {
-    pub use super::lamport_broadcast::*;
-}
-
-/// The former name of [`raft_broadcast`].
-#[deprecated(note = "renamed to `raft_broadcast`")]
-pub mod agreed {
-    pub use super::raft_broadcast::*;
-}
-
-/// The former name of [`consensus_broadcast`].
-#[deprecated(note = "renamed to `consensus_broadcast`")]
-pub mod rounds {
-    pub use super::consensus_broadcast::*;
-}
-
-/// The former name of [`durable_causal`].
-#[deprecated(note = "renamed to `durable_causal`")]
-pub mod logged {
-    pub use super::durable_causal::*;
-}
-
+pub use crate::compat::broadcast::*;
 pub use message::Message;
 
 /// Request: broadcasts a payload.

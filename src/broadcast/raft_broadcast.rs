@@ -20,9 +20,9 @@
 //! The leader delivers after one round trip, and a sender that is not the leader two message delays later. The other
 //! processes deliver on the leader's next message, at the latest on its next heartbeat.
 //!
-//! **Bounds.** By default the log keeps all messages. With [log compaction](Agreed::forgetting) it keeps only recent
-//! ones. A process that needs discarded messages, after an outage or a restart, gets the number of messages that it has
-//! missed.
+//! **Bounds.** By default the log keeps all messages. With [log compaction](RaftBroadcast::forgetting) it keeps only
+//! recent ones. A process that needs discarded messages, after an outage or a restart, gets the number of messages that
+//! it has missed.
 //!
 //! **Checked by** systems of one to three processes, with crashes, recoveries, losses and duplicates; conformance of
 //! the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/raft_broadcast.md` has
@@ -43,6 +43,8 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 
+pub use crate::compat::raft_broadcast::*;
+
 /// A process that broadcasts payloads `P` in total order. Its indications `I` are [`Deliver`], or [`Indication`] if the
 /// log is compacted.
 ///
@@ -50,7 +52,7 @@ use std::time::Duration;
 ///
 /// ```
 /// use std::time::Duration;
-/// use synod::broadcast::raft_broadcast::Agreed;
+/// use synod::broadcast::raft_broadcast::RaftBroadcast;
 /// use synod::check::check;
 /// use synod::consensus::{Decide, Propose, first_delivered::FirstDelivered};
 /// use synod::stack::Stack;
@@ -59,7 +61,8 @@ use std::time::Duration;
 /// let milliseconds = Duration::from_millis;
 /// let process = |wait| {
 ///     let timeout = milliseconds(wait)..milliseconds(wait);
-///     Stack::new(FirstDelivered::new(), Agreed::new(2).election_timeout(timeout).heartbeat_interval(milliseconds(4)))
+///     let broadcast = RaftBroadcast::new(2).election_timeout(timeout).heartbeat_interval(milliseconds(4));
+///     Stack::new(FirstDelivered::new(), broadcast)
 /// };
 /// let system = System::new([process(8), process(16)])
 ///     .timing(Timing::Synchronous { unit: milliseconds(1) })
@@ -76,13 +79,13 @@ use std::time::Duration;
 /// ```
 #[doc(alias("TotalOrderBroadcast", "AtomicBroadcast"))]
 #[derive(Clone, Debug)]
-pub struct Agreed<P, I = Deliver<P>> {
+pub struct RaftBroadcast<P, I = Deliver<P>> {
     raft: Raft<Order<P>>,
     /// Builds the indication for a number of missed messages. `None` if messages cannot be missed.
     missed: Option<fn(u64) -> I>,
 }
 
-/// An indication of a process that [compacts](Agreed::forgetting) its log.
+/// An indication of a process that [compacts](RaftBroadcast::forgetting) its log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Indication<P> {
     /// The next message in the total order.
@@ -125,18 +128,18 @@ impl<P: Data> StateMachine for Order<P> {
     }
 }
 
-impl<P: Data> Agreed<P> {
+impl<P: Data> RaftBroadcast<P> {
     /// Creates one of `processes` processes. Its log keeps all messages.
     ///
     /// # Panics
     ///
     /// Panics if `processes` is 0 or exceeds [`ProcessSet::LIMIT`].
     pub fn new(processes: usize) -> Self {
-        Agreed { raft: raft(processes), missed: None }
+        RaftBroadcast { raft: raft(processes), missed: None }
     }
 }
 
-impl<P: Data> Agreed<P, Indication<P>> {
+impl<P: Data> RaftBroadcast<P, Indication<P>> {
     /// Creates one of `processes` processes, with log compaction: each time `after` more entries are committed, it
     /// discards all but the last `keep`.
     ///
@@ -145,7 +148,7 @@ impl<P: Data> Agreed<P, Indication<P>> {
     /// Panics if `processes` is 0 or exceeds [`ProcessSet::LIMIT`], or if `after` is 0.
     #[doc(alias = "log compaction")]
     pub fn forgetting(processes: usize, after: u64, keep: u64) -> Self {
-        Agreed { raft: raft(processes).snapshots(after, keep), missed: Some(Indication::Missed) }
+        RaftBroadcast { raft: raft(processes).snapshots(after, keep), missed: Some(Indication::Missed) }
     }
 }
 
@@ -157,19 +160,19 @@ fn raft<P: Data>(processes: usize) -> Raft<Order<P>> {
         .max_message_weight(BATCH)
 }
 
-impl<P, I> Agreed<P, I> {
+impl<P, I> RaftBroadcast<P, I> {
     /// Sets the election timeout. See [`Raft::election_timeout`].
     pub fn election_timeout(self, range: Range<Duration>) -> Self {
-        Agreed { raft: self.raft.election_timeout(range), ..self }
+        RaftBroadcast { raft: self.raft.election_timeout(range), ..self }
     }
 
     /// Sets the interval between the leader's heartbeats. See [`Raft::heartbeat_interval`].
     pub fn heartbeat_interval(self, interval: Duration) -> Self {
-        Agreed { raft: self.raft.heartbeat_interval(interval), ..self }
+        RaftBroadcast { raft: self.raft.heartbeat_interval(interval), ..self }
     }
 }
 
-impl<P: Data, I: Data + From<Deliver<P>>> Actor for Agreed<P, I> {
+impl<P: Data, I: Data + From<Deliver<P>>> Actor for RaftBroadcast<P, I> {
     type Msg = Event<Broadcast<P>, I, MessageOf<Order<P>>>;
     type State = StateOf<Order<P>>;
     type Storage = DurableOf<Order<P>>;
@@ -211,7 +214,7 @@ impl<P: Data, I: Data + From<Deliver<P>>> Actor for Agreed<P, I> {
     }
 }
 
-impl<P: Data, I: Data + From<Deliver<P>>> Agreed<P, I> {
+impl<P: Data, I: Data + From<Deliver<P>>> RaftBroadcast<P, I> {
     /// Lets Raft handle an event, and delivers what it has committed.
     fn handle(
         &self,
@@ -244,7 +247,7 @@ impl<P: Data, I: Data + From<Deliver<P>>> Agreed<P, I> {
 }
 
 /// Forwards Raft's commands, except its responses to proposals, which a broadcast does not have.
-fn pass_on<P: Data, I: Data + From<Deliver<P>>>(commands: Out<Raft<Order<P>>>, out: &mut Out<Agreed<P, I>>) {
+fn pass_on<P: Data, I: Data + From<Deliver<P>>>(commands: Out<Raft<Order<P>>>, out: &mut Out<RaftBroadcast<P, I>>) {
     for command in commands {
         match command {
             Command::Send(to, Event::Wire(message)) => out.wire(to, message),

@@ -266,12 +266,12 @@ mod tests {
     use super::*;
     use crate::by_hand::Process;
     use crate::detector::oracle::Oracle;
-    use crate::link::fair_loss::PlainLinks;
+    use crate::link::fair_loss::FairLossLinks;
     use crate::stack::{Both, Stack};
 
     #[test]
     fn an_event_visits_only_its_own_transaction() {
-        let mut process = Process::new(Stack::new(ThreePhase, Both::new(Oracle::new(), PlainLinks::new())), 0, 2);
+        let mut process = Process::new(Stack::new(ThreePhase, Both::new(Oracle::new(), FairLossLinks::new())), 0, 2);
         let [planted, other] = [0, 1].map(|number| Transaction { coordinator: Id::from(1), number });
         // A visit would decide this transaction.
         process.state.layer.record(planted).awaited = Some(Awaited::Acks(ProcessSet::new()));

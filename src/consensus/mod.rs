@@ -20,12 +20,14 @@ use serde::{Deserialize, Serialize};
 pub mod arbiter;
 pub mod ben_or;
 pub mod first_delivered;
-pub mod impatient;
 pub mod multi_paxos;
 pub mod paxos;
 pub mod pbft;
+pub mod proposal_retry;
 pub mod raft;
 pub mod replicated_log;
+
+pub use crate::compat::consensus::*;
 
 /// Request: proposes a value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]

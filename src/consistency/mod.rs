@@ -44,6 +44,7 @@ mod search;
 #[cfg(test)]
 mod tests;
 
+pub use crate::compat::consistency::*;
 pub use linearizable::Linearizable;
 pub use recorded::linearizable;
 pub use register::{Answer, Operation, Register};
@@ -93,9 +94,6 @@ pub trait HistoryChecker: Data {
     /// Returns `true` if every operation has completed, was rejected, or belongs to a crashed process.
     fn is_idle(&self) -> bool;
 }
-
-#[doc(hidden)]
-pub use self::HistoryChecker as Judge;
 
 /// The sequential specification of an object: its behavior when operations run one at a time.
 pub trait Object: Data {

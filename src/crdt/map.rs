@@ -5,7 +5,8 @@ use crate::event::Data;
 use crate::shared_map::SharedMap;
 use imbl::ordmap::DiffItem;
 
-/// A [`Mergeable`] map, which [`Merged::merkle`](super::state_based::Merged::merkle) can compare and send key by key.
+/// A [`Mergeable`] map, which [`StateBased::merkle`](super::state_based::StateBased::merkle) can compare and send key
+/// by key.
 ///
 /// The result of a merge for a key must depend only on the two entries of that key and on the two versions. A key with
 /// equal entries must stay unchanged.

@@ -38,13 +38,9 @@ mod tests;
 pub mod text;
 pub mod transformation;
 
-/// The former name of [`state_based`].
-#[deprecated(note = "renamed to `state_based`")]
-pub mod merged {
-    pub use super::state_based::*;
-}
 mod value;
 
+pub use crate::compat::crdt::*;
 pub use map::MergeableMap;
 pub use replica::{OnBroadcast, OnLog, Replica, State};
 pub use sequence::Sequence;

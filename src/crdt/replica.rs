@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 use std::marker::PhantomData;
 
 /// The layer that replicates a CRDT `T` by broadcasting its updates: `Stack::new(Replica::on_log(first),
-/// Logged::new(n))`. All processes must start from the same value.
+/// DurableCausal::new(n))`. All processes must start from the same value.
 #[derive(Clone, Debug)]
 pub struct Replica<T, Below = OnLog> {
     first: T,

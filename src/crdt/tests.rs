@@ -4,7 +4,7 @@ use super::last_writer::LastWriter;
 use super::multi_value::MultiValue;
 use super::text::Text;
 use super::*;
-use crate::broadcast::durable_causal::Logged;
+use crate::broadcast::durable_causal::DurableCausal;
 use crate::by_hand::Cluster;
 use crate::bytes::Bytes;
 use crate::patch::{MapChange, Patch};
@@ -15,7 +15,7 @@ use crate::stack::Stack;
 fn an_update_that_the_log_rejects_changes_no_replica() {
     let weight = |update: &text::Update| update.inserted.as_ref().map_or(1, |run| run.text.len() as u64);
     let replica =
-        |format| Stack::new(Replica::on_log(Text::default()), Logged::new(2).format(format).weighing(weight, 3));
+        |format| Stack::new(Replica::on_log(Text::default()), DurableCausal::new(2).format(format).weighing(weight, 3));
     let mut cluster = Cluster::new(vec![replica(1), replica(2)]);
     for (number, text) in [(1, "four"), (2, "two")] {
         cluster.request(0, Request::Edit { number, edit: Splice::insert(0, text) });

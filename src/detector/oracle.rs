@@ -28,6 +28,8 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 
+pub use crate::compat::oracle::*;
+
 /// The delay before a false suspicion, and its duration, when time is simulated.
 const SOON: Range<Duration> = Duration::from_millis(1)..Duration::from_millis(50);
 
@@ -35,9 +37,6 @@ const SOON: Range<Duration> = Duration::from_millis(1)..Duration::from_millis(50
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 #[serde(rename = "Obituary")]
 pub struct CrashNotification(pub Id);
-
-#[doc(hidden)]
-pub use self::CrashNotification as Obituary;
 
 /// The failure detector of one process, which learns of crashes from the system.
 ///

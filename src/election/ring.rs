@@ -39,13 +39,13 @@ use stateright::actor::Id;
 /// use synod::check::check;
 /// use synod::detector::ping::Ping;
 /// use synod::election::ring::Ring;
-/// use synod::link::fair_loss::PlainLinks;
+/// use synod::link::fair_loss::FairLossLinks;
 /// use synod::stack::{Both, Stack};
 /// use synod::stateright::actor::Id;
 /// use synod::system::{Faults, System, Timing};
 ///
 /// let delay = Duration::from_millis(100);
-/// let process = Stack::new(Ring::new(2), Both::new(Ping::new(2, delay), PlainLinks::new()));
+/// let process = Stack::new(Ring::new(2), Both::new(Ping::new(2, delay), FairLossLinks::new()));
 /// let system = System::new(vec![process; 2])
 ///     .timing(Timing::Ticks { unit: delay })
 ///     .crash_stop(Faults::at_most(1).among([1]))
@@ -189,12 +189,13 @@ mod tests {
     use super::*;
     use crate::by_hand::Cluster;
     use crate::detector::oracle::{CrashNotification, Oracle};
-    use crate::link::fair_loss::PlainLinks;
+    use crate::link::fair_loss::FairLossLinks;
     use crate::stack::{Both, Stack};
 
     #[test]
     fn the_start_and_a_crash_each_cost_one_election_of_two_messages_per_process() {
-        let mut cluster = Cluster::new(vec![Stack::new(Ring::new(4), Both::new(Oracle::new(), PlainLinks::new())); 4]);
+        let mut cluster =
+            Cluster::new(vec![Stack::new(Ring::new(4), Both::new(Oracle::new(), FairLossLinks::new())); 4]);
         assert_eq!(cluster.settle(), 2 * 4);
         for id in 0..3 {
             cluster.act(id, |process| process.receive(3, Either::First(CrashNotification(Id::from(3)))));

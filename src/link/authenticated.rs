@@ -30,6 +30,8 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::marker::PhantomData;
 
+pub use crate::compat::authenticated::*;
+
 /// The keys that a process shares with each of its peers, for messages `M`.
 pub trait Keys<M>: std::marker::Send + Sync + 'static {
     /// A message authentication code.
@@ -43,17 +45,16 @@ pub trait Keys<M>: std::marker::Send + Sync + 'static {
 }
 
 /// The authentication layer. It runs on any links that carry `AuthenticatedMessage<M, K::Code>`.
-#[doc(alias = "AuthenticatedLinks")]
 #[derive(Clone, Debug)]
-pub struct Sealed<M, K> {
+pub struct AuthenticatedLinks<M, K> {
     keys: K,
     messages: PhantomData<fn() -> M>,
 }
 
-impl<M, K: Keys<M>> Sealed<M, K> {
+impl<M, K: Keys<M>> AuthenticatedLinks<M, K> {
     /// Creates the layer of the process that has these keys.
     pub fn new(keys: K) -> Self {
-        Sealed { keys, messages: PhantomData }
+        AuthenticatedLinks { keys, messages: PhantomData }
     }
 }
 
@@ -67,10 +68,7 @@ pub struct AuthenticatedMessage<M, C> {
     pub code: C,
 }
 
-#[doc(hidden)]
-pub use self::AuthenticatedMessage as Letter;
-
-impl<M: Data, K: Keys<M>> Layer for Sealed<M, K> {
+impl<M: Data, K: Keys<M>> Layer for AuthenticatedLinks<M, K> {
     type Request = Send<M>;
     type Indication = Deliver<M>;
     type RequestBelow = Send<AuthenticatedMessage<M, K::Code>>;

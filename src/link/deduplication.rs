@@ -33,17 +33,19 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
+pub use crate::compat::deduplication::*;
+
 /// The duplicate elimination layer. It runs on any links that carry `Numbered<M>`.
 ///
 /// ```
 /// use synod::check::check;
-/// use synod::link::{Send, deduplication::Once, stubborn::StubbornLinks};
+/// use synod::link::{Send, deduplication::Deduplication, stubborn::StubbornLinks};
 /// use synod::stack::Stack;
 /// use synod::stateright::actor::Id;
 /// use synod::system::{Limit, Network, Observation, Script, System};
 ///
 /// let knock = Send { to: Id::from(1), message: "knock" };
-/// let system = System::new(vec![Stack::new(Once::new(), StubbornLinks::new()); 2])
+/// let system = System::new(vec![Stack::new(Deduplication::new(), StubbornLinks::new()); 2])
 ///     .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
 ///     .script(0, Script::at_any_time([knock.clone(), knock]))
 ///     .observing(0, |heard, seen| *heard += u8::from(matches!(seen, Observation::Indication { .. })))
@@ -51,20 +53,20 @@ use std::marker::PhantomData;
 /// check(&system).verified();
 /// ```
 #[derive(Clone, Debug)]
-pub struct Once<M> {
+pub struct Deduplication<M> {
     messages: PhantomData<fn() -> M>,
 }
 
-impl<M> Once<M> {
+impl<M> Deduplication<M> {
     /// Creates the layer of one process.
     pub fn new() -> Self {
-        Once { messages: PhantomData }
+        Deduplication { messages: PhantomData }
     }
 }
 
-impl<M> Default for Once<M> {
+impl<M> Default for Deduplication<M> {
     fn default() -> Self {
-        Once::new()
+        Deduplication::new()
     }
 }
 
@@ -86,7 +88,7 @@ pub struct State {
     pub delivered: BTreeMap<Id, Received>,
 }
 
-impl<M: Data> Layer for Once<M> {
+impl<M: Data> Layer for Deduplication<M> {
     type Request = Send<M>;
     type Indication = Deliver<M>;
     type RequestBelow = Send<Numbered<M>>;

@@ -27,13 +27,15 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::marker::PhantomData;
 
+pub use crate::compat::fair_loss::*;
+
 /// One process's links to all processes, which pass messages `M` straight to the network.
 ///
 /// ```
 /// use synod::broadcast::{Broadcast, Deliver, best_effort::BestEffort};
 /// use synod::check::check;
 /// use synod::event::Module;
-/// use synod::link::fair_loss::PlainLinks;
+/// use synod::link::fair_loss::FairLossLinks;
 /// use synod::stack::linked;
 /// use synod::system::{Script, System};
 ///
@@ -41,27 +43,27 @@ use std::marker::PhantomData;
 ///     let system = System::new(vec![process; 3]).script(0, Script::at_any_time([Broadcast(7), Broadcast(8)]));
 ///     check(&system).verified().unique
 /// }
-/// assert_eq!(states(linked(BestEffort::new(3), PlainLinks::new())), states(BestEffort::new(3)));
+/// assert_eq!(states(linked(BestEffort::new(3), FairLossLinks::new())), states(BestEffort::new(3)));
 /// ```
 #[derive(Clone, Debug)]
-pub struct PlainLinks<M> {
+pub struct FairLossLinks<M> {
     messages: PhantomData<fn() -> M>,
 }
 
-impl<M> PlainLinks<M> {
+impl<M> FairLossLinks<M> {
     /// Creates the links of one process.
     pub fn new() -> Self {
-        PlainLinks { messages: PhantomData }
+        FairLossLinks { messages: PhantomData }
     }
 }
 
-impl<M> Default for PlainLinks<M> {
+impl<M> Default for FairLossLinks<M> {
     fn default() -> Self {
-        PlainLinks::new()
+        FairLossLinks::new()
     }
 }
 
-impl<M: Data> Actor for PlainLinks<M> {
+impl<M: Data> Actor for FairLossLinks<M> {
     type Msg = Event<Send<M>, Deliver<M>, M>;
     type State = ();
     type Storage = ();

@@ -40,17 +40,18 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+pub use crate::compat::fifo_link::*;
+
 /// One process's FIFO links to all processes, for messages `M`. See [`PerfectLinks::in_order`].
-#[doc(alias = "FifoLinks")]
 #[derive(Clone, Debug)]
-pub struct OrderedLinks<M> {
+pub struct FifoLinks<M> {
     links: PerfectLinks<M>,
 }
 
-impl<M> OrderedLinks<M> {
+impl<M> FifoLinks<M> {
     /// Creates ordered links with the window and the interval of `links`.
     pub fn new(links: PerfectLinks<M>) -> Self {
-        OrderedLinks { links }
+        FifoLinks { links }
     }
 }
 
@@ -81,7 +82,7 @@ impl<M> Incoming<M> {
     }
 }
 
-impl<M: Data> Actor for OrderedLinks<M> {
+impl<M: Data> Actor for FifoLinks<M> {
     type Msg = Event<Send<M>, Deliver<M>, Frame<M>>;
     type State = State<M>;
     /// The incarnation number.
@@ -136,7 +137,7 @@ impl<M: Data> State<M> {
     /// Delegates a sender-side event to the unordered perfect links, whose sender is identical.
     fn without_order(
         &mut self,
-        out: &mut Out<OrderedLinks<M>>,
+        out: &mut Out<FifoLinks<M>>,
         handler: impl FnOnce(&mut Cow<perfect::State<M>>, &mut Out<PerfectLinks<M>>),
     ) {
         let (incarnation, outgoing) = (self.incarnation, std::mem::take(&mut self.outgoing));
@@ -158,7 +159,7 @@ mod tests {
     /// Delivers these messages from the peer to process 0 in turn. Returns, for each, the sequence numbers that the
     /// process acknowledges and the messages that it delivers.
     fn hear(links: PerfectLinks<char>, messages: &[(u64, u64, u64, char)]) -> Vec<(Vec<u64>, String)> {
-        let links = OrderedLinks::new(links);
+        let links = FifoLinks::new(links);
         let (mut state, _) = start(&links, 0.into(), 2, &None).expect("no misuse");
         let step = |&(incarnation, base, sequence, message): &(u64, u64, u64, char)| {
             let message = Frame::Data { incarnation, base, sequence, message };

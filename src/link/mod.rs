@@ -26,7 +26,7 @@
 
 #![doc(alias("point-to-point links", "channels"))]
 
-use fifo_link::OrderedLinks;
+use fifo_link::FifoLinks;
 use perfect::PerfectLinks;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
@@ -44,35 +44,7 @@ pub mod rpc;
 pub mod stubborn;
 pub mod tcp;
 
-/// The former name of [`fair_loss`].
-#[deprecated(note = "renamed to `fair_loss`")]
-pub mod plain {
-    pub use super::fair_loss::*;
-}
-
-/// The former name of [`deduplication`].
-#[deprecated(note = "renamed to `deduplication`")]
-pub mod once {
-    pub use super::deduplication::*;
-}
-
-/// The former name of [`fifo_link`].
-#[deprecated(note = "renamed to `fifo_link`")]
-pub mod ordered {
-    pub use super::fifo_link::*;
-}
-
-/// The former name of [`authenticated`].
-#[deprecated(note = "renamed to `authenticated`")]
-pub mod sealed {
-    pub use super::authenticated::*;
-}
-
-/// The former name of [`rpc`].
-#[deprecated(note = "renamed to `rpc`")]
-pub mod call {
-    pub use super::rpc::*;
-}
+pub use crate::compat::link::*;
 
 /// Request: sends a message to a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -96,7 +68,7 @@ impl<M> PerfectLinks<M> {
     /// Converts these links to FIFO links, which deliver messages in the order in which they were sent. See
     /// [`fifo_link`].
     #[doc(alias = "fifo")]
-    pub fn in_order(self) -> OrderedLinks<M> {
-        OrderedLinks::new(self)
+    pub fn in_order(self) -> FifoLinks<M> {
+        FifoLinks::new(self)
     }
 }

@@ -2,11 +2,11 @@
 //!
 //! **Guarantees** depend on the call semantics:
 //!
-//! - [At most once](Calls::at_most_once): the command is applied once or not at all. The caller gets the output, or
+//! - [At most once](Rpc::at_most_once): the command is applied once or not at all. The caller gets the output, or
 //!   learns that the outcome is unknown.
-//! - [At least once](Calls::at_least_once): the command is applied one or more times. The caller gets the output of one
+//! - [At least once](Rpc::at_least_once): the command is applied one or more times. The caller gets the output of one
 //!   of these executions.
-//! - [Exactly once](Calls::exactly_once): the command is applied once, and the caller gets the output.
+//! - [Exactly once](Rpc::exactly_once): the command is applied once, and the caller gets the output.
 //!
 //! The last two need both processes to be up long enough. The callee may crash, and the call resumes when it recovers.
 //! A caller that crashes gets no result for its pending calls. Each of them was applied at most once, or any number of
@@ -25,7 +25,7 @@
 //!
 //! **Bounds.** The callee caches replies from the caller's oldest pending call to it onward; each call carries that
 //! call's number. Calls to other processes have no effect on this cache. Of the calls that are retransmitted, one
-//! [window](Calls::max_inflight_calls) is in flight to each process and the rest wait at the caller, so neither a step
+//! [window](Rpc::max_inflight_calls) is in flight to each process and the rest wait at the caller, so neither a step
 //! nor a save grows with the number of pending calls. [`Saved`] implements [`Patch`] if the state machine does, which
 //! lets a store write only what a call has changed. While a callee is silent, only the oldest call to it is
 //! retransmitted; its next reply releases the others.
@@ -51,10 +51,12 @@ use std::fmt;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The default of [`Calls::interval`].
+pub use crate::compat::rpc::*;
+
+/// The default of [`Rpc::interval`].
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
 
-/// The default of [`Calls::max_inflight_calls`].
+/// The default of [`Rpc::max_inflight_calls`].
 pub const WINDOW: usize = 32;
 
 /// The low bits of a key of [`State::open`], which hold the number of the call.
@@ -68,7 +70,7 @@ const PARKED: u64 = 1 << 63;
 ///
 /// ```
 /// use synod::check::check;
-/// use synod::link::rpc::{Answer, Call, Calls};
+/// use synod::link::rpc::{Answer, Call, Rpc};
 /// use synod::stateright::actor::Id;
 /// use synod::system::{Limit, Network, Observation, Script, System};
 ///
@@ -78,7 +80,7 @@ const PARKED: u64 = 1 << 63;
 /// }
 /// let pay = Call { to: Id::from(1), number: 1, command: 10 };
 /// // The network loses and duplicates as it likes, and the account crashes: 10 are added, once.
-/// let system = System::new(vec![Calls::exactly_once(0, add); 2])
+/// let system = System::new(vec![Rpc::exactly_once(0, add); 2])
 ///     .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
 ///     .crash_recovery(1)
 ///     .script(0, Script::at_any_time([pay]))
@@ -93,7 +95,7 @@ const PARKED: u64 = 1 << 63;
 /// check(&system).verified();
 /// ```
 #[doc(alias("RPC", "remote procedure call"))]
-pub struct Calls<S, C, O> {
+pub struct Rpc<S, C, O> {
     first: S,
     apply: fn(&mut S, &C) -> O,
     retries: bool,
@@ -102,35 +104,35 @@ pub struct Calls<S, C, O> {
     interval: Range<Duration>,
 }
 
-impl<S, C, O> Calls<S, C, O> {
+impl<S, C, O> Rpc<S, C, O> {
     /// Creates a process with at-most-once semantics, whose state machine starts in the state `first`. Calls are not
     /// retransmitted. A call that times out ends with [`Answer::Unknown`].
     pub fn at_most_once(first: S, apply: fn(&mut S, &C) -> O) -> Self {
-        Calls { first, apply, retries: false, remembers: true, window: usize::MAX, interval: INTERVAL }
+        Rpc { first, apply, retries: false, remembers: true, window: usize::MAX, interval: INTERVAL }
     }
 
     /// Creates a process with at-least-once semantics, whose state machine starts in the state `first`. A call is
     /// retransmitted until it is answered, and applied each time it arrives. Use it for idempotent commands.
     pub fn at_least_once(first: S, apply: fn(&mut S, &C) -> O) -> Self {
-        Calls { first, apply, retries: true, remembers: false, window: WINDOW, interval: INTERVAL }
+        Rpc { first, apply, retries: true, remembers: false, window: WINDOW, interval: INTERVAL }
     }
 
     /// Creates a process with exactly-once semantics, whose state machine starts in the state `first`. A call is
     /// retransmitted until it is answered, and the callee filters out duplicates.
     pub fn exactly_once(first: S, apply: fn(&mut S, &C) -> O) -> Self {
-        Calls { first, apply, retries: true, remembers: true, window: WINDOW, interval: INTERVAL }
+        Rpc { first, apply, retries: true, remembers: true, window: WINDOW, interval: INTERVAL }
     }
 
     /// Sets how long a caller waits for an answer before it retransmits the call or gives up.
     #[doc(alias = "timeout")]
     pub fn interval(self, interval: Range<Duration>) -> Self {
-        Calls { interval, ..self }
+        Rpc { interval, ..self }
     }
 
     /// Sets the number of calls that may be in flight to one process. Later calls wait until earlier ones end.
     ///
     /// At most `calls` calls complete per round trip, and the callee caches about as many replies.
-    /// [At-most-once](Calls::at_most_once) calls have no window unless one is set; their timeout starts when they are
+    /// [At-most-once](Rpc::at_most_once) calls have no window unless one is set; their timeout starts when they are
     /// sent.
     ///
     /// # Panics
@@ -138,20 +140,20 @@ impl<S, C, O> Calls<S, C, O> {
     /// Panics if `calls` is 0.
     pub fn max_inflight_calls(self, calls: usize) -> Self {
         assert!(calls > 0, "the window must be at least 1 call");
-        Calls { window: calls, ..self }
+        Rpc { window: calls, ..self }
     }
 }
 
-impl<S: Clone, C, O> Clone for Calls<S, C, O> {
+impl<S: Clone, C, O> Clone for Rpc<S, C, O> {
     fn clone(&self) -> Self {
-        Calls { first: self.first.clone(), interval: self.interval.clone(), ..*self }
+        Rpc { first: self.first.clone(), interval: self.interval.clone(), ..*self }
     }
 }
 
-impl<S: fmt::Debug, C, O> fmt::Debug for Calls<S, C, O> {
+impl<S: fmt::Debug, C, O> fmt::Debug for Rpc<S, C, O> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Calls { first, retries, remembers, interval, .. } = self;
-        let mut shown = f.debug_struct("Calls");
+        let Rpc { first, retries, remembers, interval, .. } = self;
+        let mut shown = f.debug_struct("Rpc");
         shown.field("first", first).field("retries", retries).field("remembers", remembers).field("interval", interval);
         shown.finish_non_exhaustive()
     }
@@ -249,7 +251,7 @@ pub struct State<S, C, O> {
     pub saved: Saved<S, O>,
 }
 
-impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
+impl<S: Data, C: Data, O: Data> Actor for Rpc<S, C, O> {
     type Msg = Event<Call<C>, Answer<O>, Message<C, O>>;
     type State = State<S, C, O>;
     type Storage = Saved<S, O>;
@@ -329,7 +331,7 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
     }
 }
 
-impl<S: Data, C: Data, O: Data> Calls<S, C, O> {
+impl<S: Data, C: Data, O: Data> Rpc<S, C, O> {
     /// Sends or retransmits a pending call.
     fn call(&self, state: &State<S, C, O>, key: u64, out: &mut Out<Self>) {
         if let Some(Call { to, command, .. }) = state.open.get(&key) {
@@ -474,7 +476,7 @@ mod tests {
     /// The caller has already called other processes, so its first sequence number here is not 0.
     #[test]
     fn the_first_call_to_a_server_may_have_any_sequence_number() {
-        let (process, id) = (Calls::exactly_once(0, |sum: &mut u8, by: &u8| *sum + by), Id::from(0));
+        let (process, id) = (Rpc::exactly_once(0, |sum: &mut u8, by: &u8| *sum + by), Id::from(0));
         let (state, _) = start(&process, id, 2, &None).expect("it starts");
         let message = Message::Call { incarnation: 0, base: 5, sequence: 5, command: 7 };
         let (_, effects) =
@@ -484,7 +486,7 @@ mod tests {
 
     #[test]
     fn calls_to_an_absent_process_pin_nothing_and_a_backlog_waits_at_the_caller() {
-        let mut cluster = Cluster::new(vec![Calls::exactly_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 3]);
+        let mut cluster = Cluster::new(vec![Rpc::exactly_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 3]);
         for number in 0..2_000 {
             cluster.request(0, Call { to: Id::from(1 + number as usize % 2), number, command: 1 });
         }
@@ -511,11 +513,8 @@ mod tests {
 
     #[test]
     fn an_abandoned_call_frees_its_slot_in_the_window() {
-        let mut cluster = Cluster::new(vec![
-            Calls::at_most_once(0, |sum: &mut u64, by: &u64| add(sum, *by))
-                .max_inflight_calls(1);
-            2
-        ]);
+        let mut cluster =
+            Cluster::new(vec![Rpc::at_most_once(0, |sum: &mut u64, by: &u64| add(sum, *by)).max_inflight_calls(1); 2]);
         (1..=2).for_each(|number| cluster.request(1, Call { to: Id::from(0), number, command: number }));
         cluster.settle_but(|_, _| true);
         cluster.timeout(1, Unanswered(0));
@@ -554,7 +553,7 @@ mod tests {
 
     #[test]
     fn a_timeout_retransmits_only_its_own_call() {
-        let mut cluster = Cluster::new(vec![Calls::exactly_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 3]);
+        let mut cluster = Cluster::new(vec![Rpc::exactly_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 3]);
         (1..3).for_each(|to| cluster.request(0, Call { to: Id::from(to), number: to as u64, command: 1 }));
         cluster.in_flight.clear();
         cluster.timeout(0, Unanswered(1));
@@ -563,7 +562,7 @@ mod tests {
 
     #[test]
     fn a_call_is_applied_although_a_later_one_with_a_higher_base_has_overtaken_it() {
-        let mut cluster = Cluster::new(vec![Calls::at_most_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 2]);
+        let mut cluster = Cluster::new(vec![Rpc::at_most_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 2]);
         for (base, sequence) in [(1, 2), (0, 1)] {
             cluster.processes[0].receive(1, Message::Call { incarnation: 0, base, sequence, command: 1 });
         }

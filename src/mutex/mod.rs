@@ -37,6 +37,8 @@ pub mod queue;
 pub mod ricart_agrawala;
 pub mod token;
 
+pub use crate::compat::mutex::*;
+
 /// A request from the application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Request {
@@ -79,9 +81,6 @@ pub struct LockClient {
     /// The number of invalid requests that were ignored.
     pub ignored: u64,
 }
-
-#[doc(hidden)]
-pub use self::LockClient as Visitor;
 
 impl LockClient {
     /// Applies `request` and returns `true` if it is valid in the current status. Otherwise, only counts it as ignored

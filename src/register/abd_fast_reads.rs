@@ -29,26 +29,28 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::convert::identity;
 
+pub use crate::compat::abd_fast_reads::*;
+
 /// A process of an atomic register with values `V` and quorum system `Q` that announces its completed writes.
 #[derive(Clone, Debug)]
-pub struct Announcing<V, Q> {
+pub struct AbdFastReads<V, Q> {
     processes: usize,
     register: Abd<V, Q>,
 }
 
-impl<V, Q: Quorums> Announcing<V, Q> {
+impl<V, Q: Quorums> AbdFastReads<V, Q> {
     /// Creates a process of a single-writer register. Only `writer` may write.
     ///
     /// # Panics
     ///
     /// Panics if `writer` is not one of the processes of `quorums`.
     pub fn one_writer(quorums: Q, writer: Id) -> Self {
-        Announcing { processes: quorums.processes(), register: Abd::one_writer(quorums, writer) }
+        AbdFastReads { processes: quorums.processes(), register: Abd::one_writer(quorums, writer) }
     }
 
     /// Creates a process of a multi-writer register. Every process may write.
     pub fn many_writers(quorums: Q) -> Self {
-        Announcing { processes: quorums.processes(), register: Abd::many_writers(quorums) }
+        AbdFastReads { processes: quorums.processes(), register: Abd::many_writers(quorums) }
     }
 }
 
@@ -70,7 +72,7 @@ pub struct State<V> {
     pub complete: Option<Timestamp>,
 }
 
-impl<V: Data, Q: Quorums> Actor for Announcing<V, Q> {
+impl<V: Data, Q: Quorums> Actor for AbdFastReads<V, Q> {
     type Msg = Event<Request<V>, Indication<V>, Message<V>>;
     type State = State<V>;
     type Storage = Replica<V>;
@@ -95,7 +97,7 @@ impl<V: Data, Q: Quorums> Actor for Announcing<V, Q> {
     }
 }
 
-impl<V: Data, Q: Quorums> Announcing<V, Q> {
+impl<V: Data, Q: Quorums> AbdFastReads<V, Q> {
     fn handle(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: <Self as Actor>::Msg, out: &mut Out<Self>) {
         let State { register, complete } = state.to_mut();
         let event = match event {
@@ -139,7 +141,7 @@ mod tests {
 
     #[test]
     fn a_read_skips_the_write_back_of_the_latest_announced_version() {
-        let mut cluster = Cluster::new(vec![Announcing::one_writer(Majority::new(5), Id::from(0)); 5]);
+        let mut cluster = Cluster::new(vec![AbdFastReads::one_writer(Majority::new(5), Id::from(0)); 5]);
         // Processes 1 and 2 miss both writes, and process 1 gets the announcements in reverse order.
         let mut announcements = Vec::new();
         for number in [1, 2] {
@@ -161,7 +163,7 @@ mod tests {
 
     #[test]
     fn a_process_handles_its_own_messages() {
-        let actor = Announcing::one_writer(crate::quorum::Majority::new(1), 0.into());
+        let actor = AbdFastReads::one_writer(crate::quorum::Majority::new(1), 0.into());
         let inputs = [Input::Request(Request::Write { number: 1, value: 7 })];
         assert!(matches!(without_loopback(&actor, 1, &inputs)[..], [Indication::Written { number: 1 }]));
     }

@@ -17,13 +17,13 @@
 //! | (1,N) atomic | [`abd::Abd::one_writer`] | one |
 //! | (N,N) atomic | [`abd::Abd::many_writers`] | all |
 //! | (1,N) regular, with read repair | [`abd::Abd::repairing`] | one |
-//! | atomic, with fast reads | [`abd_fast_reads::Announcing`] | one or all |
+//! | atomic, with fast reads | [`abd_fast_reads::AbdFastReads`] | one or all |
 //! | (1,N) safe, from binary registers | [`bitwise::Bitwise`] | one |
 //! | (1,N) atomic, from (1,1) registers | [`many_readers::ManyReaders`] | one |
 //! | (N,N) atomic, from (1,N) registers | [`many_writers::ManyWriters`] | several |
 //! | (1,N) regular, with a perfect failure detector | [`read_one::ReadOne`] | one |
 //! | (N,N) atomic, with write-invalidate caching | [`invalidation::Invalidation`] | all |
-//! | (N,N) atomic, with two-phase locking | [`quorum_locking::Locked`] | all |
+//! | (N,N) atomic, with two-phase locking | [`quorum_locking::QuorumLocking`] | all |
 //! | (1,N) regular, with f Byzantine processes of n > 3f | [`signed::Signed`] | one |
 //! | (1,N) safe, with f Byzantine processes of n > 4f | [`masking::Masking`] | one |
 //!
@@ -50,17 +50,7 @@ pub mod quorum_locking;
 pub mod read_one;
 pub mod signed;
 
-/// The former name of [`abd_fast_reads`].
-#[deprecated(note = "renamed to `abd_fast_reads`")]
-pub mod announcing {
-    pub use super::abd_fast_reads::*;
-}
-
-/// The former name of [`quorum_locking`].
-#[deprecated(note = "renamed to `quorum_locking`")]
-pub mod locked {
-    pub use super::quorum_locking::*;
-}
+pub use crate::compat::register::*;
 
 /// A request from the application to a register.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]

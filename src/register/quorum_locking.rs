@@ -34,17 +34,19 @@ use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::marker::PhantomData;
 
+pub use crate::compat::quorum_locking::*;
+
 /// A replica and client of a lock-based register with values `V` and quorum system `Q`.
 #[derive(Clone, Debug)]
-pub struct Locked<V, Q> {
+pub struct QuorumLocking<V, Q> {
     quorums: Q,
     values: PhantomData<fn() -> V>,
 }
 
-impl<V, Q: Quorums> Locked<V, Q> {
+impl<V, Q: Quorums> QuorumLocking<V, Q> {
     /// Creates a process. All processes must use the same quorum system.
     pub fn new(quorums: Q) -> Self {
-        Locked { quorums, values: PhantomData }
+        QuorumLocking { quorums, values: PhantomData }
     }
 }
 
@@ -81,7 +83,7 @@ pub struct State<V> {
     pub operation: Option<Operation<V>>,
 }
 
-impl<V: Data, Q: Quorums> Actor for Locked<V, Q> {
+impl<V: Data, Q: Quorums> Actor for QuorumLocking<V, Q> {
     type Msg = Event<Request<V>, Indication<V>, Message<V>>;
     type State = State<V>;
     type Storage = ();
@@ -127,7 +129,7 @@ impl<V: Data, Q: Quorums> Actor for Locked<V, Q> {
     }
 }
 
-impl<V: Data, Q: Quorums> Locked<V, Q> {
+impl<V: Data, Q: Quorums> QuorumLocking<V, Q> {
     /// Asks for the next lock. With all of them, the operation takes effect and ends.
     fn advance(&self, id: Id, state: &mut State<V>, operation: Operation<V>, out: &mut Out<Self>) {
         let missing = self.quorum(id, &operation.request).difference(operation.locked);
@@ -167,7 +169,7 @@ mod tests {
 
     #[test]
     fn an_operation_locks_no_more_replicas_than_its_quorum() {
-        let mut cluster = Cluster::new(vec![Locked::new(ReadWrite::new(5, 2, 4).unwrap()); 5]);
+        let mut cluster = Cluster::new(vec![QuorumLocking::new(ReadWrite::new(5, 2, 4).unwrap()); 5]);
         let locked = [Request::Read { number: 1 }, Request::Write { number: 2, value: 7 }].map(|request| {
             cluster.request(3, request);
             let mut remote = Vec::new();

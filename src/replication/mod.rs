@@ -27,8 +27,4 @@ pub mod raid;
 pub mod state_machine;
 pub mod view;
 
-/// The former name of [`state_machine`].
-#[deprecated(note = "renamed to `state_machine`")]
-pub mod active {
-    pub use super::state_machine::*;
-}
+pub use crate::compat::replication::*;

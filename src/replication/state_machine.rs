@@ -26,6 +26,8 @@ use crate::event::Data;
 use crate::stack::{Layer, Outputs};
 use stateright::actor::Id;
 
+pub use crate::compat::state_machine::*;
+
 /// One replica of a state machine with state `S`, commands `C` and outputs `O`, as a layer on any broadcast of `C`.
 ///
 /// A command is broadcast like any payload. Every process indicates the command's output and its sender.
@@ -33,7 +35,7 @@ use stateright::actor::Id;
 /// ```
 /// use synod::broadcast::{Broadcast, Deliver, sequencer::Sequencer};
 /// use synod::check::check;
-/// use synod::replication::state_machine::Active;
+/// use synod::replication::state_machine::StateMachineReplication;
 /// use synod::stack::Stack;
 /// use synod::system::{Observation, Script, System};
 ///
@@ -41,7 +43,8 @@ use stateright::actor::Id;
 ///     text.push(*letter);
 ///     text.clone()
 /// }
-/// let system = System::new(vec![Stack::new(Active::new(String::new(), append), Sequencer::new(3)); 3])
+/// let replica = Stack::new(StateMachineReplication::new(String::new(), append), Sequencer::new(3));
+/// let system = System::new(vec![replica; 3])
 ///     .script(1, Script::at_any_time([Broadcast('a')]))
 ///     .script(2, Script::at_any_time([Broadcast('b')]))
 ///     .observing(vec![String::new(); 3], |texts, seen| {
@@ -56,26 +59,26 @@ use stateright::actor::Id;
 /// check(&system).verified();
 /// ```
 #[derive(Debug)]
-pub struct Active<S, C, O> {
+pub struct StateMachineReplication<S, C, O> {
     first: S,
     apply: fn(&mut S, &C) -> O,
 }
 
-impl<S, C, O> Active<S, C, O> {
+impl<S, C, O> StateMachineReplication<S, C, O> {
     /// Creates a replica in the state `first`. All replicas must start in the same state, and `apply` must be
     /// deterministic.
     pub fn new(first: S, apply: fn(&mut S, &C) -> O) -> Self {
-        Active { first, apply }
+        StateMachineReplication { first, apply }
     }
 }
 
-impl<S: Clone, C, O> Clone for Active<S, C, O> {
+impl<S: Clone, C, O> Clone for StateMachineReplication<S, C, O> {
     fn clone(&self) -> Self {
-        Active { first: self.first.clone(), apply: self.apply }
+        StateMachineReplication { first: self.first.clone(), apply: self.apply }
     }
 }
 
-impl<S: Data, C: Data, O: Data> Layer for Active<S, C, O> {
+impl<S: Data, C: Data, O: Data> Layer for StateMachineReplication<S, C, O> {
     type Request = Broadcast<C>;
     type Indication = Deliver<O>;
     type RequestBelow = Broadcast<C>;

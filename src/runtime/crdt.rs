@@ -15,7 +15,7 @@
 use super::node::{self, CallError};
 use super::store::disk;
 use super::{Config, Handle, Node, env, host};
-use crate::broadcast::durable_causal::Logged;
+use crate::broadcast::durable_causal::DurableCausal;
 use crate::crdt::last_writer::LastWriter;
 use crate::crdt::{self, Indication, Mergeable, Put, Refusal, Request};
 use crate::event::Data;
@@ -69,7 +69,7 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
             layer = layer.keep_initial_edit_ids();
         }
         let algorithm = if is_renumbered { RENUMBERED } else { "crdt" };
-        let builder = Node::builder(Stack::new(layer, Logged::new(config.addresses.len()))).config(config);
+        let builder = Node::builder(Stack::new(layer, DurableCausal::new(config.addresses.len()))).config(config);
         let builder = if has_edit_ids { builder.cluster_label(algorithm.into()) } else { builder };
         let node = builder.open_encoded::<(), Either<T::Update, T::Part>>(directory, algorithm, 0);
         let (node, (sender, version)) = (node.await?, watch::channel(VectorClock::default()));

@@ -1,5 +1,7 @@
 //! Deterministic simulation, and replay of recordings. The feature `runtime` adds the nodes.
 
+// Released programs find the simulation under `runtime`, so that module needs this second definition.
+
 #[doc(inline)]
 pub use synod_check::runtime::{replay, simulation};
 #[doc(inline)]

@@ -37,16 +37,18 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::marker::PhantomData;
 
+pub use crate::compat::dsm::*;
+
 /// A process that shares a page with variable names `K` and values `V`. Initially every process has read access. A
 /// process performs its accesses in order, so each waits for the earlier ones.
 #[derive(Clone, Debug)]
-pub struct Ownership<K, V> {
+pub struct Dsm<K, V> {
     processes: ProcessSet,
     manager: Id,
     variables: PhantomData<fn() -> (K, V)>,
 }
 
-impl<K, V> Ownership<K, V> {
+impl<K, V> Dsm<K, V> {
     /// Creates one process in a group of `processes`.
     ///
     /// # Panics
@@ -54,7 +56,7 @@ impl<K, V> Ownership<K, V> {
     /// Panics if `manager` is not one of the processes, or if `processes` exceeds [`ProcessSet::LIMIT`].
     pub fn new(processes: usize, manager: Id) -> Self {
         assert!(usize::from(manager) < processes, "manager {manager:?} must be one of the {processes} processes");
-        Ownership { processes: ProcessSet::all(processes), manager, variables: PhantomData }
+        Dsm { processes: ProcessSet::all(processes), manager, variables: PhantomData }
     }
 }
 
@@ -144,7 +146,7 @@ pub struct State<K: Ord, V> {
     pub faults: VecDeque<Fault>,
 }
 
-impl<K: Data, V: Data> Actor for Ownership<K, V> {
+impl<K: Data, V: Data> Actor for Dsm<K, V> {
     type Msg = Event<Access<K, V>, Accessed<K, V>, Message<K, V>>;
     type State = State<K, V>;
     type Storage = ();
@@ -213,9 +215,9 @@ impl<K: Data, V: Data> Actor for Ownership<K, V> {
     }
 }
 
-impl<K: Data, V: Data> Instance for Ownership<K, V> {}
+impl<K: Data, V: Data> Instance for Dsm<K, V> {}
 
-impl<K: Data, V: Data> Ownership<K, V> {
+impl<K: Data, V: Data> Dsm<K, V> {
     /// Executes the queued accesses, up to the next page fault.
     fn access(&self, id: Id, state: &mut State<K, V>, out: &mut Out<Self>) {
         while let Some(Keyed { key, what: request }) = state.accesses.front() {
@@ -243,12 +245,12 @@ impl<K: Data, V: Data> State<K, V> {
             .filter(move |holder| write.is_some_and(|write| ![write.process, self.owner].contains(holder)))
     }
 
-    fn serve(&self, out: &mut Out<Ownership<K, V>>) {
+    fn serve(&self, out: &mut Out<Dsm<K, V>>) {
         out.wire_all(self.in_the_way(), &Message::Invalidate);
         self.forward(out);
     }
 
-    fn forward(&self, out: &mut Out<Ownership<K, V>>) {
+    fn forward(&self, out: &mut Out<Dsm<K, V>>) {
         // Without this: mutant invalidation_acks_not_awaited.
         if let (Some(fault), None) = (self.faults.front(), self.in_the_way().next()) {
             out.wire(self.owner, Message::Forward(*fault));
@@ -263,7 +265,7 @@ mod tests {
 
     #[test]
     fn only_page_faults_send_messages_and_only_diffs_are_transferred() {
-        let mut cluster = Cluster::new(vec![Ownership::new(4, 3.into()); 4]);
+        let mut cluster = Cluster::new(vec![Dsm::new(4, 3.into()); 4]);
         let (read, write) = (Request::Read { number: 1 }, Request::Write { number: 2, value: 7 });
         let accesses = [
             (1, 'x', &read),

@@ -25,10 +25,5 @@ pub mod paging;
 pub mod release;
 pub mod single_copy;
 
-/// The former name of [`dsm`].
-#[deprecated(note = "renamed to `dsm`")]
-pub mod ownership {
-    pub use super::dsm::*;
-}
-
+pub use crate::compat::shared_memory::*;
 pub use crate::register::{Access, Accessed, found};

@@ -4,9 +4,9 @@
 //! **Guarantees** consistency and completeness. Snapshots are transparent to the wrapped actor, whose behavior does not
 //! change.
 //!
-//! **Model**: reliable FIFO links, which neither lose, duplicate nor reorder messages. Use `PlainLinks` if the network
-//! provides this, and `PerfectLinks::new().in_order()` otherwise. Processes must not crash: a snapshot waits forever
-//! for a crashed process.
+//! **Model**: reliable FIFO links, which neither lose, duplicate nor reorder messages. Use `FairLossLinks` if the
+//! network provides this, and `PerfectLinks::new().in_order()` otherwise. Processes must not crash: a snapshot waits
+//! forever for a crashed process.
 //!
 //! **Faults**: none.
 //!
@@ -38,12 +38,12 @@ use std::collections::BTreeMap;
 /// ```
 /// use synod::broadcast::{Broadcast, best_effort::BestEffort};
 /// use synod::check::check;
-/// use synod::link::fair_loss::PlainLinks;
+/// use synod::link::fair_loss::FairLossLinks;
 /// use synod::snapshot::{Indication, Request, chandy_lamport::ChandyLamport};
 /// use synod::stack::Stack;
 /// use synod::system::{Network, Observation, Script, System};
 ///
-/// let process = Stack::new(ChandyLamport::new(2, BestEffort::<char>::new(2)), PlainLinks::new());
+/// let process = Stack::new(ChandyLamport::new(2, BestEffort::<char>::new(2)), FairLossLinks::new());
 /// let system = System::new(vec![process; 2])
 ///     .network(Network::fifo())
 ///     .script(0, Script::at_any_time([Request::Record]))

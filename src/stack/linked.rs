@@ -20,7 +20,7 @@ pub type Linked<A, L = PerfectLinks<<A as Module>::Wire>> = Stack<OverLinks<A>, 
 /// Carries an actor's messages over `links`, which is any module with the [`link`](crate::link) interface.
 ///
 /// Pass `PerfectLinks::new()` for reliable links, `PerfectLinks::new().in_order()` for FIFO links, or
-/// `PlainLinks::new()` for the bare network.
+/// `FairLossLinks::new()` for the bare network.
 pub fn linked<A, L>(actor: A, links: L) -> Linked<A, L>
 where
     A: Module,

@@ -34,12 +34,7 @@ pub mod two_phase_locking;
 pub mod validation;
 pub mod versions;
 
-/// The former name of [`two_phase_locking`].
-#[deprecated(note = "renamed to `two_phase_locking`")]
-pub mod locking {
-    pub use super::two_phase_locking::*;
-}
-
+pub use crate::compat::transaction::*;
 #[cfg(checkers)]
 pub use tables::Tables;
 

@@ -11,8 +11,8 @@ use synod::by_hand::Cluster;
 use synod::event::Module;
 use synod::generals::signed_messages::SignedMessages;
 use synod::generals::{EndOfRound, Obey, Order};
-use synod::link::authenticated::{Keys, Sealed};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::authenticated::{AuthenticatedLinks, Keys};
+use synod::link::fair_loss::FairLossLinks;
 use synod::link::hmac::SharedKeys;
 use synod::link::{Deliver, Send};
 use synod::register::signed::Signed;
@@ -64,7 +64,8 @@ fn generals_obey_an_order_that_is_a_hash_set() {
 
 #[test]
 fn sealed_links_deliver_a_hash_set() {
-    let process = |id| Stack::new(Sealed::new(SharedKeys::deal(&[7; 32], Id::from(id), 2)), PlainLinks::new());
+    let process =
+        |id| Stack::new(AuthenticatedLinks::new(SharedKeys::deal(&[7; 32], Id::from(id), 2)), FairLossLinks::new());
     let mut cluster = Cluster::new(vec![process(0), process(1)]);
     cluster.request(0, Send { to: Id::from(1), message: set() });
     settle(&mut cluster);

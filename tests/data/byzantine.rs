@@ -9,7 +9,7 @@ use synod::broadcast::{self, Broadcast};
 use synod::by_hand::Cluster;
 use synod::event::{Data, Module};
 use synod::generals::{Order, oral_messages::OralMessages, signed_messages::SignedMessages};
-use synod::link::{self, deduplication::Once, perfect::PerfectLinks, stubborn::StubbornLinks};
+use synod::link::{self, deduplication::Deduplication, perfect::PerfectLinks, stubborn::StubbornLinks};
 use synod::quorum::Byzantine;
 use synod::random::Random;
 use synod::register::{Request, masking::Masking, signed::Signed};
@@ -98,7 +98,7 @@ fn no_number_from_a_faulty_process_causes_a_panic() {
     let sends = [7_u64, 8].map(|message| link::Send { to: 1.into(), message });
     assert_served(3, |_| PerfectLinks::new(), &sends);
     assert_served(3, |_| PerfectLinks::new().in_order(), &sends);
-    assert_served(3, |_| Stack::new(Once::new(), StubbornLinks::new()), &sends);
+    assert_served(3, |_| Stack::new(Deduplication::new(), StubbornLinks::new()), &sends);
 }
 
 #[test]

@@ -5,6 +5,7 @@
 
 mod authenticated;
 mod byzantine;
+mod former_names;
 mod initial_content;
 mod text;
 

@@ -8,7 +8,7 @@ use network::{Network, SLOW, time_for};
 use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
-use synod::broadcast::{Broadcast, raft_broadcast::Agreed};
+use synod::broadcast::{Broadcast, raft_broadcast::RaftBroadcast};
 use synod::consensus::multi_paxos::{self, MultiPaxos};
 use synod::consensus::raft::compaction::Compaction;
 use synod::consensus::raft::{BATCH_BYTES, Configuration, Raft, Request, StateMachine, Timer};
@@ -73,7 +73,7 @@ impl Protocol for Paxos {
     }
 }
 
-impl Protocol for Agreed<Blob> {
+impl Protocol for RaftBroadcast<Blob> {
     const ELECTION: Timer = Timer::Election;
 
     fn propose(command: Blob) -> Broadcast<Blob> {
@@ -166,7 +166,7 @@ fn a_follower_catches_up_by_the_log() {
         catches_up(raft(), count, bytes);
         catches_up(paxos(), count, bytes);
     }
-    catches_up(Agreed::new(3), 3200, 64_000);
+    catches_up(RaftBroadcast::new(3), 3200, 64_000);
 }
 
 #[test]
@@ -252,8 +252,8 @@ fn a_follower_forwards_at_the_speed_of_its_link() {
     }
     run(raft(), 1000, 64_000);
     run(paxos(), 1000, 64_000);
-    run(Agreed::new(3), 1000, 64_000);
-    run(Agreed::new(3), 20_000, 900);
+    run(RaftBroadcast::new(3), 1000, 64_000);
+    run(RaftBroadcast::new(3), 20_000, 900);
 }
 
 #[test]
@@ -312,7 +312,7 @@ fn sessions_with_large_outputs_are_split_into_parts() {
 /// A process delivers everything again after a restart, and one that was stopped all the time catches up.
 #[test]
 fn total_order_recovers_from_a_long_backlog() {
-    let mut network = behind(Agreed::new(3), 100_000, 8);
+    let mut network = behind(RaftBroadcast::new(3), 100_000, 8);
     for id in [1, 2, 0] {
         network.restart(id);
         assert_eq!(network.applied(id), 0);

@@ -2,7 +2,7 @@
 
 use crate::soon;
 use std::time::Duration;
-use synod::broadcast::raft_broadcast::Agreed;
+use synod::broadcast::raft_broadcast::RaftBroadcast;
 use synod::commit::paxos_commit::PaxosCommit;
 use synod::commit::{self, Decision, Transaction, Vote};
 use synod::consensus::Propose;
@@ -10,11 +10,11 @@ use synod::consensus::ben_or::BenOr;
 use synod::consensus::paxos::Paxos;
 use synod::event::Module;
 use synod::link::perfect::PerfectLinks;
-use synod::link::rpc::{Answer, Call, Calls};
+use synod::link::rpc::{Answer, Call, Rpc};
 use synod::mutex::{self, queue::Queue};
 use synod::quorum::{Majority, ProcessSet};
 use synod::register::abd::{Abd, Stubborn};
-use synod::register::abd_fast_reads::Announcing;
+use synod::register::abd_fast_reads::AbdFastReads;
 use synod::register::masking::Masking;
 use synod::register::signed::Signed;
 use synod::register::{Indication, Refusal, Request};
@@ -54,7 +54,7 @@ async fn a_register_outlives_its_writer() {
     let keys = |id: usize| Ed25519::new("test", &secrets[id], secrets.each_ref().map(Ed25519::public_key));
     outlives_its_writer(4, |id| Signed::new(4, 1, writer, keys(id)).unwrap()).await;
     outlives_its_writer(5, |_| Masking::new(5, 1, writer).unwrap()).await;
-    outlives_its_writer(5, |_| Announcing::one_writer(Majority::new(5), writer)).await;
+    outlives_its_writer(5, |_| AbdFastReads::one_writer(Majority::new(5), writer)).await;
     assert!(Signed::<u8, _>::new(3, 1, writer, keys(0)).is_err() && Masking::<u8>::new(4, 1, writer).is_err());
 }
 
@@ -105,7 +105,7 @@ async fn each_call_is_applied_once() {
         *sum += more;
         *sum
     };
-    let nodes = start(2, |_| Calls::exactly_once(0, add).interval(Duration::ZERO..Duration::from_millis(1))).await;
+    let nodes = start(2, |_| Rpc::exactly_once(0, add).interval(Duration::ZERO..Duration::from_millis(1))).await;
     for number in 1..=20 {
         let answer = soon(nodes[0].call(Call { to: Id::from(1), number, command: 10 }, |_, _| true)).await;
         assert_eq!(answer.unwrap(), Answer::Returned { number, output: 10 * number });
@@ -114,7 +114,7 @@ async fn each_call_is_applied_once() {
 
 #[tokio::test]
 async fn a_lock_on_raft_broadcast_issues_increasing_numbers() {
-    let nodes = start(3, |_| Stack::new(Queue, Agreed::new(3))).await;
+    let nodes = start(3, |_| Stack::new(Queue, RaftBroadcast::new(3))).await;
     nodes[2].shutdown().await.unwrap();
     let mut numbers = Vec::new();
     for node in [0, 1, 0] {

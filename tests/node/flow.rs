@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 use synod::event::Module;
-use synod::link::fair_loss::PlainLinks;
-use synod::link::fifo_link::OrderedLinks;
+use synod::link::fair_loss::FairLossLinks;
+use synod::link::fifo_link::FifoLinks;
 use synod::link::perfect::PerfectLinks;
-use synod::link::rpc::{Answer, Call, Calls};
+use synod::link::rpc::{Answer, Call, Rpc};
 use synod::link::{Deliver, Send};
 use synod::runtime::node::{Builder, Error, Named, REQUEST_LIMIT};
 use synod::runtime::store::Memory;
@@ -86,7 +86,7 @@ async fn started<A: Runnable + Clone>(actor: A, per_tick: usize) -> ([HandleOf<A
 type HandleOf<A> = Handle<<A as Module>::Request, <A as Module>::Indication>;
 
 /// Ordered links whose timer fires far too often.
-fn impatient() -> OrderedLinks<String> {
+fn impatient() -> FifoLinks<String> {
     PerfectLinks::new().interval(Duration::from_millis(10)..Duration::from_millis(20)).in_order()
 }
 
@@ -145,14 +145,14 @@ async fn an_absent_peer_costs_one_window_and_a_broken_connection_loses_nothing()
 
 #[tokio::test]
 async fn a_burst_waits_for_the_link_even_without_retransmission() {
-    let ([zero, one], _) = started(PlainLinks::new(), 1 << 20).await;
+    let ([zero, one], _) = started(FairLossLinks::new(), 1 << 20).await;
     burst(&zero, 600, SIZE);
     receives(&one, 0..600, SIZE).await;
 }
 
 #[tokio::test]
 async fn calls_cross_a_slow_link_once() {
-    let calls = Calls::exactly_once((), |_, text: &String| text.len());
+    let calls = Rpc::exactly_once((), |_, text: &String| text.len());
     let ([zero, _one], proxy) =
         started(calls.interval(Duration::from_millis(20)..Duration::from_millis(40)), 100_000).await;
     let number_of = |answer: &Answer<usize>| match answer {

@@ -1,8 +1,8 @@
 //! Authenticated links on nodes.
 
 use crate::soon;
-use synod::link::authenticated::Sealed;
-use synod::link::deduplication::Once;
+use synod::link::authenticated::AuthenticatedLinks;
+use synod::link::deduplication::Deduplication;
 use synod::link::hmac::SharedKeys;
 use synod::link::stubborn::StubbornLinks;
 use synod::link::{Deliver, Send};
@@ -19,7 +19,7 @@ async fn messages_from_a_node_with_other_keys_are_dropped() {
     let mut nodes = Vec::new();
     for (id, secret) in [[7; 32], [7; 32], [8; 32]].iter().enumerate() {
         let keys = SharedKeys::deal(secret, Id::from(id), 3);
-        let process = Stack::new(Once::new(), Stack::new(Sealed::new(keys), StubbornLinks::new()));
+        let process = Stack::new(Deduplication::new(), Stack::new(AuthenticatedLinks::new(keys), StubbornLinks::new()));
         let node = Node::builder(process).id(id).processes(3).transport(hub.transport()).store(Memory::new());
         nodes.push(node.start().await.unwrap());
     }

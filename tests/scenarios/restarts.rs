@@ -2,7 +2,7 @@
 
 use crate::machines::Chain;
 use std::time::Duration;
-use synod::broadcast::durable_causal::Logged;
+use synod::broadcast::durable_causal::DurableCausal;
 use synod::broadcast::{Broadcast, Deliver, viewstamped::Viewstamped, zab::Zab};
 use synod::consensus::pbft::Pbft;
 use synod::consensus::replicated_log::{Indication, Request};
@@ -163,7 +163,7 @@ async fn a_text_that_began_with_edits_reopens_whether_or_not_its_log_has_their_i
         let open = || sandbox.run(0, Replica::open(built.value.clone(), config(&sandbox, 0, 1), sandbox.directory(0)));
         if has_edit_ids {
             let layer = crdt::Replica::on_log(built.value.clone()).keep_initial_edit_ids();
-            let builder = Node::builder(Stack::new(layer, Logged::new(1))).config(config(&sandbox, 0, 1));
+            let builder = Node::builder(Stack::new(layer, DurableCausal::new(1))).config(config(&sandbox, 0, 1));
             let node = sandbox.run(0, builder.open_as::<Changes>(sandbox.directory(0), "crdt")).await.unwrap();
             node.request(crdt::Request::Edit { number: 1, edit: Splice::delete(1, 1) }).await.unwrap();
             node.shutdown().await.unwrap();

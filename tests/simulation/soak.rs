@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use synod::check::check;
 use synod::event::Module;
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::link::perfect::PerfectLinks;
 use synod::link::{Deliver, Send};
 use synod::runtime::simulation::Simulation;
@@ -28,7 +28,7 @@ fn a_workload_completes_only_with_retransmission() {
     let summary = sending(PerfectLinks::new()).search(1, 10_000).unwrap();
     assert!(summary.runs > 10 && summary.rests + 1 >= summary.runs, "{summary:?}");
 
-    let [first, second] = [(); 2].map(|()| sending(PlainLinks::new()).search(1, 10_000).unwrap_err());
+    let [first, second] = [(); 2].map(|()| sending(FairLossLinks::new()).search(1, 10_000).unwrap_err());
     assert_eq!(first.property, ARRIVAL);
     let trace = first.shrink().trace.unwrap();
     assert!(trace.steps.len() > 30);
@@ -50,7 +50,7 @@ fn endless_retransmission_is_no_progress() {
 #[test]
 fn the_duplicate_of_a_rare_message_can_outlast_many_periods() {
     let messages = (0..400_u16).map(|number| Send { to: 1.into(), message: (number != 50).then_some(number) });
-    let system = System::new(vec![PlainLinks::new(); 2])
+    let system = System::new(vec![FairLossLinks::new(); 2])
         .network(Network::unordered().duplication(u8::MAX))
         .script(0, Script::at_any_time(messages))
         .observing((None, 0), |(since_rare, longest): &mut (Option<u16>, u16), seen| match seen {

@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use synod::by_hand::Process;
 use synod::event::{Emit, Event};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::stack::{Both, Either, Instance, Keyed, Many, Stack, ToInstances, linked};
 use synod::step::{Input, Misuse, react, start};
 use synod_tests::Toy;
@@ -48,7 +48,7 @@ impl Instance for Adder {}
 
 #[test]
 fn no_composition_clones_the_state_of_its_parts() {
-    let stack = Stack::new(ToyLayer::transparent(), linked(Adder, PlainLinks::new()));
+    let stack = Stack::new(ToyLayer::transparent(), linked(Adder, FairLossLinks::new()));
     let mut process = Process::new(Both::new(stack, Many::new(Adder).forgetting()), 0, 1);
     for sum in [2, 4] {
         assert_eq!(process.request(Either::First(2)).indications, [Either::First(sum)]);

@@ -3,7 +3,7 @@
 use std::time::Duration;
 use synod::by_hand::Process;
 use synod::check::check;
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::link::perfect::PerfectLinks;
 use synod::link::{Deliver, Send};
 use synod::map_reduce::{Coordinator, Job, Worker, coordinator};
@@ -37,7 +37,7 @@ fn roles_add_no_states() {
 
 #[test]
 fn a_nested_role_exchanges_messages_with_the_plain_actor() {
-    type Plain = PlainLinks<u8>;
+    type Plain = FairLossLinks<u8>;
     let mut third = Process::new(Role::<Plain, Role<Plain, Plain>>::Second(Role::Second(Plain::new())), 1, 2);
     let (_, message) = Process::new(Plain::new(), 0, 2).request(send(1)).sent.remove(0);
     let delivered = Deliver { from: Id::from(0), message: 7 };

@@ -2,7 +2,7 @@
 
 use synod::by_hand::Cluster;
 use synod::consensus::raft::StateMachine;
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::replication::chain::Link;
 use synod::replication::primary_backup::{InViews, Primary, Scheme};
 use synod::replication::view::{Indication, Request, View};
@@ -33,7 +33,7 @@ impl StateMachine for Sum {
 /// Process 2 restarts, becomes the reader of a view of three, and is then removed without being notified.
 fn a_restarted_reader_answers_only_while_its_view_is_current<S: Scheme<Sum>>(members: [usize; 3]) {
     let layer = InViews::<Sum, S>::new(3, View::new(0, [0, 1]), Sum(0)).unwrap();
-    let mut cluster = Cluster::new(vec![Stack::new(layer, PlainLinks::new()); 3]);
+    let mut cluster = Cluster::new(vec![Stack::new(layer, FairLossLinks::new()); 3]);
     cluster.restart(2);
     for view in [View::new(1, [0, 1, 2]), View::new(2, members)] {
         cluster.request(0, Request::View(view));

@@ -7,9 +7,10 @@
 use super::target::Target;
 use std::path::Path;
 
-/// Rewrites the algorithm's source to refer to the library by its crate name.
+/// Rewrites the algorithm's source to refer to the library by its crate name, and omits its former names.
 pub fn algorithm(text: &str, target: &Target) -> String {
-    target.redirect(text, "crate").replace("crate::", "::synod::")
+    let text = text.replace("pub use crate::compat::", "#[cfg(any())] use crate::compat::");
+    target.redirect(&text, "crate").replace("crate::", "::synod::")
 }
 
 /// Rewrites the source of its systems to use the mutated algorithm, and omits their tests and specification.
@@ -53,6 +54,12 @@ fn algorithms() -> Vec<::synod_testkit::Algorithm> {{
 
 #[cfg(test)]
 mod tests {
+    #[test]
+    fn the_algorithm_omits_its_former_names() {
+        let target = super::Target::new("link", &["flood"], "src/link/flood");
+        assert!(super::algorithm("pub use crate::compat::flood::*;", &target).starts_with("#[cfg(any())] use "));
+    }
+
     #[test]
     fn systems_use_the_mutated_algorithm_and_omit_the_specification() {
         let text = "use synod::link::flood::Flood;\n        .conformance(\"Flood.tla\", suite)\n        .cases(all)\n";

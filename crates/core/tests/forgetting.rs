@@ -1,7 +1,7 @@
 //! Garbage collection of the instances of `Many`.
 
 use synod::by_hand::Process;
-use synod::consensus::{Decide, impatient::ProposalRetry};
+use synod::consensus::{Decide, proposal_retry::ProposalRetry};
 use synod::consensus::{Propose, paxos::Paxos};
 use synod::event::{Data, Module};
 use synod::quorum::Majority;

@@ -5,6 +5,7 @@
 
 mod algorithm;
 mod case;
+mod compat;
 pub mod conformance;
 mod explorable;
 mod lesson;

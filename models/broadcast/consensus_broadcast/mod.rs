@@ -5,11 +5,11 @@ mod protocol;
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, fifo_order, happens, in_total_order, runs};
 use std::ops::Range;
 use std::time::Duration;
-use synod::broadcast::consensus_broadcast::{Batch, Message, Rounds};
+use synod::broadcast::consensus_broadcast::{Batch, ConsensusBroadcast, Message};
 use synod::broadcast::eager::Eager;
 use synod::consensus::arbiter::Arbiter;
-use synod::consensus::impatient::ProposalRetry;
 use synod::consensus::paxos::Paxos;
+use synod::consensus::proposal_retry::ProposalRetry;
 use synod::consensus::{Decide, Propose};
 use synod::event::{Data, Module};
 use synod::quorum::Majority;
@@ -78,7 +78,7 @@ pub fn suite() -> Suite {
 }
 
 /// The layer, stacked on eager broadcast and the consensus algorithm `C`.
-pub type On<P, C> = Stack<Rounds<P>, Both<Eager<Message<P>>, Forgetting<u64, C>>>;
+pub type On<P, C> = Stack<ConsensusBroadcast<P>, Both<Eager<Message<P>>, Forgetting<u64, C>>>;
 
 /// The stack over Paxos, which nodes run.
 pub type OnPaxos<P> = On<P, Stack<ProposalRetry<Batch<P>>, Paxos<Batch<P>, Majority>>>;
@@ -90,7 +90,7 @@ pub fn process<P: Data>(processes: usize) -> OnPaxos<P> {
 
 fn on_paxos<P: Data>(processes: usize, timeout: Range<Duration>) -> OnPaxos<P> {
     let consensus = Stack::new(ProposalRetry::new(timeout), Paxos::new(Majority::new(processes)));
-    Stack::new(Rounds::new(processes), Both::new(Eager::new(processes), Many::new(consensus).forgetting()))
+    Stack::new(ConsensusBroadcast::new(processes), Both::new(Eager::new(processes), Many::new(consensus).forgetting()))
 }
 
 /// Creates one process of a group of `processes`, over perfect links.
@@ -102,15 +102,15 @@ pub fn over_links<P: Data>(processes: usize) -> Linked<OnPaxos<P>> {
 const DELAY: Duration = Duration::from_millis(1);
 
 fn group(n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {
-    on_an_arbiter(Rounds::new(n), n)
+    on_an_arbiter(ConsensusBroadcast::new(n), n)
 }
 
-fn on_an_arbiter(layer: Rounds<Payload>, n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {
+fn on_an_arbiter(layer: ConsensusBroadcast<Payload>, n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {
     vec![Stack::new(layer, Both::new(Eager::new(n), Many::new(Arbiter::new(n)).forgetting())); n]
 }
 
 fn small_batches() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
-    let actors = on_an_arbiter(Rounds::new(2).max_proposal_bytes(0), 2);
+    let actors = on_an_arbiter(ConsensusBroadcast::new(2).max_proposal_bytes(0), 2);
     three_messages(fifo_order(guarantees(actors)))
         .network(Network::fifo())
         .always("a proposal has one message")
@@ -118,17 +118,18 @@ fn small_batches() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
 }
 
 fn forgetting() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
-    collected(senders(guarantees(on_an_arbiter(Rounds::new(2).period(1), 2)), [0, 1]), 1)
+    collected(senders(guarantees(on_an_arbiter(ConsensusBroadcast::new(2).period(1), 2)), [0, 1]), 1)
 }
 
 fn burst() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
-    collected(runs::burst(guarantees(on_an_arbiter(Rounds::new(2).period(3), 2))), 3).network(Network::fifo())
+    collected(runs::burst(guarantees(on_an_arbiter(ConsensusBroadcast::new(2).period(3), 2))), 3)
+        .network(Network::fifo())
 }
 
 fn retries() -> System<On<Payload, impl Consensus>, Deliveries> {
     let consensus = Stack::new(ProposalRetry::new(DELAY..DELAY), Arbiter::new(2));
     let below = Both::new(Eager::new(2), Many::new(consensus).forgetting());
-    let actors = [1, 2].map(|period| Stack::new(Rounds::new(2).period(period), below.clone()));
+    let actors = [1, 2].map(|period| Stack::new(ConsensusBroadcast::new(2).period(period), below.clone()));
     eventually(senders(guarantees(actors.to_vec()), [0, 1]).network(Network::unordered().copies(1)))
 }
 
@@ -207,7 +208,7 @@ fn crashing_paxos() -> System<OnPaxos<Payload>, Deliveries> {
 fn soaked() -> System<OnPaxos<Payload>, Deliveries> {
     let consensus = Stack::new(ProposalRetry::new(DELAY..2 * DELAY), Paxos::new(Majority::new(3)));
     let below = Both::new(Eager::new(3), Many::new(consensus).forgetting());
-    let process = Stack::new(Rounds::new(3).period(2).max_proposal_bytes(40), below);
+    let process = Stack::new(ConsensusBroadcast::new(3).period(2).max_proposal_bytes(40), below);
     collected(runs::soak_with_duplicates(guarantees(vec![process; 3]), 1), 2)
         .without_property("exactly the reported rounds are discarded")
 }

@@ -8,7 +8,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use synod::broadcast::Broadcast;
-use synod::broadcast::consensus_broadcast::{Batch, Rounds};
+use synod::broadcast::consensus_broadcast::{Batch, ConsensusBroadcast};
 use synod::broadcast::eager::Eager;
 use synod::consensus::{Decide, Propose};
 use synod::event::{Emit, Event, processes};
@@ -61,7 +61,7 @@ pub(super) fn suite() -> Suite {
 
 fn conformance(scripts: &[&[Payload]]) -> Conformance {
     let n = scripts.len();
-    let actor = Stack::new(Rounds::new(n), Both::new(Eager::new(n), Many::new(External(n)).forgetting()));
+    let actor = Stack::new(ConsensusBroadcast::new(n), Both::new(Eager::new(n), Many::new(External(n)).forgetting()));
     let mut system = System::new(vec![actor; n + 1]).observing(vec![Vec::new(); n], |logs, seen| {
         if let Observation::Indication { process, indication } = seen {
             logs[usize::from(*process)].push(indication.payload);

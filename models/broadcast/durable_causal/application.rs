@@ -5,12 +5,12 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::hash::{Hash, Hasher};
 use std::time::Duration;
-use synod::broadcast::durable_causal::{Indication, Logged, Request, Snapshot};
+use synod::broadcast::durable_causal::{DurableCausal, Indication, Request, Snapshot};
 use synod::broadcast::{Broadcast, Deliver};
 use synod::stack::{Layer, Outputs, Stack};
 
 /// The application on its broadcast.
-pub type Process = Stack<Collector, Logged<Payload, Part>>;
+pub type Process = Stack<Collector, DurableCausal<Payload, Part>>;
 
 /// An application that keeps all updates. It delivers those updates of a snapshot that are new to it.
 #[derive(Clone, Default)]

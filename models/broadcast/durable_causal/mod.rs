@@ -10,7 +10,7 @@ use self::properties::{Incarnations, invariants, safety};
 use self::steps::Settings;
 use super::{Deliveries, Payload, agreement, broadcasting, happens, ordered_system, uniform_agreement, validity};
 use std::time::Duration;
-use synod::broadcast::durable_causal::{Body, INTERVAL, Log, Logged};
+use synod::broadcast::durable_causal::{Body, DurableCausal, INTERVAL, Log};
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, Processes, System, Timing};
 use synod_testkit::Algorithm;
@@ -78,11 +78,11 @@ systems! {
 const NEVER: u64 = u64::MAX;
 
 fn group(n: usize, period: u64) -> Vec<Process> {
-    vec![Stack::new(Collector::default(), Logged::new(n).period(period)); n]
+    vec![Stack::new(Collector::default(), DurableCausal::new(n).period(period)); n]
 }
 
-fn one_per_message(n: usize, period: u64) -> Logged<Payload, Part> {
-    Logged::new(n).period(period).weighing(|_| 1, 1)
+fn one_per_message(n: usize, period: u64) -> DurableCausal<Payload, Part> {
+    DurableCausal::new(n).period(period).weighing(|_| 1, 1)
 }
 
 fn fair_links() -> Network {
@@ -172,7 +172,7 @@ fn large_parts() -> System<Process, Incarnations> {
 }
 
 fn concurrent_snapshots() -> System<Process, Incarnations> {
-    let process = |delay| Stack::new(Collector { delay, padding: 0 }, Logged::new(2).period(1));
+    let process = |delay| Stack::new(Collector { delay, padding: 0 }, DurableCausal::new(2).period(1));
     let actors = vec![process(None), process(Some(Duration::ZERO))];
     interrupted(safety(actors, &[&[1, 2], &[3]]), 1).sometimes("a process is down with two snapshots").processes(|p| {
         let has_two = |log: &Log<Payload, Part>| log.snapshots.len() == 2;
@@ -225,7 +225,7 @@ fn soaked(all: Vec<(Collector, Settings)>, updates_each: usize) -> System<Proces
 }
 
 fn crashing_sender() -> System<Process, Incarnations> {
-    safety(vec![Stack::new(Collector::default(), Logged::new(3)); 3], &[&[1, 2]])
+    safety(vec![Stack::new(Collector::default(), DurableCausal::new(3)); 3], &[&[1, 2]])
         .network(Network::fifo())
         .timing(Timing::Synchronous { unit: INTERVAL })
         .crash_stop(Faults::at_most(1).among([0]))

@@ -7,7 +7,7 @@ use crate::Payload;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use std::time::Duration;
-use synod::broadcast::durable_causal::{Body, Log, Logged, Message, Peer, Snapshot, Update};
+use synod::broadcast::durable_causal::{Body, DurableCausal, Log, Message, Peer, Snapshot, Update};
 use synod::event::{others, processes};
 use synod::stack::Stack;
 use synod::system::{Envelope, System, View};
@@ -24,9 +24,9 @@ const PROBE: usize = 1 << 31;
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let snapshots = || vec![actor(Logged::new(2).period(1), 0), actor(Logged::new(2).period(NEVER), 0)];
+    let snapshots = || vec![actor(DurableCausal::new(2).period(1), 0), actor(DurableCausal::new(2).period(NEVER), 0)];
     let offers = vec![actor(one_per_message(2, NEVER), 0); 2];
-    let three = vec![actor(Logged::new(3).period(NEVER), 0); 3];
+    let three = vec![actor(DurableCausal::new(3).period(NEVER), 0); 3];
     let instances = [
         (check("MCLogged", snapshots(), &[&[1, 2], &[]], one_asks), 865),
         (check("MCLoggedOneUpdate", snapshots(), &[&[1], &[]], |system| one_asks(system).crash_recovery(1)), 182),
@@ -52,7 +52,7 @@ fn everything() -> Conformance {
 }
 
 /// The application provides a snapshot in a step of its own, as in the specification.
-fn actor(logged: Logged<Payload, Part>, padding: u8) -> Process {
+fn actor(logged: DurableCausal<Payload, Part>, padding: u8) -> Process {
     Stack::new(Collector { delay: Some(Duration::from_secs(1)), padding }, logged)
 }
 

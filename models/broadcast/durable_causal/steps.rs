@@ -6,7 +6,7 @@ use stateright::actor::Id;
 use std::time::Duration;
 use synod::broadcast::Broadcast;
 use synod::broadcast::durable_causal::{
-    BATCH, BYTES, Body, Error, INTERVAL, Indication, Log, Logged, Message, Request, Snapshot, State, lacking,
+    BATCH, BYTES, Body, DurableCausal, Error, INTERVAL, Indication, Log, Message, Request, Snapshot, State, lacking,
 };
 use synod::size;
 use synod::stack::Part as Owner;
@@ -21,7 +21,7 @@ const SMALL: u64 = 1 << 10;
 /// A message of this size postpones the next probe.
 const LARGE: u64 = 64 << 10;
 
-type Actor = Logged<Payload, Part>;
+type Actor = DurableCausal<Payload, Part>;
 
 /// The settings of a process. Each update has weight 1.
 #[derive(Clone, Copy)]
@@ -33,7 +33,7 @@ pub struct Settings {
 
 impl Settings {
     pub fn actor(self, processes: usize) -> Actor {
-        let actor = Logged::new(processes).period(self.period);
+        let actor = DurableCausal::new(processes).period(self.period);
         if let Some(batch) = self.batch { actor.weighing(|_| 1, batch) } else { actor }
     }
 }

@@ -16,7 +16,7 @@ use synod::commit::{Indication, Request, Transaction, Vote};
 use synod::consensus::arbiter::Arbiter;
 use synod::consensus::paxos::Paxos;
 use synod::consensus::{Decide, Propose};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::quorum::Majority;
 use synod::stack::{Both, Forgetting, Instance, Many, Part, Stack};
 use synod::system::{Faults, Limit, Network, Processes, Script, System, Timing};
@@ -69,7 +69,7 @@ systems! {
     soak: soak(soak::patching(soaked()));
 }
 
-type Below<C> = Both<PlainLinks<Message>, Forgetting<Seat, C>>;
+type Below<C> = Both<FairLossLinks<Message>, Forgetting<Seat, C>>;
 type On<C = Arbiter<Vote>> = Stack<Scalable, Below<C>>;
 type Reference = Stack<PaxosCommit, Below<Answering>>;
 
@@ -88,7 +88,7 @@ fn group<C: Consensus>(n: usize, consensus: C) -> Vec<On<C>> {
     vec![
         Stack::new(
             PaxosCommit::new(n, 5 * DELAY..5 * DELAY).scalable(),
-            Both::new(PlainLinks::new(), Many::new(consensus).forgetting())
+            Both::new(FairLossLinks::new(), Many::new(consensus).forgetting())
         );
         n
     ]
@@ -103,7 +103,7 @@ fn on_paxos(n: usize) -> Vec<On<Paxos<Vote, Majority>>> {
 }
 
 fn reference(n: usize) -> Vec<Reference> {
-    let below = Both::new(PlainLinks::new(), Many::new(Answering).forgetting());
+    let below = Both::new(FairLossLinks::new(), Many::new(Answering).forgetting());
     vec![Stack::new(PaxosCommit::new(n, 5 * DELAY..5 * DELAY), below); n]
 }
 

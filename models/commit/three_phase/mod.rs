@@ -10,7 +10,7 @@ use stateright::actor::Id;
 use synod::commit::three_phase::{Awaited, Message, Record, ThreePhase};
 use synod::commit::{Decision, Vote};
 use synod::detector::oracle::{CrashNotification, Oracle};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::quorum::ProcessSet;
 use synod::stack::{Both, Either, Stack};
 use synod::system::{Faults, Network, System, View};
@@ -61,10 +61,10 @@ systems! {
     soak: soak(stopping(super::runs::soak(group(4)), 4));
 }
 
-type Process = Stack<ThreePhase, Both<Oracle, PlainLinks<Message>>>;
+type Process = Stack<ThreePhase, Both<Oracle, FairLossLinks<Message>>>;
 
 fn process(detector: Oracle) -> Process {
-    Stack::new(ThreePhase, Both::new(detector, PlainLinks::new()))
+    Stack::new(ThreePhase, Both::new(detector, FairLossLinks::new()))
 }
 
 fn group(n: usize) -> Vec<Process> {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use synod::crdt::last_writer::LastWriter;
 use synod::crdt::multi_value::MultiValue;
-use synod::crdt::state_based::{ExchangeMessage, Merged, MerkleExchange};
+use synod::crdt::state_based::{ExchangeMessage, MerkleExchange, StateBased};
 use synod::crdt::{Dot, Indication, MergeableMap, Put, Request};
 use synod::size;
 use synod::stateright::actor::Id;
@@ -89,7 +89,8 @@ fn system<M: MergeableMap<Edit = Put<Key, u8>> + Default>(
     key: fn(u16) -> Key,
     rule: Rule<M>,
 ) -> System<MerkleExchange<M>, Edits> {
-    let replicas = MESSAGE_BYTES.map(|bytes| Merged::new(3, M::default(), INTERVAL).merkle().max_message_bytes(bytes));
+    let replicas =
+        MESSAGE_BYTES.map(|bytes| StateBased::new(3, M::default(), INTERVAL).merkle().max_message_bytes(bytes));
     let edits = |number: u8| {
         let value = (!number.is_multiple_of(4)).then_some(number);
         (0..KEYS).map(key).map(move |key| Request::Edit { number: number.into(), edit: Put { key, value } })
@@ -122,7 +123,7 @@ fn large<M: MergeableMap<Edit = Put<Key, u8>> + Default>() -> System<MerkleExcha
     let put = |key| Put { key: Key(key), value: Some(0) };
     let requests =
         [4_096, LARGE_KEYS[0], LARGE_KEYS[1]].map(|key| Request::Edit { number: key.into(), edit: put(key) });
-    System::new([Merged::new(1, M::default(), INTERVAL).merkle()])
+    System::new([StateBased::new(1, M::default(), INTERVAL).merkle()])
         .observing(Edits::default(), Edits::observe)
         .script(0, Script::at_any_time(requests))
         .assert_steps(move |step| {

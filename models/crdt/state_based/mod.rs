@@ -11,7 +11,7 @@ use super::{Copies, Edits, lossless, map, single_valued};
 use std::time::Duration;
 use synod::crdt::last_writer::{LastWriter, Write};
 use synod::crdt::multi_value::{MultiValue, Siblings};
-use synod::crdt::state_based::{Merged, MerkleExchange, Probing};
+use synod::crdt::state_based::{MerkleExchange, Probing, StateBased};
 use synod::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned};
 use synod::shared_map::SharedMap;
 use synod::system::{Faults, Limit, Network, System, Timing};
@@ -73,7 +73,7 @@ systems! {
     /// wall-clock timestamps, with one clock ahead: expects that a write loses to one that its author had already seen
     clock_skew_loses_write: violated(
         25, "an edit takes effect at its author", 4,
-        lossy(map(vec![Merged::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))),
+        lossy(map(vec![StateBased::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))),
     );
     /// three replicas make random edits and compare deep Merkle trees, with all faults
     soak: soak(steps::exchanging(converges(runs::soak(exchanging_edits(PADDING, runs::random_puts())))));
@@ -104,8 +104,8 @@ pub fn suite() -> Suite {
 type Map = LastWriter<bool, char>;
 type Edit = Put<bool, char>;
 
-fn writing(words: &[&str]) -> System<Merged<Map>, Copies> {
-    let actor = Merged::new(words.len(), Map::default(), INTERVAL);
+fn writing(words: &[&str]) -> System<StateBased<Map>, Copies> {
+    let actor = StateBased::new(words.len(), Map::default(), INTERVAL);
     identical(single_valued(vec![actor; words.len()], putting(words)), |copy| copy, letters).durable(is_saved)
 }
 
@@ -114,7 +114,7 @@ fn probing(words: &[&str]) -> System<Probing<Map>, Copies> {
 }
 
 fn probing_edits(edits: Edits<Edit>) -> System<Probing<Map>, Copies> {
-    let actor = Merged::new(edits.len(), Map::default(), INTERVAL).probing();
+    let actor = StateBased::new(edits.len(), Map::default(), INTERVAL).probing();
     identical(single_valued(vec![actor; edits.len()], edits), |state| &state.copy, letters)
         .durable(|state, saved| is_saved(&state.copy, saved))
 }
@@ -174,7 +174,7 @@ fn exchanging(padding: u8, words: &[&str]) -> Exchanging {
 fn exchanger(processes: usize, padding: u8) -> MerkleExchange<Padded> {
     let first =
         Padded::from_entries((2..2 + padding).map(|key| (key, Siblings::from([(Dot::default(), '.')]))).collect());
-    Merged::new(processes, first, INTERVAL).merkle().max_message_bytes(0)
+    StateBased::new(processes, first, INTERVAL).merkle().max_message_bytes(0)
 }
 
 fn exchanging_edits(padding: u8, edits: Edits<Edit>) -> Exchanging {

@@ -2,7 +2,7 @@
 
 use super::{Copies, Edit, Exchanging, INTERVAL, Map, PADDING, Padded, exchanger};
 use std::collections::BTreeMap;
-use synod::crdt::state_based::{ExchangeMessage, ExchangeState, Merged, MerkleExchange, Message, Probing};
+use synod::crdt::state_based::{ExchangeMessage, ExchangeState, MerkleExchange, Message, Probing, StateBased};
 use synod::crdt::{Indication, Request};
 use synod::event::{Module, others};
 use synod::stateright::actor::Id;
@@ -35,7 +35,7 @@ where
 }
 
 pub(super) fn probing(system: System<Probing<Map>, Copies>) -> System<Probing<Map>, Copies> {
-    let actor = Merged::new(REPLICAS, Map::default(), INTERVAL).probing();
+    let actor = StateBased::new(REPLICAS, Map::default(), INTERVAL).probing();
     system.assert_steps(move |step| {
         let (Some(before), after) = (step.before(), step.after()) else { return };
         check(step, &actor, &after.copy.version);

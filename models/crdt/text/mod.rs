@@ -7,7 +7,7 @@ use super::runs;
 use super::runs::{briefly, causal, logged, lossy, restarting, splicing, typing, whole};
 use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
-use synod::crdt::state_based::Merged;
+use synod::crdt::state_based::StateBased;
 use synod::crdt::text::Text;
 use synod::crdt::{Crdt, Dot, Mergeable, Splice};
 use synod::event::Module;
@@ -91,7 +91,7 @@ fn broadcasting(first: Text, edits: Edits<Splice>) -> System<impl Module + use<>
     identical(system, |state| &state.layer.copy, letters)
 }
 
-fn merging(first: Text, edits: Edits<Splice>) -> System<Merged<Text>, Copies> {
+fn merging(first: Text, edits: Edits<Splice>) -> System<StateBased<Text>, Copies> {
     state_based(list(whole(first.clone()), &first.to_string(), edits), letters)
 }
 
@@ -133,16 +133,16 @@ fn retyping() -> Edits<Splice> {
     vec![vec![vec![Splice::insert(1, 'a')], vec![Splice::delete(1, 1)]], vec![vec![Splice::insert(1, 'x')]]]
 }
 
-fn three_replicas(words: &[&str]) -> System<Merged<Text>, Copies> {
+fn three_replicas(words: &[&str]) -> System<StateBased<Text>, Copies> {
     state_based(list(runs::three_merging(Text::from("B")), "B", typing(1, words)), letters)
 }
 
-fn soaked_states() -> System<Merged<Text>, Copies> {
+fn soaked_states() -> System<StateBased<Text>, Copies> {
     let system = list(runs::three_merging(nested_with("12", 30)), "12", runs::random_splices());
     runs::restorable(eventually_identical(runs::soak(state_based(system, letters)), |copy| copy))
 }
 
-fn long_run() -> System<Merged<Text>, Copies> {
+fn long_run() -> System<StateBased<Text>, Copies> {
     // The properties need distinct characters. These have four bytes each.
     let text = String::from_iter(('\u{20000}'..).take(258));
     runs::restorable(merging(Text::from(&*text), typing(1, &["-", ""])))
@@ -152,7 +152,7 @@ fn long_run() -> System<Merged<Text>, Copies> {
         })
 }
 
-fn typing_backward() -> System<Merged<Text>, Copies> {
+fn typing_backward() -> System<StateBased<Text>, Copies> {
     let first = edited(('\u{100}'..).take(60).map(|letter| Splice::insert(0, letter)));
     let depths = |text: &Text| Vec::from_iter(text.parts().concat().into_iter().map(|run| run.first.stem.len()));
     merging(first, typing(1, &["a", "x"]))
@@ -162,7 +162,7 @@ fn typing_backward() -> System<Merged<Text>, Copies> {
         .processes(move |all| all.states().any(|(_, copy)| depths(&copy.value).contains(&1)))
 }
 
-fn split_anywhere() -> System<Merged<Text>, Copies> {
+fn split_anywhere() -> System<StateBased<Text>, Copies> {
     merging(nested(68), typing(2, &["a", "-"])).assert_steps(|step| {
         let text = &step.after().value;
         let parts = Vec::from_iter(text.parts().concat().into_iter().map(|run| vec![run]));

@@ -5,7 +5,7 @@ use synod::detector::eventually_perfect::EventuallyPerfect;
 use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::detector::ping::Ping;
 use synod::election::ring::{Message, Ring};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::quorum::ProcessSet;
 use synod::stack::{Both, Either, Stack};
 use synod::system::System;
@@ -40,11 +40,11 @@ systems! {
     soak: soak(succeeded(orderly(told(6).crash_stop(5))));
 }
 
-type Process<D> = Stack<Ring, Both<D, PlainLinks<Message>>>;
+type Process<D> = Stack<Ring, Both<D, FairLossLinks<Message>>>;
 type Rings<D> = System<Process<D>, Reigns>;
 
 fn group<D: Detecting + Clone>(n: usize, detector: D) -> Vec<Process<D>> {
-    vec![Stack::new(Ring::new(n), Both::new(detector, PlainLinks::new())); n]
+    vec![Stack::new(Ring::new(n), Both::new(detector, FairLossLinks::new())); n]
 }
 
 fn perfect(n: usize) -> Rings<Ping> {

@@ -3,7 +3,7 @@
 use super::{playground, with_latency};
 use crate::host::{self, Application, Context, Hint, IndicationOf};
 use std::time::Duration;
-use synod::consensus::{Propose, impatient::ProposalRetry, paxos::Paxos};
+use synod::consensus::{Propose, paxos::Paxos, proposal_retry::ProposalRetry};
 use synod::quorum::Majority;
 use synod::stack::Stack;
 use synod::system::Parameter;

@@ -2,7 +2,7 @@
 
 use super::{playground, with_latency};
 use crate::host::{self, Application, Context, Hint, IndicationOf};
-use synod::broadcast::durable_causal::Logged;
+use synod::broadcast::durable_causal::DurableCausal;
 use synod::crdt::{
     Indication, Replica, Request, Splice,
     text::{Run, Text, Update},
@@ -14,8 +14,9 @@ use synod_models::crdt::pictures;
 use synod_models::run::Playground;
 
 pub fn case() -> Case {
-    let system =
-        |[n]: [usize; 1]| host::system(n, |_| Editor(Stack::new(Replica::on_log(Text::default()), Logged::new(n))));
+    let system = |[n]: [usize; 1]| {
+        host::system(n, |_| Editor(Stack::new(Replica::on_log(Text::default()), DurableCausal::new(n))))
+    };
     playground("a text that every replica edits", [Parameter::new("replicas", 3, 2..=7)], system, |p, _| {
         pictures::text(p)
     })
@@ -24,7 +25,7 @@ pub fn case() -> Case {
 struct Editor(<Editor as Application>::Actor);
 
 impl Application for Editor {
-    type Actor = Stack<Replica<Text>, Logged<Update, Vec<Run>>>;
+    type Actor = Stack<Replica<Text>, DurableCausal<Update, Vec<Run>>>;
     type Memory = ();
     type Packet = ();
 

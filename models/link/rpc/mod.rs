@@ -3,7 +3,7 @@
 mod protocol;
 
 use std::collections::{BTreeMap, BTreeSet};
-use synod::link::rpc::{Answer, Call, Calls, Saved};
+use synod::link::rpc::{Answer, Call, Rpc, Saved};
 use synod::patch::Patch;
 use synod::stateright::actor::Id;
 use synod::system::{
@@ -97,7 +97,7 @@ type Number = u64;
 /// The state machine: how often each command was applied. Counting up to two is enough.
 type Applied = BTreeMap<Number, u8>;
 
-type Process = Calls<Applied, Number, Number>;
+type Process = Rpc<Applied, Number, Number>;
 
 /// The output is the command, so that a reply to another call shows.
 fn count(applied: &mut Applied, command: &Number) -> Number {
@@ -107,15 +107,15 @@ fn count(applied: &mut Applied, command: &Number) -> Number {
 }
 
 fn exactly_once(processes: usize) -> Vec<Process> {
-    vec![Calls::exactly_once(Applied::new(), count); processes]
+    vec![Rpc::exactly_once(Applied::new(), count); processes]
 }
 
 fn at_most_once(processes: usize) -> Vec<Process> {
-    vec![Calls::at_most_once(Applied::new(), count); processes]
+    vec![Rpc::at_most_once(Applied::new(), count); processes]
 }
 
 fn at_least_once(processes: usize) -> Vec<Process> {
-    vec![Calls::at_least_once(Applied::new(), count); processes]
+    vec![Rpc::at_least_once(Applied::new(), count); processes]
 }
 
 /// The history that callers observe: the calls that were made, that returned, and that were abandoned.

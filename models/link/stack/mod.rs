@@ -9,7 +9,7 @@ use hosted::Hosted;
 use probe::{Counts, Probe, Relay, Request, Response};
 use stateright::actor::{Actor, Id};
 use std::collections::{BTreeMap, BTreeSet};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::stack::Either::{First, Second};
 use synod::stack::ToInstances::{Forget, One};
 use synod::stack::{Both, Forgetting, Many, Role, Stack};
@@ -35,7 +35,7 @@ systems! {
     forgetting: verified(89, completing(at_once(&[One(1, ()), Forget(0, 2), Forget(0, 1), One(2, ())].map(First))));
 }
 
-type Process = Stack<Relay, Both<Forgetting<u8, Probe>, Role<Probe, Stack<Hosted, PlainLinks<bool>>>>>;
+type Process = Stack<Relay, Both<Forgetting<u8, Probe>, Role<Probe, Stack<Hosted, FairLossLinks<bool>>>>>;
 type Composed = System<Process, History>;
 
 /// The history of the one process that gets requests.
@@ -70,7 +70,7 @@ impl History {
 
 fn system(client: usize, script: Script<Request, Response>) -> Composed {
     let process = |id: Id, role| Stack::new(Relay, Both::new(Many::new(Probe(id)).forgetting(), role));
-    let hosted = Stack::new(Hosted(Probe(1.into())), PlainLinks::new());
+    let hosted = Stack::new(Hosted(Probe(1.into())), FairLossLinks::new());
     System::new([process(0.into(), Role::First(Probe(0.into()))), process(1.into(), Role::Second(hosted))])
         .script(client, script)
         .observing(History::default(), History::observe)

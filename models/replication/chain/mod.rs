@@ -9,7 +9,7 @@ use super::scenarios;
 use super::views::{Host, READERS, THREE, TWO, changing, stopping};
 use stateright::actor::Actor;
 use synod::event::Data;
-use synod::link::{fair_loss::PlainLinks, fifo_link::OrderedLinks, perfect::PerfectLinks};
+use synod::link::{fair_loss::FairLossLinks, fifo_link::FifoLinks, perfect::PerfectLinks};
 use synod::replication::chain::{Chain, Link};
 use synod::replication::primary_backup::{MessageOf, State};
 use synod::replication::view::View;
@@ -62,7 +62,7 @@ systems! {
     soak: soak(soaked());
 }
 
-type Process = Stack<Chain<Journal>, PlainLinks<MessageOf<Journal>>>;
+type Process = Stack<Chain<Journal>, FairLossLinks<MessageOf<Journal>>>;
 
 /// Adds all invariants of chain replication.
 fn safe<A: Host<Member = State<Journal, Link>>, H: Data>(system: System<A, H>) -> System<A, H> {
@@ -89,15 +89,18 @@ fn copy(state: &<Process as Actor>::State) -> Option<&Journal> {
 }
 
 fn process(processes: usize, view: View) -> Process {
-    Stack::new(Chain::new(processes, view, Journal::default()).expect("the members are processes"), PlainLinks::new())
+    Stack::new(
+        Chain::new(processes, view, Journal::default()).expect("the members are processes"),
+        FairLossLinks::new(),
+    )
 }
 
-fn over_links() -> Stack<Chain<Journal>, OrderedLinks<MessageOf<Journal>>> {
+fn over_links() -> Stack<Chain<Journal>, FifoLinks<MessageOf<Journal>>> {
     let layer = Chain::new(2, View::new(0, [0, 1]), Journal::default()).expect("the members are processes");
     Stack::new(layer, PerfectLinks::new().max_inflight_messages(1).in_order())
 }
 
-fn soaked() -> System<random_views::Process<Stack<Chain<Journal>, OrderedLinks<MessageOf<Journal>>>>, Atomic> {
+fn soaked() -> System<random_views::Process<Stack<Chain<Journal>, FifoLinks<MessageOf<Journal>>>>, Atomic> {
     let layer = Chain::new(random_views::PROCESSES, random_views::first(), Journal::default());
     let layer = layer.expect("the members are processes").max_pending_requests(random_views::WINDOW);
     let member = Stack::new(layer, PerfectLinks::new().in_order());

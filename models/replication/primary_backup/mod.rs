@@ -12,7 +12,7 @@ use super::views::{Host, READERS, THREE, TWO, changing, stopping};
 use properties::{safe, settling};
 use stateright::actor::Actor;
 use synod::event::Data;
-use synod::link::{fair_loss::PlainLinks, fifo_link::OrderedLinks, perfect::PerfectLinks};
+use synod::link::{fair_loss::FairLossLinks, fifo_link::FifoLinks, perfect::PerfectLinks};
 use synod::replication::primary_backup::{MessageOf, Primary, PrimaryBackup, State};
 use synod::replication::view::View;
 use synod::stack::Stack;
@@ -72,7 +72,7 @@ systems! {
     arbitration_commands: verified(631, arbitration::system());
 }
 
-type Process = Stack<PrimaryBackup<Journal>, PlainLinks<MessageOf<Journal>>>;
+type Process = Stack<PrimaryBackup<Journal>, FairLossLinks<MessageOf<Journal>>>;
 
 fn settled<A: Host<Member = State<Journal, Primary<Journal>>>, H: Data>(system: System<A, H>) -> System<A, H> {
     settling(safe(system))
@@ -85,16 +85,16 @@ fn copy(state: &<Process as Actor>::State) -> Option<&Journal> {
 fn process(processes: usize, view: View) -> Process {
     Stack::new(
         PrimaryBackup::new(processes, view, Journal::default()).expect("the members are processes"),
-        PlainLinks::new(),
+        FairLossLinks::new(),
     )
 }
 
-fn over_links() -> Stack<PrimaryBackup<Journal>, OrderedLinks<MessageOf<Journal>>> {
+fn over_links() -> Stack<PrimaryBackup<Journal>, FifoLinks<MessageOf<Journal>>> {
     let layer = PrimaryBackup::new(2, View::new(0, [0, 1]), Journal::default()).expect("the members are processes");
     Stack::new(layer, PerfectLinks::new().max_inflight_messages(1).in_order())
 }
 
-fn soaked() -> System<random_views::Process<Stack<PrimaryBackup<Journal>, OrderedLinks<MessageOf<Journal>>>>, Atomic> {
+fn soaked() -> System<random_views::Process<Stack<PrimaryBackup<Journal>, FifoLinks<MessageOf<Journal>>>>, Atomic> {
     let layer = PrimaryBackup::new(random_views::PROCESSES, random_views::first(), Journal::default());
     let layer = layer.expect("the members are processes").max_pending_requests(random_views::WINDOW);
     let member = Stack::new(layer, PerfectLinks::new().in_order());

@@ -6,7 +6,7 @@ use stateright::actor::Id;
 use std::time::Duration;
 use synod::consistency::Operation::{Read, Write};
 use synod::register::{Indication, Request};
-use synod::shared_memory::dsm::{Message, Ownership, Page, Right};
+use synod::shared_memory::dsm::{Dsm, Message, Page, Right};
 use synod::shared_memory::{Access, Accessed};
 use synod::stack::{Keyed, Layer, Outputs, Stack};
 use synod::system::{Faults, System};
@@ -82,11 +82,11 @@ impl Layer for Program {
     }
 }
 
-type Process = Stack<Program, Ownership<char, Value>>;
+type Process = Stack<Program, Dsm<char, Value>>;
 
 /// Returns processes that are configured with these managers.
 fn group<const N: usize>(managers: [usize; N]) -> Vec<Process> {
-    managers.map(|manager| Stack::new(Program, Ownership::new(N, manager.into()))).to_vec()
+    managers.map(|manager| Stack::new(Program, Dsm::new(N, manager.into()))).to_vec()
 }
 
 fn pipelined() -> System<Process, Atomic> {

@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::time::Duration;
 use synod::event::Event;
 use synod::register::{Indication, Request};
-use synod::shared_memory::dsm::{Fault, Message, Ownership, Page, Right, State};
+use synod::shared_memory::dsm::{Dsm, Fault, Message, Page, Right, State};
 use synod::shared_memory::{Access, Accessed};
 use synod::stack::Keyed;
 use synod::system::{Observation, ObservationOf, Script, System, View};
@@ -36,7 +36,7 @@ pub fn suite() -> Suite {
 /// A process whose messages to itself wait in timers, so that each is a step of its own, as in the specification.
 /// Handling them at once, as a node does, is one of the possible schedules.
 #[derive(Clone)]
-struct Stepwise(Ownership<Variable, Value>);
+struct Stepwise(Dsm<Variable, Value>);
 
 impl Actor for Stepwise {
     type Msg = Event<Access<Variable, Value>, Accessed<Variable, Value>, Message<Variable, Value>>;
@@ -99,7 +99,7 @@ impl Histories {
 
 fn instance(run: &'static str, manager: usize, programs: Programs) -> Conformance {
     let n = programs.len();
-    let system = System::new(vec![Stepwise(Ownership::new(n, manager.into())); n]);
+    let system = System::new(vec![Stepwise(Dsm::new(n, manager.into())); n]);
     let system = programs.iter().enumerate().fold(system, |system, (id, program)| {
         let requests = (1..).zip(*program).map(|(number, &(variable, value))| {
             Keyed::new(variable, if value == 0 { Request::Read { number } } else { Request::Write { number, value } })

@@ -2,7 +2,7 @@
 
 use crate::purse::{Coin, Purse};
 use crate::{Snapshots, late, system};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::snapshot::Request;
 use synod::snapshot::chandy_lamport::{ChandyLamport, Message};
 use synod::stack::Stack;
@@ -57,11 +57,11 @@ fn paying(system: System<Process, Snapshots>) -> System<Process, Snapshots> {
 }
 
 /// A process that holds a purse and takes part in snapshots.
-pub type Process = Stack<ChandyLamport<Purse>, PlainLinks<Message<Coin>>>;
+pub type Process = Stack<ChandyLamport<Purse>, FairLossLinks<Message<Coin>>>;
 
 /// Returns one process for each entry of `coins`, which is its initial number of coins.
 pub fn group<const N: usize>(coins: [u8; N]) -> Vec<Process> {
-    let process = |coins| Stack::new(ChandyLamport::new(N, Purse { processes: N, coins }), PlainLinks::new());
+    let process = |coins| Stack::new(ChandyLamport::new(N, Purse { processes: N, coins }), FairLossLinks::new());
     coins.map(process).into()
 }
 

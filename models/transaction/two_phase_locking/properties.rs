@@ -6,7 +6,7 @@ use stateright::actor::{Actor, Id, Out};
 use synod::commit::two_phase::{self, TwoPhase};
 use synod::consistency::{Call, HistoryChecker};
 use synod::event::{Data, Module};
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::stack::{Both, Stack};
 use synod::system::{Processes, System};
 use synod::transaction::two_phase_locking::scalable::Scalable;
@@ -14,7 +14,7 @@ use synod::transaction::two_phase_locking::{Control, Locking, Message, Shard, Sh
 use synod_testkit::soak;
 
 /// The links of a process.
-pub type Links = PlainLinks<Message<usize, u8>>;
+pub type Links = FairLossLinks<Message<usize, u8>>;
 /// A process that keeps its waiting parts in a list.
 pub type WithList<C> = Stack<Sharded<usize, u8, C>, Both<Links, TwoPhase>>;
 /// A process with a lock table.
@@ -27,7 +27,7 @@ pub fn with_list<C: Control>(control: C) -> WithList<C> {
 
 /// Returns a process with a lock table.
 pub fn with_table<C: Control>(control: C) -> WithTable<C> {
-    Stack::new(Sharded::new(placement(), control).scalable(), Both::new(PlainLinks::new(), commit().scalable()))
+    Stack::new(Sharded::new(placement(), control).scalable(), Both::new(FairLossLinks::new(), commit().scalable()))
 }
 
 /// A process that has a shard layer.

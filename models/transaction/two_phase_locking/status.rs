@@ -5,7 +5,7 @@ use crate::runs::{commit, placement};
 use crate::{Submit, Transaction};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
-use synod::link::fair_loss::PlainLinks;
+use synod::link::fair_loss::FairLossLinks;
 use synod::system::{Limit, Network, Observation, Script, System};
 use synod::transaction::two_phase_locking::Locking::{self, AtOnce};
 use synod::transaction::two_phase_locking::status::{Indication, Request, Status, WithStatus};
@@ -96,7 +96,7 @@ fn ask(number: u8) -> Request<usize, u8> {
 
 fn reporting(control: Locking, retention: usize) -> System<Reporting, Heard> {
     let shards = Sharded::new(placement(), control);
-    let system = System::new(vec![shards.with_status(PlainLinks::new(), commit(), retention); 2]).observing(
+    let system = System::new(vec![shards.with_status(FairLossLinks::new(), commit(), retention); 2]).observing(
         Heard::default(),
         |heard, seen| match seen {
             Observation::Indication { indication: Indication::Ended(ended), .. } => {

@@ -62,12 +62,6 @@ impl Order {
         !self.is_violated
     }
 
-    /// The former name of [`Self::holds`].
-    #[deprecated(note = "renamed to `holds`")]
-    pub fn is_kept(&self) -> bool {
-        self.holds()
-    }
-
     /// Returns `true` if a message from one process happened before a message from another, and some live process has
     /// delivered neither.
     pub fn has_reply(&self) -> bool {
@@ -117,11 +111,5 @@ impl Sequence {
     /// Returns `true` if, of any two processes' delivery sequences, one is a prefix of the other.
     pub fn holds(&self) -> bool {
         !self.is_violated
-    }
-
-    /// The former name of [`Self::holds`].
-    #[deprecated(note = "renamed to `holds`")]
-    pub fn is_one(&self) -> bool {
-        self.holds()
     }
 }

@@ -52,7 +52,7 @@ pub enum Error {
     TooHeavy(u64),
     /// The snapshot's version includes updates that were not delivered.
     UnknownVersion,
-    /// The given peer uses the given [format](super::Logged::format), which differs from this process's.
+    /// The given peer uses the given [format](super::DurableCausal::format), which differs from this process's.
     PeerFormat(Id, u32),
     /// The saved log has the given format, which differs from the configured one. The process leaves the log untouched
     /// and rejects all input.

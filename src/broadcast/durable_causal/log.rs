@@ -34,7 +34,7 @@ impl<P> Update<P> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(bound(deserialize = "P: Clone + Deserialize<'de>, S: Deserialize<'de>"))]
 pub struct Log<P, S> {
-    /// The [format](super::Logged::format) of updates and snapshots.
+    /// The [format](super::DurableCausal::format) of updates and snapshots.
     pub format: u32,
     /// The updates that were delivered.
     pub version: VectorClock,

@@ -2,8 +2,8 @@
 //! from its peers.
 //!
 //! It carries the updates of a CRDT: those of a [`Replica`](crate::crdt::Replica), or those of any CRDT library as
-//! [bytes](Logged::bytes). The application needs no storage of its own. After a restart it receives its last snapshot
-//! and the updates since then.
+//! [bytes](DurableCausal::bytes). The application needs no storage of its own. After a restart it receives its last
+//! snapshot and the updates since then.
 //!
 //! **Guarantees** causal order, no creation, and no duplication within an incarnation. A process redelivers its updates
 //! after a restart. Every process that can reach it for long enough, directly or through others, delivers them too. A
@@ -23,7 +23,7 @@
 //! **Catching up.** A process that is behind fetches one message of up to [`BYTES`] at a time. An answer above 1 KiB is
 //! retransmitted only if the reply to a later probe shows that it was lost, so duplicates do not fill a slow link.
 //!
-//! **Bounds.** The application is asked for a snapshot after each [period](Logged::period). The updates that it
+//! **Bounds.** The application is asked for a snapshot after each [period](DurableCausal::period). The updates that it
 //! includes are discarded once all processes have them, and at the latest with the next snapshot. So the log holds up
 //! to two periods, and a process that was away for longer receives a snapshot. If the application provides no
 //! snapshots, the log grows without bound.
@@ -49,6 +49,7 @@ mod repair;
 mod tests;
 mod transfer;
 
+pub use crate::compat::durable_causal::*;
 pub use events::{Body, Error, Indication, Message, Request, Snapshot};
 pub use log::{Log, Update, lacking};
 pub use process::{Peer, State};
@@ -62,15 +63,15 @@ use std::borrow::Cow;
 use std::marker::PhantomData;
 use std::time::Duration;
 
-/// The default of [`Logged::interval`].
+/// The default of [`DurableCausal::interval`].
 pub const INTERVAL: Duration = Duration::from_millis(200);
-/// The default of [`Logged::period`].
+/// The default of [`DurableCausal::period`].
 pub const PERIOD: u64 = 16_384;
-/// The weight of [`BYTES`] of updates, unless [`Logged::weighing`] sets another weight function.
+/// The weight of [`BYTES`] of updates, unless [`DurableCausal::weighing`] sets another weight function.
 pub const BATCH: u64 = 256;
-/// The maximum size of an update of [`Logged::bytes`], and the intended size of a snapshot part: 1 MiB.
+/// The maximum size of an update of [`DurableCausal::bytes`], and the intended size of a snapshot part: 1 MiB.
 pub const BYTES: usize = 1 << 20;
-/// The minimum weight of an update under [`Logged::bytes`], which accounts for its metadata.
+/// The minimum weight of an update under [`DurableCausal::bytes`], which accounts for its metadata.
 const OVERHEAD: usize = 32;
 /// The bytes of one unit of the default weight.
 const UNIT: u64 = BYTES as u64 / BATCH;
@@ -80,7 +81,7 @@ const HEAVIEST: u64 = 256 * BATCH;
 /// A process that broadcasts updates `P` for an application whose snapshots have parts `S`. `examples/document.rs` runs
 /// three of them.
 #[derive(Clone, Debug)]
-pub struct Logged<P, S = P> {
+pub struct DurableCausal<P, S = P> {
     processes: usize,
     format: u32,
     interval: Duration,
@@ -90,17 +91,17 @@ pub struct Logged<P, S = P> {
     parts: PhantomData<fn() -> S>,
 }
 
-impl Logged<Bytes> {
+impl DurableCausal<Bytes> {
     /// Creates one of `processes` processes, for opaque updates of up to [`BYTES`] each. It asks for a snapshot after
     /// every [`BYTES`] of updates.
     pub fn bytes(processes: usize) -> Self {
-        Logged::new(processes)
+        DurableCausal::new(processes)
             .weighing(|update: &Bytes| update.len().max(OVERHEAD) as u64, BYTES as u64)
             .period(BYTES as u64)
     }
 }
 
-impl<P, S> Logged<P, S> {
+impl<P, S> DurableCausal<P, S> {
     /// Creates one of `processes` processes.
     ///
     /// The weight of an update is its size, as estimated by [`size::of`], in units of 4 KiB and rounded up. An update
@@ -108,7 +109,7 @@ impl<P, S> Logged<P, S> {
     /// `processes` is 0.
     pub fn new(processes: usize) -> Self {
         assert!(processes > 0, "the number of processes must be at least 1, but is 0");
-        Logged {
+        DurableCausal {
             processes,
             format: u32::MIN,
             interval: INTERVAL,
@@ -122,29 +123,29 @@ impl<P, S> Logged<P, S> {
     /// Sets a number, chosen by the application, that identifies the type and version of its updates. Peers and saved
     /// logs with a different number are rejected.
     pub fn format(self, format: u32) -> Self {
-        Logged { format, ..self }
+        DurableCausal { format, ..self }
     }
 
     /// Sets the anti-entropy interval: how often a process asks all peers for the updates that it lacks.
     pub fn interval(self, interval: Duration) -> Self {
-        Logged { interval, ..self }
+        DurableCausal { interval, ..self }
     }
 
     /// Sets the total weight of updates after which the application is asked for a snapshot. If the last snapshot fills
     /// several messages and weighs more than `period`, its weight is used instead.
     #[doc(alias = "snapshot interval")]
     pub fn period(self, period: u64) -> Self {
-        Logged { period, ..self }
+        DurableCausal { period, ..self }
     }
 
     /// Sets the function that weighs an update, and the maximum weight `batch` of a message. An update that weighs more
     /// than `batch` is rejected.
     pub fn weighing(self, weight: fn(&P) -> u64, batch: u64) -> Self {
-        Logged { weight: Some(weight), batch, ..self }
+        DurableCausal { weight: Some(weight), batch, ..self }
     }
 }
 
-impl<P: Data, S> Logged<P, S> {
+impl<P: Data, S> DurableCausal<P, S> {
     fn weight(&self, payload: &P) -> u64 {
         self.weight.map_or_else(|| size::of(payload).div_ceil(UNIT).max(1), |weight| weight(payload))
     }
@@ -165,7 +166,7 @@ impl<P: Data, S> Logged<P, S> {
     }
 }
 
-impl<P: Data, S: Data> Actor for Logged<P, S> {
+impl<P: Data, S: Data> Actor for DurableCausal<P, S> {
     type Msg = Event<Request<P, S>, Indication<P, S>, Message<P, S>>;
     type State = State<P, S>;
     type Storage = Log<P, S>;

@@ -1,6 +1,6 @@
 //! The handlers of updates: a new one is sent to all peers, and a process that has missed some requests them.
 
-use super::{Body, Error, Indication, Log, Logged, Message, Request, Snapshot, Update, lacking};
+use super::{Body, DurableCausal, Error, Indication, Log, Message, Request, Snapshot, Update, lacking};
 use crate::broadcast::Deliver;
 use crate::event::{Data, Emit, Event, others};
 use crate::time::vector::VectorClock;
@@ -43,10 +43,10 @@ impl<P, S> State<P, S> {
 
 /// A process while it takes a step.
 pub(super) struct Process<'a, P: Data, S: Data> {
-    pub logged: &'a Logged<P, S>,
+    pub logged: &'a DurableCausal<P, S>,
     pub id: Id,
     pub state: &'a mut State<P, S>,
-    pub out: &'a mut Out<Logged<P, S>>,
+    pub out: &'a mut Out<DurableCausal<P, S>>,
 }
 
 impl<P: Data, S: Data> Process<'_, P, S> {
@@ -60,7 +60,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         self.out.set_timer((), self.logged.interval..self.logged.interval);
     }
 
-    pub(super) fn on_event(&mut self, from: Id, event: <Logged<P, S> as Actor>::Msg) {
+    pub(super) fn on_event(&mut self, from: Id, event: <DurableCausal<P, S> as Actor>::Msg) {
         match event {
             _ if self.state.log.format != self.logged.format => self.refuse(Error::LogFormat(self.state.log.format)),
             Event::Request(Request::Broadcast(payload)) => self.broadcast(payload),

@@ -20,7 +20,7 @@ fn message(version: &[u64], body: Body<u8, u8>) -> Message<u8, u8> {
 
 #[test]
 fn one_catch_up_request_is_in_flight_and_responses_are_full_batches() {
-    let mut cluster = Cluster::new(vec![Logged::<u8>::new(2).weighing(|_| 1, 3); 2]);
+    let mut cluster = Cluster::new(vec![DurableCausal::<u8>::new(2).weighing(|_| 1, 3); 2]);
     assert_eq!(cluster.told[0], []);
     (0..6).for_each(|update| cluster.request(0, Request::Broadcast(update)));
     cluster.in_flight.pop_front();
@@ -37,7 +37,7 @@ fn one_catch_up_request_is_in_flight_and_responses_are_full_batches() {
 fn a_snapshot_of_any_number_of_parts_arrives_without_waiting() {
     for parts in 0..4 {
         let (mut cluster, last) =
-            (Cluster::new(vec![Logged::<u8>::new(2); 2]), snapshot(&[2], Vec::from_iter(0..parts)));
+            (Cluster::new(vec![DurableCausal::<u8>::new(2); 2]), snapshot(&[2], Vec::from_iter(0..parts)));
         for given in [snapshot(&[1], vec![9]), last.clone()] {
             cluster.request(0, Request::Broadcast(0));
             cluster.request(0, Request::Snapshot(given));
@@ -52,8 +52,8 @@ fn a_snapshot_of_any_number_of_parts_arrives_without_waiting() {
 
 #[test]
 fn a_snapshot_is_requested_after_a_period_or_the_weight_of_the_last_one() {
-    let mut process = Process::new(Logged::<u8>::new(1).period(2).weighing(|_| 1, 3), 0, 1);
-    let until_wanted = |process: &mut Process<Logged<u8>>| {
+    let mut process = Process::new(DurableCausal::<u8>::new(1).period(2).weighing(|_| 1, 3), 0, 1);
+    let until_wanted = |process: &mut Process<DurableCausal<u8>>| {
         (1..20).find(|_| process.request(Request::Broadcast(0)).indications.len() == 2)
     };
     assert_eq!([until_wanted(&mut process), until_wanted(&mut process)], [Some(2); 2]);
@@ -64,7 +64,7 @@ fn a_snapshot_is_requested_after_a_period_or_the_weight_of_the_last_one() {
 
 #[test]
 fn an_update_with_missing_dependencies_is_counted_but_not_stored() {
-    let mut process = Process::new(Logged::new(3), 0, 3);
+    let mut process = Process::new(DurableCausal::new(3), 0, 3);
     process.request(Request::Broadcast(0));
     assert_eq!(process.receive(1, message(&[0, 1, 5], Body::New(7))).indications, []);
     assert_eq!(process.step(Input::Timeout(())).indications, [Indication::Lacking(6)]);
@@ -73,11 +73,11 @@ fn an_update_with_missing_dependencies_is_counted_but_not_stored() {
 
 #[test]
 fn invalid_input_is_reported_and_changes_nothing() {
-    let said = |effects: Effects<Logged<Bytes>>| match (&effects.indications[..], effects.saved) {
+    let said = |effects: Effects<DurableCausal<Bytes>>| match (&effects.indications[..], effects.saved) {
         ([Indication::Error(error)], None) if effects.sent.is_empty() => error.to_string(),
         other => panic!("{other:?}"),
     };
-    let [mut old, mut new] = [0, 1].map(|id| Process::new(Logged::bytes(2).format(id as u32 + 7), id, 2));
+    let [mut old, mut new] = [0, 1].map(|id| Process::new(DurableCausal::bytes(2).format(id as u32 + 7), id, 2));
     let update = |size| Request::Broadcast(Bytes::from(vec![0; size]));
     assert_eq!(
         said(old.request(update(BYTES + 1))),
@@ -117,8 +117,8 @@ impl Hash for Ballast {
 }
 
 /// Three processes, of which the last has missed these updates. With parts, the others have a snapshot instead.
-fn one_behind(updates: usize, bytes: usize, parts: usize) -> Cluster<Logged<Ballast>> {
-    let mut cluster = Cluster::new(vec![Logged::new(3); 3]);
+fn one_behind(updates: usize, bytes: usize, parts: usize) -> Cluster<DurableCausal<Ballast>> {
+    let mut cluster = Cluster::new(vec![DurableCausal::new(3); 3]);
     (0..updates).for_each(|_| cluster.request(0, Request::Broadcast(Ballast(bytes))));
     cluster.settle_but(|_, to| to == 2);
     for (id, version) in [(0, 1), (1, 1), (0, updates), (1, updates)].into_iter().filter(|_| parts > 0) {
@@ -129,7 +129,7 @@ fn one_behind(updates: usize, bytes: usize, parts: usize) -> Cluster<Logged<Ball
 
 /// Runs until the last process has caught up. Messages to it share one link, and the others take no time. Returns the
 /// milliseconds that have passed, and the bytes that were sent on that link.
-fn catch_up(mut cluster: Cluster<Logged<Ballast>>, bytes_per_millisecond: u64) -> (u64, u64) {
+fn catch_up(mut cluster: Cluster<DurableCausal<Ballast>>, bytes_per_millisecond: u64) -> (u64, u64) {
     let (mut link, mut due, mut free, mut sent) = (VecDeque::new(), [0, 70, 140], 0, 0);
     for now in 0..1_000_000 {
         let mut inputs = VecDeque::from_iter((0..3).filter(|id| due[*id] == now).map(|id| (id, Input::Timeout(()))));
@@ -189,7 +189,7 @@ fn queued_probes_cause_only_one_response() {
 
 #[test]
 fn a_small_lost_update_takes_one_round_trip_after_a_gap_or_a_probe() {
-    let mut cluster = Cluster::new(vec![Logged::<u8>::new(2); 2]);
+    let mut cluster = Cluster::new(vec![DurableCausal::<u8>::new(2); 2]);
     (0..3).for_each(|update| cluster.request(0, Request::Broadcast(update)));
     cluster.in_flight.remove(1);
     assert_eq!(cluster.settle(), 2 + 2);
@@ -201,7 +201,7 @@ fn a_small_lost_update_takes_one_round_trip_after_a_gap_or_a_probe() {
 
 #[test]
 fn an_accepted_offer_is_forgotten_with_the_next_probe() {
-    let mut process = Process::new(Logged::new(2), 0, 2);
+    let mut process = Process::new(DurableCausal::new(2), 0, 2);
     process.receive(1, message(&[0, 5], Body::Part { of: vec![0, 1].into(), number: PROBE, count: 0, part: None }));
     process.step(Input::Timeout(()));
     assert_eq!(process.state.peers[&1.into()].arriving, None);
@@ -212,7 +212,7 @@ fn a_large_answer_postpones_the_probes_by_its_size_and_at_most_two_seconds() {
     for (bytes, pause) in [(BYTES / 4, 512), (4 * BYTES, 2_048)] {
         let body = Body::Updates(vec![Update::last_of(1.into(), &vec![0, 1].into(), Ballast(bytes))]);
         let answer = Message { format: 0, version: vec![0, 1].into(), body };
-        let changes = Process::new(Logged::<Ballast>::new(2), 0, 2).receive(1, answer).changes;
+        let changes = Process::new(DurableCausal::<Ballast>::new(2), 0, 2).receive(1, answer).changes;
         let expected = INTERVAL + Duration::from_millis(pause);
         assert!(matches!(&changes[..], [Change::SetTimer((), after)] if after.start == expected), "{changes:?}");
     }
@@ -220,7 +220,7 @@ fn a_large_answer_postpones_the_probes_by_its_size_and_at_most_two_seconds() {
 
 #[test]
 fn large_new_updates_do_not_postpone_the_probes() {
-    let mut cluster = Cluster::new(vec![Logged::<Ballast>::new(2); 2]);
+    let mut cluster = Cluster::new(vec![DurableCausal::<Ballast>::new(2); 2]);
     let (_, new) = cluster.processes[0].request(Request::Broadcast(Ballast(BYTES))).sent.remove(0);
     assert!(cluster.processes[1].receive(0, new).changes.is_empty());
 }
@@ -228,7 +228,7 @@ fn large_new_updates_do_not_postpone_the_probes() {
 /// An earlier release answers a probe for a snapshot with the part of that number, which it does not have.
 #[test]
 fn a_snapshot_of_an_earlier_release_is_resumed_after_a_loss() {
-    let mut process = Process::new(Logged::new(2), 0, 2);
+    let mut process = Process::new(DurableCausal::new(2), 0, 2);
     let part = |number, part| message(&[0, 5], Body::Part { of: vec![0, 5].into(), number, count: 2, part });
     let question = |parts| vec![(1.into(), message(&[], Body::Ask(Some((vec![0, 5].into(), parts)))))];
     process.receive(1, part(0, Some(7)));
@@ -240,7 +240,7 @@ fn a_snapshot_of_an_earlier_release_is_resumed_after_a_loss() {
 
 #[test]
 fn default_weights_follow_the_size() {
-    let mut cluster = Cluster::new(vec![Logged::<Ballast>::new(2); 2]);
+    let mut cluster = Cluster::new(vec![DurableCausal::<Ballast>::new(2); 2]);
     let sizes = [(256 << 20) + 1, 5 << 20, 1, (59 << 20) - 8_192, 0];
     sizes.into_iter().for_each(|bytes| cluster.request(0, Request::Broadcast(Ballast(bytes))));
     assert_eq!(cluster.told[0].len(), 6);
@@ -253,7 +253,7 @@ fn default_weights_follow_the_size() {
 
 #[test]
 fn an_update_costs_the_same_however_long_the_log_is() {
-    let mut process = Process::new(Logged::<Ballast>::new(3).period(u64::MAX), 0, 3);
+    let mut process = Process::new(DurableCausal::<Ballast>::new(3).period(u64::MAX), 0, 3);
     let mut clones_for = |updates| {
         CLONES.set(0);
         for _ in 0..updates {

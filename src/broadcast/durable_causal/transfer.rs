@@ -93,11 +93,11 @@ impl<P: Data, S: Data> Process<'_, P, S> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Logged, Message, Request};
+    use super::super::{DurableCausal, Message, Request};
     use super::*;
     use crate::by_hand;
 
-    type Peer = by_hand::Process<Logged<Vec<u8>>>;
+    type Peer = by_hand::Process<DurableCausal<Vec<u8>>>;
     type Content = Body<Vec<u8>, Vec<u8>>;
 
     fn large() -> Vec<u8> {
@@ -120,7 +120,7 @@ mod tests {
 
     #[test]
     fn a_request_for_a_replaced_snapshot_gets_the_first_part_of_the_new_one() {
-        let mut process = Peer::new(Logged::new(2), 0, 2);
+        let mut process = Peer::new(DurableCausal::new(2), 0, 2);
         for updates in 1..=2 {
             process.request(Request::Broadcast(vec![]));
             let snapshot = Snapshot { version: vec![updates].into(), parts: vec![large(); 2].into() };
@@ -131,21 +131,21 @@ mod tests {
 
     #[test]
     fn a_probe_gets_a_small_part_instead_of_an_offer() {
-        let mut process = Peer::new(Logged::new(3), 0, 3);
+        let mut process = Peer::new(DurableCausal::new(3), 0, 3);
         receive(&mut process, 1, &[0, 1], part(&[0, 1], 0, 1, Some(vec![7])));
         assert_eq!(receive(&mut process, 2, &[], ask(&[], PROBE)), [part(&[0, 1], 0, 1, Some(vec![7]))]);
     }
 
     #[test]
     fn a_snapshot_of_delivered_updates_is_not_fetched() {
-        let mut process = Peer::new(Logged::new(2), 0, 2);
+        let mut process = Peer::new(DurableCausal::new(2), 0, 2);
         receive(&mut process, 1, &[0, 1], Body::New(vec![]));
         assert_eq!(receive(&mut process, 1, &[0, 1], part(&[0, 1], 0, 2, Some(vec![]))), []);
     }
 
     #[test]
     fn a_peer_gets_the_snapshot_that_it_lacks() {
-        let mut process = Peer::new(Logged::new(3), 0, 3);
+        let mut process = Peer::new(DurableCausal::new(3), 0, 3);
         for (from, of) in [(1, &[0, 1][..]), (2, &[0, 0, 1])] {
             receive(&mut process, from, of, part(of, 0, 0, None));
         }
@@ -154,7 +154,7 @@ mod tests {
 
     #[test]
     fn a_large_transfer_waits_only_for_one_that_another_peer_has_begun() {
-        let mut process = Peer::new(Logged::new(3), 0, 3);
+        let mut process = Peer::new(DurableCausal::new(3), 0, 3);
         // Both peers are known to be ahead, so that only a part or an offer triggers a request.
         (1..3).for_each(|from| _ = receive(&mut process, from, &[0, 9], Body::Ask(None)));
         let mut next = |from, body| receive(&mut process, from, &[0, 9], body);

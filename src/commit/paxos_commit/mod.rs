@@ -38,7 +38,7 @@ use crate::commit::{Indication, Request, Transaction, Vote, Voter};
 use crate::consensus::paxos::Paxos;
 use crate::consensus::{Decide, Propose};
 use crate::event::processes;
-use crate::link::fair_loss::PlainLinks;
+use crate::link::fair_loss::FairLossLinks;
 use crate::link::{Deliver, Send};
 use crate::patch::{MapChange, Patch};
 use crate::quorum::{Majority, ProcessSet};
@@ -50,7 +50,7 @@ use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 
 /// Paxos Commit with the modules below it.
-pub type Process = Stack<scalable::Scalable, Both<PlainLinks<Message>, Forgetting<Seat, Paxos<Vote, Majority>>>>;
+pub type Process = Stack<scalable::Scalable, Both<FairLossLinks<Message>, Forgetting<Seat, Paxos<Vote, Majority>>>>;
 
 /// Creates one of `processes` processes, on Paxos with majorities. It waits 5 to 10 s for the votes of a transaction.
 ///
@@ -62,7 +62,7 @@ pub type Process = Stack<scalable::Scalable, Both<PlainLinks<Message>, Forgettin
 #[inline]
 pub fn process(processes: usize) -> Process {
     let layer = PaxosCommit::new(processes, Duration::from_secs(5)..Duration::from_secs(10)).scalable();
-    Stack::new(layer, Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(processes))).forgetting()))
+    Stack::new(layer, Both::new(FairLossLinks::new(), Many::new(Paxos::new(Majority::new(processes))).forgetting()))
 }
 
 /// The reference version of the Paxos Commit layer, whose handlers [`process`] runs. It and its
@@ -369,15 +369,15 @@ mod tests {
     use crate::by_hand::{Cluster, Process};
     use crate::commit::Decision;
     use crate::consensus::paxos::{self, Paxos};
-    use crate::link::fair_loss::PlainLinks;
+    use crate::link::fair_loss::FairLossLinks;
     use crate::quorum::Majority;
     use crate::stack::{Both, Forgetting, Many, Part, Stack};
     use crate::step::Input;
 
-    type OnPaxos = Stack<PaxosCommit, Both<PlainLinks<Message>, Forgetting<Seat, Paxos<Vote, Majority>>>>;
+    type OnPaxos = Stack<PaxosCommit, Both<FairLossLinks<Message>, Forgetting<Seat, Paxos<Vote, Majority>>>>;
 
     fn process(n: usize) -> OnPaxos {
-        let below = Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting());
+        let below = Both::new(FairLossLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting());
         Stack::new(PaxosCommit::new(n, Duration::ZERO..Duration::ZERO), below)
     }
 

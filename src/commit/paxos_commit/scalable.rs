@@ -1,5 +1,7 @@
 //! Paxos commit for many open transactions and long outages: see [`PaxosCommit::scalable`].
 
+// This cannot replace the reference version without a break: the types of its state and storage are public.
+
 use super::{Below, Changed, Host, Message, PaxosCommit, Record, ToBelow};
 use crate::commit::{Indication, Request, Transaction};
 use crate::link::Deliver;
@@ -139,14 +141,14 @@ mod tests {
     use crate::by_hand::Cluster;
     use crate::commit::Vote;
     use crate::consensus::paxos::Paxos;
-    use crate::link::fair_loss::PlainLinks;
+    use crate::link::fair_loss::FairLossLinks;
     use crate::quorum::{Majority, ProcessSet};
     use crate::stack::{Both, Many, Part, Stack};
     use std::time::Duration;
 
     #[test]
     fn only_the_oldest_transaction_is_retransmitted_until_it_finishes() {
-        let below = Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(3))).forgetting());
+        let below = Both::new(FairLossLinks::new(), Many::new(Paxos::new(Majority::new(3))).forgetting());
         let layer = PaxosCommit::new(3, Duration::ZERO..Duration::ZERO).scalable();
         let (mut cluster, participants) = (Cluster::new(vec![Stack::new(layer, below); 3]), ProcessSet::all(2));
         let transactions = [0, 1, 2, 3].map(|number| Transaction { coordinator: Id::from(0), number });
@@ -181,7 +183,7 @@ mod tests {
 
     #[test]
     fn an_undecided_transaction_times_out_behind_an_older_one() {
-        let below = Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(3))).forgetting());
+        let below = Both::new(FairLossLinks::new(), Many::new(Paxos::new(Majority::new(3))).forgetting());
         let layer = PaxosCommit::new(3, Duration::ZERO..Duration::ZERO).scalable();
         let mut cluster = Cluster::new(vec![Stack::new(layer, below); 3]);
         (0..2).for_each(|number| cluster.request(0, Request::Commit { number, participants: ProcessSet::all(2) }));

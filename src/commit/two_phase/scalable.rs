@@ -3,6 +3,8 @@
 //! Every event concerns one transaction. So the handlers of [`TwoPhase`] run on a view that holds only this
 //! transaction, and the others stay in maps that successive saves share.
 
+// This cannot replace the reference version without a break: the types of its state and storage are public.
+
 use super::backlog::Backlog;
 use super::{Begun, Joined, Message, Round, Timer, TwoPhase, exactly};
 use crate::commit::{Indication, Request, Transaction};

@@ -135,6 +135,7 @@ mod state;
 mod tests;
 mod transfer;
 
+pub use crate::compat::raft::*;
 pub use configurations::Configurations;
 pub use followers::Followers;
 pub use message::{Body, Message};
@@ -152,17 +153,6 @@ pub use crate::consensus::replicated_log::{
 };
 #[doc(hidden)]
 pub use crate::consensus::replicated_log::{forwarding, limits, sending};
-
-/// The former name of [`client_sessions`].
-#[deprecated(note = "renamed to `client_sessions`")]
-pub mod clients {
-    pub use super::client_sessions::*;
-}
-/// The former name of [`proposal_order`].
-#[deprecated(note = "renamed to `proposal_order`")]
-pub mod session {
-    pub use super::proposal_order::*;
-}
 
 use crate::event::Event;
 use limits::Limits;

@@ -63,11 +63,6 @@ impl<P: Clone + Hash> Transfer<P> {
         })
     }
 
-    #[deprecated = "use `count_heartbeat`"]
-    pub fn on_heartbeat<C>(&mut self, durable: &Durable<C, P>, limits: &Limits) {
-        self.count_heartbeat(durable, limits, STALLED);
-    }
-
     /// Counts a heartbeat. After `max_stalled` without progress, switches to the sender's latest snapshot if the
     /// receiver would need that one afterwards anyway.
     pub fn count_heartbeat<C>(&mut self, durable: &Durable<C, P>, limits: &Limits, max_stalled: u8) {

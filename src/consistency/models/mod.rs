@@ -69,6 +69,7 @@ mod tests;
 mod views;
 mod violation;
 
+pub use crate::compat::models::*;
 pub use eventual::{check_eventual, final_reads};
 pub use violation::Violation;
 
@@ -245,23 +246,6 @@ pub fn check_history_within<O: Object>(
             Ok(Finding::Violated(violation::of(first, known, model, &mut allowance)))
         }
     }
-}
-
-/// The former name of [`check_history`].
-#[deprecated(note = "renamed to `check_history`")]
-pub fn judge<O: Object>(first: &O, history: &[Recorded<O>], model: Model) -> Result<Finding, Unjudged> {
-    check_history(first, history, model)
-}
-
-/// The former name of [`check_history_within`].
-#[deprecated(note = "renamed to `check_history_within`")]
-pub fn judge_within<O: Object>(
-    first: &O,
-    history: &[Recorded<O>],
-    model: Model,
-    positions: u64,
-) -> Result<Finding, Unjudged> {
-    check_history_within(first, history, model, positions)
 }
 
 /// Like [`check_history_within`], but does not look for the conflicting operations, which often takes longer than the

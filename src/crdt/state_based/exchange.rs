@@ -1,7 +1,7 @@
 //! Anti-entropy for maps: a process fetches only the entries in which it differs from a peer.
 
 use super::snapshot::{Pull, Query, Reply, Snapshot};
-use super::{Merged, publish};
+use super::{StateBased, publish};
 use crate::crdt::{Indication, MergeableMap, Request, Versioned};
 use crate::event::{Emit, Event, others};
 use crate::stack::inner;
@@ -12,18 +12,18 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::convert::identity;
 
-/// A [`Merged`] process that compares Merkle trees with its peers, and receives only the entries that differ.
+/// A [`StateBased`] process that compares Merkle trees with its peers, and receives only the entries that differ.
 ///
 /// A process offers each peer a snapshot of its map, and keeps that snapshot until the peer has it. The peer
 /// reconstructs the snapshot from its own map and the differences, and merges it in one step. A version vector
 /// therefore describes its replica exactly, as it does with whole states.
 #[derive(Clone, Debug)]
 pub struct MerkleExchange<T> {
-    merged: Merged<T>,
+    merged: StateBased<T>,
     message_bytes: u64,
 }
 
-impl<T: MergeableMap> Merged<T> {
+impl<T: MergeableMap> StateBased<T> {
     /// Returns a variant for maps that sends only the entries that a peer lacks, in messages of bounded size.
     ///
     /// Requests, indications and storage are unchanged, but the messages differ: all processes must switch together.
@@ -155,7 +155,7 @@ impl<T: MergeableMap> Actor for MerkleExchange<T> {
 }
 
 impl<T: MergeableMap> MerkleExchange<T> {
-    fn forward(id: Id, commands: Out<Merged<T>>, out: &mut Out<Self>) {
+    fn forward(id: Id, commands: Out<StateBased<T>>, out: &mut Out<Self>) {
         inner::forward(id, commands, out, |_| unreachable!("only the timer sends whole states"), identity);
     }
 }

@@ -1,6 +1,6 @@
 //! Tests of the Merkle exchange, with maps that are too large for a model checker.
 
-use super::{ExchangeMessage, Merged, MerkleExchange};
+use super::{ExchangeMessage, MerkleExchange, StateBased};
 use crate::by_hand::Cluster;
 use crate::crdt::last_writer::{LastWriter, Write};
 use crate::crdt::{MergeableMap, Put, Request};
@@ -13,7 +13,7 @@ type Map = LastWriter<usize, Vec<u8>>;
 
 fn cluster<T: MergeableMap + Default>(processes: usize, bytes: u64) -> Cluster<MerkleExchange<T>> {
     Cluster::new(vec![
-        Merged::new(processes, T::default(), Duration::ZERO).merkle().max_message_bytes(bytes);
+        StateBased::new(processes, T::default(), Duration::ZERO).merkle().max_message_bytes(bytes);
         processes
     ])
 }

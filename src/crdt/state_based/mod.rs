@@ -12,10 +12,10 @@
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 94, 146 and 147.
 //!
 //! **Cost** among n processes: each sends n-1 messages per interval. Each message carries the whole state, which must
-//! fit into one transport message. With [`Merged::probing`] the messages are small, and the state goes only to a peer
-//! that has answered and lacks an edit. With [`Merged::merkle`] a map sends only the entries that differ, after about
-//! log₁₆ k round trips for k keys. A store of changes writes only what an edit or a merge has changed. For large
-//! values, use a [`Replica`](super::Replica).
+//! fit into one transport message. With [`StateBased::probing`] the messages are small, and the state goes only to a
+//! peer that has answered and lacks an edit. With [`StateBased::merkle`] a map sends only the entries that differ,
+//! after about log₁₆ k round trips for k keys. A store of changes writes only what an edit or a merge has changed. For
+//! large values, use a [`Replica`](super::Replica).
 //!
 //! **Deviations.** The source sends a state once, after its edit. If the last such message is lost, the replicas never
 //! converge.
@@ -31,6 +31,7 @@ mod exchange;
 mod exchange_tests;
 mod snapshot;
 
+pub use crate::compat::state_based::*;
 pub use exchange::{ExchangeMessage, ExchangeState, MerkleExchange};
 pub use snapshot::{Query, Reply};
 
@@ -46,17 +47,17 @@ use std::time::Duration;
 
 /// A process that holds a state-based replica of a value `T`.
 #[derive(Clone, Debug)]
-pub struct Merged<T> {
+pub struct StateBased<T> {
     processes: usize,
     first: T,
     interval: Duration,
 }
 
-impl<T> Merged<T> {
+impl<T> StateBased<T> {
     /// Creates one process in a cluster of size `processes`. It sends its state to its peers every `interval`. All
     /// processes must start from the same value, `first`.
     pub fn new(processes: usize, first: T, interval: Duration) -> Self {
-        Merged { processes, first, interval }
+        StateBased { processes, first, interval }
     }
 
     /// Returns a variant that asks a peer for its version before sending the state. Use it for states above a few kB.
@@ -67,7 +68,7 @@ impl<T> Merged<T> {
     }
 }
 
-impl<T: Mergeable> Actor for Merged<T> {
+impl<T: Mergeable> Actor for StateBased<T> {
     type Msg = Event<Request<T::Edit>, Indication<T, T::Change>, Versioned<T>>;
     type State = Versioned<T>;
     type Storage = Versioned<T>;
@@ -114,14 +115,14 @@ impl<T: Mergeable> Actor for Merged<T> {
     }
 }
 
-fn publish<T: Mergeable>(id: Id, copy: &Versioned<T>, changes: Vec<T::Change>, out: &mut Out<Merged<T>>) {
+fn publish<T: Mergeable>(id: Id, copy: &Versioned<T>, changes: Vec<T::Change>, out: &mut Out<StateBased<T>>) {
     out.save(copy.clone());
     out.indicate(id, copy.changed(changes));
 }
 
-/// A [`Merged`] process that sends its state only to peers that lack an edit, with one transfer to each at a time.
+/// A [`StateBased`] process that sends its state only to peers that lack an edit, with one transfer to each at a time.
 #[derive(Clone, Debug)]
-pub struct Probing<T>(Merged<T>);
+pub struct Probing<T>(StateBased<T>);
 
 /// The state of a [`Probing`] process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -200,7 +201,7 @@ mod tests {
 
     #[test]
     fn an_input_that_changes_nothing_causes_no_save_or_message() {
-        let mut process = Process::new(Merged::new(2, Text::from("a"), Duration::ZERO), 0, 2);
+        let mut process = Process::new(StateBased::new(2, Text::from("a"), Duration::ZERO), 0, 2);
         let refused = process.request(Request::Edit { number: 1, edit: Splice::delete(1, 1) });
         assert_eq!(refused.indications, [Indication::Refused(1, Refusal::BeyondTheEnd(1))]);
         assert_eq!(process.request(Request::Read { number: 2 }).indications, [Indication::Value(2, Text::from("a"))]);
@@ -210,7 +211,7 @@ mod tests {
 
     #[test]
     fn a_peer_gets_probes_until_it_answers_and_then_one_copy() {
-        let mut cluster = Cluster::new(vec![Merged::new(2, Text::default(), Duration::ZERO).probing(); 2]);
+        let mut cluster = Cluster::new(vec![StateBased::new(2, Text::default(), Duration::ZERO).probing(); 2]);
         let is_copy = |(_, _, message): &(_, _, _)| matches!(message, Message::Copy(_));
         cluster.timeout(0, ());
         cluster.request(0, Request::Edit { number: 1, edit: Splice::insert(0, "a") });

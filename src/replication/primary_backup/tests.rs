@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::by_hand::Cluster;
-use crate::link::fair_loss::PlainLinks;
+use crate::link::fair_loss::FairLossLinks;
 use crate::replication::view::{BadView, Indication, Request};
 use crate::stack::Stack;
 
@@ -29,13 +29,13 @@ impl StateMachine for List {
     }
 }
 
-type Three = Cluster<Stack<PrimaryBackup<List>, PlainLinks<MessageOf<List>>>>;
+type Three = Cluster<Stack<PrimaryBackup<List>, FairLossLinks<MessageOf<List>>>>;
 
 fn three() -> Three {
     Cluster::new(vec![
         Stack::new(
             PrimaryBackup::new(3, View::new(0, [0, 1]), List::default()).unwrap(),
-            PlainLinks::new()
+            FairLossLinks::new()
         );
         3
     ])

@@ -1,7 +1,7 @@
 //! Clusters on TCP and real files, in one program. No result depends on timing.
 
 use super::*;
-use crate::link::fair_loss::PlainLinks;
+use crate::link::fair_loss::FairLossLinks;
 use crate::replication::gfs::{Access, Error as Reason, PathError, Settings};
 use crate::runtime::Node;
 use crate::runtime::clock::ClockSource;
@@ -289,7 +289,7 @@ async fn a_master_accepts_the_handshake_of_28eb5bf0_and_rejects_another_cluster(
     let cluster = Cluster::new("files", Settings::default()).masters([addresses[0].clone()]);
     let cluster = cluster.chunk_servers(addresses[1..].to_vec());
     let _master = cluster.open_server(0, None, directory.path().join("0"), clock()).await.unwrap();
-    let peer = |id| Node::builder(PlainLinks::<u8>::new()).id(id).addresses(addresses.iter().map(Address::control));
+    let peer = |id| Node::builder(FairLossLinks::<u8>::new()).id(id).addresses(addresses.iter().map(Address::control));
 
     // Like the nodes of that release, it has the default cluster name and no host.
     let earlier = peer(1).start().await.unwrap();

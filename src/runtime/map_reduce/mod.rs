@@ -41,7 +41,7 @@ use super::store::disk::Whole;
 use super::{Config, Handle, Node, node};
 use crate::batch::map_reduce::{Coordinator, Worker};
 use crate::event::Module;
-use crate::link::fair_loss::PlainLinks;
+use crate::link::fair_loss::FairLossLinks;
 use crate::stack::{Both, Role};
 use data::{Attempt, Data, Plan};
 use std::io;
@@ -52,7 +52,7 @@ use std::time::Duration;
 const COORDINATOR: usize = 0;
 
 /// The actor of a node: the coordinator or a worker, and links for the shuffle.
-pub type Process = Both<Role<Coordinator<Plan, Data>, Worker<Plan, Data>>, PlainLinks<shuffle::Shuffle>>;
+pub type Process = Both<Role<Coordinator<Plan, Data>, Worker<Plan, Data>>, FairLossLinks<shuffle::Shuffle>>;
 
 /// The handle of a node that runs a [`Process`].
 pub type ProcessHandle = Handle<<Process as Module>::Request, <Process as Module>::Indication>;
@@ -105,7 +105,7 @@ impl Options {
             }
             _ => Role::Second(Worker::new(COORDINATOR.into(), self.heartbeat)),
         };
-        Ok(Both::new(role, PlainLinks::new()))
+        Ok(Both::new(role, FairLossLinks::new()))
     }
 }
 

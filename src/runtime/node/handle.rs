@@ -216,20 +216,6 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    /// The former name of [`Self::call_with_retry`].
-    #[deprecated(note = "renamed to `call_with_retry`")]
-    pub async fn call_again(
-        &self,
-        request: R,
-        answers: impl Fn(&R, &I) -> bool + Clone + Send + 'static,
-        is_too_early: impl Fn(&I) -> bool,
-    ) -> Result<I, Error>
-    where
-        R: Clone,
-    {
-        self.call_with_retry(request, answers, is_too_early).await
-    }
-
     async fn ask(&self, request: R, reply: Reply<R, I>) -> Result<(), Error> {
         let (size, limit) = ((self.shared.size_of)(&request), self.shared.request_limit);
         if size > limit {

@@ -24,8 +24,7 @@ mod spared;
 mod version;
 
 pub use crate::bytes::Bytes;
-#[doc(hidden)]
-pub use desk::RequestQueue as Desk;
+pub use crate::compat::key_value::*;
 pub use desk::{Answer, Operation, Outcome, RequestQueue, Ticket, Withdrawn};
 pub use held::Held;
 pub use machine::{Command, Condition, KeyValue, Output};

@@ -43,7 +43,7 @@ pub fn physical(address: usize, frame: usize, page_size: usize) -> usize {
 }
 
 /// Returns the request that accesses the virtual `address` in a distributed memory of [`Many`](crate::stack::Many)
-/// [`Ownership`](super::dsm::Ownership) pages: the page number selects the instance, and the offset the variable.
+/// [`Dsm`](super::dsm::Dsm) pages: the page number selects the instance, and the offset the variable.
 ///
 /// # Panics
 ///

@@ -3,7 +3,7 @@
 use super::*;
 use crate::by_hand::Cluster;
 use crate::random::Random;
-use crate::shared_memory::{dsm::Ownership, found};
+use crate::shared_memory::{dsm::Dsm, found};
 use crate::stack::Many;
 use std::time::Duration;
 
@@ -104,7 +104,7 @@ fn an_access_outside_the_address_space_panics() {
 #[test]
 fn distributed_addresses_contend_only_within_a_page() {
     let messages = |addresses: [usize; 2]| {
-        let mut cluster = Cluster::new(vec![Many::new(Ownership::new(3, 2.into())); 3]);
+        let mut cluster = Cluster::new(vec![Many::new(Dsm::new(3, 2.into())); 3]);
         let rounds = [1, 2].map(|value| {
             for (id, address) in addresses.into_iter().enumerate() {
                 cluster.request(id, shared(address, 4096, Request::Write { number: value, value }));

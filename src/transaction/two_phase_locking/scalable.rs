@@ -1,5 +1,7 @@
 //! Shards for many open transactions: see [`Sharded::scalable`].
 
+// This cannot replace the reference version without a break: the types of its state and storage are public.
+
 use super::layer::{Below, Host, ToBelow};
 use super::locks::{Locks, Turn, holder};
 use super::queue::{Prepared, Queue};

@@ -249,17 +249,17 @@ impl Patch for Outcomes {
 mod tests {
     use super::*;
     use crate::by_hand::Cluster;
-    use crate::link::fair_loss::PlainLinks;
+    use crate::link::fair_loss::FairLossLinks;
     use crate::transaction::two_phase_locking::Locking;
     use crate::transaction::{Placement, Transaction};
     use std::time::Duration;
 
-    type Shards = Cluster<WithStatus<usize, u64, Locking, PlainLinks<Message<usize, u64>>>>;
+    type Shards = Cluster<WithStatus<usize, u64, Locking, FairLossLinks<Message<usize, u64>>>>;
 
     fn shards(retention: usize) -> Shards {
         let layer = Sharded::new(Placement::new(2, |key: &usize| (key % 2).into()), Locking::InOrder);
         let commit = TwoPhase::new(Duration::ZERO, Duration::ZERO);
-        Cluster::new(vec![layer.with_status(PlainLinks::new(), commit, retention); 2])
+        Cluster::new(vec![layer.with_status(FairLossLinks::new(), commit, retention); 2])
     }
 
     fn write(number: u64, key: usize) -> Request<usize, u64> {

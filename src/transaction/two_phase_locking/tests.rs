@@ -3,19 +3,19 @@
 use super::*;
 use crate::by_hand::Cluster;
 use crate::commit::two_phase::{Timer, TwoPhase};
-use crate::link::fair_loss::PlainLinks;
+use crate::link::fair_loss::FairLossLinks;
 use crate::random::Random;
 use crate::stack::{Both, Either, Part, Stack};
 use crate::transaction::{Abort, Ended, Placement, Submit, Transaction};
 use std::time::Duration;
 
-type Shards = Cluster<Stack<Sharded<usize, u64, Locking>, Both<PlainLinks<Message<usize, u64>>, TwoPhase>>>;
+type Shards = Cluster<Stack<Sharded<usize, u64, Locking>, Both<FairLossLinks<Message<usize, u64>>, TwoPhase>>>;
 
 /// Three shards, with two keys each.
 fn shards() -> Shards {
     let layer = Sharded::new(Placement::new(3, |key: &usize| (key / 2).into()), Locking::InOrder);
     Cluster::new(vec![
-        Stack::new(layer, Both::new(PlainLinks::new(), TwoPhase::new(Duration::ZERO, Duration::ZERO)));
+        Stack::new(layer, Both::new(FairLossLinks::new(), TwoPhase::new(Duration::ZERO, Duration::ZERO)));
         3
     ])
 }
@@ -61,9 +61,9 @@ fn readers_share_a_lock_until_a_writer_waits_for_it() {
 fn compare_with_a_lock_table(control: impl Control) {
     let layer = Sharded::new(Placement::new(3, |key: &usize| (key / 2).into()), control);
     let commit = TwoPhase::new(Duration::ZERO, Duration::ZERO);
-    let mut plain = Cluster::new(vec![Stack::new(layer.clone(), Both::new(PlainLinks::new(), commit.clone())); 3]);
+    let mut plain = Cluster::new(vec![Stack::new(layer.clone(), Both::new(FairLossLinks::new(), commit.clone())); 3]);
     let mut scalable =
-        Cluster::new(vec![Stack::new(layer.scalable(), Both::new(PlainLinks::new(), commit.scalable())); 3]);
+        Cluster::new(vec![Stack::new(layer.scalable(), Both::new(FairLossLinks::new(), commit.scalable())); 3]);
     let mut random = Random::new(1);
     macro_rules! both {
         ($($call:tt)*) => {{ plain.$($call)*; scalable.$($call)*; }};
@@ -120,7 +120,7 @@ fn a_part_that_waits_without_a_conflict_is_rechecked_after_a_decision() {
     // The first transaction waits. The second one commits, or else waits too until the first one times out.
     for (waits, expected) in [(1, [(2, true), (1, true)]), (2, [(1, false), (2, true)])] {
         let layer = Sharded::<u64, u64, _>::new(Placement::new(1, |_| 0.into()), Hesitant(waits)).scalable();
-        let below = Both::new(PlainLinks::new(), TwoPhase::new(Duration::ZERO, Duration::ZERO));
+        let below = Both::new(FairLossLinks::new(), TwoPhase::new(Duration::ZERO, Duration::ZERO));
         let mut cluster = Cluster::new(vec![Stack::new(layer, below)]);
         for number in 1..=2 {
             cluster.request(0, Submit { number, transaction: Transaction::default().read(number) });

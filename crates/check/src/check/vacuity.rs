@@ -9,7 +9,7 @@ use std::fmt;
 #[non_exhaustive]
 pub enum Vacuity {
     /// No state satisfies the premise of a [`leads_to`](crate::system::System::leads_to) property, or of an `always`
-    /// property with [`given`](crate::system::Claim::given).
+    /// property with [`given`](crate::system::PropertyBuilder::given).
     Premise,
     /// No state is quiescent, so a [`finally`](crate::system::System::finally) property applies nowhere.
     Quiescence,

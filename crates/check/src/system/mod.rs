@@ -77,13 +77,12 @@ mod trace;
 mod view;
 pub(crate) mod words;
 
+pub use crate::compat::system::*;
 #[cfg(feature = "runtime")]
 pub use any::{AnyActor, AnyData};
 pub use any::{AnyState, AnyStep, AnySystem, Parameter, ResizeError, StaterightChecker};
 pub use assertions::LocalStep;
 pub use claim::PropertyBuilder;
-#[doc(hidden)]
-pub use claim::PropertyBuilder as Claim;
 pub use diagram::svg;
 pub use fairness::{Fair, Fairness};
 pub use fault::{CrashKind, Death, Faults, Lies, Spent};
@@ -106,10 +105,6 @@ pub use view::{Messages, Processes, View};
 pub use words::{Mark, readable};
 #[doc(hidden)]
 pub use {any::cursor, diagram::svg_with_roles};
-
-/// The former name of [`SmallMap`].
-#[deprecated(note = "renamed to `SmallMap`")]
-pub type Few<K, V> = SmallMap<K, V>;
 
 pub(crate) use aged::Aged;
 pub(crate) use any::{Behaviour, Chosen, Content, Item, Reduced, Seen, Untyped, in_words};
@@ -273,12 +268,6 @@ impl<A: Module, H: Data> System<A, H> {
         System { obituaries: Some(Arc::new(notification)), ..self }
     }
 
-    /// The former name of [`Self::crash_notifications`].
-    #[deprecated(note = "renamed to `crash_notifications`")]
-    pub fn obituaries(self, notification: impl Fn(Id) -> A::Wire + Send + Sync + 'static) -> Self {
-        self.crash_notifications(notification)
-    }
-
     /// Allows crash-recovery faults: a process restarts from its stored state. Messages to a crashed process may be
     /// lost, so the network must have unlimited loss; the checker enforces this.
     ///
@@ -379,12 +368,6 @@ impl<A: Module, H: Data> System<A, H> {
     /// signature only after that process has signed.
     pub fn restrict_byzantine(self, allowed: impl Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync + 'static) -> Self {
         System { quotable: Some(Arc::new(allowed)), ..self }
-    }
-
-    /// The former name of [`Self::restrict_byzantine`].
-    #[deprecated(note = "renamed to `restrict_byzantine`")]
-    pub fn quoting(self, allowed: impl Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync + 'static) -> Self {
-        self.restrict_byzantine(allowed)
     }
 
     /// Sets the timing model. By default a timer may fire at any time.

@@ -129,12 +129,6 @@ impl Network {
         Network { lasting: true, ..self }
     }
 
-    /// The former name of [`Self::max_partitions`].
-    #[deprecated(note = "renamed to `max_partitions`")]
-    pub fn cuts(self, budget: u8) -> Self {
-        self.max_partitions(budget)
-    }
-
     pub(crate) fn is_fifo(&self) -> bool {
         self.fifo
     }

@@ -142,12 +142,6 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// The former name of [`Self::normalize`].
-    #[deprecated(note = "renamed to `normalize`")]
-    pub fn normalise(self, name: &'static str, function: impl Fn(&mut Parts<A, H>) + Send + Sync + 'static) -> Self {
-        self.normalize(name, function)
-    }
-
     /// Disables state reduction, including the dropping of [dead messages](System::dead_messages). Use it to test that
     /// a reduction loses nothing, or to measure its gain.
     pub fn without_reduction(mut self) -> Self {

@@ -30,18 +30,6 @@ impl Outcome {
         let spec = matches!(self.spec, Verdict::Judged { steps, taken, .. } if steps < taken);
         spec || self.nodes.iter().any(|node| node.unjudged > 0)
     }
-
-    /// The former name of [`Self::is_ok`].
-    #[deprecated(note = "renamed to `is_ok`")]
-    pub fn is_fine(&self) -> bool {
-        self.is_ok()
-    }
-
-    /// The former name of [`Self::is_incomplete`].
-    #[deprecated(note = "renamed to `is_incomplete`")]
-    pub fn is_cut(&self) -> bool {
-        self.is_incomplete()
-    }
 }
 
 /// The result of checking the merged run of all nodes against the specification.

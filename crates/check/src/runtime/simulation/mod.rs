@@ -252,12 +252,6 @@ impl<A: Module, H: Data> Simulation<A, H> {
         Simulation { judging: when, ..self }
     }
 
-    /// The former name of [`Self::check_properties`].
-    #[deprecated(note = "renamed to `check_properties`")]
-    pub fn judging(self, judging: Judging) -> Self {
-        self.check_properties(judging)
-    }
-
     /// Returns the system.
     pub fn system(&self) -> &System<A, H> {
         &self.system

@@ -49,12 +49,12 @@ fn write_variant(f: &mut Formatter<'_>, name: &str, value: &dyn Debug, [first, s
 /// ```
 /// use std::time::Duration;
 /// use synod::detector::ping::Ping;
-/// use synod::link::{Deliver, Send, fair_loss::PlainLinks};
+/// use synod::link::{Deliver, Send, fair_loss::FairLossLinks};
 /// use synod::stack::{Both, Either};
 /// use synod::stateright::actor::Id;
 /// use synod::step::{Input, react, start};
 ///
-/// let both = Both::new(Ping::new(1, Duration::from_secs(1)), PlainLinks::new());
+/// let both = Both::new(Ping::new(1, Duration::from_secs(1)), FairLossLinks::new());
 /// let me = Id::from(0);
 /// let (state, _) = start(&both, me, 1, &None)?;
 /// let (_, effects) = react(&both, me, 1, &state, Input::Request(Either::Second(Send { to: me, message: "hello" })))?;

@@ -18,15 +18,14 @@ use std::marker::PhantomData;
 use std::ops::Range;
 use std::time::Duration;
 
+pub use crate::compat::proposal_retry::*;
+
 /// A layer that retries the proposal of a value `V`.
 #[derive(Clone, Debug)]
 pub struct ProposalRetry<V> {
     timeout: Range<Duration>,
     values: PhantomData<fn() -> V>,
 }
-
-#[doc(hidden)]
-pub use self::ProposalRetry as Impatient;
 
 impl<V> ProposalRetry<V> {
     /// Creates a layer that retries after a delay drawn from `timeout`. Paxos needs two round trips, with a storage
