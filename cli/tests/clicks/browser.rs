@@ -56,6 +56,8 @@ impl Browser {
 
     /// Types into the first element that an XPath selects.
     pub fn write(&self, path: &str, text: &str) {
+        // Only Chromium takes a newline for the Enter key.
+        let text = text.replace('\n', "\u{e007}");
         self.ask("POST", &format!("/element/{}/value", self.find(path)), &json!({ "text": text }));
     }
 
