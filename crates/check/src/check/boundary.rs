@@ -4,12 +4,12 @@
 //! hold there. TLC does check them, so the report says what it would find.
 
 use super::conditions::Conditions;
-use super::hash::Set;
+use super::hash::{Mix, Set};
 use super::judge::Judge;
 use super::source::{Numbers, Source};
 use crate::system::{Kind, counted};
 use std::collections::BTreeSet;
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::hash::{BuildHasher, BuildHasherDefault};
 
 /// Counting stops here, which bounds each thread's memory to a few megabytes.
 const COUNTED_MAX: usize = 100_000;
@@ -36,7 +36,7 @@ impl Boundary {
     /// Records a step to a state that a constraint excludes. A property may panic in such a state.
     pub fn cross(&mut self, judge: &mut Judge, source: &dyn Source, outside: &Numbers) {
         if self.states.len() < COUNTED_MAX {
-            self.states.insert(BuildHasherDefault::<DefaultHasher>::default().hash_one(outside));
+            self.states.insert(BuildHasherDefault::<Mix>::default().hash_one(outside));
         }
         self.broken.extend(self.holding.extract_if(.., |index| judge.holds(*index, source, outside) == Ok(false)));
     }

@@ -1,7 +1,7 @@
 //! The fast path: writes the rows of a state's successors directly from its row, by applying cached
 //! [moves](super::moves).
 //!
-//! It applies to unordered networks with asynchronous timing, with any faults. A state with a panic, or with a number
+//! It applies to all networks with asynchronous timing, with any faults. A state with a panic, or with a number
 //! that takes several words, is left to the general code. Steps come in the same order as there. In a dev build,
 //! as in all tests, a sample of the states is expanded both ways and the results are compared.
 
@@ -26,6 +26,10 @@ pub(super) struct Direct<'a> {
     processes: u8,
     /// Whether the messages in flight are a set, written as bits.
     is_set: bool,
+    /// Whether they are a list that is sorted by channel, instead of by number.
+    is_fifo: bool,
+    /// The channel of each message, by number, if `is_fifo`.
+    channels: Vec<u16>,
     /// The largest number of equal copies of a message in flight.
     copies: Option<usize>,
     /// The current row, padded with zeros.
@@ -59,6 +63,8 @@ impl<'a> Direct<'a> {
             moves: Moves::new(rules),
             processes: rules.processes as u8,
             is_set: rules.network.is_set(),
+            is_fifo: rules.network.is_fifo(),
+            channels: Vec::new(),
             copies: rules.network.copies.map(usize::from),
             words: Vec::new(),
             first: 0,
@@ -94,6 +100,8 @@ impl<'a> Direct<'a> {
         self.planned.clear();
         if self.is_set {
             self.plan_set(cells, row, context, up);
+        } else if self.is_fifo {
+            self.plan_channels(cells, row, context);
         } else {
             self.plan_list(cells, row, context);
         }
@@ -111,6 +119,9 @@ impl<'a> Direct<'a> {
 
         for planned in &mut self.planned {
             planned.history = self.moves.history_after(cells, planned.index, history)?;
+        }
+        if self.is_fifo {
+            self.learn_channels(cells);
         }
         Some(self.planned.len())
     }
@@ -162,6 +173,25 @@ impl<'a> Direct<'a> {
             }
         }
         self.receivers = receivers;
+    }
+
+    /// Only the first message of each channel has steps.
+    fn plan_channels(&mut self, cells: &mut Interned<'a>, row: &[Word], context: Context) {
+        let (list, mut last) = (&row[self.first.into()..], None);
+        cells.receivers(list, &mut self.receivers);
+        self.learn_channels(cells);
+        for (place, word) in (0..).zip(list) {
+            let (envelope, channel) = (u32::from(*word), self.channels[usize::from(*word)]);
+            if last.replace(channel) != Some(channel) {
+                let receiver = self.receiver(cells, row, envelope).unwrap_or(0);
+                self.add(cells, row, context, (Owner::Message(envelope), receiver), place);
+            }
+        }
+    }
+
+    fn learn_channels(&mut self, cells: &Interned<'a>) {
+        let new = &cells.known_ends()[self.channels.len()..];
+        self.channels.extend(new.iter().map(|(from, to)| u16::from_be_bytes([*from, *to])));
     }
 
     /// Looks at 64 messages at a time, because most messages of a set were received long ago and are ignored now.
@@ -287,6 +317,7 @@ impl<'a> Direct<'a> {
     /// Inserts `sent` into a sorted list of `count` messages. Returns its new length, and whether a message was added.
     #[inline(always)]
     fn send(&self, count: usize, list: &mut [Word], sent: &[u32]) -> (usize, bool) {
+        let rank = |word: Word| if self.is_fifo { self.channels[usize::from(word)] } else { word };
         let mut length = count;
         for word in sent.iter().map(|envelope| *envelope as Word) {
             if self.copies.is_some_and(|copies| list[..length].iter().filter(|other| **other == word).count() >= copies)
@@ -295,7 +326,7 @@ impl<'a> Direct<'a> {
             }
             // Messages are numbered in the order of their discovery, so new ones tend to belong near the end.
             let mut place = length;
-            while place > 0 && list[place - 1] > word {
+            while place > 0 && rank(list[place - 1]) > rank(word) {
                 list[place] = list[place - 1];
                 place -= 1;
             }

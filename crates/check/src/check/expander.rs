@@ -6,18 +6,21 @@ use super::direct::Direct;
 use super::interned::Interned;
 use super::judge::Judge;
 use super::quotient::{Ground, Quotient};
-use super::rows::{Mail, Row};
+use super::rows::{Mail, Quad, Row};
 use super::source::{NumberedStep, Numbers, Source};
 use super::state::{Codec, has_large, panicked};
 use super::visited::{Place, Visited};
 use crate::random::Random;
-use crate::system::{Aged, Duty, Enabled, Global, Rules, Spent};
+use crate::system::{Aged, Duty, Enabled, Global, Reads, Rules, Spent};
 use std::ops::Range;
 
 /// In a dev build, the first states of a thread are expanded by both the general and the direct code, and then one in
 /// this many.
 const COMPARED: u64 = 256;
 const COMPARED_FIRST: u64 = 64;
+
+/// A thread forgets the excluded states that it has seen once they take this many bytes.
+const EXCLUDED_BYTES: usize = 32 << 20;
 
 /// The result of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,6 +43,8 @@ pub(super) struct Expander<'a> {
     apart: Vec<usize>,
     /// The steps that state constraints exclude. Only the main search records them.
     pub boundary: Option<Boundary>,
+    /// The states that are known to be excluded, if the constraints are [deferred](Expander::defer_constraints).
+    excluded: Option<Visited>,
     pub cells: Interned<'a>,
     pub codec: Codec,
     judge: Judge,
@@ -70,6 +75,7 @@ impl<'a> Expander<'a> {
             cuts: conditions.cuts.clone(),
             apart: conditions.apart(),
             boundary: None,
+            excluded: None,
             cells: Interned::new(source).reduced(),
             codec: Codec::new(rules),
             judge: Judge::new(&conditions, rules.processes),
@@ -91,6 +97,38 @@ impl<'a> Expander<'a> {
     /// that tests can compare it with the fast path.
     pub fn shuffled(self, seed: Option<u64>) -> Self {
         Expander { shuffle: seed.map(Random::new), direct: self.direct.filter(|_| seed.is_none()), ..self }
+    }
+
+    /// Stops evaluating the state constraints for each step, if their verdicts cannot be cached. Most steps lead to a
+    /// visited state, which satisfies them. The caller must pass all other successors to [`Expander::admits`].
+    pub fn defer_constraints(&mut self) {
+        let is_uncached = self.source.conditions().reads[self.cuts.clone()].contains(&Reads::Everything);
+        self.excluded = (is_uncached && self.quotient.is_none() && self.shuffle.is_none()).then(|| Visited::new(1, 0));
+    }
+
+    pub fn defers_constraints(&self) -> bool {
+        self.excluded.is_some()
+    }
+
+    /// Returns whether a successor satisfies the deferred constraints.
+    pub fn admits(&mut self, row: &[Quad]) -> bool {
+        let Some(excluded) = &mut self.excluded else { return true };
+        self.row.read(row.iter().copied());
+        if excluded.count() > 0 && excluded.find(&self.row).is_some() {
+            return false;
+        }
+        self.codec.decode(&self.row, &mut self.next);
+        if self.cuts.clone().all(|cut| self.judge.holds(cut, self.source, &self.next).unwrap_or(true)) {
+            return true;
+        }
+        if excluded.bytes() > EXCLUDED_BYTES {
+            *excluded = Visited::new(1, 0);
+        }
+        excluded.add(&self.row);
+        if let Some(boundary) = &mut self.boundary {
+            boundary.cross(&mut self.judge, self.source, &self.next);
+        }
+        false
     }
 
     /// Makes the initial state current and returns its row, or `None` if a state constraint excludes it.
@@ -183,7 +221,11 @@ impl<'a> Expander<'a> {
 
     /// Returns the panic of a state constraint or of a liveness property's premise on the current state.
     pub fn panic_of_a_cut(&mut self) -> Option<String> {
-        (0..self.apart.len()).find_map(|place| self.holds(self.apart[place]).err())
+        (0..self.apart.len()).find_map(|place| match self.holds(self.apart[place]) {
+            // The same constraint has admitted this state.
+            Ok(false) if self.defers_constraints() && self.cuts.contains(&self.apart[place]) => refuse_unrepeatable(),
+            verdict => verdict.err(),
+        })
     }
 
     /// Returns whether a handler or the observer has panicked on the way to the current state, which has been expanded.
@@ -252,6 +294,7 @@ impl<'a> Expander<'a> {
         mail: &mut Mail,
         mut note: impl FnMut(&NumberedStep, Fate),
     ) -> (u64, bool) {
+        let has_cuts = !self.cuts.is_empty() && !self.defers_constraints();
         let Expander { direct, cells, codec, judge, next, quotient, .. } = self;
         let direct = direct.as_ref().expect("it has planned the steps");
         let (mut taken, mut quiescent) = (0, true);
@@ -259,7 +302,7 @@ impl<'a> Expander<'a> {
             let (performed, changed) = direct.perform(which, mail);
             quiescent &= !(changed & performed.is_due);
             let mut fate = if changed { Fate::Written } else { Fate::Same };
-            if changed && (!self.cuts.is_empty() || quotient.is_some()) {
+            if changed && (has_cuts || quotient.is_some()) {
                 let (row, processes) = (mail.last(), self.rules.processes);
                 let is_explored = self.cuts.clone().all(|cut| {
                     judge.recalls(cut, &row[..processes], row[processes]).unwrap_or_else(|| {
@@ -306,7 +349,7 @@ impl<'a> Expander<'a> {
         for enabled in &steps {
             let changed = self.perform(enabled);
             quiescent &= !(changed && enabled.duty == Duty::Due);
-            if changed && !self.next_is_explored() {
+            if changed && !self.defers_constraints() && !self.next_is_explored() {
                 if let Some(boundary) = &mut self.boundary {
                     boundary.cross(&mut self.judge, self.source, &self.next);
                 }

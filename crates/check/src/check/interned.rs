@@ -127,14 +127,19 @@ impl Interned<'_> {
         self.ignored.word(process, index)
     }
 
-    /// Replaces `receivers` by the receiver of each of these messages, which must be sorted.
+    /// Replaces `receivers` by the receiver of each of these messages.
     #[inline]
     pub fn receivers(&mut self, messages: &[Word], receivers: &mut Vec<u8>) {
-        if let Some(last) = messages.last() {
-            self.ends(&u32::from(*last));
+        if let Some(last) = messages.iter().copied().max() {
+            self.ends(&u32::from(last));
         }
         receivers.clear();
         receivers.extend(messages.iter().map(|message| self.ends[usize::from(*message)].1));
+    }
+
+    /// Returns the sender and the receiver of each message that this thread has seen in flight.
+    pub fn known_ends(&self) -> &[(u8, u8)] {
+        &self.ends
     }
 
     /// Returns the history after these observations; `None` if the observer panics.

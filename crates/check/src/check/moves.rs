@@ -1,7 +1,7 @@
 //! A cache of moves: enabled steps, each with its effect on a row.
 //!
-//! If the network is unordered and timing is asynchronous, steps are local. Whether a step is enabled, and what it
-//! does, depends on one process, at most one message, and the *context*: the faults so far, and which processes are up.
+//! If timing is asynchronous, steps are local. Whether a step is enabled, and what it does, depends on one process, at
+//! most one deliverable message, and the *context*: the faults so far, and which processes are up.
 //! The rules are therefore asked once for each such combination. They perform the step on a state without any other
 //! message, and the difference that it makes is the move. So this module defines no step and no fault of its own.
 
@@ -35,8 +35,8 @@ pub(super) struct Move {
     /// Whether the step changes a state, whatever its history and its other messages are.
     pub changes: bool,
     pub is_due: bool,
-    /// Whether the step involves a number that takes several words. The other fields are then meaningless.
-    is_wide: bool,
+    /// Whether the step needs the general code, as for a number of several words. The other fields are then invalid.
+    needs_general: bool,
     sent: Range<u32>,
 }
 
@@ -147,14 +147,15 @@ impl<'a> Moves<'a> {
         &self.all[index as usize]
     }
 
-    /// Returns the history after a move, or `None` if the observer panics or a number takes several words.
+    /// Returns the history after a move, or `None` if the observer panics or the step needs the general code.
     #[inline(always)]
     pub fn history_after(&mut self, cells: &mut Interned<'a>, index: u32, history: Word) -> Option<Word> {
-        let Move { seen, histories, is_wide, .. } = &mut self.all[index as usize];
+        let Move { seen, histories, needs_general, .. } = &mut self.all[index as usize];
         // Without observations the history stays, and the cache is asked for `LARGE`, which it has from the start.
         let is_silent = *seen == NOTHING_SEEN;
-        if (histories.0 != if is_silent { LARGE } else { history }) | *is_wide {
-            let next = cells.history_after(history.into(), *seen).filter(|next| *next < LARGE.into() && !*is_wide)?;
+        if (histories.0 != if is_silent { LARGE } else { history }) | *needs_general {
+            let next =
+                cells.history_after(history.into(), *seen).filter(|next| *next < LARGE.into() && !*needs_general)?;
             *histories = (history, next as Word);
         }
         Some(if is_silent { history } else { histories.1 })
@@ -201,6 +202,9 @@ impl<'a> Moves<'a> {
         next.spent.observer_panicked = false;
         let stays = next.network.iter().position(|other| Some(*other) == message);
         let takes = message.is_some() && stays.map(|place| next.network.remove(place)).is_none();
+        // A process that sends itself the message again moves it to the end of its channel.
+        let is_requeued =
+            rules.network.is_fifo() && stays.is_some() && !matches!(enabled.step, Step::Deliver { kept: true, .. });
         let begin = index(self.sent.len());
         self.sent.extend(&next.network);
 
@@ -224,7 +228,9 @@ impl<'a> Moves<'a> {
             takes,
             changes: takes || next.processes != state.processes || next.spent != state.spent,
             is_due: enabled.duty == Duty::Due,
-            is_wide: next.processes.iter().any(is_wide) || (!is_set && next.network.iter().any(is_wide)),
+            needs_general: is_requeued
+                || next.processes.iter().any(is_wide)
+                || (!is_set && next.network.iter().any(is_wide)),
             sent: begin..index(self.sent.len()),
         }
     }

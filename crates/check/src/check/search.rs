@@ -22,7 +22,7 @@ use super::common::Common;
 use super::expander::{Expander, Fate};
 use super::livelock::DeadEnds;
 use super::report::Limit;
-use super::rows::Mail;
+use super::rows::{Mail, Quad};
 use super::share::{Explored, Share};
 use super::visited::{PIECE, Place, Visited};
 use crate::system::Kind;
@@ -115,6 +115,10 @@ impl<'a> Worker<'a> {
         let begin = visited.begin(index);
         let mut expander = Expander::new(common.source).shuffled(common.options.shuffle);
         expander.boundary = (!common.skips_boundary).then(|| Boundary::new(&common.conditions));
+        let dead_ends = common.conditions.properties.contains(&Kind::Finally).then(DeadEnds::default);
+        if dead_ends.is_none() {
+            expander.defer_constraints();
+        }
         Worker {
             common,
             claims,
@@ -126,7 +130,7 @@ impl<'a> Worker<'a> {
             claimed: begin..begin,
             found: Mail::default(),
             entered: 0,
-            dead_ends: common.conditions.properties.contains(&Kind::Finally).then(DeadEnds::default),
+            dead_ends,
             until_look: ROUND_STATES,
             counted: 0,
         }
@@ -259,6 +263,10 @@ impl<'a> Worker<'a> {
                 self.entered = piece.end;
                 match &mut self.dead_ends {
                     Some(dead_ends) => visited.insert_piece(self.index, &self.found, piece, dead_ends.recorder(rows)),
+                    None if self.expander.defers_constraints() => {
+                        let admits = &mut |row: &[Quad]| self.expander.admits(row);
+                        self.share.generated -= visited.insert_admitted(self.index, &self.found, piece, admits);
+                    }
                     None => visited.insert_piece(self.index, &self.found, piece, |_, _| {}),
                 }
             }
@@ -283,7 +291,8 @@ impl<'a> Worker<'a> {
     /// Adds this thread's progress to the shared counts, and checks the limits for all threads.
     fn look_at_limits(&mut self, visited: &Visited) {
         let counted = std::mem::replace(&mut self.counted, self.share.generated);
-        self.common.generated.fetch_add(self.counted - counted, Ordering::Relaxed);
+        // The count falls if a deferred constraint excludes steps that were counted.
+        self.common.generated.fetch_add(self.counted.wrapping_sub(counted), Ordering::Relaxed);
         self.common.watch_limits(visited, self.level + 2);
     }
 }

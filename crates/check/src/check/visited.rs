@@ -179,6 +179,26 @@ impl Visited {
         self.count.0.fetch_add(new, Ordering::Relaxed);
     }
 
+    /// Like [`Visited::insert_piece`], but inserts a new row only if `admits` it. Returns the number of rejected rows.
+    pub fn insert_admitted(
+        &self,
+        thread: usize,
+        mail: &Mail,
+        rows: Range<usize>,
+        admits: &mut dyn FnMut(&[Quad]) -> bool,
+    ) -> u64 {
+        assert!(rows.len() <= PIECE);
+        let (mut new, mut rejected) = (0, 0);
+        let unknown = |index, hash| match mail.row(index) {
+            row if self.find_by(hash, row).is_some() => {}
+            row if admits(row) => new += usize::from(self.insert(thread, hash, row).1),
+            _ => rejected += 1,
+        };
+        self.sift(mail, rows, |_, _| {}, unknown);
+        self.count.0.fetch_add(new, Ordering::Relaxed);
+        rejected
+    }
+
     /// Replaces `places` by the place of each row, if it has one.
     pub fn find_all(&self, mail: &Mail, places: &mut Vec<Option<Place>>) {
         places.clear();

@@ -86,9 +86,9 @@ impl Rules {
     }
 
     /// Returns whether steps are local: each depends only on one process, its own message, the faults so far, and which
-    /// processes are up.
+    /// processes are up. On a FIFO channel, a Byzantine message also removes those that it overtakes.
     pub fn has_local_steps(&self) -> bool {
-        !self.network.fifo && self.timing == Timing::Asynchronous
+        !(self.network.fifo && self.byzantine.possible()) && self.timing == Timing::Asynchronous
     }
 
     /// Returns whether, after these faults, a message in flight has no step unless its receiver is up and reacts to it.

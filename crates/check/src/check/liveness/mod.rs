@@ -124,7 +124,8 @@ pub(super) fn judge(common: &Common<'_>, explored: &Explored, may_livelock: bool
     let premises = conditions.premises.iter().filter(|(of, _)| live.contains(of)).map(|(_, index)| *index);
     let asked: Vec<usize> = live.iter().copied().chain(premises).collect();
     let mut findings: Vec<Option<Finding>> = conditions.properties.iter().map(|_| None).collect();
-    let mut built = Stored::build(common, explored, &asked);
+    let are_goals = !may_livelock && live.iter().all(|property| conditions.properties[*property] == Kind::Eventually);
+    let mut built = Stored::build(common, explored, &asked, are_goals);
     if may_livelock {
         let livelock = built.as_mut().and_then(|(graph, facts)| out_of_reach(graph, facts, &facts.quiescent));
         let finding = match livelock {

@@ -76,8 +76,13 @@ struct Part {
 
 impl<'a> Stored<'a> {
     /// Expands all states of a complete search, and evaluates the conditions with these indices. Returns `None` if a
-    /// limit is reached.
-    pub fn build(common: &'a Common<'a>, explored: &'a Explored, conditions: &[usize]) -> Option<(Self, Facts)> {
+    /// limit is reached. If they `are_goals`, the steps of a state that satisfies them all may be omitted.
+    pub fn build(
+        common: &'a Common<'a>,
+        explored: &'a Explored,
+        conditions: &[usize],
+        are_goals: bool,
+    ) -> Option<(Self, Facts)> {
         let visited = &explored.visited;
         // Most steps change nothing and are not stored. The memory for the others is accounted for as they are found.
         if !common.allows(Numbering::bytes(visited) + visited.count() * 16) {
@@ -86,10 +91,11 @@ impl<'a> Stored<'a> {
         let index = Index::of(visited);
         let parts: Vec<Part> = std::thread::scope(|scope| {
             let index = &index;
-            let threads: Vec<_> =
-                (1..visited.threads()).map(|part| scope.spawn(move || index.part(common, part, conditions))).collect();
+            let threads: Vec<_> = (1..visited.threads())
+                .map(|part| scope.spawn(move || index.part(common, part, conditions, are_goals)))
+                .collect();
             let others = threads.into_iter().map(|it| it.join().unwrap_or_else(|e| std::panic::resume_unwind(e)));
-            std::iter::once(index.part(common, 0, conditions)).chain(others).collect()
+            std::iter::once(index.part(common, 0, conditions, are_goals)).chain(others).collect()
         });
         let whole = |of: &dyn Fn(&Part) -> &Bits| index.whole(parts.iter().map(of));
         let facts = Facts {
@@ -168,7 +174,7 @@ impl<'a> Index<'a> {
         whole
     }
 
-    fn part(&self, common: &Common<'_>, which: usize, conditions: &[usize]) -> Part {
+    fn part(&self, common: &Common<'_>, which: usize, conditions: &[usize], are_goals: bool) -> Part {
         let Index { visited, firsts, .. } = self;
         let count = (firsts[which + 1] - firsts[which]) as usize;
         let none = || Bits::none(count);
@@ -185,7 +191,10 @@ impl<'a> Index<'a> {
         };
         part.starts.push(0);
         let (mut expander, mut promises) = (Expander::new(common.source), Promises::new(common.source));
+        expander.defer_constraints();
         let mut buffers = Buffers::default();
+        // The verdict also depends on whether a constraint excludes any step at all.
+        let mut knows_exclusions = common.conditions.cuts.is_empty();
         for (state, place) in (0_u32..).zip(visited.places(visited.begin(which)..visited.end(which))) {
             if state.is_multiple_of(ASKED) && !common.allows(0) {
                 break;
@@ -196,7 +205,13 @@ impl<'a> Index<'a> {
                     holds.insert(state);
                 }
             }
+            if are_goals && knows_exclusions && part.holds.iter().all(|holds| holds.has(state)) {
+                part.faults.push(0);
+                part.starts.push(part.successors.len() as u64);
+                continue;
+            }
             self.add_steps(&mut part, firsts[which], state, &mut expander, &mut promises, &mut buffers);
+            knows_exclusions |= part.left_out.has(state);
         }
         part
     }
@@ -216,13 +231,17 @@ impl<'a> Index<'a> {
         let (_, quiescent) = expander.expand_into(mail, |step, fate| steps.push((step.clone(), fate)));
         part.quiescent.extend(quiescent.then_some(state));
         self.visited.find_all(mail, places);
-        let mut places = places.iter();
+        let mut places = places.iter().enumerate();
         for (step, fate) in steps.drain(..) {
             let promise = promises.of(&step, expander.is_from_who_is_up(&step));
             loops.possible.extend(promise);
+            let (fate, place) = match (fate == Fate::Written).then(|| places.next().expect("each row was looked up")) {
+                Some((row, None)) if !expander.admits(mail.row(row)) => (Fate::LeftOut, None),
+                found => (fate, found.and_then(|(_, place)| *place)),
+            };
             match fate {
                 Fate::Same => loops.in_place.extend(promise),
-                Fate::Written => match self.number(*places.next().expect("each row was looked up")) {
+                Fate::Written => match self.number(place) {
                     to if to == first + state => loops.turning.push(promise),
                     to if step.is_fault() => after_faults.push(to),
                     to => part.successors.push(to),

@@ -55,20 +55,6 @@ pub(super) struct Done<A: Actor> {
     pub no_op: bool,
 }
 
-impl<S: Clone, T: Clone + Hash + Eq, X: Clone, D: Clone> Cell<S, T, X, D> {
-    /// Returns a copy that shares nothing with the original.
-    pub fn with_own_state(&self) -> Self {
-        let own = |state: &Arc<S>| Arc::new(S::clone(state));
-        let life = match &self.life {
-            Life::Up(state) => Life::Up(own(state)),
-            Life::Crashed(state) => Life::Crashed(own(state)),
-            Life::Unborn => Life::Unborn,
-            Life::Panicked(message) => Life::Panicked(message.clone()),
-        };
-        Cell { life, ..self.clone() }
-    }
-}
-
 impl<S, T: Hash + Eq, X, D> Cell<S, T, X, D> {
     /// Creates an actor that has not started, with this storage.
     pub fn unborn(storage: Option<D>) -> Self {

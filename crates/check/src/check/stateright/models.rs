@@ -3,7 +3,7 @@
 use super::cell::{Cell, CellOf, Life, LocalOf, offers, step};
 use super::desks::Desks;
 use super::network::{last_delivered, messages, rules};
-use super::rebuilt::{Kept, Rebuilt, Values};
+use super::rebuilt::Rebuilt;
 use super::{History, Shareable};
 use crate::check::conditions::Conditions;
 use crate::check::determinism::Calls;
@@ -25,6 +25,14 @@ enum Passage {
     Sent(u32),
 }
 
+/// The part of a state besides the actors and the messages in flight.
+#[derive(Clone, Copy, PartialEq, Hash)]
+pub(super) struct Kept {
+    pub history: u32,
+    /// The message that a duplicating network delivered last: stateright keeps it in the state.
+    pub last: Option<u32>,
+}
+
 /// The hooks that a model defines. The default ones do nothing, and are not called.
 struct Hooks {
     record_msg_in: bool,
@@ -37,7 +45,9 @@ pub(super) struct Models<'a, A: Shareable, C, H: History> {
     pub model: &'a ActorModel<A, C, H>,
     pub cells: Pool<CellOf<A>>,
     pub envelopes: Pool<Envelope<A::Msg>>,
-    pub histories: Pool<Kept<H>>,
+    pub histories: Pool<H>,
+    /// What the engine calls histories.
+    pub kept: Pool<Kept>,
     rules: Rules,
     hooks: Hooks,
     reads: Vec<Reads>,
@@ -58,6 +68,7 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
             cells: Pool::new(),
             envelopes: Pool::new(),
             histories: Pool::new(),
+            kept: Pool::new(),
             rules: rules(model),
             hooks: Hooks::of(model),
             reads: vec![Reads::Everything; model.properties.len()],
@@ -102,7 +113,7 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
     }
 
     /// Returns the number of a sender or receiver.
-    fn end(&self, id: Id) -> u8 {
+    pub fn end(&self, id: Id) -> u8 {
         let actors = self.model.actors.len();
         if usize::from(id) < actors {
             return usize::from(id) as u8;
@@ -130,25 +141,24 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
         passages
     }
 
-    /// Returns the kept part after the hooks have observed a step.
-    fn keep(&self, before: &Kept<H>, passages: &[Passage]) -> Kept<H> {
-        let mut kept = Kept { history: before.history.clone(), last: before.last };
+    /// Returns the kept part after the hooks have observed a step, or `None` if one panics.
+    fn keep(&self, mut kept: Kept, passages: &[Passage]) -> Option<Kept> {
+        let (before, mut changed) = (self.histories.get(kept.history), None);
         for passage in passages {
             let (hook, number) = match passage {
                 Passage::Arrived(number) => (self.model.record_msg_in, *number),
                 Passage::Sent(number) => (self.model.record_msg_out, *number),
             };
             let Envelope { src, dst, msg } = &*self.envelopes.get(number);
-            if let Some(history) = hook(&self.model.cfg, &kept.history, Envelope { src: *src, dst: *dst, msg }) {
-                kept.history = history;
-            }
+            let (history, envelope) = (changed.as_ref().unwrap_or(&*before), Envelope { src: *src, dst: *dst, msg });
+            changed = caught(|| hook(&self.model.cfg, history, envelope)).ok()?.or(changed);
             if let Passage::Arrived(number) = passage
                 && self.rules.network.is_set()
             {
                 kept.last = Some(*number);
             }
         }
-        kept
+        Some(Kept { history: changed.map_or(kept.history, |history| self.histories.number(history)), ..kept })
     }
 
     /// Returns whether a stateright state satisfies a condition: a property or, after the properties, the boundary.
@@ -189,7 +199,7 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
 
     fn first_history(&self) -> u32 {
         let last = last_delivered(&self.model.init_network).map(|last| self.envelopes.number(last.clone()));
-        self.histories.number(Kept { history: self.model.init_history.clone(), last })
+        self.kept.number(Kept { history: self.histories.number(self.model.init_history.clone()), last })
     }
 
     fn first_messages(&self) -> Vec<u32> {
@@ -233,9 +243,7 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
     }
 
     fn observe(&self, history: u32, seen: u32) -> Option<u32> {
-        let (kept, passages) = (self.histories.get(history), self.seen.get(seen));
-        let after = caught(|| self.keep(&kept, &passages));
-        after.ok().map(|after| self.histories.number(after))
+        Some(self.kept.number(self.keep(*self.kept.get(history), &self.seen.get(seen))?))
     }
 
     fn lies(&self, _: usize, _: u32) -> Vec<u32> {
@@ -263,10 +271,9 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
     }
 
     fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String> {
-        let values = Values { cells: &self.cells, envelopes: &self.envelopes, histories: &self.histories };
         let mut mine = self.rebuilt.mine();
-        let rebuilt = mine.get_or_insert_with(|| Rebuilt::new(&self.model.init_network, &values, state.history));
-        rebuilt.show(&values, state)?;
+        let rebuilt = mine.get_or_insert_with(|| Rebuilt::new(self));
+        rebuilt.show(self, state)?;
         caught(|| self.judge(condition, rebuilt))
     }
 
@@ -333,7 +340,7 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
     }
 
     fn sizes(&self) -> [usize; 3] {
-        [self.cells.read().values.len(), self.envelopes.read().values.len(), self.histories.read().values.len()]
+        [self.cells.read().values.len(), self.envelopes.read().values.len(), self.kept.read().values.len()]
     }
 
     fn shown_local(&self, local: u32) -> LocalInWords {
@@ -349,7 +356,7 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
         match part {
             Part::Process => self.cells.get(number).life.state().map_or(String::new(), |state| readable(state)),
             Part::Message => readable(&self.envelopes.get(number).msg),
-            Part::History => readable(&self.histories.get(number).history),
+            Part::History => readable(&*self.histories.get(self.kept.get(number).history)),
         }
     }
 

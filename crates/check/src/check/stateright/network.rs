@@ -5,7 +5,6 @@ use stateright::actor::{Actor, ActorModel, Envelope, Id, LossyNetwork, Network};
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Debug;
 use std::hash::Hash;
-use std::sync::Arc;
 
 /// Returns the rules of a model: its network and faults.
 pub(super) fn rules<A, C, H>(model: &ActorModel<A, C, H>) -> Rules
@@ -65,103 +64,103 @@ pub(super) fn last_delivered<M: Eq + Hash>(network: &Network<M>) -> Option<&Enve
     }
 }
 
-/// Turns a network with the messages `before` into one with the messages `after`. Both are numbers in the order of a
-/// state.
-pub(super) fn patch<M: Clone + Eq + Hash>(
-    network: &mut Network<M>,
-    before: &[u32],
-    after: &[u32],
-    values: &[Arc<Envelope<M>>],
-) {
-    if before == after {
-        return;
+/// Changes a network from one list of messages to the next.
+pub(super) struct Patcher<M> {
+    /// The messages, by number.
+    pub values: Vec<Envelope<M>>,
+    /// The messages in the network, in the order of a state.
+    pub numbers: Vec<u32>,
+    /// The position of each message's channel in the order of a state.
+    pub ranks: Vec<u16>,
+    /// Unused queues, which keep their memory.
+    spare: Vec<VecDeque<M>>,
+}
+
+impl<M: Clone + Eq + Hash> Patcher<M> {
+    /// Creates a patcher for an empty network.
+    pub fn new() -> Self {
+        Patcher { values: Vec::new(), numbers: Vec::new(), ranks: Vec::new(), spare: Vec::new() }
     }
-    match network {
-        Network::UnorderedDuplicating(set, _) => differences(before, after, |number, comes| {
-            let envelope = &*values[number as usize];
-            if comes {
-                set.insert(envelope.clone());
-            } else {
-                set.remove(envelope);
+
+    pub fn patch(&mut self, network: &mut Network<M>, after: &[u32]) {
+        match network {
+            Network::UnorderedDuplicating(set, _) => differences(&self.numbers, after, |number, is_added| {
+                let envelope = &self.values[number as usize];
+                if is_added {
+                    set.insert(envelope.clone());
+                } else {
+                    set.remove(envelope);
+                }
+            }),
+            Network::UnorderedNonDuplicating(multiset) => differences(&self.numbers, after, |number, is_added| {
+                let envelope = &self.values[number as usize];
+                if is_added {
+                    *multiset.entry(envelope.clone()).or_insert(0) += 1;
+                } else if let Some((envelope, copies @ 2..)) = multiset.remove_entry(envelope) {
+                    multiset.insert(envelope, copies - 1);
+                }
+            }),
+            Network::Ordered(channels) => self.patch_channels(channels, after),
+        }
+        after.clone_into(&mut self.numbers);
+    }
+
+    /// Refills the channels that differ.
+    fn patch_channels(&mut self, channels: &mut BTreeMap<(Id, Id), VecDeque<M>>, after: &[u32]) {
+        let Patcher { values, numbers: before, spare, ranks } = self;
+        let ends = |number: u32| (values[number as usize].src, values[number as usize].dst);
+        let rank = |list: &[u32]| list.first().map_or(u32::MAX, |number| ranks[*number as usize].into());
+        let (mut before, mut after) = (&before[..], after);
+        while !(before.is_empty() && after.is_empty()) {
+            let next = rank(before).min(rank(after));
+            let length = |list: &[u32]| list.iter().take_while(|it| u32::from(ranks[**it as usize]) == next).count();
+            let (old, new);
+            (old, before) = before.split_at(length(before));
+            (new, after) = after.split_at(length(after));
+            let common = old.iter().zip(new).take_while(|(old, new)| old == new).count();
+            if new.is_empty() {
+                spare.extend(channels.remove(&ends(old[0])));
+            } else if common < old.len().max(new.len()) {
+                let queue = channels.entry(ends(new[0])).or_insert_with(|| spare.pop().unwrap_or_default());
+                queue.truncate(common);
+                new[common..].iter().for_each(|number| queue.push_back(values[*number as usize].msg.clone()));
             }
-        }),
-        Network::UnorderedNonDuplicating(multiset) => differences(before, after, |number, comes| {
-            let envelope = &*values[number as usize];
-            let copies = multiset.entry(envelope.clone()).or_insert(0);
-            *copies = if comes { *copies + 1 } else { *copies - 1 };
-            if *copies == 0 {
-                multiset.remove(envelope);
-            }
-        }),
-        Network::Ordered(channels) => patch_channels(channels, before, after, values),
+        }
     }
 }
 
 /// Calls `differ` for each number that is in only one of two sorted lists, with whether it is in the second.
 fn differences(before: &[u32], after: &[u32], mut differ: impl FnMut(u32, bool)) {
-    let (mut before, mut after) = (before.iter().peekable(), after.iter().peekable());
-    loop {
-        match (before.peek(), after.peek()) {
-            (Some(old), Some(new)) if old == new => {
-                before.next();
-                after.next();
-            }
-            (Some(old), new) if new.is_none_or(|new| old < new) => {
-                differ(**old, false);
-                before.next();
-            }
-            (_, Some(new)) => {
-                differ(**new, true);
-                after.next();
-            }
-            (_, None) => return,
+    let (mut old, mut new) = (0, 0);
+    while let (Some(&left), Some(&right)) = (before.get(old), after.get(new)) {
+        if left != right {
+            differ(left.min(right), right < left);
         }
+        old += usize::from(left <= right);
+        new += usize::from(right <= left);
     }
-}
-
-type Channels<M> = BTreeMap<(Id, Id), VecDeque<M>>;
-
-/// Rebuilds the channels that differ. In both lists the messages of a channel are adjacent.
-fn patch_channels<M: Clone + Eq + Hash>(
-    channels: &mut Channels<M>,
-    before: &[u32],
-    after: &[u32],
-    values: &[Arc<Envelope<M>>],
-) {
-    let ends = |number: &u32| {
-        let envelope = &values[*number as usize];
-        (envelope.src, envelope.dst)
-    };
-    let same_channel = |one: &u32, other: &u32| ends(one) == ends(other);
-    for channel in before.chunk_by(same_channel) {
-        if !after.chunk_by(same_channel).any(|other| ends(&other[0]) == ends(&channel[0])) {
-            channels.remove(&ends(&channel[0]));
-        }
-    }
-    for channel in after.chunk_by(same_channel) {
-        if !before.chunk_by(same_channel).any(|other| other == channel) {
-            let messages = channel.iter().map(|number| values[*number as usize].msg.clone()).collect();
-            channels.insert(ends(&channel[0]), messages);
-        }
-    }
+    before[old..].iter().for_each(|number| differ(*number, false));
+    after[new..].iter().for_each(|number| differ(*number, true));
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn envelope(src: usize, msg: char) -> Arc<Envelope<char>> {
-        Arc::new(Envelope { src: src.into(), dst: 9.into(), msg })
+    fn envelope(src: usize, msg: char) -> Envelope<char> {
+        Envelope { src: src.into(), dst: 9.into(), msg }
     }
 
     /// Patches every network over three messages into every other.
     fn patches_are_right(new: fn(Vec<Envelope<char>>) -> Network<char>, lists: &[&[u32]]) {
         let values = [envelope(0, 'a'), envelope(0, 'b'), envelope(1, 'c')];
-        let network = |list: &[u32]| new(list.iter().map(|number| *values[*number as usize]).collect());
+        let network = |list: &[u32]| new(list.iter().map(|number| values[*number as usize]).collect());
+        let (mut patched, mut patcher) = (network(&[]), Patcher::new());
+        (patcher.values, patcher.ranks) = (values.to_vec(), vec![0, 0, 1]);
         for before in lists {
             for after in lists {
-                let mut patched = network(before);
-                patch(&mut patched, before, after, &values);
+                patcher.patch(&mut patched, before);
+                patcher.patch(&mut patched, after);
                 assert!(patched == network(after), "{before:?} to {after:?}: {patched:?}");
             }
         }

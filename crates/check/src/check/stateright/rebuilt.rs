@@ -3,76 +3,117 @@
 //! Building a state from scratch costs more than a whole stateright step, but a thread's successive states share most
 //! of their parts. The last state is therefore kept, and only the parts that differ are replaced.
 
-use super::Shareable;
 use super::cell::{CellOf, Life};
-use super::network::patch;
-use crate::check::pool::Pool;
+use super::models::{Kept, Models};
+use super::network::Patcher;
+use super::{History, Shareable};
 use crate::check::source::Numbers;
-use stateright::actor::{ActorModelState, Envelope, Network};
+use stateright::actor::{ActorModelState, Network, RandomChoices, Timers};
+use std::mem::{replace, swap};
 use std::sync::Arc;
+
+/// The number of histories, and of values of each actor, that a thread keeps.
+const CACHED: usize = 1 << 12;
 
 /// The last state that was rebuilt.
 pub(super) struct Rebuilt<A: Shareable, H> {
     pub state: ActorModelState<A, H>,
-    /// The numbers of the processes in `state`.
-    processes: Vec<u32>,
-    messages: Vec<u32>,
-    history: u32,
-    /// A cache of the values behind the IDs. They are copies, because threads would contend on the reference counts of
-    /// shared values.
-    cells: Vec<CellOf<A>>,
-    envelopes: Vec<Arc<Envelope<A::Msg>>>,
-    shelf: Shelf<H>,
+    actors: Vec<Cache<Parts<A>>>,
+    network: Patcher<A::Msg>,
+    histories: Cache<H>,
+    last: Option<u32>,
+    /// A copy of [`Models::kept`].
+    kept: Vec<Kept>,
 }
 
-/// Recently used histories: taking one back is cheaper than cloning it.
-struct Shelf<H>([Option<(u32, H)>; 64]);
+/// The values that one place of the state has recently held. Moving one back is cheaper than cloning it.
+struct Cache<T> {
+    /// The number of the value in the state.
+    current: u32,
+    slots: Vec<Option<(u32, Box<T>)>>,
+}
 
-impl<H> Shelf<H> {
-    fn place(&mut self, number: u32) -> &mut Option<(u32, H)> {
-        let size = self.0.len();
-        &mut self.0[number as usize % size]
+impl<T> Cache<T> {
+    fn new(current: u32) -> Self {
+        Cache { current, slots: (0..CACHED).map(|_| None).collect() }
     }
 
-    /// Takes the history with this number, if it is there.
-    fn take(&mut self, number: u32) -> Option<H> {
-        let found = self.place(number).take_if(|(known, _)| *known == number);
-        found.map(|(_, history)| history)
+    fn take(&mut self, number: u32) -> Option<Box<T>> {
+        Some(self.slots[number as usize % CACHED].take_if(|(known, _)| *known == number)?.1)
     }
 
-    fn put(&mut self, number: u32, history: H) {
-        *self.place(number) = Some((number, history));
+    /// Keeps the current value, which the one with the number `next` has replaced.
+    fn retire(&mut self, value: Box<T>, next: u32) {
+        let number = replace(&mut self.current, next);
+        self.slots[number as usize % CACHED] = Some((number, value));
     }
 }
 
-impl<A: Shareable, H: super::History> Rebuilt<A, H> {
-    /// Creates a state without actors and messages, with this history.
-    pub fn new(first: &Network<A::Msg>, values: &Values<'_, A, H>, history: u32) -> Self {
-        let network = match first {
+/// One actor's elements of a state.
+struct Parts<A: Shareable> {
+    state: Arc<A::State>,
+    is_crashed: bool,
+    timers: Timers<A::Timer>,
+    choices: RandomChoices<A::Random>,
+    storage: Option<A::Storage>,
+}
+
+impl<A: Shareable> Parts<A> {
+    fn of(cell: &CellOf<A>) -> Result<Box<Self>, String> {
+        let CellOf::<A> { life, timers, choices, storage } = cell.clone();
+        let is_crashed = matches!(life, Life::Crashed(_));
+        match life {
+            Life::Up(state) | Life::Crashed(state) => {
+                Ok(Box::new(Parts { state, is_crashed, timers, choices, storage }))
+            }
+            Life::Panicked(message) => Err(message),
+            Life::Unborn => unreachable!("all actors have started in the initial state"),
+        }
+    }
+
+    fn push(self, all: &mut ActorModelState<A, impl Sized>) {
+        all.actor_states.push(self.state);
+        all.crashed.push(self.is_crashed);
+        all.timers_set.push(self.timers);
+        all.random_choices.push(self.choices);
+        all.actor_storages.push(self.storage);
+    }
+
+    fn swap(&mut self, all: &mut ActorModelState<A, impl Sized>, id: usize) {
+        swap(&mut self.state, &mut all.actor_states[id]);
+        swap(&mut self.is_crashed, &mut all.crashed[id]);
+        swap(&mut self.timers, &mut all.timers_set[id]);
+        swap(&mut self.choices, &mut all.random_choices[id]);
+        swap(&mut self.storage, &mut all.actor_storages[id]);
+    }
+}
+
+impl<A: Shareable, H: History> Rebuilt<A, H> {
+    /// Creates a state without actors and messages.
+    pub fn new(models: &Models<'_, A, impl Clone + Sync, H>) -> Self {
+        let network = match models.model.init_network {
             Network::UnorderedDuplicating(..) => Network::new_unordered_duplicating([]),
             Network::UnorderedNonDuplicating(_) => Network::new_unordered_nonduplicating([]),
             Network::Ordered(_) => Network::new_ordered([]),
         };
-        let kept = values.histories.get(history);
-        let mut rebuilt = Rebuilt {
+        let (actor_states, timers_set, random_choices, crashed, actor_storages) = Default::default();
+        let history = H::clone(&models.histories.get(0));
+        Rebuilt {
             state: ActorModelState {
-                actor_states: Vec::new(),
+                actor_states,
                 network,
-                timers_set: Vec::new(),
-                random_choices: Vec::new(),
-                crashed: Vec::new(),
-                history: kept.history.clone(),
-                actor_storages: Vec::new(),
+                timers_set,
+                random_choices,
+                crashed,
+                history,
+                actor_storages,
             },
-            processes: Vec::new(),
-            messages: Vec::new(),
-            history,
-            cells: Vec::new(),
-            envelopes: Vec::new(),
-            shelf: Shelf([const { None }; 64]),
-        };
-        rebuilt.show_last(values, &kept);
-        rebuilt
+            actors: Vec::new(),
+            network: Patcher::new(),
+            histories: Cache::new(0),
+            last: None,
+            kept: Vec::new(),
+        }
     }
 
     /// Changes `state` into the one with these numbers.
@@ -80,96 +121,48 @@ impl<A: Shareable, H: super::History> Rebuilt<A, H> {
     /// # Errors
     ///
     /// The message of a handler's panic: stateright has no state for that.
-    pub fn show(&mut self, values: &Values<'_, A, H>, numbers: &Numbers) -> Result<(), String> {
-        self.learn(values, numbers);
-        for number in &numbers.processes {
-            if let Life::Panicked(message) = &self.cells[*number as usize].life {
-                return Err(message.clone());
+    pub fn show(&mut self, models: &Models<'_, A, impl Clone + Sync, H>, numbers: &Numbers) -> Result<(), String> {
+        for (id, &number) in numbers.processes.iter().enumerate() {
+            let fetch = || Parts::of(&models.cells.get(number));
+            match self.actors.get_mut(id) {
+                Some(cache) if cache.current == number => {}
+                Some(cache) => {
+                    let mut parts = cache.take(number).map_or_else(fetch, Ok)?;
+                    parts.swap(&mut self.state, id);
+                    cache.retire(parts, number);
+                }
+                None => {
+                    fetch()?.push(&mut self.state);
+                    self.actors.push(Cache::new(number));
+                }
             }
         }
-        for (id, number) in numbers.processes.iter().enumerate() {
-            if self.processes.get(id) != Some(number) {
-                self.show_cell(id, *number);
+        if self.network.numbers != numbers.network {
+            self.learn_messages(models, &numbers.network);
+            self.network.patch(&mut self.state.network, &numbers.network);
+        }
+        models.kept.copy_up_to(&[numbers.history], &mut self.kept, |kept| *kept);
+        let Kept { history: number, last } = self.kept[numbers.history as usize];
+        if self.histories.current != number {
+            let fetch = || Box::new(H::clone(&models.histories.get(number)));
+            let mut history = self.histories.take(number).unwrap_or_else(fetch);
+            swap(&mut *history, &mut self.state.history);
+            self.histories.retire(history, number);
+        }
+        if replace(&mut self.last, last) != last {
+            self.learn_messages(models, last.as_slice());
+            if let Network::UnorderedDuplicating(_, delivered) = &mut self.state.network {
+                *delivered = last.map(|number| self.network.values[number as usize].clone());
             }
-        }
-        patch(&mut self.state.network, &self.messages, &numbers.network, &self.envelopes);
-        if self.messages != numbers.network {
-            self.messages.clone_from(&numbers.network);
-        }
-        if self.history != numbers.history {
-            self.show_history(values, numbers.history);
         }
         Ok(())
     }
 
-    /// Fetches the values that are not known here yet.
-    fn learn(&mut self, values: &Values<'_, A, H>, numbers: &Numbers) {
-        let unknown = |number: &u32, known: usize| *number as usize >= known;
-        if numbers.processes.iter().any(|number| unknown(number, self.cells.len())) {
-            values.cells.tell(&mut self.cells, |cell| cell.with_own_state());
-        }
-        if numbers.network.iter().any(|number| unknown(number, self.envelopes.len())) {
-            values.envelopes.tell(&mut self.envelopes, Arc::clone);
+    fn learn_messages(&mut self, models: &Models<'_, A, impl Clone + Sync, H>, numbers: &[u32]) {
+        let Patcher { values, ranks, .. } = &mut self.network;
+        models.envelopes.copy_up_to(numbers, values, Arc::unwrap_or_clone);
+        for envelope in &values[ranks.len()..] {
+            ranks.push(u16::from_be_bytes([models.end(envelope.src), models.end(envelope.dst)]));
         }
     }
-
-    fn show_cell(&mut self, id: usize, number: u32) {
-        let cell = &self.cells[number as usize];
-        let actor_state = cell.life.state().expect("an actor of a state that is judged has started").clone();
-        let crashed = matches!(cell.life, Life::Crashed(_));
-        let state = &mut self.state;
-        if id == self.processes.len() {
-            self.processes.push(number);
-            state.actor_states.push(actor_state);
-            state.crashed.push(crashed);
-            state.timers_set.push(cell.timers.clone());
-            state.random_choices.push(cell.choices.clone());
-            state.actor_storages.push(cell.storage.clone());
-            return;
-        }
-        let before = &self.cells[self.processes[id] as usize];
-        self.processes[id] = number;
-        state.actor_states[id] = actor_state;
-        state.crashed[id] = crashed;
-        // These seldom change, and most actors have none.
-        if before.timers != cell.timers {
-            state.timers_set[id] = cell.timers.clone();
-        }
-        if before.choices != cell.choices {
-            state.random_choices[id] = cell.choices.clone();
-        }
-        if before.storage != cell.storage {
-            state.actor_storages[id] = cell.storage.clone();
-        }
-    }
-
-    fn show_history(&mut self, values: &Values<'_, A, H>, number: u32) {
-        let kept = values.histories.get(number);
-        let history = self.shelf.take(number).unwrap_or_else(|| kept.history.clone());
-        let before = std::mem::replace(&mut self.state.history, history);
-        self.shelf.put(self.history, before);
-        self.history = number;
-        self.show_last(values, &kept);
-    }
-
-    fn show_last(&mut self, values: &Values<'_, A, H>, kept: &Kept<H>) {
-        if let Network::UnorderedDuplicating(_, last) = &mut self.state.network {
-            *last = kept.last.map(|number| (*values.envelopes.get(number)).clone());
-        }
-    }
-}
-
-/// The part of a state besides the actors and the messages in flight.
-#[derive(PartialEq, Hash)]
-pub(super) struct Kept<H> {
-    pub history: H,
-    /// The message that a duplicating network delivered last: stateright keeps it in the state.
-    pub last: Option<u32>,
-}
-
-/// The values behind the numbers of a state.
-pub(super) struct Values<'a, A: Shareable, H> {
-    pub cells: &'a Pool<CellOf<A>>,
-    pub envelopes: &'a Pool<Envelope<A::Msg>>,
-    pub histories: &'a Pool<Kept<H>>,
 }
