@@ -83,7 +83,7 @@ where
     }
     config.found = config.found.filter(|_| !may_be_empty);
     let label = process.shared_settings();
-    let builder = Node::builder(process.durable()).config(config).cluster_label(label);
+    let builder = Node::builder(process.durable()).config(config).cluster_label(label).throttle_peers();
     let builder = if may_be_empty { builder.replaceable() } else { builder };
     // Digests and signatures cover the encoding of these types, so like keys they must never change.
     let storage =

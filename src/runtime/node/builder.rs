@@ -14,6 +14,7 @@ use super::peers::Peers;
 use super::process::{Early, Process, Watcher};
 use super::run::{Progress, Run};
 use super::status::Told;
+use super::throttle::Throttle;
 use super::timers::{Durations, Override};
 use super::transport_source::{Named, OverTcp, TransportSource};
 use super::volatile::Volatile;
@@ -69,6 +70,7 @@ struct Parts<A: Module> {
     expected: usize,
     allows_restart: bool,
     is_replaceable: bool,
+    throttles_peers: bool,
     request_limit: u64,
     save_timeout: Option<Duration>,
     host: Option<(Arc<Members>, Policy)>,
@@ -89,6 +91,7 @@ impl<A: Module> Builder<A> {
             allows_restart: false,
             // Released programs start these nodes without a builder of their own.
             is_replaceable: TypeId::of::<A>() == TypeId::of::<crate::runtime::map_reduce::Process>(),
+            throttles_peers: false,
             request_limit: REQUEST_LIMIT,
             save_timeout: None,
             host: None,
@@ -173,6 +176,16 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// first starts on a directory.
     pub fn replaceable(mut self) -> Self {
         self.parts.is_replaceable = true;
+        self
+    }
+
+    /// Limits the time that a Byzantine peer can waste. [`pbft::open`](crate::runtime::pbft::open) enables this.
+    ///
+    /// A step is productive if it saves or indicates something. The other steps that one peer causes may take a
+    /// sixteenth of the elapsed time, plus half as long as all productive steps. Beyond that, its messages wait, and
+    /// those of other peers overtake them. The transport must bound the unhandled messages, as TCP does.
+    pub fn throttle_peers(mut self) -> Self {
+        self.parts.throttles_peers = true;
         self
     }
 
@@ -325,7 +338,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let started = if guards_restart && incarnation > 1 { can_restart(&actor, id) } else { Ok(()) }
             .and_then(|()| begin_record(&config, parts.scribe, &identity))
             .and_then(|tape| first_step(actor, &config, (tape, early), parts.durations, durable));
-        let process = match started {
+        let mut process = match started {
             Ok(process) => process.observe_state(parts.watcher),
             Err(error) => return committer.close().await.and(Err(error)),
         };
@@ -351,6 +364,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let supervise = |(members, policy)| Supervisor::start(members, policy, &config, incarnation, &peers, &counters);
         let supervisor = host.clone().map(supervise);
         let recovery = process.recovery.clone();
+        process.throttle = parts.throttles_peers.then(Throttle::new);
         let run = Run {
             process,
             limit: config.batch.get(),

@@ -94,6 +94,7 @@ mod recovery;
 mod run;
 mod status;
 mod suspension;
+mod throttle;
 mod timers;
 mod transport_source;
 mod volatile;

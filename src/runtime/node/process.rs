@@ -2,6 +2,7 @@
 //! in a batch.
 
 use super::recovery::Recovery;
+use super::throttle::{Throttle, transport_cost};
 use super::timers::{Durations, Timers};
 use crate::event::Module;
 use crate::random::Random;
@@ -48,6 +49,7 @@ pub(super) struct Process<A: Module> {
     /// The recording of the process, if enabled.
     pub tape: Option<Tape<A>>,
     pub recovery: Recovery,
+    pub throttle: Option<Throttle<A::Wire>>,
     early: Option<Early<A>>,
     watcher: Option<Watcher<A>>,
     /// Whether some indications may be released before the batch is durable, and the watcher has not seen their state.
@@ -76,6 +78,7 @@ impl<A: Module> Process<A> {
             tape,
             early,
             recovery: Recovery::default(),
+            throttle: None,
             watcher: None,
             unshown: false,
             timers: Timers::new(),
@@ -125,7 +128,13 @@ impl<A: Module> Process<A> {
             self.show();
         }
         let mut effects = Effects::none();
-        self.core.step_into(input, &mut effects)?;
+        if let (Some(throttle), Input::Wire { from, message }) = (&mut self.throttle, &input) {
+            let (started, from, received) = (Instant::now(), *from, transport_cost(message));
+            self.core.step_into(input, &mut effects)?;
+            throttle.charge(from, received + started.elapsed(), &effects);
+        } else {
+            self.core.step_into(input, &mut effects)?;
+        }
         if !effects.changes.is_empty() {
             // All timers of a step start at the same instant, read before arming because arming thousands takes a
             // while. It is read after the handler: measured from the handler's start, they would fire too early.
@@ -173,9 +182,9 @@ impl<A: Module> Process<A> {
         Ok(true)
     }
 
-    /// Returns the earliest deadline of a timer.
+    /// Returns the earliest deadline of a timer or a deferred message.
     pub fn deadline(&self) -> Option<Instant> {
-        self.timers.next()
+        self.timers.next().into_iter().chain(self.throttle.as_ref().and_then(Throttle::deadline)).min()
     }
 
     /// Returns the number of armed timers.

@@ -128,7 +128,7 @@ enum Woken<A: Module> {
     /// A message has arrived.
     Inbound,
     Ask(Ask<A::Request, A::Indication>),
-    /// A timer or a choice is due, or the transport may have room again.
+    /// A timer, a choice or a deferred message is due, or the transport may have room again.
     Due,
     Stop,
 }
@@ -240,7 +240,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         self.calls.keeps_abandoned = !self.indications.is_open();
         let takes_requests = !self.counters.is_congested();
         match woken {
-            Woken::Inbound => self.inbox.next().map_or(Ok(()), |letter| self.letter(letter))?,
+            Woken::Inbound => self.next_message().map_or(Ok(()), |letter| self.letter(letter))?,
             Woken::Ask(ask) => self.ask(ask)?,
             Woken::Due | Woken::Stop => {}
         }
@@ -256,13 +256,19 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
                 self.ask(ask)?;
                 idle = false;
             }
-            if let Some(letter) = self.inbox.next() {
+            if let Some(letter) = self.next_message() {
                 self.process.choose(self.limit)?;
                 self.letter(letter)?;
                 idle = false;
             }
         }
         Ok(())
+    }
+
+    fn next_message(&mut self) -> Option<Inbound<A::Wire>> {
+        let Some(throttle) = &mut self.process.throttle else { return self.inbox.next() };
+        let mut arrived = std::iter::from_fn(|| self.inbox.next()).take(self.limit);
+        throttle.release().or_else(|| arrived.find_map(|message| throttle.admit(message)))
     }
 
     fn letter(&mut self, letter: Inbound<A::Wire>) -> Result<(), Misuse> {
