@@ -2,25 +2,36 @@
 //! equality.
 
 use crate::puppet::{NETWORKS, Puppet, Puppets, Turn};
-use stateright::Model;
 use stateright::actor::{ActorModel, LossyNetwork};
-use std::collections::{HashMap, VecDeque};
+use stateright::{Expectation, Model};
+use std::collections::{BTreeMap, VecDeque};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::sync::RwLock;
 use synod::check::check;
 use synod::random::Random;
 
 /// Larger models take too long and are skipped.
 const STATES_MAX: usize = 1000;
 
+/// The states of the last exact count, by hash. A property cannot capture them.
+static STATES: RwLock<BTreeMap<u64, Vec<State>>> = RwLock::new(BTreeMap::new());
+
+type State = <Puppets<u8> as Model>::State;
+
+fn hash(state: &State) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one(state)
+}
+
 /// Counts the unique and generated states with stateright's steps, without trusting its hash.
 fn exact(model: &Puppets<u8>) -> Option<(u64, u64)> {
-    let mut found: HashMap<u64, Vec<_>> = HashMap::new();
+    let mut found = STATES.write().unwrap();
+    found.clear();
     let mut waiting = VecDeque::from(model.init_states());
     waiting.retain(|state| model.within_boundary(state));
     let (mut unique, mut generated) = (0, waiting.len() as u64);
     while let Some(state) = waiting.pop_front() {
         // The hash selects a bucket; equality decides.
-        let alike = found.entry(BuildHasherDefault::<DefaultHasher>::default().hash_one(&state)).or_default();
+        let alike = found.entry(hash(&state)).or_default();
         if alike.contains(&state) {
             continue;
         }
@@ -130,7 +141,10 @@ fn state_counts_match_an_exact_count() {
             // The initial state is outside the boundary.
             continue;
         }
-        let report = check(&model).threads(1 + seed as usize % 2).run();
+        let model = model.property(Expectation::Always, "is a state of stateright", |_, state| {
+            STATES.read().unwrap().get(&hash(state)).is_some_and(|alike| alike.contains(state))
+        });
+        let report = check(&model).threads(1 + seed as usize % 2).verified();
         assert_eq!((report.unique, report.generated), (unique, generated), "seed {seed}: {report}");
         compared += 1;
         large += u64::from(unique > 100);

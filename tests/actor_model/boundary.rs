@@ -1,6 +1,7 @@
 //! Boundaries: states outside them are not explored.
 
 use crate::puppet::{NETWORKS, Puppet, Puppets, counted, model};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use synod::check::check;
 
 /// Counts for ever.
@@ -37,4 +38,16 @@ fn a_panic_in_the_boundary_is_a_violation() {
 #[should_panic(expected = "excludes the initial state")]
 fn a_boundary_that_excludes_the_initial_state_is_refused() {
     check(&endless(0).within_boundary(|(), _| false)).run();
+}
+
+/// Each of the 1,024 subsets of ten messages is reached by five steps on average.
+#[test]
+fn the_boundary_is_not_evaluated_for_each_step() {
+    static CALLS: AtomicU64 = AtomicU64::new(0);
+    let receiver = Puppet::sending(Vec::from_iter((0..10).map(|message| (0, message))).leak());
+    let bounded = model([receiver.on_message(|it, _, _| _ = it.state.to_mut())], NETWORKS[0](vec![]))
+        .within_boundary(|(), _| CALLS.fetch_add(1, Relaxed) < u64::MAX);
+    let report = check(&bounded).threads(1).verified();
+    assert_eq!((report.unique, report.generated), (1_024, 5_121));
+    assert!(CALLS.load(Relaxed) < 3 * report.unique, "{CALLS:?}");
 }

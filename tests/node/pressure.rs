@@ -4,9 +4,12 @@ use crate::kept::Kept;
 use crate::puppet::{Do, Puppet, Said, spawn_request};
 use crate::wire::Wire;
 use crate::{soon, until};
+use std::borrow::Cow;
 use std::num::NonZeroUsize;
+use synod::event::{Emit, Event};
 use synod::runtime::node::Error;
 use synod::runtime::{Handle, Node};
+use synod::stateright::actor::{Actor, Id, Out};
 
 /// A node whose queues hold four each, and whose batches have one step.
 async fn narrow(wire: &Wire) -> Handle<Vec<Do>, Said> {
@@ -99,4 +102,39 @@ async fn several_streams_share_the_indications() {
     }
     words.sort_unstable();
     assert_eq!(words, (0..100).collect::<Vec<_>>());
+}
+
+struct Echo;
+
+impl Actor for Echo {
+    type Msg = Event<(), (), u64>;
+    type State = ();
+    type Storage = u64;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _: Id, _: &Option<u64>, _: &mut Out<Self>) {}
+
+    fn on_msg(&self, _: Id, _: &mut Cow<()>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        if let Event::Wire(number) = event {
+            out.wire(from, number);
+        }
+    }
+}
+
+/// On a paused clock, an echo costs only the estimate for its two messages: 10 µs of a burst of 100 ms.
+#[tokio::test(start_paused = true)]
+async fn a_flood_is_deferred_in_order_while_other_peers_are_served() {
+    let wire = Wire::new();
+    let builder = Node::builder(Echo).processes(3).transport(wire.clone()).store(Kept::new().store());
+    let _node = builder.throttle_peers().start().await.unwrap();
+    for number in 0..12_000 {
+        wire.arrives(1, number).await;
+    }
+    wire.arrives(2, 0).await;
+    until(|| wire.sent().len() == 12_001).await;
+    let sent = wire.sent();
+    let overtaking = sent.iter().position(|(to, ..)| *to == 2).unwrap();
+    assert!((9_000..11_000).contains(&overtaking), "{overtaking}");
+    assert!(sent.iter().filter(|(to, ..)| *to == 1).map(|(.., number)| *number).eq(0..12_000));
 }
