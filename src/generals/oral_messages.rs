@@ -18,7 +18,7 @@
 //! **Bad input**: the constructor returns an error if there are too many traitors for the number of generals. A report
 //! is ignored if it is late, is a duplicate, or has an invalid path.
 //!
-//! **Checked by** systems of three and four generals with one traitor, and of seven generals with two traitors that
+//! **Checked by** systems of three and four generals with one traitor; a test of seven with two traitors that
 //! send random orders; conformance of its steps to `tla/generals/OralMessages.tla`, and of the indications to
 //! `tla/generals/Generals.tla`; the harness `proofs/generals/oral_messages.rs`; and mutation testing.
 //! `docs/learn/runs/oral_messages.md` has counterexamples for the properties that it does not guarantee.

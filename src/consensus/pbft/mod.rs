@@ -23,8 +23,8 @@
 //!
 //! **Cost** of a batch: 2n(n-1) messages, three message delays and three saves at each durable replica, plus a request
 //! and n replies per client. A checkpoint copies and hashes the whole state. State transfer fetches the parts that
-//! differ, and finishes only if it outpaces the changes to the state. A Byzantine process can consume bandwidth and CPU
-//! time, and only the transport limits the size of a single command.
+//! differ, and finishes only if it outpaces the changes to the state. A Byzantine process can consume bandwidth, and
+//! CPU time unless the node throttles its peers. Only the transport limits the size of a single command.
 //!
 //! **Deviations.**
 //!
