@@ -1,4 +1,6 @@
 //! Sets `cfg(checkers)` if the library has its checkers. `synod-check` is empty by the same rule.
+//!
+//! A plain default feature would remove the checkers from existing users of `default-features = false`.
 
 use std::env;
 

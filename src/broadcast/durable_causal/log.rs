@@ -1,4 +1,6 @@
 //! The durable state of a process: snapshots, and the updates that are still retained.
+//!
+//! One save covers both, so they cannot disagree.
 
 use super::Snapshot;
 use crate::event::Data;

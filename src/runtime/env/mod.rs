@@ -5,6 +5,8 @@
 //!
 //! A simulation is deterministic only if the code in it uses nothing else. In particular, every `select!` must be
 //! `biased`, and no effect may depend on the order of a hash map.
+//!
+//! The scheduler is our own, because turmoil runs no threads and cannot run within a test's runtime.
 
 pub(super) mod fs;
 pub(super) mod net;

@@ -1,4 +1,6 @@
 //! The builder for properties and state constraints.
+//!
+//! The closure is passed in a second call, where the actor's types are known, so it needs no annotations.
 
 use super::System;
 use super::process::{EnvelopeOf, Process};

@@ -1,4 +1,11 @@
 //! The steps that are enabled in a state, and which of them must eventually happen.
+//!
+//! A crash inside a step is generated only where it differs from a crash before or after it: when a request or
+//! indications are lost, or when messages that need no save have already left. No property may rely on the other
+//! messages of a crashed process.
+//!
+//! A Byzantine message is delivered in the step that sends it, because its sender chooses the time anyway. The
+//! signatures that it may quote depend on the history, because the network may have dropped their messages.
 
 use super::fault::{CrashKind, Death};
 use super::global::{Cells, Duty, Enabled, Standing, StateIn, Step, StepIn};

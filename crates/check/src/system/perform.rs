@@ -1,4 +1,9 @@
 //! The effect of each step on a state.
+//!
+//! An ignored delivery consumes the message if the system has a liveness property. Otherwise fairness would deliver the
+//! message again when the receiver is ready, and hide that it arrived too early.
+//!
+//! Crash notifications are messages from each receiver to itself, so they need no step or fairness condition.
 
 use super::aged::Aged;
 use super::fault::{CrashKind, Death, Spent};

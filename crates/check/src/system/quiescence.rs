@@ -1,4 +1,7 @@
 //! Quiescence: states that no guaranteed step changes.
+//!
+//! On fair-loss links, periodic retransmissions must also change nothing when they arrive. So `finally` can show that
+//! retransmission succeeds under unlimited loss, without a step for each loss.
 
 use super::global::{Cells, Duty, Enabled, StateIn, Step};
 use super::rules::Rules;

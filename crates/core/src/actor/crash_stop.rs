@@ -7,6 +7,8 @@
 //! The declaration travels among the outputs of `on_start`, as the withdrawal of a random choice under a reserved key.
 //! So it passes through every composition of actors, and has no effect on a driver that does not know it. The checker
 //! ignores it: a system may still restart such an algorithm, to show what goes wrong.
+//!
+//! It is not a method of `Module`, because that trait has a blanket implementation.
 
 use stateright::actor::{Actor, Command, Id, Out};
 

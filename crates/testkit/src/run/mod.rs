@@ -1,4 +1,7 @@
 //! Runs with the picture of each process after each step. This is not a stable interface.
+//!
+//! Faults that a system does not model are numbered after its own steps, and a user's partition only withholds
+//! deliveries. Neither changes the system.
 
 mod moment;
 mod moves;

@@ -1,6 +1,8 @@
 //! Deltas between encoded values, for storage whose type cannot compute its own changes.
 //!
 //! As in rsync, a rolling hash finds the blocks of the old bytes among the new ones.
+//!
+//! `Builder::open` needs them, because requiring `Patch` there would break released programs.
 
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;

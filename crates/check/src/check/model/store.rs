@@ -3,6 +3,8 @@
 //! Every state has a [`Node`] with its hash and a predecessor. When a new state has the hash of one that was evicted,
 //! that one is recomputed from its nearest cached ancestor, and the two are compared. States that share a hash are
 //! never evicted, so a hash identifies an evicted state among its parent's successors.
+//!
+//! The cache grows until that is rare, so a model with many long cycles keeps most of its states whole.
 
 use super::index::{Index, Location, NONE, Node, NodeId, SHARDS};
 use crate::check::hash::Mix;

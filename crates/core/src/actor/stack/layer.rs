@@ -1,4 +1,6 @@
 //! Layers: algorithms that use another module.
+//!
+//! A layer names the requests and indications of that module, not its type, so it works on any such module.
 
 use super::Outputs;
 use crate::event::Data;

@@ -1,4 +1,6 @@
 //! The state and storage of a stack's two parts.
+//!
+//! The state shares the saved storage of both, because an actor saves all of its storage at once.
 
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;

@@ -2,6 +2,8 @@
 //!
 //! The steps come from the rules that the model checker uses, so a run obeys every fault budget and timing assumption,
 //! whatever the scheduler does. This code is compiled once, for all types of systems.
+//!
+//! The runs do not use the engine's cache, whose order of messages would make a run depend on the runs before it.
 
 mod application;
 mod branches;

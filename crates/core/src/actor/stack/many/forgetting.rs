@@ -2,6 +2,8 @@
 //!
 //! **Guarantees** those of [`Many`]. A forgotten instance behaves like a process that has crashed permanently: every
 //! event for its key is ignored, even after a restart. Starting it afresh would let an acceptor break its promises.
+//!
+//! It is a wrapper, so that the stored format of [`Many`] is the same without it.
 
 use super::{Instance, Keyed, Many, StateOf, Stored};
 use crate::event::{Data, Event};
