@@ -1,7 +1,7 @@
 //! An in-memory test cluster, driven manually: the test makes each request and decides which messages are delivered.
 //!
-//! Use it for a single run that is too long for model checking. A timer fires whenever the test says so, whether or not
-//! it is set.
+//! Use it to try an algorithm, or for a single run that is too long for model checking. [`Cluster::settle`] delivers
+//! messages, [`Cluster::run_for`] also lets time pass, and [`Cluster::told`] has each process's indications.
 //!
 //! ```
 //! use synod::broadcast::{Broadcast, eager::Eager};
@@ -15,20 +15,27 @@
 
 #![doc(alias("test cluster"))]
 
+mod schedule;
 #[doc(hidden)]
 pub mod transcript;
 
 use crate::event::{Event, Module};
 use crate::step::{self, Effects, Input, InputOf};
+use schedule::Schedule;
 use stateright::actor::{Id, Out};
 use std::borrow::Cow;
 use std::collections::VecDeque;
+use std::panic::AssertUnwindSafe;
+use std::time::Duration;
 
 /// A single process. Its methods panic if the actor [violates the contract](step::Misuse).
 pub struct Process<A: Module> {
     actor: A,
     id: Id,
     processes: usize,
+    is_down: bool,
+    /// Wrapped so that `Unpin` and `UnwindSafe` do not depend on the types of timers and choices.
+    schedule: Box<AssertUnwindSafe<Schedule<A::Timer, A::Random>>>,
     /// The state.
     pub state: A::State,
     /// The value that was saved last.
@@ -39,17 +46,20 @@ impl<A: Module> Process<A> {
     /// Starts process `id` in a group of size `processes`. Messages and indications emitted at startup are discarded.
     pub fn new(actor: A, id: usize, processes: usize) -> Self {
         let (state, effects) = step::start(&actor, Id::from(id), processes, &None).expect(CONTRACT);
-        Process { actor, id: Id::from(id), processes, state, storage: effects.saved }
+        let mut schedule = Box::new(AssertUnwindSafe(Schedule::new(id, processes)));
+        schedule.apply(&effects.changes);
+        Process { actor, id: Id::from(id), processes, is_down: false, schedule, state, storage: effects.saved }
     }
 
     /// Takes a step.
     pub fn step(&mut self, input: InputOf<A>) -> Effects<A> {
+        self.schedule.consume(&input);
         let (mut effects, mut room) = (Effects::none(), step::Room::default());
         let advance = |state: &mut Cow<_>| {
             step::advance(&self.actor, self.id, self.processes, state, input, &mut effects, &mut room)
         };
         step::in_place(&mut self.state, advance).expect(CONTRACT);
-        self.keep_saved(effects)
+        self.remember(effects)
     }
 
     /// Handles a request.
@@ -66,11 +76,13 @@ impl<A: Module> Process<A> {
     pub fn restart(&mut self) -> Effects<A> {
         let (state, effects) = step::start(&self.actor, self.id, self.processes, &self.storage).expect(CONTRACT);
         self.state = state;
-        self.keep_saved(effects)
+        self.schedule.clear();
+        self.remember(effects)
     }
 
-    fn keep_saved(&mut self, effects: Effects<A>) -> Effects<A> {
+    fn remember(&mut self, effects: Effects<A>) -> Effects<A> {
         self.storage = effects.saved.clone().or(self.storage.take());
+        self.schedule.apply(&effects.changes);
         effects
     }
 }
@@ -104,13 +116,21 @@ impl<A: Module> Cluster<A> {
         self.act(id, |process| process.request(request));
     }
 
-    /// Fires a timer of a process.
+    /// Fires a timer of a process, whether or not it is set.
     pub fn timeout(&mut self, id: usize, timer: A::Timer) {
         self.act(id, |process| process.step(Input::Timeout(timer)));
     }
 
-    /// Crashes a process and restarts it from its storage.
+    /// Crashes a process. It ignores every input until it is [restarted](Self::restart), but the messages that it has
+    /// sent stay in flight.
+    pub fn crash(&mut self, id: usize) {
+        self.processes[id].is_down = true;
+        self.processes[id].schedule.clear();
+    }
+
+    /// Restarts a process from its storage, after crashing it if it is up.
     pub fn restart(&mut self, id: usize) {
+        self.processes[id].is_down = false;
         self.act(id, Process::restart);
     }
 
@@ -138,9 +158,53 @@ impl<A: Module> Cluster<A> {
         delivered
     }
 
+    /// Lets `duration` pass in simulated time: delivers messages without delay, fires the timers that expire, and makes
+    /// random choices.
+    ///
+    /// The run is deterministic. A timer with a range of delays expires earlier at a process with a lower ID, and no
+    /// timer takes less than a microsecond. The call does not return if messages cause further messages forever.
+    ///
+    /// ```
+    /// use std::time::Duration;
+    /// use synod::by_hand::Cluster;
+    /// use synod::link::{Send, stubborn::StubbornLinks};
+    ///
+    /// let second = Duration::from_secs(1);
+    /// let mut cluster = Cluster::new(vec![StubbornLinks::new().interval(second..2 * second); 2]);
+    /// cluster.request(0, Send { to: 1.into(), message: "every second" });
+    /// cluster.request(1, Send { to: 0.into(), message: "every 1.5 seconds" });
+    /// cluster.run_for(3 * second);
+    /// assert_eq!([cluster.told[1].len(), cluster.told[0].len()], [4, 3]);
+    /// cluster.crash(0); // It neither sends nor receives.
+    /// cluster.run_for(3 * second);
+    /// assert_eq!([cluster.told[1].len(), cluster.told[0].len()], [4, 3]);
+    /// ```
+    pub fn run_for(&mut self, mut duration: Duration) {
+        loop {
+            self.settle();
+            for id in 0..self.processes.len() {
+                while let Some(input) = self.processes[id].schedule.due() {
+                    self.act(id, |process| process.step(input));
+                }
+            }
+            if self.in_flight.is_empty() {
+                if duration.is_zero() {
+                    return;
+                }
+                let delays = self.processes.iter().filter_map(|process| process.schedule.next_delay());
+                let elapsed = delays.fold(duration, Duration::min);
+                self.processes.iter_mut().for_each(|process| process.schedule.advance(elapsed));
+                duration -= elapsed;
+            }
+        }
+    }
+
     /// Runs `step` on process `id`, then queues the messages and records the indications that it returns. Use it to
     /// supply any input, or to inspect the [`Effects`] of a step.
     pub fn act(&mut self, id: usize, step: impl FnOnce(&mut Process<A>) -> Effects<A>) {
+        if self.processes[id].is_down {
+            return;
+        }
         let effects = step(&mut self.processes[id]);
         self.in_flight.extend(effects.sent.into_iter().map(|(to, message)| (id, usize::from(to), message)));
         self.told[id].extend(effects.indications);
