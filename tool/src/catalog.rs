@@ -22,6 +22,7 @@ pub struct Catalog {
 
 /// What a program adds to the Explorer and to its lessons.
 #[derive(Clone, Copy)]
+#[non_exhaustive]
 pub struct Course {
     /// Adds an algorithm's playground, its labels, and the mutants of its lessons.
     pub extend: fn(synod_testkit::Algorithm) -> synod_testkit::Algorithm,
@@ -29,6 +30,17 @@ pub struct Course {
     pub topics: fn() -> Vec<(String, Vec<(String, Option<String>)>)>,
     /// Returns the text of a file that a lesson links to.
     pub source: fn(&str) -> Option<&'static str>,
+}
+
+impl Course {
+    /// Creates a course from its fields.
+    pub fn new(
+        extend: fn(synod_testkit::Algorithm) -> synod_testkit::Algorithm,
+        topics: fn() -> Vec<(String, Vec<(String, Option<String>)>)>,
+        source: fn(&str) -> Option<&'static str>,
+    ) -> Self {
+        Course { extend, topics, source }
+    }
 }
 
 static CATALOG: OnceLock<Catalog> = OnceLock::new();

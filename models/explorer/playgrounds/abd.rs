@@ -1,6 +1,6 @@
 //! ABD: one register that every process reads and writes.
 
-use super::{playground, with_latency};
+use super::playground;
 use crate::host::{self, Application, Context, Hint, IndicationOf};
 use synod::quorum::Majority;
 use synod::register::{Indication, Request, abd::Abd};
@@ -23,11 +23,8 @@ impl Application for Client {
     type Memory = ();
     type Packet = ();
 
-    const PLAYGROUND: Playground = Playground {
-        examples: &[("write 1", "writes the register"), ("read", "reads it")],
-        has_reliable_links: true,
-        ..with_latency(10)
-    };
+    const PLAYGROUND: Playground =
+        Playground::new(10, &[("write 1", "writes the register"), ("read", "reads it")]).reliable_links();
 
     fn actor(&self) -> &Self::Actor {
         &self.0

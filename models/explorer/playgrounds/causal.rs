@@ -1,6 +1,6 @@
 //! Causal broadcast: a chat.
 
-use super::{playground, with_latency};
+use super::playground;
 use crate::host::{self, Application, Context, Hint, IndicationOf};
 use synod::broadcast::{
     Broadcast,
@@ -28,8 +28,7 @@ impl Application for Chat {
     type Memory = ();
     type Packet = ();
 
-    const PLAYGROUND: Playground =
-        Playground { examples: &[("send hello", "broadcasts a text")], has_reliable_links: true, ..with_latency(10) };
+    const PLAYGROUND: Playground = Playground::new(10, &[("send hello", "broadcasts a text")]).reliable_links();
 
     fn actor(&self) -> &Self::Actor {
         &self.0

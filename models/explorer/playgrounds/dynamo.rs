@@ -1,6 +1,6 @@
 //! Dynamo: every write first reads its key, to get the context. A value is a set of words, such as a shopping cart.
 
-use super::{SPARES, playground, process, with_latency};
+use super::{SPARES, playground, process};
 use crate::host::{self, Application, Context, Hint, IndicationOf, StateOf};
 use std::collections::BTreeSet;
 use synod::merkle::digest;
@@ -61,8 +61,9 @@ impl Application for Node {
     type Memory = ();
     type Packet = ();
 
-    const PLAYGROUND: Playground = Playground {
-        examples: &[
+    const PLAYGROUND: Playground = Playground::new(
+        60,
+        &[
             ("put x 1", "replaces the values that a read finds"),
             ("get x", "returns all siblings"),
             ("add cart milk", "adds an item to the union of the siblings"),
@@ -70,9 +71,8 @@ impl Application for Node {
             ("join", "adds a node"),
             ("leave p1", "removes a node"),
         ],
-        background: &["Gossip", "Alive", "AntiEntropy", "Compare", "Diverged", "Release"],
-        ..with_latency(60)
-    };
+    )
+    .background(&["Gossip", "Alive", "AntiEntropy", "Compare", "Diverged", "Release"]);
 
     fn actor(&self) -> &Self::Actor {
         &self.0

@@ -1,7 +1,7 @@
 //! Raft and Multi-Paxos: a key-value store. Any server takes a request, and waits until it knows a leader.
 
 use super::store::{self, GET, PUT, Store};
-use super::{SPARES, playground, process, with_latency};
+use super::{SPARES, playground, process};
 use crate::host::{self, Application, Context, Hint, IndicationOf};
 use synod::consensus::multi_paxos::MultiPaxos;
 use synod::consensus::raft::{self, Configuration, HEARTBEAT_INTERVAL, Indication, Raft, Refusal, Request};
@@ -74,11 +74,8 @@ impl<L: Log> Application for Server<L> {
     type Memory = Vec<u64>;
     type Packet = ();
 
-    const PLAYGROUND: Playground = Playground {
-        examples: L::EXAMPLES,
-        background: &["Heartbeat", "Appended", "Accepted", "Tick"],
-        ..with_latency(10)
-    };
+    const PLAYGROUND: Playground =
+        Playground::new(10, L::EXAMPLES).background(&["Heartbeat", "Appended", "Accepted", "Tick"]);
 
     fn actor(&self) -> &Self::Actor {
         &self.0

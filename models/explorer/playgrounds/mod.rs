@@ -13,11 +13,9 @@ pub mod text;
 pub mod two_phase;
 
 use crate::host::{Application, Hint, Host, StateOf};
-use std::time::Duration;
 use synod::stateright::actor::Id;
 use synod::system::{AnySystem, Parameter, System};
 use synod_models::Case;
-use synod_models::run::Playground;
 use synod_models::view::{Picture, Process};
 
 /// The role of a process that has not been added yet, and that the Explorer hides.
@@ -25,18 +23,6 @@ const SPARE: &str = "spare";
 
 /// The number of processes that a user can add.
 const SPARES: usize = 3;
-
-/// Returns the settings for a network with this latency in milliseconds.
-const fn with_latency(latency: u64) -> Playground {
-    Playground {
-        latency: Duration::from_millis(latency),
-        has_reliable_links: false,
-        has_clocks: false,
-        examples: &[],
-        corruption: None,
-        background: &[],
-    }
-}
 
 fn playground<A: Application, const N: usize>(
     about: &'static str,

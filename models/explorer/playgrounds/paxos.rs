@@ -1,6 +1,6 @@
 //! Paxos: one decision, with proposers that retry.
 
-use super::{playground, with_latency};
+use super::playground;
 use crate::host::{self, Application, Context, Hint, IndicationOf};
 use std::time::Duration;
 use synod::consensus::{Propose, paxos::Paxos, proposal_retry::ProposalRetry};
@@ -30,7 +30,7 @@ impl Application for Proposer {
     type Memory = Vec<u64>;
     type Packet = ();
 
-    const PLAYGROUND: Playground = Playground { examples: &[("propose red", "proposes a value")], ..with_latency(10) };
+    const PLAYGROUND: Playground = Playground::new(10, &[("propose red", "proposes a value")]);
 
     fn actor(&self) -> &Self::Actor {
         &self.0

@@ -1,7 +1,7 @@
 //! PBFT: a key-value store with one client, and replicas that the user can make lie.
 
+use super::playground;
 use super::store::{self, GET, PUT, Store};
-use super::{playground, with_latency};
 use crate::host::{self, Application, Context, Hint, IndicationOf};
 use synod::consensus::pbft::message::{Content, Message, Signed, Vote};
 use synod::consensus::pbft::{DurablePbft, Pbft, Storage};
@@ -40,12 +40,10 @@ impl Application for Node {
     type Memory = bool;
     type Packet = ();
 
-    const PLAYGROUND: Playground = Playground {
-        examples: &[PUT, GET, ("lie", "makes a replica equivocate, and falsify its votes and replies")],
-        corruption: Some("lie"),
-        background: &["Status", "Throttle"],
-        ..with_latency(20)
-    };
+    const PLAYGROUND: Playground =
+        Playground::new(20, &[PUT, GET, ("lie", "makes a replica equivocate, and falsify its votes and replies")])
+            .corruption("lie")
+            .background(&["Status", "Throttle"]);
 
     fn actor(&self) -> &Self::Actor {
         &self.0

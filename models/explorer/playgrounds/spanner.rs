@@ -1,6 +1,6 @@
 //! Spanner: shards on Raft, two clients, and clocks whose error is large enough to watch commit wait.
 
-use super::{playground, with_latency};
+use super::playground;
 use crate::host::{self, Application, Context, Hint, IndicationOf, StateOf};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -83,17 +83,17 @@ impl Application for Node {
     type Memory = Memory;
     type Packet = ();
 
-    const PLAYGROUND: Playground = Playground {
-        examples: &[
+    const PLAYGROUND: Playground = Playground::new(
+        10,
+        &[
             ("put x 1", "writes a key"),
             ("put x 5 y 5", "writes two shards atomically"),
             ("add x -1 y 1", "locks, reads and changes keys"),
             ("get x y", "reads a snapshot without locks"),
         ],
-        has_clocks: true,
-        background: &["Heartbeat", "Append", "Clock", "Tick"],
-        ..with_latency(10)
-    };
+    )
+    .clocks()
+    .background(&["Heartbeat", "Append", "Clock", "Tick"]);
 
     fn actor(&self) -> &Self::Actor {
         &self.0

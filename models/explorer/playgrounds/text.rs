@@ -1,6 +1,6 @@
 //! The text CRDT: a shared line of text.
 
-use super::{playground, with_latency};
+use super::playground;
 use crate::host::{self, Application, Context, Hint, IndicationOf};
 use synod::broadcast::durable_causal::DurableCausal;
 use synod::crdt::{
@@ -29,16 +29,16 @@ impl Application for Editor {
     type Memory = ();
     type Packet = ();
 
-    const PLAYGROUND: Playground = Playground {
-        examples: &[
+    const PLAYGROUND: Playground = Playground::new(
+        40,
+        &[
             ("append hello", "types at the end"),
             ("insert 0 oh", "types at an index"),
             ("delete 0 2", "deletes two characters at index 0"),
             ("read", "returns the text"),
         ],
-        background: &["Ask"],
-        ..with_latency(40)
-    };
+    )
+    .background(&["Ask"]);
 
     fn actor(&self) -> &Self::Actor {
         &self.0

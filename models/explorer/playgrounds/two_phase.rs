@@ -1,6 +1,6 @@
 //! Two-phase commit: p0 coordinates, and each participant votes as the user has set.
 
-use super::{playground, with_latency};
+use super::playground;
 use crate::host::{self, Application, Context, Hint, IndicationOf};
 use std::time::Duration;
 use synod::commit::{Decision, Indication, Request, Vote, two_phase::TwoPhase};
@@ -28,14 +28,14 @@ impl Application for Database {
     type Memory = bool;
     type Packet = ();
 
-    const PLAYGROUND: Playground = Playground {
-        examples: &[
+    const PLAYGROUND: Playground = Playground::new(
+        60,
+        &[
             ("commit", "starts a transaction at p0"),
             ("vote no", "sets the votes of a participant"),
             ("vote yes", "restores them"),
         ],
-        ..with_latency(60)
-    };
+    );
 
     fn actor(&self) -> &Self::Actor {
         &self.0

@@ -8,6 +8,7 @@ pub const HINT: &str = "hint: ";
 
 /// The settings of a playground. Its actor takes [`Input`], and each of its indications prints as a sentence.
 #[derive(Clone, Copy, Default)]
+#[non_exhaustive]
 pub struct Playground {
     /// The least delay of a message.
     pub latency: Duration,
@@ -21,6 +22,29 @@ pub struct Playground {
     pub corruption: Option<&'static str>,
     /// The beginnings of the labels of periodic messages and timers, which are drawn less prominently.
     pub background: &'static [&'static str],
+}
+
+impl Playground {
+    pub const fn new(latency_ms: u64, examples: &'static [(&'static str, &'static str)]) -> Self {
+        let latency = Duration::from_millis(latency_ms);
+        Self { latency, has_reliable_links: false, has_clocks: false, examples, corruption: None, background: &[] }
+    }
+
+    pub const fn reliable_links(self) -> Self {
+        Self { has_reliable_links: true, ..self }
+    }
+
+    pub const fn clocks(self) -> Self {
+        Self { has_clocks: true, ..self }
+    }
+
+    pub const fn corruption(self, line: &'static str) -> Self {
+        Self { corruption: Some(line), ..self }
+    }
+
+    pub const fn background(self, background: &'static [&'static str]) -> Self {
+        Self { background, ..self }
+    }
 }
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -3,7 +3,7 @@
 mod client;
 mod disk;
 
-use super::{playground, with_latency};
+use super::playground;
 use crate::host::{self, Application, Context, Hint, IndicationOf, StateOf};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -93,17 +93,17 @@ impl Application for Node {
     type Memory = Memory;
     type Packet = Packet;
 
-    const PLAYGROUND: Playground = Playground {
-        examples: &[
+    const PLAYGROUND: Playground = Playground::new(
+        200,
+        &[
             ("append /log hello", "appends a record, and creates the file if necessary"),
             ("read /log", "reads it from one replica"),
             ("list", "lists the files"),
             ("delete /log", "deletes a file"),
         ],
-        has_clocks: true,
-        background: &["Heartbeat", "Tick", "()"],
-        ..with_latency(200)
-    };
+    )
+    .clocks()
+    .background(&["Heartbeat", "Tick", "()"]);
 
     fn actor(&self) -> &Self::Actor {
         &self.0
