@@ -65,6 +65,20 @@ impl Interface {
         before.in_terms_of(before).into_iter().filter_map(broken).chain(self.split_types(before)).collect()
     }
 
+    /// Returns the definitions of the structs that none of `releases` has, and that could never gain a field because
+    /// they are exhaustive and all their fields are public.
+    pub fn new_closed_structs(&self, releases: &[&Interface]) -> BTreeSet<&String> {
+        let closed = self.items.iter().filter(|(signature, fields)| {
+            signature.contains("pub struct ") && fields.as_ref().is_some_and(|fields| !fields.is_empty())
+        });
+        let mut new = BTreeSet::from_iter(closed.filter_map(|(it, _)| self.definitions.get(declared_type(it)?)));
+        let released = releases.iter().flat_map(|release| release.definitions.keys());
+        for definition in released.filter_map(|path| self.definitions.get(path)) {
+            new.remove(definition);
+        }
+        new
+    }
+
     /// Returns a line for each public path that no longer names the same type as another one.
     fn split_types(&self, before: &Interface) -> impl Iterator<Item = String> {
         let mut first = BTreeMap::new();

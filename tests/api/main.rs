@@ -3,6 +3,8 @@
 //! `cargo run -p synod-api -- COMMIT...` prints each break and exits with 1 if there is one. Re-exports are followed
 //! into other packages of the workspace, so an item may move between packages as long as it keeps its public paths.
 //! `--selection=NAME`, which may be repeated, limits the comparison to some selections.
+//!
+//! A new exhaustive struct whose fields are all public also fails the check, because any later field would be a break.
 
 mod interface;
 mod merge;
@@ -107,6 +109,11 @@ fn count_breaks(commits: &[String], selections: &[&Selection]) -> Result<usize> 
             println!("  {} breaks and {compatible} compatible changes among {items} items of {commit}", breaks.len());
             breaks.iter().for_each(|line| println!("    {line}"));
             count += breaks.len();
+        }
+        let released = Vec::from_iter(releases.iter().filter_map(|release| release[index].1.as_ref()));
+        for path in now.new_closed_structs(&released) {
+            println!("  new struct {path} could never gain a field: make one private, or add #[non_exhaustive]");
+            count += 1;
         }
     }
     Ok(count)

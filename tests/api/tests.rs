@@ -25,14 +25,18 @@ fn write_workspace(directory: &Path, sources: Sources) {
         .unwrap();
 }
 
-/// Compares two checkouts that share a target directory. Both are older than anything that is built in it.
-fn breaks_in(selection: &Selection, before: Sources, after: Sources) -> Vec<String> {
+/// Documents two checkouts that share a target directory. Both are older than anything that is built in it.
+fn interfaces(selection: &Selection, before: Sources, after: Sources) -> [Interface; 2] {
     let directory = tempfile::tempdir().unwrap();
     let checkouts = [("before", before), ("after", after)].map(|(name, sources)| {
         write_workspace(&directory.path().join(name), sources);
         Workspace::open(&directory.path().join(name), &directory.path().join("target")).unwrap()
     });
-    let [before, after] = checkouts.map(|checkout| checkout.document(selection).unwrap().1.unwrap());
+    checkouts.map(|checkout| checkout.document(selection).unwrap().1.unwrap())
+}
+
+fn breaks_in(selection: &Selection, before: Sources, after: Sources) -> Vec<String> {
+    let [before, after] = interfaces(selection, before, after);
     after.breaks_of(&before)
 }
 
@@ -132,6 +136,17 @@ fn compatible_changes_pass() {
         ),
     ];
     assert_eq!(breaks(&changes), [[""; 0]; 2]);
+}
+
+#[test]
+fn a_new_struct_must_be_able_to_gain_a_field() {
+    let before = "pub struct Kept { pub a: u8 } pub struct Former { pub a: u8 }";
+    let after = "
+        pub struct Kept { pub a: u8 } pub struct Renamed { pub a: u8 } #[deprecated] pub type Former = Renamed;
+        pub struct Named<T> { pub a: T } pub struct Tuple(pub u8);
+        pub struct Unit; pub struct Private { pub a: u8, b: u8 } #[non_exhaustive] pub struct Open { pub a: u8 }";
+    let [before, after] = interfaces(&SAMPLE, ["", "", before], ["", "", after]);
+    assert_eq!(Vec::from_iter(after.new_closed_structs(&[&before])), ["sample::Named", "sample::Tuple"]);
 }
 
 const WHOLE: &str = "
