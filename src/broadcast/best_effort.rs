@@ -1,5 +1,19 @@
 //! Best-effort broadcast: the sender sends the message directly to every process.
 //!
+//! Use it where senders do not crash, or as the base of a stronger broadcast.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, Deliver, best_effort::BestEffort};
+//! use synod::by_hand::Cluster;
+//!
+//! let mut cluster = Cluster::new(vec![BestEffort::new(3); 3]);
+//! cluster.request(0, Broadcast("tea"));
+//! cluster.crash(0);
+//! cluster.settle_but(|_, to| to == 2); // The crash interrupts the broadcast.
+//! assert_eq!(cluster.told[1], [Deliver { sender: 0.into(), payload: "tea" }]);
+//! assert_eq!(cluster.told[2], []);
+//! ```
+//!
 //! **Guarantees** validity, no duplication and no creation. It does not guarantee agreement: a sender that crashes
 //! during a broadcast may reach only some processes.
 //!

@@ -1,6 +1,19 @@
 //! Bracha's reliable broadcast (double echo): correct processes deliver the same messages, even if the sender is
 //! Byzantine.
 //!
+//! Use it when a sender may give different payloads to different processes.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, Deliver, bracha::Bracha};
+//! use synod::{by_hand::Cluster, quorum::Byzantine};
+//!
+//! let mut cluster = Cluster::new(vec![Bracha::new(Byzantine::new(4, 1)?); 4]);
+//! cluster.request(0, Broadcast("attack"));
+//! cluster.settle_but(|from, _| from == 3);
+//! assert_eq!(cluster.told[1], [Deliver { sender: 0.into(), payload: "attack" }]);
+//! # Ok::<(), synod::quorum::QuorumError>(())
+//! ```
+//!
 //! A process echoes the first payload that the sender gives it. It announces that it is *ready* for a payload once more
 //! than (n+f)/2 processes have echoed it, or f+1 are ready. It delivers once 2f+1 are ready.
 //!
@@ -27,17 +40,6 @@
 //! **Checked by** systems of four processes, with a Byzantine sender or receiver; conformance of its steps to
 //! `tla/broadcast/Bracha.tla`; the harness `proofs/broadcast/bracha.rs`; and mutation testing.
 //! `docs/learn/runs/bracha.md` has the counterexamples for n = 3f.
-//!
-//! ```
-//! use synod::broadcast::{Broadcast, Deliver, bracha::Bracha};
-//! use synod::{by_hand::Cluster, quorum::Byzantine};
-//!
-//! let mut cluster = Cluster::new(vec![Bracha::new(Byzantine::new(4, 1)?); 4]);
-//! cluster.request(0, Broadcast("attack"));
-//! cluster.settle_but(|from, _| from == 3);
-//! assert_eq!(cluster.told[1], [Deliver { sender: 0.into(), payload: "attack" }]);
-//! # Ok::<(), synod::quorum::QuorumError>(())
-//! ```
 
 #![doc(alias("Byzantine reliable broadcast", "BRB", "double echo"))]
 

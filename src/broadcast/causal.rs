@@ -1,6 +1,21 @@
 //! Causal broadcast with vector clocks, as a layer on any broadcast: if one message happened before another, it is
 //! delivered first.
 //!
+//! Use it when an effect must not appear before its cause, such as an answer before its question.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, causal::Causal, eager::Eager};
+//! use synod::{by_hand::Cluster, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(Causal::new(), Eager::new(3)); 3]);
+//! cluster.request(0, Broadcast("question"));
+//! cluster.deliver(0); // Only process 1 has received the question.
+//! cluster.request(1, Broadcast("answer"));
+//! cluster.in_flight.make_contiguous().reverse(); // The answer overtakes it.
+//! cluster.settle();
+//! assert!(cluster.told[2].iter().map(|delivery| delivery.payload).eq(["question", "answer"]));
+//! ```
+//!
 //! A message happened before every later broadcast of its sender, and before every broadcast that a process makes after
 //! delivering it. The relation is transitive.
 //!

@@ -1,6 +1,22 @@
 //! Consensus-based total order broadcast, as a layer on a broadcast and any consensus: each round of consensus decides
 //! the next batch of messages.
 //!
+//! Use it to get a common order from any consensus algorithm.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, consensus_broadcast::ConsensusBroadcast, eager::Eager};
+//! use synod::stack::{Both, Many, Stack};
+//! use synod::{by_hand::Cluster, consensus::arbiter::Arbiter};
+//!
+//! let below = Both::new(Eager::new(3), Many::new(Arbiter::new(3)).forgetting());
+//! let mut cluster = Cluster::new(vec![Stack::new(ConsensusBroadcast::new(3), below); 3]);
+//! cluster.request(1, Broadcast("tea"));
+//! cluster.request(2, Broadcast("coffee"));
+//! cluster.settle();
+//! assert_eq!(cluster.told[1].len(), 2);
+//! assert_eq!(cluster.told[1], cluster.told[2]); // Both senders deliver in the same order.
+//! ```
+//!
 //! **Guarantees** no duplication, no creation and total order. While the consensus below terminates, it also guarantees
 //! validity and uniform agreement. On a FIFO broadcast it also guarantees FIFO order.
 //!

@@ -1,5 +1,18 @@
 //! Eager reliable broadcast: a process that receives a message for the first time relays it to all others.
 //!
+//! Use it when all correct processes must get a message, or none, even if its sender crashes.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, Deliver, eager::Eager};
+//! use synod::by_hand::Cluster;
+//!
+//! let mut cluster = Cluster::new(vec![Eager::new(3); 3]);
+//! cluster.request(0, Broadcast("tea"));
+//! cluster.crash(0);
+//! cluster.settle_but(|from, to| (from, to) == (0, 2)); // The sender reaches only process 1, which relays.
+//! assert_eq!(cluster.told[2], [Deliver { sender: 0.into(), payload: "tea" }]);
+//! ```
+//!
 //! **Guarantees** validity, no duplication, no creation, and agreement among correct processes. It does not guarantee
 //! uniform agreement: a process may deliver a message and crash before any of its relays arrives.
 //!

@@ -1,6 +1,20 @@
 //! FIFO broadcast, as a layer on any broadcast: the messages of each sender are delivered in the order in which it
 //! broadcast them.
 //!
+//! Use it when a message depends only on earlier ones of the same sender.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, eager::Eager, fifo::Fifo};
+//! use synod::{by_hand::Cluster, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(Fifo::new(), Eager::new(3)); 3]);
+//! cluster.request(0, Broadcast("first"));
+//! cluster.request(0, Broadcast("second"));
+//! cluster.in_flight.make_contiguous().reverse(); // The network reorders them.
+//! cluster.settle();
+//! assert!(cluster.told[2].iter().map(|delivery| delivery.payload).eq(["first", "second"]));
+//! ```
+//!
 //! **Guarantees** FIFO order: a process delivers a message only after all earlier messages of the same sender. The
 //! layer preserves the validity, no duplication, no creation, agreement and uniform agreement of the broadcast below.
 //! If the broadcast below delivers a message twice, the layer delivers it once.

@@ -1,6 +1,20 @@
 //! Causal broadcast by full history ("no-waiting" causal broadcast), as a layer on any broadcast: each message carries
 //! all messages that happened before it, so a receiver never waits for one.
 //!
+//! It shows that causal order needs no buffering if messages may grow without bound.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, best_effort::BestEffort, full_history::FullHistory};
+//! use synod::{by_hand::Cluster, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(FullHistory::new(), BestEffort::new(3)); 3]);
+//! cluster.request(0, Broadcast("question"));
+//! cluster.settle_but(|_, to| to == 2); // Process 2 misses the question, but the answer carries it.
+//! cluster.request(1, Broadcast("answer"));
+//! cluster.settle();
+//! assert!(cluster.told[2].iter().map(|delivery| delivery.payload).eq(["question", "answer"]));
+//! ```
+//!
 //! **Guarantees** causal order, no duplication and no creation. The layer preserves the validity, agreement and uniform
 //! agreement of the broadcast below. Unlike [`causal`](crate::broadcast::causal), it preserves validity even if that
 //! broadcast lacks agreement.

@@ -1,5 +1,19 @@
 //! Gossip (epidemic broadcast): a process that receives a message for the first time forwards it to a few random peers.
 //!
+//! Use it to reach most of a large group with few messages per process.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::broadcast::{Broadcast, gossip::Gossip};
+//! use synod::by_hand::Cluster;
+//!
+//! let mut cluster = Cluster::new(vec![Gossip::new(20, 3); 20]); // Each process forwards to three peers.
+//! cluster.request(0, Broadcast("rumor"));
+//! cluster.run_for(Duration::from_secs(1));
+//! let reached = cluster.told.iter().filter(|deliveries| !deliveries.is_empty()).count();
+//! assert!(reached >= 15);
+//! ```
+//!
 //! **Guarantees** no duplication and no creation. Validity and agreement hold only with a probability, because a
 //! process may never be chosen. The probability that all processes deliver a message depends on their number and on the
 //! fanout. With four processes and a fanout of two, it is 8/9 without crashes, and 4/9 if a process other than the

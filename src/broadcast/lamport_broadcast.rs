@@ -1,6 +1,20 @@
 //! Total order broadcast with Lamport timestamps: each message carries the logical time of its broadcast, every process
 //! acknowledges it to all others, and all deliver in timestamp order.
 //!
+//! Use it for a common order without a leader, where no process crashes.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, lamport_broadcast::LamportBroadcast};
+//! use synod::by_hand::Cluster;
+//!
+//! let mut cluster = Cluster::new(vec![LamportBroadcast::new(3); 3]);
+//! cluster.request(1, Broadcast("tea"));
+//! cluster.request(2, Broadcast("coffee"));
+//! cluster.settle();
+//! assert_eq!(cluster.told[1].len(), 2);
+//! assert_eq!(cluster.told[1], cluster.told[2]); // Both senders deliver in the same order.
+//! ```
+//!
 //! **Guarantees** validity, no duplication, no creation, uniform agreement, total order, FIFO order and causal order.
 //! There is no leader or sequencer. In return, all processes must be up: after a process crashes, messages that it has
 //! not acknowledged are never delivered.

@@ -1,6 +1,22 @@
 //! Total order broadcast (atomic broadcast) on Raft: each message is an entry in a replicated log, and every process
 //! delivers the committed entries in log order.
 //!
+//! Use it for a common order that survives crashes and restarts.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::broadcast::{Broadcast, raft_broadcast::RaftBroadcast};
+//! use synod::by_hand::Cluster;
+//!
+//! let mut cluster = Cluster::new(vec![RaftBroadcast::new(3); 3]);
+//! cluster.crash(0); // A majority is enough.
+//! cluster.request(1, Broadcast("tea"));
+//! cluster.request(2, Broadcast("coffee"));
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[1].len(), 2);
+//! assert_eq!(cluster.told[1], cluster.told[2]);
+//! ```
+//!
 //! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up, it
 //! also guarantees validity and uniform agreement.
 //!

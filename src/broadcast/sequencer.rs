@@ -1,6 +1,20 @@
 //! Total order broadcast with a fixed sequencer: a process sends its message to the sequencer, which numbers it and
 //! sends it to all processes. Every process, including the sender, delivers in the order of these numbers.
 //!
+//! Use it for a common order with few messages, if a single point of failure is acceptable.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, sequencer::Sequencer};
+//! use synod::by_hand::Cluster;
+//!
+//! let mut cluster = Cluster::new(vec![Sequencer::new(3); 3]);
+//! cluster.request(1, Broadcast("tea"));
+//! cluster.request(2, Broadcast("coffee"));
+//! cluster.settle();
+//! assert_eq!(cluster.told[1].len(), 2);
+//! assert_eq!(cluster.told[1], cluster.told[2]); // Both senders deliver in the same order.
+//! ```
+//!
 //! **Guarantees** no duplication, no creation and total order: of the sequences that any two processes deliver, one is
 //! a prefix of the other. On FIFO links it also guarantees FIFO order, and therefore causal order. As long as the
 //! sequencer does not crash, it guarantees validity and uniform agreement, however many other processes crash.

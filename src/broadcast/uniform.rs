@@ -1,6 +1,20 @@
 //! Uniform reliable broadcast (majority-ack): a process relays each new message to all others, and delivers it once a
 //! majority is known to have relayed it.
 //!
+//! Use it when a delivery has an external effect, which must not happen only at a process that then crashes.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, Deliver, uniform::Uniform};
+//! use synod::{by_hand::Cluster, quorum::Majority};
+//!
+//! let mut cluster = Cluster::new(vec![Uniform::new(Majority::new(3)); 3]);
+//! cluster.crash(2);
+//! cluster.request(0, Broadcast("tea"));
+//! assert_eq!(cluster.told[0], []); // Even the sender waits for a majority.
+//! cluster.settle();
+//! assert_eq!(cluster.told[0], [Deliver { sender: 0.into(), payload: "tea" }]);
+//! ```
+//!
 //! **Guarantees** validity, no duplication, no creation and uniform agreement: if any process delivers a message, even
 //! one that crashes right afterward, every correct process delivers it. This holds because the majority that relayed
 //! the message contains a correct process, whose relays arrive. On FIFO links it also guarantees FIFO order.

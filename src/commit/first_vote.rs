@@ -1,6 +1,25 @@
 //! Atomic commit by total order broadcast, as a layer on a failure detector and a broadcast. All votes are broadcast,
 //! as is a no on behalf of each suspected participant. Only the first delivered vote of a participant counts.
 //!
+//! Use it for non-blocking commit in a system that already has total order broadcast.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::commit::{Decision, Indication, Request, Transaction, Vote, first_vote::FirstVote};
+//! use synod::stack::{Both, Stack};
+//! use synod::{broadcast::sequencer::Sequencer, by_hand::Cluster, detector::ping::Ping, quorum::ProcessSet};
+//!
+//! let below = Both::new(Ping::new(3, Duration::from_millis(10)), Sequencer::new(3));
+//! let mut cluster = Cluster::new(vec![Stack::new(FirstVote, below); 3]);
+//! let transaction = Transaction { coordinator: 0.into(), number: 1 };
+//! cluster.request(0, Request::Commit { number: 1, participants: ProcessSet::all(3) });
+//! cluster.settle();
+//! (0..2).for_each(|id| cluster.request(id, Request::Vote { transaction, vote: Vote::Yes }));
+//! cluster.crash(2); // It has not voted, so the others vote no on its behalf.
+//! cluster.run_for(Duration::from_secs(1));
+//! assert!(cluster.told[1].contains(&Indication::Decided { transaction, decision: Decision::Abort }));
+//! ```
+//!
 //! **Guarantees** atomicity, validity and stability, regardless of the detector's accuracy: a false suspicion may abort
 //! a transaction. As long as the broadcast delivers, every live process decides, whichever processes crash.
 //!

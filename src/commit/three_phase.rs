@@ -2,6 +2,25 @@
 //! participant is *precommitted*, that is, knows that all voted yes. So the participants can decide without the
 //! coordinator.
 //!
+//! It shows how a perfect failure detector makes commit non-blocking.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::commit::{Decision, Indication, Request, Transaction, Vote, three_phase::ThreePhase};
+//! use synod::stack::{Both, Stack};
+//! use synod::{by_hand::Cluster, detector::ping::Ping, link::fair_loss::FairLossLinks, quorum::ProcessSet};
+//!
+//! let below = Both::new(Ping::new(3, Duration::from_millis(10)), FairLossLinks::new());
+//! let mut cluster = Cluster::new(vec![Stack::new(ThreePhase, below); 3]);
+//! let transaction = Transaction { coordinator: 0.into(), number: 1 };
+//! cluster.request(0, Request::Commit { number: 1, participants: ProcessSet::all(3) });
+//! cluster.settle();
+//! (0..3).for_each(|id| cluster.request(id, Request::Vote { transaction, vote: Vote::Yes }));
+//! cluster.crash(0); // The coordinator crashes before the votes arrive. Two-phase commit would block.
+//! cluster.run_for(Duration::from_secs(1));
+//! assert!(cluster.told[2].contains(&Indication::Decided { transaction, decision: Decision::Abort }));
+//! ```
+//!
 //! When the leader crashes, the live participant with the lowest ID takes over. It first brings all participants to its
 //! own phase. Then it commits if it is precommitted, and aborts otherwise.
 //!

@@ -2,6 +2,17 @@
 //! others. It is the simplest consensus module, so layers are model-checked on it and deployed on
 //! [Paxos](super::paxos).
 //!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::consensus::{Decide, Propose, arbiter::Arbiter};
+//!
+//! let mut cluster = Cluster::new(vec![Arbiter::new(3); 3]);
+//! cluster.request(1, Propose("tea"));
+//! cluster.request(2, Propose("coffee"));
+//! cluster.settle();
+//! assert_eq!(cluster.told, vec![[Decide("tea")]; 3]);
+//! ```
+//!
 //! **Guarantees** agreement, validity and integrity. While the arbiter is up, every process decides once a correct
 //! process has proposed.
 //!

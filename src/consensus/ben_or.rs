@@ -1,5 +1,21 @@
 //! Ben-Or's randomized binary consensus, which needs neither a leader nor timeouts.
 //!
+//! It shows how coin flips circumvent the FLP impossibility result.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::consensus::{Propose, ben_or::BenOr};
+//!
+//! let mut cluster = Cluster::new(vec![BenOr::new(3); 3]);
+//! cluster.crash(2);
+//! cluster.request(0, Propose(true));
+//! cluster.request(1, Propose(false));
+//! cluster.run_for(Duration::from_secs(1)); // Coin flips break the tie.
+//! assert_eq!(cluster.told[0].len(), 1);
+//! assert_eq!(cluster.told[0], cluster.told[1]);
+//! ```
+//!
 //! Each round has two phases. In each phase a process broadcasts a vote and waits for a majority. In the first it
 //! reports its estimate. In the second it proposes the value that all those reports contained, or no value if they
 //! differed. Majorities intersect, so at most one value is proposed per round. A process decides that value if a whole

@@ -1,5 +1,18 @@
 //! Consensus from total order broadcast: every process broadcasts its proposal and decides the first one delivered.
 //!
+//! Use it to agree on one value in a system that already has such a broadcast.
+//!
+//! ```
+//! use synod::consensus::{Decide, Propose, first_delivered::FirstDelivered};
+//! use synod::{broadcast::sequencer::Sequencer, by_hand::Cluster, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(FirstDelivered::new(), Sequencer::new(3)); 3]);
+//! cluster.request(1, Propose("tea"));
+//! cluster.request(2, Propose("coffee"));
+//! cluster.settle();
+//! assert_eq!(cluster.told, vec![[Decide("tea")]; 3]);
+//! ```
+//!
 //! **Guarantees** agreement, validity, integrity and termination: once the underlying broadcast delivers a proposal,
 //! every process decides.
 //!

@@ -1,6 +1,19 @@
 //! Counter CRDTs: the grow-only counter (G-Counter) and the positive-negative counter (PN-Counter). A replica keeps the
 //! sum of each process's increments and of its decrements, and a merge takes the maximum of each sum.
 //!
+//! Use them to count at several replicas without coordination.
+//!
+//! ```
+//! use synod::crdt::{Versioned, counter::PnCounter};
+//!
+//! let [mut here, mut there] = [(); 2].map(|()| Versioned::new(PnCounter::default()));
+//! here.edit(0.into(), 5)?;
+//! there.edit(1.into(), -7)?;
+//! here.merge(&there);
+//! assert_eq!(here.value.get(), -2);
+//! # Ok::<(), synod::crdt::Refusal>(())
+//! ```
+//!
 //! **Guarantees** convergence, own edits and that nothing is lost: the value is the sum of the edits that a replica has
 //! seen. It cannot enforce a bound, such as a balance that must not become negative.
 //!
@@ -17,17 +30,6 @@
 //! **Checked by** systems of two and three processes, with losses and restarts; conformance of its steps to
 //! `tla/crdt/Counter.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/learn/runs/counter.md` has
 //! counterexamples for the properties that it does not guarantee.
-//!
-//! ```
-//! use synod::crdt::{Versioned, counter::PnCounter};
-//!
-//! let [mut here, mut there] = [(); 2].map(|()| Versioned::new(PnCounter::default()));
-//! here.edit(0.into(), 5)?;
-//! there.edit(1.into(), -7)?;
-//! here.merge(&there);
-//! assert_eq!(here.value.get(), -2);
-//! # Ok::<(), synod::crdt::Refusal>(())
-//! ```
 
 #![doc(alias("G-Counter", "PN-Counter"))]
 

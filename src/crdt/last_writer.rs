@@ -1,5 +1,18 @@
 //! Last-writer-wins (LWW) map: each key keeps the write with the largest timestamp. With one key it is an LWW register.
 //!
+//! Use it for data such as settings, where losing one of two concurrent writes is acceptable.
+//!
+//! ```
+//! use synod::crdt::{Put, Versioned, last_writer::LastWriter};
+//!
+//! let [mut here, mut there] = [(); 2].map(|()| Versioned::new(LastWriter::default()));
+//! here.edit(0.into(), Put { key: "drink", value: Some("tea") })?;
+//! there.edit(1.into(), Put { key: "drink", value: Some("coffee") })?;
+//! here.merge(&there);
+//! assert_eq!(here.value.get(&"drink"), Some(&"coffee")); // The higher process ID breaks the tie.
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! **Guarantees** convergence, own edits, and that nothing comes back. Of concurrent writes to a key all but one are
 //! lost.
 //!

@@ -1,5 +1,18 @@
 //! Multi-value map: it keeps concurrent writes as siblings. A write replaces only the values that its author has seen.
 //!
+//! Use it when the application must see and resolve conflicting writes.
+//!
+//! ```
+//! use synod::crdt::{Put, Versioned, multi_value::MultiValue};
+//!
+//! let [mut here, mut there] = [(); 2].map(|()| Versioned::new(MultiValue::default()));
+//! here.edit(0.into(), Put { key: "drink", value: Some("coffee") })?;
+//! there.edit(1.into(), Put { key: "drink", value: Some("tea") })?;
+//! here.merge(&there);
+//! assert_eq!(here.value.get(&"drink"), ["coffee", "tea"]);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! **Guarantees** convergence, own edits, that nothing comes back, and that nothing is lost. A write survives a
 //! concurrent removal.
 //!

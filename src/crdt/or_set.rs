@@ -1,5 +1,20 @@
 //! Observed-remove set (OR-Set, add-wins set): a removal cancels only the additions that its author has seen.
 //!
+//! Use it for a set that replicas edit without coordination, such as a shopping cart.
+//!
+//! ```
+//! use synod::crdt::Versioned;
+//! use synod::crdt::or_set::{Edit, OrSet};
+//!
+//! let mut here = Versioned::new(OrSet::default());
+//! here.edit(0.into(), Edit::Add("milk"))?;
+//! let mut there = here.clone();
+//! here.edit(0.into(), Edit::Remove("milk"))?;
+//! there.edit(1.into(), Edit::Add("milk"))?;
+//! assert_eq!(here.merge(&there), [("milk", true)]);
+//! # Ok::<(), synod::crdt::Refusal>(())
+//! ```
+//!
 //! **Guarantees** convergence, own edits, that nothing comes back, and that nothing is lost. An element is present
 //! exactly if the replica has seen an addition that no removal it has seen had observed. So an addition wins over a
 //! concurrent removal, and a removed element can be added again.
@@ -16,19 +31,6 @@
 //! **Checked by** systems of two and three processes, with losses and restarts; conformance of its steps to
 //! `tla/crdt/OrSet.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/learn/runs/or_set.md` has
 //! counterexamples for the properties that it does not guarantee.
-//!
-//! ```
-//! use synod::crdt::Versioned;
-//! use synod::crdt::or_set::{Edit, OrSet};
-//!
-//! let mut here = Versioned::new(OrSet::default());
-//! here.edit(0.into(), Edit::Add("milk"))?;
-//! let mut there = here.clone();
-//! here.edit(0.into(), Edit::Remove("milk"))?;
-//! there.edit(1.into(), Edit::Add("milk"))?;
-//! assert_eq!(here.merge(&there), [("milk", true)]);
-//! # Ok::<(), synod::crdt::Refusal>(())
-//! ```
 
 #![doc(alias("OR-Set", "add-wins set", "AWSet", "ORSWOT"))]
 

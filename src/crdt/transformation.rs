@@ -1,6 +1,21 @@
 //! Operational transformation (OT): an edit refers to indices in the text, which are transformed against the concurrent
 //! edits that its author had not seen.
 //!
+//! Use it for collaborative editing through a server that orders the edits.
+//!
+//! ```
+//! use synod::crdt::{Indication, Replica, Request, Splice, transformation::Transformed};
+//! use synod::{broadcast::sequencer::Sequencer, by_hand::Cluster, stack::Stack};
+//!
+//! let editor = |id: usize| Replica::on_broadcast(Transformed::new(id.into(), 2, "tea"));
+//! let mut cluster = Cluster::new((0..2).map(|id| Stack::new(editor(id), Sequencer::new(2))).collect());
+//! cluster.request(0, Request::Edit { number: 1, edit: Splice::insert(0, "green ") });
+//! cluster.request(1, Request::Edit { number: 1, edit: Splice::insert(3, "pot") }); // Index 3 becomes 9.
+//! cluster.settle();
+//! cluster.request(0, Request::Read { number: 2 });
+//! assert!(matches!(cluster.told[0].last(), Some(Indication::Value(2, text)) if text.to_string() == "green teapot"));
+//! ```
+//!
 //! **Guarantees** convergence, own edits, and that nothing comes back or is lost. It does not guarantee one order:
 //! characters inserted on either side of a concurrently deleted character may swap places.
 //!

@@ -1,6 +1,22 @@
 //! Eventually perfect failure detector (◇P): it suspects a process that misses a heartbeat round, and increases its
 //! timeout when a suspicion proves false.
 //!
+//! Use it to detect crashes when the message delay is not known in advance.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::detector::{Indication, eventually_perfect::EventuallyPerfect};
+//!
+//! let mut cluster =
+//!     Cluster::new(vec![EventuallyPerfect::new(2, Duration::from_millis(100), Duration::from_secs(1)); 2]);
+//! cluster.crash(1);
+//! cluster.run_for(Duration::from_secs(1));
+//! cluster.restart(1);
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[0], [Indication::Suspect(1.into()), Indication::Restore(1.into())]);
+//! ```
+//!
 //! **Guarantees** strong completeness and eventual strong accuracy: every crashed process is eventually suspected, and
 //! eventually no live process is.
 //!

@@ -3,6 +3,16 @@
 //! An algorithm that needs a detector can be checked on it without modeling time, and in far fewer states. On nodes,
 //! use [`ping`](super::ping), which has the same guarantees under its timing assumptions.
 //!
+//! ```
+//! use synod::detector::oracle::{CrashNotification, Oracle};
+//! use synod::{by_hand::Cluster, detector::Indication};
+//!
+//! let mut cluster = Cluster::new(vec![Oracle::new(); 2]);
+//! cluster.crash(1);
+//! cluster.act(0, |process| process.receive(1, CrashNotification(1.into()))); // In a model, the system sends this.
+//! assert_eq!(cluster.told[0], [Indication::Suspect(1.into())]);
+//! ```
+//!
 //! **Guarantees** completeness and accuracy, by construction. An [erring](Oracle::erring) oracle also suspects the
 //! given live processes once each, at any time, and later withdraws the suspicion.
 //!

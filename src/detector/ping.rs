@@ -1,6 +1,19 @@
 //! Perfect failure detector (P): in each round a process pings all others, and suspects those that have not replied by
 //! the end of the round.
 //!
+//! Use it to detect crashes when the message delay has a known bound.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::detector::{Indication, ping::Ping};
+//!
+//! let mut cluster = Cluster::new(vec![Ping::new(3, Duration::from_millis(10)); 3]);
+//! cluster.crash(2);
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[0], [Indication::Suspect(2.into())]);
+//! ```
+//!
 //! **Guarantees** strong completeness and strong accuracy: every crashed process is eventually suspected, and no live
 //! process is.
 //!

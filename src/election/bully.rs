@@ -1,6 +1,20 @@
 //! The bully algorithm for leader election: a process that stops hearing from the leader challenges all processes with
 //! higher IDs, and becomes leader if none replies in time.
 //!
+//! Use it to elect a leader without a separate failure detector, when the message delay has a known bound.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::election::{Leads, bully::Bully};
+//!
+//! let mut cluster = Cluster::new(vec![Bully::new(3, Duration::from_millis(10)); 3]);
+//! cluster.run_for(Duration::from_secs(1));
+//! cluster.crash(2);
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[0], [Leads(2.into()), Leads(1.into())]);
+//! ```
+//!
 //! **Guarantees** eventual leadership, succession, and one leader at a time.
 //!
 //! **Model**: synchronous crash-stop processes that start together, and links that do not lose messages. A message

@@ -1,6 +1,20 @@
 //! Monarchical leader election, as a layer on any failure detector: the leader is the process with the highest ID that
 //! is not suspected.
 //!
+//! Use it to get a leader from a failure detector, with no further messages.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::election::{Leads, monarch::Monarch};
+//! use synod::{by_hand::Cluster, detector::ping::Ping, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(Monarch::new(3), Ping::new(3, Duration::from_millis(10))); 3]);
+//! cluster.run_for(Duration::from_secs(1));
+//! cluster.crash(2);
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[0], [Leads(2.into()), Leads(1.into())]);
+//! ```
+//!
 //! **Guarantees** eventual leadership. With a [perfect](crate::detector::ping) detector it also guarantees succession,
 //! and therefore one leader at a time. With an [eventually perfect](crate::detector::eventually_perfect) detector,
 //! those two do not hold.

@@ -1,6 +1,22 @@
 //! Ring-based leader election, as a layer on a perfect failure detector and links: a message travels around the ring
 //! and collects the live processes, and the one with the highest ID becomes leader.
 //!
+//! It shows how to elect a leader by circulating messages instead of broadcasting them.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::election::{Leads, ring::Ring};
+//! use synod::stack::{Both, Stack};
+//! use synod::{by_hand::Cluster, detector::ping::Ping, link::fair_loss::FairLossLinks};
+//!
+//! let below = Both::new(Ping::new(3, Duration::from_millis(10)), FairLossLinks::new());
+//! let mut cluster = Cluster::new(vec![Stack::new(Ring::new(3), below); 3]);
+//! cluster.run_for(Duration::from_secs(1));
+//! cluster.crash(2);
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[0], [Leads(2.into()), Leads(1.into())]);
+//! ```
+//!
 //! **Guarantees** eventual leadership, succession, and one leader at a time.
 //!
 //! **Model**: crash-stop processes, links that do not lose messages, and the model of the

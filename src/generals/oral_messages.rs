@@ -2,6 +2,21 @@
 //! and from whom. It then takes the majority of the reports about each general, from the longest paths back to the
 //! commander.
 //!
+//! It shows how a small synchronous group reaches Byzantine agreement without signatures.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::generals::{Obey, Order, oral_messages::OralMessages};
+//!
+//! let mut cluster = Cluster::new(vec![OralMessages::new(4, 1, Duration::from_millis(100))?; 4]);
+//! cluster.crash(3); // One of four generals may be a traitor. This one is silent.
+//! cluster.request(0, Order("attack"));
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[1..3], [[Obey("attack")], [Obey("attack")]]);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! **Guarantees** agreement, validity and termination with f traitors among more than 3f generals, in the [synchronous
 //! model](super) of the parent module.
 //!

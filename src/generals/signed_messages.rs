@@ -2,6 +2,21 @@
 //! it. In round r an order needs r signatures, so an order that arrives in the last round was relayed by a loyal
 //! general. A general that knows exactly one order obeys it.
 //!
+//! It shows that with signatures, a synchronous group tolerates any number of traitors.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::generals::{Obey, Order, signed_messages::SignedMessages};
+//! use synod::{by_hand::Cluster, signature::Ideal};
+//!
+//! let general = |id: usize| SignedMessages::new(3, 1, Duration::from_millis(100), Ideal(id.into()));
+//! let mut cluster = Cluster::new((0..3).map(general).collect());
+//! cluster.crash(2); // A silent traitor among three generals, which is too many for oral messages.
+//! cluster.request(0, Order("attack"));
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[1], [Obey("attack")]);
+//! ```
+//!
 //! **Guarantees** agreement, validity and termination with f traitors among any number of generals, in the [synchronous
 //! model](super) of the parent module.
 //!

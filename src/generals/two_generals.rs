@@ -1,6 +1,18 @@
 //! The two generals problem (coordinated attack): over links that lose messages, no number of acknowledgements ensures
 //! that two processes both act or both do not.
 //!
+//! This module demonstrates the impossibility.
+//!
+//! ```
+//! use synod::generals::two_generals::General;
+//! use synod::{broadcast::Broadcast, by_hand::Cluster};
+//!
+//! let mut cluster = Cluster::new(vec![General::new(2, 2); 2]); // Two messages: a proposal and its acknowledgement.
+//! cluster.request(0, Broadcast("at dawn"));
+//! cluster.settle_but(|from, _| from == 1); // The acknowledgement is lost, so general 1 attacks alone.
+//! assert_eq!((cluster.told[0].len(), cluster.told[1].len()), (0, 1));
+//! ```
+//!
 //! A general proposes a plan, and the two exchange a fixed number of messages: the proposal, its acknowledgement, the
 //! acknowledgement of that, and so on. A general attacks when it expects no further message. The sender of the last
 //! message cannot know whether it arrives, so it may attack alone.

@@ -1,6 +1,26 @@
 //! Authenticated links: a layer that adds a message authentication code (MAC) to each message, computed with a key that
 //! sender and receiver share.
 //!
+//! Use them on a network where messages can be forged. `link::hmac::SharedKeys` (feature `tls`) has real keys.
+//!
+//! ```
+//! use synod::link::authenticated::{AuthenticatedLinks, Keys};
+//! use synod::link::{Deliver, Send, fair_loss::FairLossLinks};
+//! use synod::{by_hand::Cluster, stack::Stack, stateright::actor::Id};
+//!
+//! struct InsecureKey(u8);
+//! impl Keys<u8> for InsecureKey {
+//!     type Code = u8;
+//!     fn authenticate(&self, _: Id, _: Id, message: &u8) -> u8 { message ^ self.0 }
+//!     fn is_authentic(&self, _: Id, _: Id, message: &u8, code: &u8) -> bool { message ^ self.0 == *code }
+//! }
+//! let links = |key| Stack::new(AuthenticatedLinks::new(InsecureKey(key)), FairLossLinks::new());
+//! let mut cluster = Cluster::new(vec![links(42), links(42), links(13)]); // Process 2 lacks the key.
+//! (1..3).for_each(|id| cluster.request(id, Send { to: 0.into(), message: 7 }));
+//! cluster.settle();
+//! assert_eq!(cluster.told[0], [Deliver { from: 1.into(), message: 7 }]);
+//! ```
+//!
 //! **Guarantees** no creation (authenticity): a message is delivered only if the claimed sender sent it to this
 //! receiver. The layer preserves the reliable delivery of the links below. It does not prevent replay; put
 //! [`deduplication`](super::deduplication) on top of it for that. With `deduplication` below it, the sequence numbers

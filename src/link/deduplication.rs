@@ -1,6 +1,19 @@
 //! Duplicate elimination: a layer that delivers each message once. On [stubborn links](super::stubborn) it implements
 //! perfect links.
 //!
+//! Use it when the links below repeat messages that are not idempotent.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::link::{Deliver, Send, deduplication::Deduplication, stubborn::StubbornLinks};
+//! use synod::{by_hand::Cluster, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(Deduplication::new(), StubbornLinks::new()); 2]);
+//! cluster.request(0, Send { to: 1.into(), message: "tea" });
+//! cluster.run_for(Duration::from_secs(1)); // Many copies arrive.
+//! assert_eq!(cluster.told[1], [Deliver { from: 0.into(), message: "tea" }]);
+//! ```
+//!
 //! **Guarantees** no duplication: each message is delivered at most once. The layer preserves the reliable delivery and
 //! no creation of the links below.
 //!

@@ -4,6 +4,19 @@
 //! algorithm tolerates its faults. An actor behaves the same over plain links as without them. On a lossy network these
 //! are fair-loss links.
 //!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::link::{Deliver, Send, fair_loss::FairLossLinks};
+//!
+//! let mut cluster = Cluster::new(vec![FairLossLinks::new(); 2]);
+//! cluster.request(0, Send { to: 1.into(), message: "tea" });
+//! cluster.in_flight.clear(); // The message is lost, and is not retransmitted.
+//! cluster.request(0, Send { to: 1.into(), message: "coffee" });
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[1], [Deliver { from: 0.into(), message: "coffee" }]);
+//! ```
+//!
 //! **Guarantees** no creation. The other properties are those of the network: reliable delivery if it loses nothing, no
 //! duplication if it duplicates nothing, and FIFO order if it does not reorder.
 //!

@@ -1,5 +1,20 @@
 //! FIFO perfect links: the receiver buffers a message until it has delivered all earlier ones.
 //!
+//! Use them below an algorithm that assumes reliable, ordered channels.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::link::{Send, perfect::PerfectLinks};
+//!
+//! let mut cluster = Cluster::new(vec![PerfectLinks::new().in_order(); 2]);
+//! cluster.request(0, Send { to: 1.into(), message: "first" });
+//! cluster.request(0, Send { to: 1.into(), message: "second" });
+//! cluster.in_flight.pop_front(); // The first is lost, so the second waits for its retransmission.
+//! cluster.run_for(Duration::from_secs(1));
+//! assert!(cluster.told[1].iter().map(|delivery| delivery.message).eq(["first", "second"]));
+//! ```
+//!
 //! **Guarantees** those of [perfect links](super::perfect), and FIFO order: each incarnation of a receiver delivers
 //! messages in the order in which they were sent, and those of one incarnation of the sender before those of the next.
 //! It skips only messages that an earlier incarnation of the receiver has acknowledged, and messages lost in a crash of

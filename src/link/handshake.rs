@@ -1,6 +1,21 @@
 //! Three-way handshake: two processes open a connection to which each contributes a number, so that a delayed request
 //! cannot open one.
 //!
+//! Use it to start a session on a network that delays and duplicates messages.
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::link::handshake::{Handshake, Open, Opened};
+//!
+//! let mut cluster = Cluster::new(vec![Handshake::new(); 2]);
+//! cluster.request(0, Open { to: 1.into() });
+//! let duplicate = cluster.in_flight[0].clone();
+//! assert_eq!(cluster.settle(), 3); // Three messages open the connection.
+//! cluster.in_flight.push_back(duplicate); // A late copy of the request opens no other.
+//! cluster.settle();
+//! assert!(matches!(cluster.told[1][..], [Opened::Accepted { .. }]));
+//! ```
+//!
 //! **Guarantees.** A process accepts a connection only after the initiator has opened it, and accepts it at most once.
 //! A requested connection eventually opens at both ends, unless one of the two processes crashes or the initiator
 //! requests a new one.

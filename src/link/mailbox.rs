@@ -4,6 +4,20 @@
 //! The construction shows that shared memory is at least as strong as message passing, for any number of crashes. So an
 //! impossibility result for shared memory also holds for networks.
 //!
+//! ```
+//! use std::time::Duration;
+//! use synod::link::{Deliver, Send, mailbox::Mailboxes};
+//! use synod::{by_hand::Cluster, shared_memory::single_copy::SingleCopy, stack::Stack};
+//!
+//! let mailboxes = Mailboxes::new(3, Duration::from_millis(100));
+//! let mut cluster = Cluster::new(vec![Stack::new(mailboxes, SingleCopy::cells(2.into())); 3]);
+//! cluster.request(0, Send { to: 1.into(), message: "tea" });
+//! cluster.settle();
+//! cluster.crash(0); // The message is in its cell, at process 2.
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[1], [Deliver { from: 0.into(), message: "tea" }]);
+//! ```
+//!
 //! **Guarantees** reliable delivery, no duplication, no creation and FIFO order, as long as the cells respond. A
 //! message that has reached its cell is delivered even if its sender crashes.
 //!

@@ -1,5 +1,21 @@
 //! Remote procedure calls (RPC): run a command on another process and get its result.
 //!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::link::rpc::{Answer, Call, Rpc};
+//!
+//! let deposit = |balance: &mut u32, amount: &u32| {
+//!     *balance += amount;
+//!     *balance
+//! };
+//! let mut cluster = Cluster::new(vec![Rpc::exactly_once(100, deposit); 2]);
+//! cluster.request(0, Call { to: 1.into(), number: 1, command: 5 });
+//! cluster.settle_but(|from, _| from == 1); // The reply is lost. The retry does not deposit again.
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[0], [Answer::Returned { number: 1, output: 105 }]);
+//! ```
+//!
 //! **Guarantees** depend on the call semantics:
 //!
 //! - [At most once](Rpc::at_most_once): the command is applied once or not at all. The caller gets the output, or

@@ -1,5 +1,19 @@
 //! Stubborn links: the sender retransmits each message forever, and the receiver delivers every copy that arrives.
 //!
+//! They are the simplest way to overcome message loss.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::link::{Send, stubborn::StubbornLinks};
+//!
+//! let mut cluster = Cluster::new(vec![StubbornLinks::new(); 2]);
+//! cluster.request(0, Send { to: 1.into(), message: "tea" });
+//! cluster.in_flight.clear(); // The first transmission is lost.
+//! cluster.run_for(Duration::from_secs(1));
+//! assert!(cluster.told[1].len() > 1);
+//! ```
+//!
 //! **Guarantees** stubborn delivery: a message from a correct process to a correct process is delivered infinitely
 //! often. No creation.
 //!

@@ -1,5 +1,21 @@
 //! Centralized mutual exclusion: a lock server grants the critical section to one process at a time.
 //!
+//! Use it for a lock with few messages, if a single point of failure is acceptable.
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::mutex::{Indication, Request, central::Central};
+//!
+//! let mut cluster = Cluster::new(vec![Central::new(); 3]);
+//! cluster.request(1, Request::Enter);
+//! cluster.request(2, Request::Enter);
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], []); // Process 1 holds the lock.
+//! cluster.request(1, Request::Leave);
+//! cluster.settle();
+//! assert!(matches!(cluster.told[2][..], [Indication::Entered { .. }]));
+//! ```
+//!
 //! **Guarantees** mutual exclusion and increasing fencing tokens. If the server stays up and every holder leaves,
 //! requests are granted in the order in which they reach the server.
 //!

@@ -1,6 +1,25 @@
 //! Fault-tolerant mutual exclusion by total order broadcast: like [`queue`], but a process that the failure detector
 //! suspects is evicted from the queue.
 //!
+//! Use it when the crash of a holder must not block the lock.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::mutex::{Indication, Request, evicting_queue::EvictingQueue};
+//! use synod::stack::{Both, Stack};
+//! use synod::{broadcast::sequencer::Sequencer, by_hand::Cluster, detector::ping::Ping};
+//!
+//! let below = Both::new(Ping::new(3, Duration::from_millis(10)), Sequencer::new(3));
+//! let mut cluster = Cluster::new(vec![Stack::new(EvictingQueue, below); 3]);
+//! cluster.request(1, Request::Enter);
+//! cluster.request(2, Request::Enter);
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], []); // Process 1 holds the lock.
+//! cluster.crash(1);
+//! cluster.run_for(Duration::from_secs(1));
+//! assert!(matches!(cluster.told[2][..], [Indication::Entered { .. }]));
+//! ```
+//!
 //! **Guarantees** mutual exclusion and increasing fencing tokens, given a perfect failure detector. If the underlying
 //! broadcast keeps delivering and every holder leaves or crashes, requests are granted in order. A falsely suspected
 //! holder and its successor may both be in the critical section until the former learns of its eviction. The successor

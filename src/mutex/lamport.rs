@@ -1,6 +1,22 @@
 //! Lamport's mutual exclusion algorithm: every process keeps a queue of requests. A process sends its request to all
 //! others, and enters when that request is the earliest and all have acknowledged it.
 //!
+//! It shows how logical clocks give a fair lock without a server.
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::mutex::{Indication, Request, lamport::Lamport};
+//!
+//! let mut cluster = Cluster::new(vec![Lamport::new(3); 3]);
+//! cluster.request(1, Request::Enter);
+//! cluster.request(2, Request::Enter);
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], []); // Process 1 holds the lock.
+//! cluster.request(1, Request::Leave);
+//! cluster.settle();
+//! assert!(matches!(cluster.told[2][..], [Indication::Entered { .. }]));
+//! ```
+//!
 //! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
 //! requests are granted in timestamp order, so a request that happened before another is granted first.
 //!

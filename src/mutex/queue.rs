@@ -1,6 +1,22 @@
 //! Mutual exclusion by total order broadcast: all processes deliver the same requests in the same order, so all keep
 //! the same queue, and the process at its head holds the lock.
 //!
+//! Use it for a fair lock in a system that already has such a broadcast.
+//!
+//! ```
+//! use synod::mutex::{Indication, Request, queue::Queue};
+//! use synod::{broadcast::sequencer::Sequencer, by_hand::Cluster, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(Queue, Sequencer::new(3)); 3]);
+//! cluster.request(1, Request::Enter);
+//! cluster.request(2, Request::Enter);
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], []); // Process 1 holds the lock.
+//! cluster.request(1, Request::Leave);
+//! cluster.settle();
+//! assert!(matches!(cluster.told[2][..], [Indication::Entered { .. }]));
+//! ```
+//!
 //! **Guarantees** mutual exclusion and increasing fencing tokens. An entry's token is the position of its request in
 //! the total order. If the underlying broadcast keeps delivering and every holder leaves, requests are granted in that
 //! order.

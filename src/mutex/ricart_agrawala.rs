@@ -2,6 +2,22 @@
 //! have granted it. A process that is in the critical section, or has an earlier request, defers its reply until it
 //! leaves.
 //!
+//! Use it for a fair lock without a server, where no process crashes.
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::mutex::{Indication, Request, ricart_agrawala::RicartAgrawala};
+//!
+//! let mut cluster = Cluster::new(vec![RicartAgrawala::new(3); 3]);
+//! cluster.request(1, Request::Enter);
+//! cluster.request(2, Request::Enter);
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], []); // Process 1 holds the lock.
+//! cluster.request(1, Request::Leave);
+//! cluster.settle();
+//! assert!(matches!(cluster.told[2][..], [Indication::Entered { .. }]));
+//! ```
+//!
 //! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
 //! requests are granted in timestamp order, so a request that happened before another is granted first.
 //!

@@ -1,5 +1,20 @@
 //! Token ring mutual exclusion: the process that holds the token may enter, and passes the token on when it leaves.
 //!
+//! Use it for a heavily contended lock, where no process crashes.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::mutex::{Indication, Request, token::Token};
+//!
+//! let mut cluster = Cluster::new(vec![Token::new(3); 3]);
+//! cluster.request(2, Request::Enter);
+//! cluster.request(1, Request::Enter); // It asks later, but the token reaches it first.
+//! cluster.run_for(Duration::from_secs(1));
+//! assert!(matches!(cluster.told[1][..], [Indication::Entered { .. }]));
+//! assert_eq!(cluster.told[2], []);
+//! ```
+//!
 //! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
 //! requests are granted in ring order.
 //!

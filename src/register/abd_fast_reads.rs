@@ -1,6 +1,20 @@
 //! [ABD](super::abd) with fast reads: a process announces each version that has reached a write quorum, and a read that
 //! finds an announced version skips the write-back.
 //!
+//! Use it instead of ABD when reads are much more frequent than writes.
+//!
+//! ```
+//! use synod::register::{Indication, Request, abd_fast_reads::AbdFastReads};
+//! use synod::{by_hand::Cluster, quorum::Majority};
+//!
+//! let mut cluster = Cluster::new(vec![AbdFastReads::many_writers(Majority::new(5)); 5]);
+//! cluster.request(0, Request::Write { number: 1, value: "tea" });
+//! cluster.settle_but(|_, to| to == 1 || to == 2); // Two replicas miss the write.
+//! cluster.request(4, Request::Read { number: 2 });
+//! assert_eq!(cluster.settle(), 8); // Four queries and four replies, but no write-back.
+//! assert_eq!(cluster.told[4], [Indication::Value { number: 2, value: Some("tea") }]);
+//! ```
+//!
 //! **Guarantees** and **model**: as for atomic ABD. If an announcement is lost in the network or in a crash, a read may
 //! take an extra round trip.
 //!

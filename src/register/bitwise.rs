@@ -1,5 +1,18 @@
 //! Multi-valued register from binary registers (*cells*): a byte is written and read one bit at a time.
 //!
+//! It shows that single bits are enough to build a safe register.
+//!
+//! ```
+//! use synod::register::{Indication, Request, bitwise::Bitwise};
+//! use synod::{by_hand::Cluster, shared_memory::single_copy::SingleCopy, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(Bitwise::new(0.into()), SingleCopy::cells(0.into())); 2]);
+//! cluster.request(0, Request::Write { number: 1, value: 42 });
+//! cluster.request(1, Request::Read { number: 2 });
+//! assert_eq!(cluster.settle(), 16); // One round trip for each bit.
+//! assert_eq!(cluster.told[1], [Indication::Value { number: 2, value: Some(42) }]);
+//! ```
+//!
 //! **Guarantees** a safe register with one writer: a read that overlaps no write returns the last value written.
 //! Operations complete as long as the cells respond. The register is not regular, even on atomic cells: a read that
 //! overlaps a write can combine old and new bits into a value that was never written.

@@ -1,6 +1,20 @@
 //! Write-invalidate caching: a primary holds the register's value, readers cache it, and a write first invalidates all
 //! cached copies.
 //!
+//! Use it for a value that is read often and written rarely, where no process crashes.
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::register::{Indication, Request, invalidation::Invalidation};
+//!
+//! let mut cluster = Cluster::new(vec![Invalidation::new(0.into()); 2]);
+//! cluster.request(0, Request::Write { number: 1, value: "tea" });
+//! cluster.request(1, Request::Read { number: 2 });
+//! cluster.settle();
+//! cluster.request(1, Request::Read { number: 3 }); // The cache answers, without a message.
+//! assert_eq!(cluster.told[1][1], Indication::Value { number: 3, value: Some("tea") });
+//! ```
+//!
 //! **Guarantees** an atomic register that every process may write. Operations complete as long as no process crashes.
 //!
 //! **Model**: asynchronous crash-stop processes; FIFO links. All processes must use the same primary, which never

@@ -1,5 +1,21 @@
 //! Multi-reader atomic register from single-reader registers (*cells*): the transformation from (1,1) to (1,N).
 //!
+//! It shows that registers with one reader are as strong as those with many.
+//!
+//! ```
+//! use synod::register::{Indication, Request, many_readers::ManyReaders};
+//! use synod::{by_hand::Cluster, shared_memory::single_copy::SingleCopy, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(ManyReaders::new(3, 0.into()), SingleCopy::cells(0.into())); 3]);
+//! cluster.request(0, Request::Write { number: 1, value: "tea" });
+//! cluster.settle();
+//! for reader in [1, 2] {
+//!     cluster.request(reader, Request::Read { number: 2 });
+//!     cluster.settle();
+//!     assert_eq!(cluster.told[reader], [Indication::Value { number: 2, value: Some("tea") }]);
+//! }
+//! ```
+//!
 //! There is one cell from each process to every other process. A read takes the latest version among the reader's
 //! incoming cells. Before an operation completes, it writes its version to all outgoing cells, so that no later read
 //! returns an older one.

@@ -1,5 +1,21 @@
 //! Multi-writer atomic register from single-writer registers (*cells*): the transformation from (1,N) to (N,N).
 //!
+//! It shows that registers with one writer are as strong as those with many.
+//!
+//! ```
+//! use synod::register::{Indication, Request, many_writers::ManyWriters};
+//! use synod::{by_hand::Cluster, shared_memory::single_copy::SingleCopy, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(ManyWriters::new(2), SingleCopy::cells(0.into())); 3]);
+//! for (writer, value) in [(1, "tea"), (0, "coffee")] {
+//!     cluster.request(writer, Request::Write { number: 1, value });
+//!     cluster.settle();
+//! }
+//! cluster.request(2, Request::Read { number: 2 });
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some("coffee") }]);
+//! ```
+//!
 //! Every operation reads the cells of all writers. A read returns the latest version; a write stores a newer version in
 //! the writer's own cell.
 //!

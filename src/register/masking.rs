@@ -1,6 +1,23 @@
 //! Byzantine safe register with masking quorums, without signatures: [ABD](super::abd) runs on masking quorums, and a
 //! read accepts a version only if more than f replicas report it.
 //!
+//! Use it when replicas may be compromised and signatures are not available.
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::register::{Indication, Request, masking::Masking};
+//!
+//! assert!(Masking::<&str>::new(4, 1, 0.into()).is_err()); // Masking one Byzantine replica takes five.
+//! let mut cluster = Cluster::new(vec![Masking::new(5, 1, 0.into())?; 5]);
+//! cluster.crash(4);
+//! cluster.request(0, Request::Write { number: 1, value: "tea" });
+//! cluster.settle();
+//! cluster.request(1, Request::Read { number: 2 });
+//! cluster.settle();
+//! assert_eq!(cluster.told[1], [Indication::Value { number: 2, value: Some("tea") }]);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! **Guarantees** that a read by a correct process returns the last written value if it overlaps no write. A read that
 //! overlaps a write returns some value that was written, or no value. All operations of correct processes complete.
 //!

@@ -1,6 +1,19 @@
 //! Quorum register with two-phase locking, on any quorum system: an operation locks the replicas of a quorum, reads or
 //! writes, and releases them.
 //!
+//! It shows the lock-based alternative to [ABD](super::abd), which a single crash can block.
+//!
+//! ```
+//! use synod::register::{Indication, Request, quorum_locking::QuorumLocking};
+//! use synod::{by_hand::Cluster, quorum::Majority};
+//!
+//! let mut cluster = Cluster::new(vec![QuorumLocking::new(Majority::new(3)); 3]);
+//! cluster.request(0, Request::Write { number: 1, value: "tea" });
+//! cluster.request(2, Request::Read { number: 2 }); // It waits for the writer's locks.
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some("tea") }]);
+//! ```
+//!
 //! **Guarantees** an atomic register that every process may write. Operations complete as long as no process crashes:
 //! locks are always acquired in order of process ID, so there is no deadlock.
 //!

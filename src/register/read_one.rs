@@ -1,6 +1,22 @@
 //! Read-one write-all (ROWA) register, as a layer on a failure detector and links: a write waits for every live
 //! process, so a read is local.
 //!
+//! Use it for a value that is read often, where crashes are detected reliably.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::register::{Indication, Request, read_one::ReadOne};
+//! use synod::stack::{Both, Stack};
+//! use synod::{by_hand::Cluster, detector::ping::Ping, link::fair_loss::FairLossLinks};
+//!
+//! let below = Both::new(Ping::new(3, Duration::from_millis(10)), FairLossLinks::new());
+//! let mut cluster = Cluster::new(vec![Stack::new(ReadOne::new(3, 0.into()), below); 3]);
+//! cluster.request(0, Request::Write { number: 1, value: "tea" });
+//! cluster.settle();
+//! cluster.request(2, Request::Read { number: 2 }); // The read needs no message.
+//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some("tea") }]);
+//! ```
+//!
 //! **Guarantees** a single-writer regular register whose operations complete regardless of how many processes crash.
 //!
 //! **Model**: fail-stop, that is, crash-stop processes, perfect links and a perfect failure detector. Once a process

@@ -1,6 +1,23 @@
 //! Byzantine regular register with signatures: the writer signs each version, and [ABD](super::abd) runs on Byzantine
 //! quorums and ignores versions without a valid signature.
 //!
+//! Use it when replicas may be compromised, but the writer is trusted.
+//!
+//! ```
+//! use synod::register::{Indication, Request, signed::Signed};
+//! use synod::{by_hand::Cluster, signature::Ideal};
+//!
+//! let replica = |id: usize| Signed::new(4, 1, 0.into(), Ideal(id.into()));
+//! let mut cluster = Cluster::new((0..4).map(replica).collect::<Result<_, _>>()?);
+//! cluster.crash(3); // One of four replicas may be Byzantine. This one is silent.
+//! cluster.request(0, Request::Write { number: 1, value: "tea" });
+//! cluster.settle();
+//! cluster.request(1, Request::Read { number: 2 });
+//! cluster.settle();
+//! assert_eq!(cluster.told[1], [Indication::Value { number: 2, value: Some("tea") }]);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! A Byzantine process can only withhold a version or report a stale one. Any two quorums share a correct process,
 //! which reports the latest version.
 //!

@@ -1,6 +1,23 @@
 //! Chain replication: a command travels from the head through every member, and the tail responds. The tail also serves
 //! reads, because every member has what the tail has. It is a layer on FIFO links.
 //!
+//! Use it instead of primary-backup replication to spread the primary's load over the members.
+//!
+//! ```
+//! use synod::replication::view::{Indication, Request, View};
+//! use synod::service::key_value::{Command, Condition, KeyValue, Output};
+//! use synod::{by_hand::Cluster, link::perfect::PerfectLinks, replication::chain::Chain, stack::Stack};
+//!
+//! let chain = Chain::new(3, View::new(0, [0, 1, 2]), KeyValue::default())?;
+//! let mut cluster = Cluster::new(vec![Stack::new(chain, PerfectLinks::new().in_order()); 3]);
+//! let command = Command::Put { key: "x".into(), value: "tea".into(), condition: Condition::Always };
+//! cluster.request(0, Request::Apply { number: 1, command });
+//! cluster.settle();
+//! cluster.request(2, Request::Read { number: 2, query: Command::Get { key: "x".into() } }); // Local at the tail.
+//! assert!(matches!(cluster.told[2].last(), Some(Indication::Answered(2, Output::Holds(Some(_))))));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! **Guarantees** a linearizable state machine that tolerates the crash of all members but one. Requests get a response
 //! in any view whose members are all up.
 //!

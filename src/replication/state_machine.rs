@@ -1,6 +1,24 @@
 //! State machine replication (active replication): every process applies every command to its own replica. It is a
 //! layer on any broadcast.
 //!
+//! Use it to replicate a deterministic function over a broadcast of your choice.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, sequencer::Sequencer};
+//! use synod::replication::state_machine::StateMachineReplication;
+//! use synod::{by_hand::Cluster, stack::Stack};
+//!
+//! let machine = StateMachineReplication::new(String::new(), |text, letter: &char| {
+//!     text.push(*letter);
+//!     text.clone()
+//! });
+//! let mut cluster = Cluster::new(vec![Stack::new(machine, Sequencer::new(3)); 3]);
+//! cluster.request(1, Broadcast('a'));
+//! cluster.request(2, Broadcast('b'));
+//! cluster.settle();
+//! assert!(cluster.told.iter().all(|outputs| outputs[1].payload == "ab"));
+//! ```
+//!
 //! **Guarantees** that each delivered command is applied exactly once, in delivery order. Over total order broadcast,
 //! the commands applied by one replica are a prefix of those applied by another, or the reverse. Over a weaker
 //! broadcast, convergence depends on the state machine; see [the family's table](super).

@@ -2,6 +2,18 @@
 //! buffered it (asynchronous). It sends no messages, and is the textbook's first example of requests, indications and
 //! two implementations of one interface.
 //!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::service::job_handler::{Handle, Indication, JobHandler};
+//!
+//! let mut cluster = Cluster::new(vec![JobHandler::asynchronous(str::len, 1)]); // It buffers one job.
+//! cluster.request(0, Handle { number: 1, job: "tea" });
+//! cluster.request(0, Handle { number: 2, job: "coffee" });
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[0], [Indication::Confirmed(1), Indication::Refused(2), Indication::Processed(1, 3)]);
+//! ```
+//!
 //! **Guarantees** that each job is confirmed or refused at once, and that a confirmed job is processed exactly once
 //! unless the process crashes. The synchronous handler confirms only jobs that it has processed.
 //!

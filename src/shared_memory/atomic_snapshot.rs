@@ -1,6 +1,22 @@
 //! Wait-free atomic snapshot object, as a layer on registers (*cells*): each writer updates its own value, and a scan
 //! returns all values as of one instant.
 //!
+//! Use it to read several registers consistently, without locks.
+//!
+//! ```
+//! use synod::register::{Indication, Request};
+//! use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, single_copy::SingleCopy};
+//! use synod::{by_hand::Cluster, stack::Stack};
+//!
+//! let mut cluster = Cluster::new(vec![Stack::new(AtomicSnapshot::new(2), SingleCopy::cells(0.into())); 3]);
+//! cluster.request(0, Request::Write { number: 1, value: "tea" });
+//! cluster.request(1, Request::Write { number: 1, value: "coffee" });
+//! cluster.settle();
+//! cluster.request(2, Request::Read { number: 2 });
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some(vec![Some("tea"), Some("coffee")]) }]);
+//! ```
+//!
 //! A scan repeatedly reads all cells (a *collect*) until two successive collects are equal. To keep updates from
 //! starving a scan, each update first performs a scan of its own, and writes the resulting view along with its value. A
 //! scan that sees the same writer update twice returns that writer's view, which was taken during the scan.

@@ -2,6 +2,23 @@
 //! uses it. Only diffs are sent. A manager serves page faults one at a time. [`Many`](crate::stack::Many) pages form a
 //! memory.
 //!
+//! Use it for shared variables that one process at a time accesses repeatedly.
+//!
+//! ```
+//! use synod::register::{Indication, Request};
+//! use synod::shared_memory::dsm::Dsm;
+//! use synod::{by_hand::Cluster, stack::Keyed};
+//!
+//! let mut cluster = Cluster::new(vec![Dsm::new(3, 0.into()); 3]);
+//! cluster.request(1, Keyed::new("x", Request::Write { number: 1, value: 7 }));
+//! assert!(cluster.settle() > 0); // A page fault moves the page to process 1.
+//! cluster.request(1, Keyed::new("y", Request::Write { number: 2, value: 8 }));
+//! assert_eq!(cluster.settle(), 0); // Its further accesses are local.
+//! cluster.request(2, Keyed::new("y", Request::Read { number: 3 }));
+//! cluster.settle();
+//! assert_eq!(cluster.told[2][0].what, Indication::Value { number: 3, value: Some(8) });
+//! ```
+//!
 //! **Guarantees** that the variables of the page are atomic registers. Accesses complete as long as no process crashes;
 //! if the owner crashes, its writes are lost.
 //!

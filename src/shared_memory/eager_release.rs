@@ -1,6 +1,20 @@
 //! Eager release consistency: a distributed shared memory in which a release sends the process's diffs to all others,
 //! and passes the lock on when all have acknowledged them. Several processes may write one page at the same time.
 //!
+//! Use it for programs that guard their data with locks, if most processes read each update.
+//!
+//! ```
+//! use synod::shared_memory::release::{Config, Operation::*, Request};
+//! use synod::{by_hand::Cluster, shared_memory::eager_release::EagerRelease};
+//!
+//! let mut cluster = Cluster::new(vec![EagerRelease::new(Config::new(2)); 2]);
+//! for (number, (id, operation)) in (1..).zip([(0, Acquire(0)), (0, Write(8, "tea")), (0, Release(0)), (1, Read(8))]) {
+//!     cluster.request(id, Request { number, operation });
+//!     cluster.settle();
+//! }
+//! assert_eq!(cluster.told[1][0].result, Ok(Some("tea"))); // The release has sent the write.
+//! ```
+//!
 //! **Guarantees** the [properties of release consistency](super::release), so programs without data races are
 //! sequentially consistent. A write is visible everywhere once the next release of its process has completed. Requests
 //! complete as long as no process crashes. After a data race on a word, the copies of that word may differ, and a write

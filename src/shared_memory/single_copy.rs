@@ -1,5 +1,19 @@
 //! Single-copy shared object: one process owns the object, and applies the requests of all processes.
 //!
+//! Use it to share any object without replication, or as the memory below a layer in a model.
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::shared_memory::single_copy::SingleCopy;
+//!
+//! let test_and_set = |flag: &mut bool, ()| std::mem::replace(flag, true);
+//! let mut cluster = Cluster::new(vec![SingleCopy::new(0.into(), false, test_and_set); 3]);
+//! cluster.request(1, ());
+//! cluster.request(2, ());
+//! cluster.settle();
+//! assert_eq!(cluster.told[1..], [[false], [true]]); // Only one process finds the flag clear.
+//! ```
+//!
 //! **Guarantees** that the object is linearizable: a request takes effect when the owner receives it. Requests get a
 //! response as long as the owner is up. A process may have several pending requests.
 //!

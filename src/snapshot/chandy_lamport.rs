@@ -1,6 +1,21 @@
 //! The Chandy–Lamport snapshot algorithm, as a wrapper for any actor: a marker on each channel separates the messages
 //! sent before the snapshot from those sent after it.
 //!
+//! Use it to record a consistent global state without stopping the system.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, best_effort::BestEffort};
+//! use synod::snapshot::{Indication, Request, chandy_lamport::ChandyLamport};
+//! use synod::{by_hand::Cluster, link::fair_loss::FairLossLinks, stack::Stack};
+//!
+//! let mut cluster =
+//!     Cluster::new(vec![Stack::new(ChandyLamport::new(2, BestEffort::new(2)), FairLossLinks::new()); 2]);
+//! cluster.request(1, Request::Actor(Broadcast("tea")));
+//! cluster.request(0, Request::Record); // The snapshot includes the message that is in flight.
+//! cluster.settle();
+//! assert!(matches!(cluster.told[0].last(), Some(Indication::Recorded { under_way, .. }) if under_way.len() == 1));
+//! ```
+//!
 //! **Guarantees** consistency and completeness. Snapshots are transparent to the wrapped actor, whose behavior does not
 //! change.
 //!

@@ -2,6 +2,23 @@
 //! that timestamp has certainly passed. So a reader gets a snapshot of all shards at one timestamp, without locks or
 //! atomic commit.
 //!
+//! It isolates the technique that gives [Spanner](super::spanner) its consistent reads.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::transaction::{Ended, Placement, Submit, Transaction, commit_wait::CommitWait};
+//! use synod::{by_hand::Cluster, stack::Either, time::clock::Reading};
+//!
+//! let time = |seconds| Either::Second(Reading::around(Duration::from_secs(seconds), Duration::from_secs(1)));
+//! let mut cluster = Cluster::new(vec![CommitWait::new(Placement::new(1, |_| 0.into()), Duration::from_secs(60))]);
+//! cluster.request(0, time(10));
+//! cluster.request(0, Either::First(Submit { number: 1, transaction: Transaction::default().write("x", Some(7)) }));
+//! let committed = Either::First(Ended { number: 1, outcome: Ok([].into()) });
+//! assert!(!cluster.told[0].contains(&committed)); // The timestamp may still be in the future.
+//! cluster.request(0, time(13));
+//! assert!(cluster.told[0].contains(&committed));
+//! ```
+//!
 //! **Guarantees** strict serializability; and that a transaction that starts after a writing transaction has ended gets
 //! a larger timestamp, even if no message connects the two. A transaction that writes must stay on one shard.
 //!

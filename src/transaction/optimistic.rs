@@ -1,8 +1,24 @@
 //! Optimistic concurrency control (OCC) across shards: no transaction waits. A shard votes yes if the reads return the
 //! expected values and no undecided transaction conflicts.
 //!
-//! Pass [`Optimistic::new()`] to [`process`](crate::transaction::two_phase_locking::process), or to
-//! `runtime::commit::open_shard` for a durable node.
+//! Use it for transactions that rarely conflict. Pass [`Optimistic::new()`] to
+//! [`process`](crate::transaction::two_phase_locking::process), or to `runtime::commit::open_shard` for a durable node.
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::transaction::{
+//!     Abort, Placement, Submit, Transaction, optimistic::Optimistic, two_phase_locking::process,
+//! };
+//!
+//! let placement = Placement::new(2, |key: &usize| (key % 2).into());
+//! let mut cluster = Cluster::new(vec![process(placement, Optimistic::new()); 2]);
+//! for id in 0..2 {
+//!     let transaction = Transaction::default().write(0, Some(id)).write(1, Some(id));
+//!     cluster.request(id, Submit { number: 1, transaction });
+//! }
+//! cluster.settle();
+//! assert_eq!(cluster.told[1][0].outcome, Err(Abort::Conflict)); // It aborts instead of waiting.
+//! ```
 //!
 //! **Guarantees** strict serializability in every execution. Progress is not guaranteed: two transactions can abort one
 //! another.

@@ -4,6 +4,26 @@
 //! The actors only schedule. A worker's application executes each task and returns a reference to its output, of type
 //! `D`; the job's program, of type `P`, is opaque too. To run jobs on files, use `runtime::map_reduce`.
 //!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::map_reduce::{Coordinator, Job, Outcome, Worker, coordinator, worker};
+//! use synod::stack::{Either, Role};
+//!
+//! let second = Duration::from_secs(1);
+//! let worker = Role::Second(Worker::new(0.into(), second));
+//! let mut cluster = Cluster::new(vec![Role::First(Coordinator::new(5 * second, 10 * second)), worker]);
+//! let job = Job { program: "sum", splits: [3, 4].into(), partitions: 1 };
+//! cluster.request(0, Either::First(coordinator::Request::Submit(job)));
+//! cluster.settle();
+//! while let Some(Either::Second(worker::Indication::Run(assignment))) = cluster.told[1].pop() {
+//!     let outcome = Outcome::Done(assignment.inputs.iter().sum::<u32>());
+//!     cluster.request(1, Either::Second(worker::Finish { attempt: assignment.attempt, outcome }));
+//!     cluster.settle();
+//! }
+//! assert!(cluster.told[0].contains(&Either::First(coordinator::Indication::Commit { partition: 0, output: 7 })));
+//! ```
+//!
 //! **Guarantees**, if map and reduce are deterministic: the output equals that of a sequential run, although a task may
 //! run several times. Each partition is committed once, and each job has one result. A job fails only if it is
 //! canceled, or one task has failed [`max_attempts`](Coordinator::max_attempts) times; a worker that always fails
@@ -29,26 +49,6 @@
 //! **Checked by** systems of a coordinator and one or two workers, with up to two splits, partitions and jobs;
 //! conformance of its steps to `tla/batch/MapReduce.tla`; the harness `proofs/batch/map_reduce.rs`; and mutation
 //! testing. `docs/learn/runs/map_reduce.md` has counterexamples for the properties that it does not guarantee.
-//!
-//! ```
-//! use std::time::Duration;
-//! use synod::by_hand::Cluster;
-//! use synod::map_reduce::{Coordinator, Job, Outcome, Worker, coordinator, worker};
-//! use synod::stack::{Either, Role};
-//!
-//! let second = Duration::from_secs(1);
-//! let worker = Role::Second(Worker::new(0.into(), second));
-//! let mut cluster = Cluster::new(vec![Role::First(Coordinator::new(5 * second, 10 * second)), worker]);
-//! let job = Job { program: "sum", splits: [3, 4].into(), partitions: 1 };
-//! cluster.request(0, Either::First(coordinator::Request::Submit(job)));
-//! cluster.settle();
-//! while let Some(Either::Second(worker::Indication::Run(assignment))) = cluster.told[1].pop() {
-//!     let outcome = Outcome::Done(assignment.inputs.iter().sum::<u32>());
-//!     cluster.request(1, Either::Second(worker::Finish { attempt: assignment.attempt, outcome }));
-//!     cluster.settle();
-//! }
-//! assert!(cluster.told[0].contains(&Either::First(coordinator::Indication::Commit { partition: 0, output: 7 })));
-//! ```
 
 #![doc(alias("MapReduce", "Hadoop", "backup tasks", "speculative execution"))]
 

@@ -5,6 +5,20 @@
 //! [bytes](DurableCausal::bytes). The application needs no storage of its own. After a restart it receives its last
 //! snapshot and the updates since then.
 //!
+//! ```
+//! use std::time::Duration;
+//! use synod::broadcast::durable_causal::{DurableCausal, Indication, Request};
+//! use synod::{broadcast::Deliver, by_hand::Cluster};
+//!
+//! let mut cluster = Cluster::new(vec![DurableCausal::<&str>::new(2); 2]);
+//! cluster.crash(1);
+//! cluster.request(0, Request::Broadcast("tea"));
+//! cluster.settle();
+//! cluster.restart(1); // It fetches the update that it has missed.
+//! cluster.run_for(Duration::from_secs(1));
+//! assert!(cluster.told[1].contains(&Indication::Deliver(vec![Deliver { sender: 0.into(), payload: "tea" }])));
+//! ```
+//!
 //! **Guarantees** causal order, no creation, and no duplication within an incarnation. A process redelivers its updates
 //! after a restart. Every process that can reach it for long enough, directly or through others, delivers them too. A
 //! broadcast never waits for another process.

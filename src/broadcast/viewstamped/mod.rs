@@ -1,6 +1,18 @@
 //! Viewstamped Replication (VR): a total order broadcast that keeps its log in memory. The primary of view v is replica
 //! v mod n, and a replica that restarts recovers the log from the others.
 //!
+//! Use it for a common order without a disk write per message.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, Deliver, viewstamped::Viewstamped};
+//! use synod::by_hand::Cluster;
+//!
+//! let mut cluster = Cluster::new(vec![Viewstamped::new(3); 3]);
+//! cluster.request(1, Broadcast("tea"));
+//! cluster.settle();
+//! assert_eq!(cluster.told[0], [Deliver { sender: 1.into(), payload: "tea" }]);
+//! ```
+//!
 //! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up and has
 //! recovered, it also guarantees validity and uniform agreement.
 //!
@@ -37,16 +49,6 @@
 //! **Checked by** systems of one to three replicas, with view changes, restarts, losses and duplicates; conformance of
 //! its steps to `tla/broadcast/Viewstamped.tla`; the harness `proofs/broadcast/primary_log.rs`; and mutation testing.
 //! `docs/learn/runs/viewstamped.md` has counterexamples for the properties that it does not guarantee.
-//!
-//! ```
-//! use synod::broadcast::{Broadcast, Deliver, viewstamped::Viewstamped};
-//! use synod::by_hand::Cluster;
-//!
-//! let mut cluster = Cluster::new(vec![Viewstamped::new(3); 3]);
-//! cluster.request(1, Broadcast("tea"));
-//! cluster.settle();
-//! assert_eq!(cluster.told[0], [Deliver { sender: 1.into(), payload: "tea" }]);
-//! ```
 
 #![doc(alias("VR", "VSR", "Viewstamped Replication"))]
 

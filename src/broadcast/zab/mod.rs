@@ -1,6 +1,20 @@
 //! Zab, the atomic broadcast of ZooKeeper: a total order broadcast in which a new leader synchronizes a majority with
 //! its history before it proposes anything.
 //!
+//! Use it for a durable common order, with the guarantees of ZooKeeper's log.
+//!
+//! ```
+//! use synod::broadcast::zab::{Timer, Zab};
+//! use synod::broadcast::{Broadcast, Deliver};
+//! use synod::by_hand::Cluster;
+//!
+//! let mut cluster = Cluster::new(vec![Zab::new(3); 3]);
+//! cluster.request(1, Broadcast("tea"));
+//! cluster.timeout(0, Timer::Election);
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], [Deliver { sender: 1.into(), payload: "tea" }]);
+//! ```
+//!
 //! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up, it
 //! also guarantees validity and uniform agreement. Its proposals have *primary order*: a proposal is delivered only
 //! after all earlier ones of its epoch, and never after one of a later epoch. A leader proposes only once it has
@@ -34,18 +48,6 @@
 //! **Checked by** systems of one to three processes, with leader changes, restarts, losses and duplicates; conformance
 //! of its steps to `tla/broadcast/Zab.tla`; the harness `proofs/broadcast/primary_log.rs`; and mutation testing.
 //! `docs/learn/runs/zab.md` has counterexamples for the properties that it does not guarantee.
-//!
-//! ```
-//! use synod::broadcast::zab::{Timer, Zab};
-//! use synod::broadcast::{Broadcast, Deliver};
-//! use synod::by_hand::Cluster;
-//!
-//! let mut cluster = Cluster::new(vec![Zab::new(3); 3]);
-//! cluster.request(1, Broadcast("tea"));
-//! cluster.timeout(0, Timer::Election);
-//! cluster.settle();
-//! assert_eq!(cluster.told[2], [Deliver { sender: 1.into(), payload: "tea" }]);
-//! ```
 
 #![doc(alias("ZooKeeper", "primary order"))]
 

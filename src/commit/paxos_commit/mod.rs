@@ -2,7 +2,23 @@
 //! participant proposes its vote, and a process that times out proposes no. The transaction commits if every instance
 //! decides yes.
 //!
-//! `runtime::commit::open_paxos_commit` starts a durable node, and [`process`] creates its process.
+//! Use it when the crash of a coordinator must not block the participants. `runtime::commit::open_paxos_commit` starts
+//! a durable node, and [`process`] creates its process.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::commit::{Decision, Indication, Request, Transaction, Vote, paxos_commit};
+//! use synod::{by_hand::Cluster, quorum::ProcessSet};
+//!
+//! let mut cluster = Cluster::new(vec![paxos_commit::process(3); 3]);
+//! let transaction = Transaction { coordinator: 0.into(), number: 1 };
+//! cluster.request(0, Request::Commit { number: 1, participants: ProcessSet::all(3) });
+//! cluster.settle();
+//! (0..2).for_each(|id| cluster.request(id, Request::Vote { transaction, vote: Vote::Yes }));
+//! cluster.crash(0); // The coordinator crashes, and process 2 never votes.
+//! cluster.run_for(Duration::from_secs(60));
+//! assert!(cluster.told[1].contains(&Indication::Decided { transaction, decision: Decision::Abort }));
+//! ```
 //!
 //! **Guarantees** atomicity, validity and stability in every execution; a timeout that is too short may abort a
 //! transaction. As long as consensus terminates, every process that knows of a transaction decides it, even without the

@@ -1,7 +1,24 @@
 //! Two-phase commit (2PC): the coordinator collects votes, decides, and retransmits the decision until every
 //! participant has acknowledged it.
 //!
-//! [`process`] creates a process, and `runtime::commit::open_two_phase` starts a durable node.
+//! Use it to commit a transaction at all its participants, or at none. [`process`] creates a process, and
+//! `runtime::commit::open_two_phase` starts a durable node.
+//!
+//! ```
+//! use synod::commit::{Decision, Indication, Request, Transaction, Vote, two_phase};
+//! use synod::{by_hand::Cluster, quorum::ProcessSet};
+//!
+//! let mut cluster = Cluster::new(vec![two_phase::process(); 3]);
+//! let transaction = Transaction { coordinator: 0.into(), number: 1 };
+//! cluster.request(0, Request::Commit { number: 1, participants: ProcessSet::all(3) });
+//! cluster.settle();
+//! for id in 0..3 {
+//!     assert_eq!(cluster.told[id], [Indication::Prepare { transaction }]); // Nothing commits before the last vote.
+//!     cluster.request(id, Request::Vote { transaction, vote: Vote::Yes });
+//!     cluster.settle();
+//! }
+//! assert_eq!(cluster.told[2][1], Indication::Decided { transaction, decision: Decision::Commit });
+//! ```
 //!
 //! **Guarantees** atomicity, validity and stability in every execution; non-triviality; and that every process decides
 //! once the coordinator and all other crashed processes have been up again for long enough. The protocol blocks while

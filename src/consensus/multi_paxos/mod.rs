@@ -5,6 +5,23 @@
 //! such as small write quorums or a grid, and any server can become leader, however short its log. It supports neither
 //! membership changes nor leadership transfer.
 //!
+//! ```
+//! use std::time::Duration;
+//! use synod::consensus::replicated_log::{Indication, Request};
+//! use synod::service::key_value::{Command, Condition, KeyValue, Output};
+//! use synod::{by_hand::Cluster, consensus::multi_paxos::MultiPaxos, quorum::ReadWrite};
+//!
+//! let quorums = ReadWrite::new(5, 4, 2)?; // Four of five servers elect a leader, and two commit a command.
+//! let mut cluster = Cluster::new(vec![MultiPaxos::new(quorums, KeyValue::default()); 5]);
+//! cluster.run_for(Duration::from_secs(1)); // Server 0 is elected.
+//! (2..5).for_each(|id| cluster.crash(id));
+//! let command = Command::Put { key: "x".into(), value: "tea".into(), condition: Condition::Always };
+//! cluster.request(0, Request::Propose { number: 1, command });
+//! cluster.settle();
+//! assert!(matches!(cluster.told[0][..], [Indication::Applied { output: Output::Done { .. }, .. }]));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! **Guarantees** that all servers apply the same commands in the same order; that the proposals of a server are
 //! applied in order and at most once; and that commands and reads are linearizable. Every request gets a response once
 //! the system is stable and a read quorum and a write quorum are up.

@@ -1,5 +1,21 @@
 //! Single-decree Paxos (the Synod protocol).
 //!
+//! Use it to agree on one value despite crashes and message loss. For a sequence of values, use
+//! [`multi_paxos`](super::multi_paxos).
+//!
+//! ```
+//! use synod::consensus::{Decide, Propose, paxos::Paxos};
+//! use synod::{by_hand::Cluster, quorum::Majority};
+//!
+//! let mut cluster = Cluster::new(vec![Paxos::new(Majority::new(3)); 3]);
+//! cluster.request(0, Propose("tea"));
+//! cluster.settle_but(|_, to| to == 2); // A majority chooses tea, unknown to process 2.
+//! cluster.crash(0);
+//! cluster.request(2, Propose("coffee"));
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], [Decide("tea")]);
+//! ```
+//!
 //! **Guarantees** agreement, validity and integrity in every execution. It terminates once a single process starts
 //! ballots, gives each enough time, and can reach a read quorum and a write quorum.
 //!

@@ -1,6 +1,26 @@
 //! Practical Byzantine Fault Tolerance (PBFT): a replicated [`StateMachine`] that stays correct while fewer than a
 //! third of its replicas behave arbitrarily.
 //!
+//! Use it when replicas may be compromised. The example has [ideal](crate::signature::Ideal) signatures, which are only
+//! for tests.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::consensus::replicated_log::{Indication, Request};
+//! use synod::service::key_value::{Command, Condition, KeyValue, Output};
+//! use synod::{by_hand::Cluster, consensus::pbft::Pbft, quorum::Byzantine, signature::Ideal};
+//!
+//! let quorums = Byzantine::new(4, 1)?;
+//! let replica = |id: usize| Pbft::new(quorums, KeyValue::default(), Ideal(id.into()));
+//! let mut cluster = Cluster::new((0..4).map(replica).collect());
+//! cluster.crash(0); // The primary is silent, so the others change the view.
+//! let command = Command::Put { key: "x".into(), value: "tea".into(), condition: Condition::Always };
+//! cluster.request(1, Request::Propose { number: 1, command });
+//! cluster.run_for(Duration::from_secs(10));
+//! assert!(matches!(cluster.told[1][..], [Indication::Applied { output: Output::Done { .. }, .. }]));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! Every process is a client, and the first n are also replicas. The primary of view v is replica v mod n. It assigns a
 //! sequence number to a batch of requests (pre-prepare). A quorum then confirms that it has seen the same assignment
 //! (prepare), and that it will carry it into later views (commit). A client accepts a result from f+1 replicas.

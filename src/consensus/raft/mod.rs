@@ -1,8 +1,29 @@
 //! Raft: state machine replication with a leader and a replicated log. Every server applies the same commands in the
 //! same order.
 //!
+//! **To replicate an application's state, start with [`Replicated`] or [`Replica`]** (feature `runtime`), which run
+//! Raft over TCP and on disk. This module is the protocol alone, without I/O.
+//!
 //! Implement [`StateMachine`], create a [`Raft`] for each server, and send a [`Request`] to any of them. The types that
 //! do not depend on the protocol are in [`replicated_log`](crate::consensus::replicated_log), and are re-exported here.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::consensus::raft::{Configuration, Indication, Raft, Request};
+//! use synod::service::key_value::{Command, Condition, KeyValue, Output};
+//! use synod::{by_hand::Cluster, quorum::ProcessSet};
+//!
+//! let mut cluster = Cluster::new(vec![Raft::new(Configuration::new(ProcessSet::all(3))?, KeyValue::default()); 3]);
+//! cluster.run_for(Duration::from_secs(1)); // Server 0 is elected.
+//! let command = Command::Put { key: "x".into(), value: "tea".into(), condition: Condition::Always };
+//! cluster.request(0, Request::Propose { number: 1, command });
+//! cluster.settle();
+//! cluster.crash(0); // The write survives its leader.
+//! cluster.request(1, Request::Read { number: 2, query: Command::Get { key: "x".into() } });
+//! cluster.run_for(Duration::from_secs(1));
+//! assert!(matches!(cluster.told[1][..], [Indication::Answered { output: Output::Holds(Some(_)), .. }]));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 //!
 //! # Features
 //!
@@ -112,6 +133,9 @@
 //! requested leadership transfers; the harness `proofs/consensus/raft.rs`; and mutation testing.
 //! `docs/assurance/guarantees.md` describes the limits of these checks, and `docs/learn/runs/raft.md` shows what Raft
 //! does not guarantee.
+//!
+//! [`Replicated`]: crate::runtime::replica::Replicated
+//! [`Replica`]: crate::runtime::Replica
 
 #![doc(alias("ReadIndex", "PreVote", "joint consensus", "leadership transfer"))]
 

@@ -1,6 +1,21 @@
 //! State-based CRDT replication: each process periodically sends its whole state to its peers, and merges the states
 //! that it receives. It runs any [`Mergeable`] type, such as [`LastWriter`](super::last_writer::LastWriter).
 //!
+//! Use it to replicate a small value over a lossy network, without a broadcast.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::crdt::{Indication, Request, counter::PnCounter, state_based::StateBased};
+//!
+//! let mut cluster = Cluster::new(vec![StateBased::new(2, PnCounter::default(), Duration::from_millis(100)); 2]);
+//! cluster.request(0, Request::Edit { number: 1, edit: 5 });
+//! cluster.request(1, Request::Edit { number: 1, edit: -7 });
+//! cluster.run_for(Duration::from_secs(1));
+//! cluster.request(0, Request::Read { number: 2 });
+//! assert!(matches!(cluster.told[0].last(), Some(Indication::Value(2, counter)) if counter.get() == -2));
+//! ```
+//!
 //! **Guarantees** those of the type. An acknowledged edit survives crashes, and reaches every process that is reachable
 //! for long enough.
 //!

@@ -1,6 +1,21 @@
 //! Text (sequence) CRDT for collaborative editing: each character has an immutable position, and the text is the
 //! characters in position order.
 //!
+//! Use it for documents that are edited offline or without a server.
+//!
+//! ```
+//! use synod::crdt::{Splice, Versioned, text::Text};
+//!
+//! let mut here = Versioned::new(Text::default());
+//! here.edit(0.into(), Splice::insert(0, "tea"))?;
+//! let mut there = here.clone();
+//! here.edit(0.into(), Splice::insert(0, "green "))?;
+//! there.edit(1.into(), Splice::insert(3, "pot"))?;
+//! here.merge(&there);
+//! assert_eq!(here.value.to_string(), "green teapot");
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! **Guarantees** convergence, own edits, that nothing comes back or is lost, and one order. The characters of one edit
 //! stay together. Words that are typed letter by letter at the same place may be interleaved: "ab" and "x" give "axb".
 //!

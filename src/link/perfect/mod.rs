@@ -1,6 +1,21 @@
 //! Perfect (reliable) links over fair-loss links: the sender retransmits a message until it is acknowledged, and the
 //! receiver drops duplicates.
 //!
+//! Use them, through [`linked`](crate::stack::linked()), to run an algorithm that assumes reliable links on a lossy
+//! network.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::by_hand::Cluster;
+//! use synod::link::{Deliver, Send, perfect::PerfectLinks};
+//!
+//! let mut cluster = Cluster::new(vec![PerfectLinks::new(); 2]);
+//! cluster.request(0, Send { to: 1.into(), message: "tea" });
+//! cluster.in_flight.clear(); // The first transmission is lost.
+//! cluster.run_for(Duration::from_secs(1));
+//! assert_eq!(cluster.told[1], [Deliver { from: 0.into(), message: "tea" }]);
+//! ```
+//!
 //! **Guarantees** reliable delivery: a message from a correct process to a correct process is eventually delivered. No
 //! duplication: each incarnation of the receiver delivers a message at most once. No creation. Messages may be
 //! reordered, unless the links are made [`in_order`](PerfectLinks::in_order).

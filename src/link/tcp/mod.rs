@@ -4,6 +4,20 @@
 //! This is the protocol as an actor. Nodes reach each other through the operating system's TCP, which is in
 //! `runtime::transport::tcp`.
 //!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::link::tcp::{Indication, Request, Tcp};
+//!
+//! let mut cluster = Cluster::new(vec![Tcp::new(); 2]);
+//! cluster.request(0, Request::Connect(1.into()));
+//! cluster.settle();
+//! let Indication::Opened(socket) = cluster.told[0][0] else { panic!("not connected") };
+//! cluster.request(0, Request::Send(socket, "tea"));
+//! cluster.request(0, Request::Close(socket));
+//! cluster.settle();
+//! assert!(matches!(cluster.told[1][1..], [Indication::Received(_, "tea"), Indication::PeerClosed(_)]));
+//! ```
+//!
 //! **Guarantees.** Each end receives a prefix of the messages that the other has sent, in order and once. It learns
 //! that the peer has closed only after all of the peer's messages. It reports the connection as closed only when both
 //! ends have closed it and the peer has received everything. Unless a process crashes, a connection opens, every

@@ -1,5 +1,20 @@
 //! The ABD quorum register of Attiya, Bar-Noy and Dolev, on any quorum system.
 //!
+//! Use it for linearizable reads and writes of one value, without a leader or consensus.
+//!
+//! ```
+//! use synod::register::{Indication, Request, abd::Abd};
+//! use synod::{by_hand::Cluster, quorum::Majority};
+//!
+//! let mut cluster = Cluster::new(vec![Abd::many_writers(Majority::new(3)); 3]);
+//! cluster.request(0, Request::Write { number: 1, value: "tea" });
+//! cluster.settle_but(|_, to| to == 2); // Process 2 misses the write, but any two majorities intersect.
+//! cluster.crash(0);
+//! cluster.request(2, Request::Read { number: 2 });
+//! cluster.settle();
+//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some("tea") }]);
+//! ```
+//!
 //! **Guarantees** that reads and writes are always atomic ([`Abd::one_writer`], [`Abd::many_writers`]) or regular
 //! ([`Abd::regular`]). Every operation of a process that stays up completes, provided that a read quorum and a write
 //! quorum stay up and their messages arrive. An operation that is interrupted by a crash gets no response; an

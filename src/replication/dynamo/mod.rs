@@ -1,11 +1,5 @@
 //! Dynamo: a leaderless, eventually consistent key-value store that accepts writes during failures and partitions.
 //!
-//! Consistent hashing gives each key a *preference list*, whose first N nodes are its *replicas*. A client sends its
-//! request to any node, the *contact node*. A read returns the merge of R responses, and a write succeeds once W nodes
-//! have stored it. Concurrent writes become *siblings*, which the application merges. Under *sloppy quorums*, the next
-//! node of the list stands in for an unreachable replica as a *fallback*, and keeps its writes as *hints*. Hinted
-//! handoff, read repair and Merkle anti-entropy bring replicas up to date. Gossip spreads joins and leaves.
-//!
 //! ```
 //! use synod::by_hand::Cluster;
 //! use synod::replication::dynamo::{Context, Dynamo, Indication, Request};
@@ -20,6 +14,12 @@
 //! assert!(matches!(&cluster.told[2][0], Indication::Values(2, values, _) if values == &["milk", "tea"]));
 //! # Ok::<(), synod::replication::dynamo::ConfigError>(())
 //! ```
+//!
+//! Consistent hashing gives each key a *preference list*, whose first N nodes are its *replicas*. A client sends its
+//! request to any node, the *contact node*. A read returns the merge of R responses, and a write succeeds once W nodes
+//! have stored it. Concurrent writes become *siblings*, which the application merges. Under *sloppy quorums*, the next
+//! node of the list stands in for an unreachable replica as a *fallback*, and keeps its writes as *hints*. Hinted
+//! handoff, read repair and Merkle anti-entropy bring replicas up to date. Gossip spreads joins and leaves.
 //!
 //! **Guarantees**
 //!

@@ -1,8 +1,28 @@
 //! The Google File System (GFS): a [`Master`] keeps the metadata of files, [`ChunkServer`]s keep replicas of their
 //! chunks, and [`Client`]s read, write and append records.
 //!
+//! Use it for large files to which many clients append.
+//!
 //! The actors exchange only control messages. The applications of clients and chunk servers move and store the data.
 //! To store real files, use `runtime::gfs`, which also replicates the master as a [`Group`](super::group::Group).
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::replication::gfs::client::{Indication, Operation, Request};
+//! use synod::replication::gfs::{Access, Client, Error, Master, Query, Settings};
+//! use synod::stack::{Either, Role};
+//!
+//! let settings = Settings::default();
+//! let client = Client::new(0.into(), 7, settings)?;
+//! let mut cluster = Cluster::new(vec![Role::First(Master::new(settings)?), Role::Second(client)]);
+//! for number in [1, 2] {
+//!     let create = Operation::Query(Query::Create("/log".parse()?, Access::Read));
+//!     cluster.request(1, Either::Second(Request::Start(number, create)));
+//!     cluster.settle();
+//! }
+//! assert_eq!(cluster.told[1][1], Either::Second(Indication::Ended(2, Err(Error::Exists))));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 //!
 //! **Guarantees**: an acknowledged record append is present at least once, whole, at the same offset on every current
 //! replica. All replicas apply a chunk's mutations in one order. The master never hands out a stale replica. A chunk
@@ -35,24 +55,6 @@
 //! `tla/replication/Gfs.tla`; the harness `proofs/replication/gfs.rs`; and mutation testing. The system with a
 //! replicated master is only simulated. `docs/learn/runs/gfs.md` has counterexamples for the properties that it does
 //! not guarantee.
-//!
-//! ```
-//! use synod::by_hand::Cluster;
-//! use synod::replication::gfs::client::{Indication, Operation, Request};
-//! use synod::replication::gfs::{Access, Client, Error, Master, Query, Settings};
-//! use synod::stack::{Either, Role};
-//!
-//! let settings = Settings::default();
-//! let client = Client::new(0.into(), 7, settings)?;
-//! let mut cluster = Cluster::new(vec![Role::First(Master::new(settings)?), Role::Second(client)]);
-//! for number in [1, 2] {
-//!     let create = Operation::Query(Query::Create("/log".parse()?, Access::Read));
-//!     cluster.request(1, Either::Second(Request::Start(number, create)));
-//!     cluster.settle();
-//! }
-//! assert_eq!(cluster.told[1][1], Either::Second(Indication::Ended(2, Err(Error::Exists))));
-//! # Ok::<(), Box<dyn std::error::Error>>(())
-//! ```
 
 #![doc(alias("Google File System", "HDFS", "distributed file system", "record append"))]
 

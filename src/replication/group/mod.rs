@@ -5,17 +5,18 @@
 //! The leader sends its messages and runs its timers. Unreplicated processes run the same type, without a log.
 //!
 //! ```
-//! use synod::link::perfect::PerfectLinks;
-//! use synod::mutex::{Request, central::Central};
+//! use std::time::Duration;
+//! use synod::mutex::{Indication, Request, central::Central};
 //! use synod::replication::group::{Group, Layout};
-//! use synod::stack::linked;
-//! use synod::system::{Script, System};
+//! use synod::{by_hand::Cluster, link::perfect::PerfectLinks, stack::linked};
 //!
-//! let processes = vec![linked(Central::new(), PerfectLinks::new()); 3];
-//! // The lock server runs on nodes 0 to 2, and its clients on nodes 3 and 4.
-//! let nodes = Layout::new().group(3).singles(2).replicate(processes, Group::raft);
-//! let system = System::new(nodes).script(3, Script::at_any_time([Request::Enter])).crash_stop(1);
-//! assert_eq!(system.process_count(), 5);
+//! let processes = vec![linked(Central::new(), PerfectLinks::new()); 2];
+//! // The lock server runs on nodes 0 to 2, and its client on node 3.
+//! let mut cluster = Cluster::new(Layout::new().group(3).single().replicate(processes, Group::raft));
+//! cluster.crash(0);
+//! cluster.request(3, Request::Enter);
+//! cluster.run_for(Duration::from_secs(2));
+//! assert!(matches!(cluster.told[3][0].inner(), Some(Indication::Entered { .. })));
 //! ```
 //!
 //! **Guarantees** that a group behaves as the actor does in one process that never crashes, on fair-loss links:

@@ -1,6 +1,27 @@
 //! Primary-backup replication: the primary applies a command, sends it to the backups, and responds once all have
 //! acknowledged it. It is a layer on FIFO links.
 //!
+//! Use it to tolerate f crashes with f+1 replicas, if another service decides the membership.
+//!
+//! ```
+//! use synod::replication::view::{Indication, Request, View};
+//! use synod::service::key_value::{Command, Condition, KeyValue, Output};
+//! use synod::{
+//!     by_hand::Cluster, link::perfect::PerfectLinks, replication::primary_backup::PrimaryBackup, stack::Stack,
+//! };
+//!
+//! let member = PrimaryBackup::new(2, View::new(0, [0, 1]), KeyValue::default())?;
+//! let mut cluster = Cluster::new(vec![Stack::new(member, PerfectLinks::new().in_order()); 2]);
+//! let command = Command::Put { key: "x".into(), value: "tea".into(), condition: Condition::Always };
+//! cluster.request(0, Request::Apply { number: 1, command });
+//! cluster.settle();
+//! cluster.crash(0);
+//! cluster.request(1, Request::View(View::new(1, [1]))); // The backup takes over.
+//! cluster.request(1, Request::Read { number: 2, query: Command::Get { key: "x".into() } });
+//! assert!(matches!(cluster.told[1].last(), Some(Indication::Answered(2, Output::Holds(Some(_))))));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! **Guarantees** a linearizable state machine that tolerates the crash of all members but one. Requests get a response
 //! in any view whose members are all up.
 //!

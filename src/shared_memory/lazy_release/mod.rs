@@ -2,6 +2,22 @@
 //! acquire fetches from the lock's last holder all diffs that the acquirer's vector clock lacks, including those that
 //! the holder received from others. Several processes may write one page at the same time.
 //!
+//! Use it for programs that guard their data with locks, if few processes read each update.
+//!
+//! ```
+//! use synod::shared_memory::release::{Config, Operation::*, Request};
+//! use synod::{by_hand::Cluster, shared_memory::lazy_release::LazyRelease};
+//!
+//! let mut cluster = Cluster::new(vec![LazyRelease::new(Config::new(2)); 2]);
+//! let steps = [(0, Acquire(0)), (0, Write(8, "tea")), (0, Release(0)), (1, Read(8)), (1, Acquire(0)), (1, Read(8))];
+//! for (number, (id, operation)) in (1..).zip(steps) {
+//!     cluster.request(id, Request { number, operation });
+//!     cluster.settle();
+//! }
+//! assert_eq!(cluster.told[1][0].result, Ok(None)); // The release has sent nothing.
+//! assert_eq!(cluster.told[1][2].result, Ok(Some("tea"))); // The acquire has fetched the write.
+//! ```
+//!
 //! **Guarantees** the [properties of release consistency](super::release), so programs without data races are
 //! sequentially consistent. Processes that have applied the same diffs agree on every word, even after data races. A
 //! read without a lock may be stale indefinitely. A crash blocks the locks that the process manages, last held or waits

@@ -1,5 +1,22 @@
 //! Leases: locks that expire, so that a crashed holder does not block the others.
 //!
+//! ```
+//! use std::time::Duration;
+//! use synod::time::lease::{Indication, Leases, Request};
+//! use synod::{by_hand::Cluster, time::clock::Reading};
+//!
+//! let mut cluster = Cluster::new(vec![Leases::new(0.into(), Duration::from_secs(10)); 3]);
+//! for (holder, seconds, token) in [(1, 0..5, 1), (2, 5..20, 2)] {
+//!     cluster.request(holder, Request::Acquire);
+//!     for now in seconds.map(|second| Reading::around(Duration::from_secs(second), Duration::from_millis(5))) {
+//!         (0..3).for_each(|id| cluster.request(id, Request::Time(now)));
+//!         cluster.settle();
+//!     }
+//!     assert!(matches!(cluster.told[holder][0], Indication::Held(grant) if grant.token == token));
+//!     cluster.crash(holder); // Its lease expires, and the next holder gets a larger fencing token.
+//! }
+//! ```
+//!
 //! [`Lease`] is the rule that any algorithm can embed: the holder acts only while its clock is certainly before the
 //! expiry, and the grantor grants again only when its clock is certainly past it. [`Leases`] is a lock service built
 //! on that rule. A holder may still pause between reading its clock and acting, which no clock can prevent. So each

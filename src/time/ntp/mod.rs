@@ -1,6 +1,26 @@
 //! The Network Time Protocol (NTP): a client polls several servers, and bounds the true time although some of them are
 //! wrong.
 //!
+//! Use it to get the clock readings that leases and commit wait need.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::stack::Either::{First, Second};
+//! use synod::time::ntp::{Client, Indication, Request, Server, ServerTime};
+//! use synod::{by_hand::Cluster, stack::Role};
+//!
+//! let mut cluster = Cluster::new(vec![Role::First(Client::new([1.into()])), Role::Second(Server)]);
+//! cluster.request(0, First(Request::Read(Duration::from_secs(100)))); // The local clock is a minute behind.
+//! cluster.settle();
+//! let Some(Second(query)) = cluster.told[1].pop() else { panic!("no query") };
+//! cluster.request(1, Second((query, ServerTime::new(Duration::from_millis(160_010), 1))));
+//! cluster.settle();
+//! let Some(First(Indication::Arrived(response))) = cluster.told[0].pop() else { panic!("no response") };
+//! cluster.request(0, First(Request::Timestamp(response, Duration::from_millis(100_020))));
+//! let Some(First(Indication::Time(Ok(time)))) = cluster.told[0].pop() else { panic!("not synchronized") };
+//! assert!(time.reading.contains(Duration::from_millis(160_020)));
+//! ```
+//!
 //! A [`Client`] keeps the best sample of each [`Server`], widens it as it ages, and [intersects](intersection) the
 //! samples. It also disciplines a clock of its own, which it [slews or steps](correction). It never reads or sets the
 //! machine's clock. `runtime::clock` runs it against real servers.

@@ -1,5 +1,28 @@
 //! Spanner: a sharded, replicated, multi-version database with strictly serializable transactions.
 //!
+//! Use it for transactions across shards that must stay available when a replica crashes.
+//!
+//! ```
+//! use std::time::Duration;
+//! use synod::stack::{Either, Role};
+//! use synod::transaction::spanner::{Client, Config, Indication, Request, Server};
+//! use synod::{by_hand::Cluster, time::clock::Reading};
+//!
+//! let config = Config::new(2, 1, |key: &usize| key % 2)?; // Two shards, with one replica each.
+//! let server = |id| Server::new(config.clone(), id).map(Role::First);
+//! let mut cluster = Cluster::new(vec![server(0)?, server(1)?, Role::Second(Client::new(config))]);
+//! let time = |millis| Reading::around(Duration::from_millis(millis), Duration::from_millis(5));
+//! let begin = Request::Begin { number: 1, now: time(1000), first_begun: None };
+//! for request in [begin, Request::Write(1, 0, Some(-7)), Request::Write(1, 1, Some(7)), Request::Commit(1)] {
+//!     (0..2).for_each(|id| cluster.request(id, Either::First(time(1000))));
+//!     cluster.request(2, Either::Second(request));
+//!     cluster.run_for(Duration::from_secs(1));
+//! }
+//! cluster.request(2, Either::Second(Request::Time(time(5000)))); // Commit wait ends once the timestamp has passed.
+//! assert!(matches!(cluster.told[2].last(), Some(Either::Second(Indication::Committed(1, _)))));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! Each shard is a [group](crate::replication::group) of [servers](Server). A [client](Client) runs interactive
 //! *read-write transactions* under two-phase locking with wound-wait, and commits them by two-phase commit among the
 //! shards. Each commit has a timestamp from a clock with bounded error, and is reported only once that timestamp has

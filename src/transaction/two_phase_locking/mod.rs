@@ -1,7 +1,22 @@
 //! Strict two-phase locking (2PL) across shards, as a layer on links and two-phase commit: a transaction locks its keys
 //! shard by shard, and holds the locks until it is decided. Read locks are shared.
 //!
-//! [`process`] creates a process, and `runtime::commit::open_shard` starts a durable node.
+//! Use it for transactions that often conflict. [`process`] creates a process, and `runtime::commit::open_shard` starts
+//! a durable node.
+//!
+//! ```
+//! use synod::by_hand::Cluster;
+//! use synod::transaction::two_phase_locking::{Locking, process};
+//! use synod::transaction::{Placement, Submit, Transaction};
+//!
+//! let placement = Placement::new(2, |key: &usize| (key % 2).into());
+//! let mut cluster = Cluster::new(vec![process(placement, Locking::InOrder); 2]);
+//! let write = Transaction::default().write(0, Some("tea")).write(1, Some("milk"));
+//! cluster.request(0, Submit { number: 1, transaction: write });
+//! cluster.request(1, Submit { number: 1, transaction: Transaction::default().read(0).read(1) });
+//! cluster.settle(); // The reader waits for the writer's locks, and sees both writes.
+//! assert_eq!(cluster.told[1][0].outcome, Ok([(0, Some("tea")), (1, Some("milk"))].into()));
+//! ```
 //!
 //! **Guarantees** strict serializability in every execution; no deadlock; and that conflicting transactions get a
 //! shard's locks in the order in which they requested them. While a coordinator is down, the keys of its undecided
