@@ -1,5 +1,8 @@
 //! Broadcast: a process sends a message to all processes, including itself.
 //!
+//! Choose the weakest order that the application needs. Start with [`eager`] for none, [`durable_causal`] for causal
+//! order, and [`raft_broadcast`] for total order.
+//!
 //! | property | meaning |
 //! | --- | --- |
 //! | validity | if a correct process broadcasts a message, every correct process delivers it |
@@ -34,8 +37,8 @@
 //! | algorithm | FIFO order | causal order | total order |
 //! | --- | --- | --- | --- |
 //! | [`best_effort`], [`eager`], [`uniform`] | on FIFO links | no | no |
-//! | [`gossip`], [`bracha`] | no | no | no |
-//! | [`fifo`] | yes | no | no |
+//! | [`gossip`] | no | no | no |
+//! | [`fifo`], [`bracha`] | yes | no | no |
 //! | [`causal`], [`full_history`] | yes | yes | no |
 //! | [`sequencer`] | on FIFO links | on FIFO links | yes |
 //! | [`lamport_broadcast`] | on FIFO links | on FIFO links | on FIFO links |

@@ -1,5 +1,7 @@
 //! Atomic commit: the parts of a transaction at several processes either all commit or all abort.
 //!
+//! Start with [`two_phase`]. Choose [`paxos_commit`] if a coordinator that is down must not block the participants.
+//!
 //! | property | meaning |
 //! | --- | --- |
 //! | atomicity | no two processes decide differently, not even if one of them has crashed or crashes later |

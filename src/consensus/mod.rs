@@ -11,8 +11,19 @@
 //! Lynch and Paterson, 1985). The algorithms here always satisfy the first three. They terminate once the system is
 //! stable, or as long as the underlying broadcast delivers. [`ben_or`] is randomized, and terminates probabilistically.
 //!
-//! [`raft`] and [`multi_paxos`] agree on a sequence of commands, and share the types in [`replicated_log`]. So does
-//! [`pbft`], which tolerates Byzantine replicas.
+//! | algorithm | decides | progress needs | restarts | choose it for |
+//! | --- | --- | --- | --- | --- |
+//! | [`raft`] | a log | a majority | yes | most services; only it changes its members |
+//! | [`multi_paxos`] | a log | a read and a write quorum | yes | quorums other than majorities |
+//! | [`pbft`] | a log | 2f+1 of 3f+1 replicas | if durable | replicas that may be Byzantine |
+//! | [`paxos`] | one value | a read and a write quorum | yes | one decision; add [`proposal_retry`] |
+//! | [`ben_or`] | one bit | a majority | no | progress without a leader or timeouts |
+//! | [`first_delivered`] | one value | total order broadcast | no | a system that has such a broadcast |
+//! | [`arbiter`] | one value | the arbiter | no | model checking the layer above in few states |
+//!
+//! The three logs share the types in [`replicated_log`]. To replicate an application's state on Raft or Multi-Paxos,
+//! start with [`Replicated`](crate::runtime::Replicated) (feature `runtime`). [Zab](crate::broadcast::zab) and
+//! [Viewstamped Replication](crate::broadcast::viewstamped) also agree on a log, and have the interface of a broadcast.
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};

@@ -1,5 +1,7 @@
 //! Failure detectors: they report to each process which other processes appear to have crashed.
 //!
+//! On a real network, start with [`eventually_perfect`], which withdraws a false suspicion.
+//!
 //! | property | meaning |
 //! | --- | --- |
 //! | completeness | every crashed process is eventually and permanently suspected by every live process |

@@ -1,5 +1,8 @@
 //! Leader election: every process learns which process is the leader.
 //!
+//! On a real network, start with [`monarch`] on an eventually perfect detector. The others need a known bound on
+//! message delays.
+//!
 //! - *Eventual leadership*: eventually all live processes agree on the same live leader.
 //! - *Succession*: a process changes its leader only after the previous leader has crashed.
 //! - *One leader at a time*: no two live processes consider themselves the leader.

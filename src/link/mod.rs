@@ -1,5 +1,7 @@
 //! Point-to-point links: send a message from one process to another.
 //!
+//! Start with [`perfect`] for reliable delivery, [`fifo_link`] if order matters, and [`rpc`] for requests with replies.
+//!
 //! | property | meaning |
 //! | --- | --- |
 //! | reliable delivery | a message from a correct process to a correct process is eventually delivered |

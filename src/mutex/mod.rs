@@ -1,5 +1,8 @@
 //! Distributed mutual exclusion: at most one process at a time is in the critical section.
 //!
+//! [`central`] is the simplest, and only [`evicting_queue`] survives the crash of a holder. For durable locks in a
+//! service, use `runtime::lock` (feature `runtime`).
+//!
 //! - *Mutual exclusion*: at most one process is in the critical section.
 //! - *Increasing fencing tokens*: each entry has a larger number than every earlier entry.
 //! - *Entry*: every request is eventually granted, if every holder eventually leaves.

@@ -1,5 +1,8 @@
 //! Read/write registers: a single value that is replicated over several processes.
 //!
+//! Start with [`abd`], which tolerates the crash of a minority. [`read_one`] and [`invalidation`] have local reads,
+//! under stronger assumptions. [`signed`] and [`masking`] tolerate Byzantine replicas.
+//!
 //! A read that overlaps no write returns the last written value. Registers differ in what a read may return while a
 //! write is in progress.
 //!

@@ -1,10 +1,14 @@
 //! Replication: several processes each hold a replica of one state machine, and any one can continue after the others
 //! crash.
 //!
-//! [`state_machine`] (state machine replication) delivers the commands to each replica by a broadcast. In
-//! [`primary_backup`] and [`chain`], one member of a [`view`] orders them. [`dynamo`] orders nothing: it keeps
-//! concurrent writes as siblings, and so stays available during partitions. [`gfs`] replicates the chunks of large
-//! files, each under a primary with a lease.
+//! | algorithm | updates are ordered by | choose it for |
+//! | --- | --- | --- |
+//! | [`state_machine`] | a broadcast | a deterministic function on any broadcast |
+//! | [`group`] | Raft or Multi-Paxos | making one process of another protocol fault-tolerant |
+//! | [`primary_backup`] | the primary of a [`view`] | f crashes with f+1 replicas, given a membership service |
+//! | [`chain`] | the head of a [`view`] | the tolerance of primary-backup, with the load spread over the members |
+//! | [`dynamo`] | nothing: concurrent writes become siblings | writes during a partition |
+//! | [`gfs`] | each chunk's primary, which has a lease | large files |
 //!
 //! Replicas stay equal if they apply the same commands in the same order. A state machine that tolerates reordered or
 //! missing commands needs less. The table shows whether the replicas converge over each kind of broadcast:

@@ -1,5 +1,8 @@
 //! Distributed transactions over keys that are partitioned across processes (*shards*).
 //!
+//! Choose [`two_phase_locking`] if conflicts are common, [`optimistic`] if they are rare, and [`spanner`] if the shards
+//! must be replicated.
+//!
 //! - *Strict serializability*: each committed transaction appears to run alone, at one instant between its request and
 //!   its response. An aborted transaction has no effect.
 //! - *Termination*: every transaction ends.
@@ -36,6 +39,7 @@ pub mod versions;
 
 pub use crate::compat::transaction::*;
 #[cfg(checkers)]
+#[cfg_attr(docsrs, doc(cfg(feature = "check")))]
 pub use tables::Tables;
 
 use crate::quorum::ProcessSet;

@@ -3,6 +3,31 @@
 //! A [`System`] is a closed model: it contains everything that a model checker needs. [`check`](crate::check) explores
 //! it exhaustively. It also implements [`stateright::Model`], so stateright's checkers and Explorer accept it.
 //!
+//! Paxos keeps agreement between two proposers, even if the network loses messages and a process restarts:
+//!
+//! ```
+//! use std::collections::BTreeSet;
+//! use synod::consensus::{Decide, Propose, paxos::Paxos};
+//! use synod::system::{Limit, Network, Observation, Script, System};
+//! use synod::{check::check, quorum::Majority};
+//!
+//! let system = System::new(vec![Paxos::new(Majority::new(2)); 2])
+//!     .network(Network::unordered().loss(Limit::Unlimited))
+//!     .crash_recovery(1)
+//!     .script(0, Script::at_any_time([Propose("tea")]))
+//!     .script(1, Script::at_any_time([Propose("coffee")]))
+//!     .observing(BTreeSet::new(), |decided, event| {
+//!         if let Observation::Indication { indication: Decide(value), .. } = event {
+//!             decided.insert(*value);
+//!         }
+//!     })
+//!     .always("agreement")
+//!     .history(|decided| decided.len() <= 1)
+//!     .sometimes("tea is decided")
+//!     .history(|decided| decided.contains("tea"));
+//! check(&system).verified();
+//! ```
+//!
 //! # The fault model
 //!
 //! - **Network** ([`Network`]): unordered or FIFO, with loss, duplication, partitions and a cap on identical messages.
