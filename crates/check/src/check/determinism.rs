@@ -6,7 +6,6 @@
 //! A hash map inside a state keeps its seed in such a repetition. So after the search, all calls are replayed in order,
 //! each on values that the replay itself has created.
 
-use super::common::Common;
 use super::hash::{Map, Mix, Set};
 use super::hash_order::creates_hasher;
 use super::refused::refuse;
@@ -127,12 +126,12 @@ fn digest_of_reaction(source: &dyn Source, call: Call, reaction: &Reaction) -> u
 }
 
 /// Replays the calls of a search with new hash maps. Refuses the system if a result differs.
-pub(super) fn replay(common: &Common<'_>) {
-    let (source, calls) = (common.source, common.source.calls());
+pub(super) fn replay(source: &dyn Source, is_within_limits: &dyn Fn() -> bool) {
+    let calls = source.calls();
     let has_hash_map = source.renew_values() || calls.with_hasher.load(Ordering::Relaxed) > 0;
     let order = std::mem::take(&mut calls.log().order);
     let replays = (REPLAYED_CALLS[usize::from(has_hash_map)] / order.len().max(1)).clamp(has_hash_map.into(), REPLAYS);
-    for _ in (0..replays).take_while(|_| common.limit().is_none()) {
+    for _ in (0..replays).take_while(|_| is_within_limits()) {
         for call in &order {
             match *call {
                 Call::Handler { id, process, cause } => _ = checked_reaction(source, id, process, cause),

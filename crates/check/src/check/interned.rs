@@ -8,10 +8,10 @@
 //! performed without another lookup. Data about a single process or message is indexed by its ID. Only reactions, which
 //! depend on two IDs, need a hash table.
 
+use super::dead::Dead;
 use super::determinism;
 use super::hash::Map;
 use super::memo::{Memo, Pairs};
-use super::quotient::Dead;
 use super::rows::Word;
 use super::source::{NOTHING_SEEN, Numbers, Source};
 use crate::system::{Cause, Cells, Death, Outlook, Sort, Standing, Tick};

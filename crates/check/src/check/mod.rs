@@ -56,6 +56,7 @@ mod common;
 mod conditions;
 mod conjuncts;
 mod cover;
+mod dead;
 mod determinism;
 mod direct;
 mod expander;
@@ -419,7 +420,7 @@ fn report(common: &Common<'_>, explored: &Explored, started: Instant) -> Report 
     }
     let mut findings = Findings { source: *source, explored, limit: common.limit(), live: Vec::new() };
     let (quiescent, mut assumptions) = (shares.iter().any(|share| share.quiescent), source.assumptions());
-    determinism::replay(common);
+    determinism::replay(common.source, &|| common.limit().is_none());
     assumptions.push(determinism::ASSUMPTION.to_string());
     assumptions.extend(quotient::assumption(*source));
     if findings.is_complete() {

@@ -8,12 +8,13 @@ use super::conditions::Conditions;
 use super::determinism::Calls;
 use super::ledger::{Fact, Ledger};
 use super::pool::Pool;
-use super::refused::unless_panics;
+use super::refused::{refuse, unless_panics};
 use super::source::{Copies, Drops, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
 use super::trace;
 use crate::system::{
-    Behaviour, Cause, Chosen, Content, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local, LocalInWords,
-    Mark, Outcome, Reads, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped, caught, in_words, readable,
+    Behaviour, Cause, Chosen, Content, DeadMessages, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local,
+    LocalInWords, Mark, Outcome, Reads, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped, caught,
+    in_words, readable, reads_messages,
 };
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -77,6 +78,18 @@ impl Pools {
             history: self.histories.get(state.history),
             spent: state.spent,
         }
+    }
+
+    /// Evaluates a condition. Refuses the system if the condition could have seen that messages were dropped.
+    fn unaffected<T>(&self, condition: usize, evaluate: impl FnOnce() -> T) -> T {
+        let Some(DeadMessages { is_hidden: false, .. }) = self.rules().dead else { return evaluate() };
+        let (result, has_read) = reads_messages(evaluate);
+        if has_read {
+            let name = self.conditions().name(condition);
+            let remedy = "remove .dead_messages, or add .hide_dead_messages() to let it see only the remaining ones";
+            refuse(format!("{name} reads the messages in flight, but dead messages are dropped: {remedy}"), "");
+        }
+        result
     }
 }
 

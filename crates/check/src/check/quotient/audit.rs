@@ -1,7 +1,7 @@
 //! Reports the states that a thread visits to the [ledger](crate::check::ledger), and has it check the consequences.
 
 use super::classes::Classes;
-use super::dead::Dead;
+use crate::check::dead::Dead;
 use crate::check::ledger::{Bits, Breach, Fact, Local};
 use crate::check::source::{Drops, Item, Numbers, Source};
 

@@ -1,18 +1,19 @@
 //! Validates a reduction: equivalent states must give the same results and have equivalent successors.
 
-use super::Ground;
 use super::classes::Classes;
 use super::images::PERMUTATIONS_MAX;
 use super::normal::NormalForms;
 use super::permutation::Permutation;
 use crate::check::conditions::Conditions;
 use crate::check::hash::Map;
+use crate::check::interned::Interned;
+use crate::check::judge::Judge;
 use crate::check::refused::refuse;
 use crate::check::source::{Numbers, Source, Values};
 use crate::check::state::panicked;
 use crate::random::Random;
 use crate::sort::sort_by;
-use crate::system::{Kind, Spent};
+use crate::system::{Kind, Rules, Spent};
 use std::sync::Arc;
 
 /// The size of the first part of a sample. After that it has the states in which a thread first meets a process's state
@@ -42,6 +43,13 @@ impl Difference {
     fn shown(why: &str, shown: String) -> Self {
         Difference { why: why.to_string(), shown }
     }
+}
+
+/// The parts of the search that the guard uses to examine states of its own.
+pub(in crate::check) struct Ground<'g, 's> {
+    pub rules: &'s Rules,
+    pub cells: &'g mut Interned<'s>,
+    pub judge: &'g mut Judge,
 }
 
 /// The guard of one thread.

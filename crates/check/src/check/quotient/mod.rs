@@ -5,12 +5,11 @@
 //! declares that equivalent states have equivalent futures. `guard` and `equivariance` test this on the states that the
 //! search reaches, and reject the system if it is false.
 //!
-//! States that differ only in dead messages are a class too. `dead` drops those messages, `audit` validates the
-//! declaration, and `unsound` explains why it is false.
+//! States that differ only in dead messages are a class too. `check::dead` drops those messages, `audit` validates
+//! the declaration, and `unsound` explains why it is false.
 
 mod audit;
 mod classes;
-mod dead;
 mod equivariance;
 mod guard;
 mod images;
@@ -20,13 +19,11 @@ mod permutation;
 mod unsound;
 mod values;
 
-pub(super) use dead::Dead;
+pub(super) use guard::Ground;
 pub(super) use unsound::confirm;
 
 use super::interned::Interned;
-use super::judge::Judge;
 use super::source::{Numbers, Reduction, Source};
-use crate::system::Rules;
 use audit::Auditor;
 use classes::Classes;
 use equivariance::Equivariance;
@@ -58,13 +55,6 @@ enum Kinds<'a> {
     Singletons,
     Symmetry(Classes<'a>),
     NormalForms(NormalForms<'a>),
-}
-
-/// The parts of the search that the guard uses to examine states of its own.
-pub(super) struct Ground<'g, 's> {
-    pub rules: &'s Rules,
-    pub cells: &'g mut Interned<'s>,
-    pub judge: &'g mut Judge,
 }
 
 impl<'a> Quotient<'a> {

@@ -4,7 +4,7 @@
 //! run in which it is dead and then either has an effect or is no longer dead.
 
 use super::classes::Classes;
-use super::dead::Dead;
+use crate::check::dead::Dead;
 use crate::check::hash::Set;
 use crate::check::interned::Interned;
 use crate::check::judge::Judge;

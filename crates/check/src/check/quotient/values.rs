@@ -1,10 +1,11 @@
 //! The reductions that a system declares, applied to its values.
 
+use crate::check::ledger::Ledger;
 use crate::check::pools::Pools;
 use crate::check::refused::{refuse, unless_panics};
-use crate::check::source::{Item, Normalises, Numbers, Renames, Values};
+use crate::check::source::{Drops, Item, Normalises, Numbers, Renames, Source, Values};
 use crate::rename::Renaming;
-use crate::system::{Global, Reduced};
+use crate::system::{Cause, Global, Reduced, Standing, caught};
 
 impl Renames for Pools {
     fn groups(&self) -> &[Vec<usize>] {
@@ -52,5 +53,36 @@ impl Normalises for Pools {
             history: self.histories.number_among(vec![normal.history], &[state.history])[0],
             spent: state.spent,
         }
+    }
+}
+
+impl Drops for Pools {
+    fn is_dead(&self, process: u32, message: u32) -> bool {
+        let declared = self.rules().dead.as_ref().expect("only a system with dead messages is asked about them");
+        let (mut process, envelope) = (self.processes.get(process), self.envelopes.get(message));
+        if self.system.standing(&process) == Standing::Down {
+            let id = self.system.ends(&envelope).1.into();
+            let (recover, _) = self.system.offers(id, &process).remove(0);
+            process = self.system.react(id, &process, Cause::Local(&recover)).remove(0).process;
+        }
+        if self.system.standing(&process) != Standing::Up {
+            return true;
+        }
+        caught(|| (declared.is_dead)(&*process, &*envelope)).unwrap_or_else(|panic| {
+            let state = self.system.process_in_words(&process).state;
+            let message = self.system.envelope_in_words(&envelope).message;
+            refuse(format!("`dead_messages` panicked: {panic}"), format!("the message: {message}\nthe state: {state}"))
+        })
+    }
+
+    fn ignores(&self, process: u32, message: u32) -> bool {
+        let (process, envelope) = (self.processes.get(process), self.envelopes.get(message));
+        let id = self.system.ends(&envelope).1.into();
+        self.system.standing(&process) != Standing::Up
+            || self.system.react(id, &process, Cause::Message(&envelope))[0].ignored
+    }
+
+    fn ledger(&self) -> &Ledger {
+        &self.ledger
     }
 }

@@ -1,24 +1,21 @@
 //! Drops dead messages from states.
 //!
 //! Every step ends by dropping them ([`Cells::drop_dead_messages`](crate::system::Cells)), so quiescence and symmetry
-//! see only the reduced states. A trace replays its run without dropping. [`audit`](super::audit) validates the
-//! declaration.
+//! see only the reduced states. A trace replays its run without dropping. `quotient::audit` validates the declaration.
 
-use crate::check::ledger::{Fact, Ledger};
-use crate::check::pools::Pools;
-use crate::check::refused::refuse;
-use crate::check::source::{Drops, Numbers, Source};
-use crate::system::{Cause, DeadMessages, Limit, Rules, Spent, Standing, caught, reads_messages};
+use super::ledger::Fact;
+use super::source::{Drops, Numbers, Source};
+use crate::system::{Limit, Rules, Spent};
 
 /// Drops dead messages for one thread, and caches the declaration's results.
-pub(in crate::check) struct Dead<'a> {
+pub(super) struct Dead<'a> {
     drops: &'a dyn Drops,
     rules: &'a Rules,
     ends: Vec<(u8, u8)>,
     /// By the number of the receiver's state: two bits for each message, `KNOWN` and `DEAD`.
     results: Vec<Vec<u8>>,
     /// The messages that stay in flight even when they are dead.
-    pub(super) kept: Vec<u32>,
+    pub kept: Vec<u32>,
 }
 
 const KNOWN: u8 = 1;
@@ -54,7 +51,7 @@ impl<'a> Dead<'a> {
     }
 
     #[inline]
-    pub(super) fn receiver(&mut self, message: u32) -> usize {
+    pub fn receiver(&mut self, message: u32) -> usize {
         if message as usize >= self.ends.len() {
             self.drops.ends(&mut self.ends);
         }
@@ -62,7 +59,7 @@ impl<'a> Dead<'a> {
     }
 
     /// Returns whether a message is dead in this state of its receiver.
-    pub(super) fn is_dead(&mut self, process: u32, message: u32) -> bool {
+    pub fn is_dead(&mut self, process: u32, message: u32) -> bool {
         self.cached(process, message).unwrap_or_else(|| self.evaluate(process, message))
     }
 
@@ -96,50 +93,5 @@ impl<'a> Dead<'a> {
         }
         results[message / PER_BYTE] |= (KNOWN | if is_dead { DEAD } else { 0 }) << (message % PER_BYTE * 2);
         is_dead
-    }
-}
-
-impl Drops for Pools {
-    fn is_dead(&self, process: u32, message: u32) -> bool {
-        let declared = self.rules().dead.as_ref().expect("only a system with dead messages is asked about them");
-        let (mut process, envelope) = (self.processes.get(process), self.envelopes.get(message));
-        if self.system.standing(&process) == Standing::Down {
-            let id = self.system.ends(&envelope).1.into();
-            let (recover, _) = self.system.offers(id, &process).remove(0);
-            process = self.system.react(id, &process, Cause::Local(&recover)).remove(0).process;
-        }
-        if self.system.standing(&process) != Standing::Up {
-            return true;
-        }
-        caught(|| (declared.is_dead)(&*process, &*envelope)).unwrap_or_else(|panic| {
-            let state = self.system.process_in_words(&process).state;
-            let message = self.system.envelope_in_words(&envelope).message;
-            refuse(format!("`dead_messages` panicked: {panic}"), format!("the message: {message}\nthe state: {state}"))
-        })
-    }
-
-    fn ignores(&self, process: u32, message: u32) -> bool {
-        let (process, envelope) = (self.processes.get(process), self.envelopes.get(message));
-        let id = self.system.ends(&envelope).1.into();
-        self.system.standing(&process) != Standing::Up
-            || self.system.react(id, &process, Cause::Message(&envelope))[0].ignored
-    }
-
-    fn ledger(&self) -> &Ledger {
-        &self.ledger
-    }
-}
-
-impl Pools {
-    /// Evaluates a condition. Refuses the system if the condition could have seen that messages were dropped.
-    pub(in crate::check) fn unaffected<T>(&self, condition: usize, evaluate: impl FnOnce() -> T) -> T {
-        let Some(DeadMessages { is_hidden: false, .. }) = self.rules().dead else { return evaluate() };
-        let (result, has_read) = reads_messages(evaluate);
-        if has_read {
-            let name = self.conditions().name(condition);
-            let remedy = "remove .dead_messages, or add .hide_dead_messages() to let it see only the remaining ones";
-            refuse(format!("{name} reads the messages in flight, but dead messages are dropped: {remedy}"), "");
-        }
-        result
     }
 }
