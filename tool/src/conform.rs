@@ -4,7 +4,7 @@ use crate::exit::{Exit, Refusal};
 use crate::interrupt::Interrupt;
 use crate::output::Output;
 use crate::text::{counted, grouped};
-use crate::{amount, panics, select};
+use crate::{amount, select};
 use serde::Serialize;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::{Conformance, Error, Report, Suite, Walks};
@@ -76,7 +76,7 @@ pub fn run(args: &Args, algorithms: &[Algorithm], out: &mut Output<'_>) -> Resul
             return Ok(exits.into_iter().fold(Exit::Incomplete, Exit::max));
         }
         let name = algorithm.name;
-        match panics::catch(|| check(args, algorithm)).unwrap_or_else(Err) {
+        match synod::system::catch_with_location(|| check(args, algorithm)).unwrap_or_else(Err) {
             Ok(Some((row, exit))) if args.json => {
                 out.json(&row);
                 exits.push(exit);

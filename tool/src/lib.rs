@@ -44,7 +44,6 @@ mod judge;
 mod lessons;
 mod list;
 mod mutants;
-mod panics;
 mod program;
 #[cfg(not(target_family = "wasm"))]
 mod progress;

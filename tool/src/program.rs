@@ -2,7 +2,7 @@
 
 use crate::args::Command;
 use crate::catalog::{self, Catalog};
-use crate::{Algorithm, Exit, Lesson, Output, Refusal, Wrong, lessons, panics, validate};
+use crate::{Algorithm, Exit, Lesson, Output, Refusal, Wrong, lessons, validate};
 use clap::{ArgMatches, FromArgMatches, Subcommand};
 use std::ffi::OsString;
 use std::path::Path;
@@ -66,7 +66,8 @@ impl Algorithms {
     ///
     /// Fails if building a system panics, or if a name is invalid, repeated or refers to nothing.
     pub fn build(self) -> Result<Vec<Algorithm>, Refusal> {
-        let mut algorithms = panics::build(self.0)?;
+        let built = synod::system::catch_with_location(self.0);
+        let mut algorithms = built.map_err(|why| Refusal(format!("cannot build a system: {why}")))?;
         validate::algorithms(&algorithms).map_err(Refusal)?;
         algorithms.iter_mut().for_each(pass_views_to_mutants);
         Ok(algorithms)

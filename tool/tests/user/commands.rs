@@ -86,6 +86,9 @@ fn a_wrong_declaration_is_refused_in_one_line() {
         let line = refusal(algorithm, &["list"]);
         assert!(line.starts_with(why), "{line}");
     }
+    let build = || -> [Algorithm; 1] { panic!("first\nsecond") };
+    let (_, _, line) = Output::of(|out| Tool::new(build).name("synod-tool").run_with(["list"], out));
+    assert!(line.contains("cannot build a system: panic at ") && line.ends_with(": first\n"), "{line}");
 }
 
 #[test]

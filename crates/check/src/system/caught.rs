@@ -26,6 +26,16 @@ pub(crate) fn caught<T>(act: impl FnOnce() -> T) -> Result<T, String> {
     result.map_err(|payload| panic_message(&*payload))
 }
 
+/// Calls `act`. If it panics, returns the location and the first line of the message instead of printing them.
+pub fn catch_with_location<T>(act: impl FnOnce() -> T) -> Result<T, String> {
+    caught(act).map_err(|message| {
+        // A panic that is resumed from another thread does not reach this thread's hook.
+        let located = last_panic().filter(|last| last.ends_with(&message));
+        let text = located.unwrap_or_else(|| format!("at an unknown location: {message}"));
+        format!("panic {}", text.lines().next().unwrap_or_default())
+    })
+}
+
 /// Takes the place and the message of the last panic that this thread has caught.
 pub(crate) fn last_panic() -> Option<String> {
     LAST.take()
@@ -73,6 +83,8 @@ mod tests {
         assert!(said.starts_with("at ") && said.contains(&format!("caught.rs:{line}:")), "{said}");
         assert!(said.ends_with(": no 1"), "{said}");
         assert_eq!(last_panic(), None);
+        let line = catch_with_location::<()>(|| panic!("first\nsecond")).expect_err("it panicked");
+        assert!(line.starts_with(&format!("panic at {}:", file!())) && line.ends_with(": first"), "{line}");
     }
 
     /// The test above runs in a process of its own, whose standard error shows what was printed.

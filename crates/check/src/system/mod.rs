@@ -129,7 +129,7 @@ pub use trace::{InFlight, Trace, TraceStep};
 pub use view::{Messages, Processes, View};
 pub use words::{Mark, readable};
 #[doc(hidden)]
-pub use {any::cursor, diagram::svg_with_roles};
+pub use {any::cursor, caught::catch_with_location, diagram::svg_with_roles};
 
 pub(crate) use aged::Aged;
 pub(crate) use any::{Behaviour, Chosen, Content, Item, Reduced, Seen, Untyped, in_words};
