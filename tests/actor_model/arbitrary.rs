@@ -1,7 +1,7 @@
 //! Models with random handlers, compared with an exact count that uses stateright's steps and compares states by
 //! equality.
 
-use crate::puppet::{NETWORKS, Puppet, Puppets, Turn};
+use super::puppet::{NETWORKS, Puppet, Puppets, Turn};
 use stateright::actor::{ActorModel, LossyNetwork};
 use stateright::{Expectation, Model};
 use std::collections::{BTreeMap, VecDeque};

@@ -1,6 +1,6 @@
 //! Boundaries: states outside them are not explored.
 
-use crate::puppet::{NETWORKS, Puppet, Puppets, counted, model};
+use super::puppet::{NETWORKS, Puppet, Puppets, counted, model};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use synod::check::check;
 

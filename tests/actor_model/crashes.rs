@@ -1,6 +1,6 @@
 //! Crashes and recoveries: the limit on concurrent crashes, and which state survives.
 
-use crate::puppet::{NETWORKS, Puppet, counted, model, same};
+use super::puppet::{NETWORKS, Puppet, counted, model, same};
 use stateright::actor::LossyNetwork;
 
 #[test]

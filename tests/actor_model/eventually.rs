@@ -1,6 +1,6 @@
 //! `eventually` properties are checked on all runs, including infinite ones.
 
-use crate::puppet::{NETWORKS, Puppet, Puppets, model, same};
+use super::puppet::{NETWORKS, Puppet, Puppets, model, same};
 use stateright::actor::{Envelope, LossyNetwork};
 use stateright::{Checker, Expectation, Model};
 use synod::check::{Verdict, check};

@@ -1,6 +1,6 @@
 //! The engine distinguishes states that stateright's hash conflates.
 
-use crate::puppet::{NETWORKS, Puppet, Puppets, model, with_stateright};
+use super::puppet::{NETWORKS, Puppet, Puppets, model, with_stateright};
 use stateright::Expectation;
 use synod::check::check;
 

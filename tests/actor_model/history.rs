@@ -1,6 +1,6 @@
 //! Histories: what hooks record, and in which order.
 
-use crate::puppet::{NETWORKS, Puppet, Puppets, same};
+use super::puppet::{NETWORKS, Puppet, Puppets, same};
 use stateright::actor::{ActorModel, Envelope};
 use synod::check::check;
 

@@ -1,6 +1,6 @@
 //! Timers and random choices.
 
-use crate::puppet::{NETWORKS, Puppet, counted, model, same};
+use super::puppet::{NETWORKS, Puppet, counted, model, same};
 
 #[test]
 fn a_timer_fires_once() {
@@ -26,7 +26,7 @@ fn a_timeout_is_a_step_unless_it_only_rearms_its_timer() {
     counted(ending, 2, 2);
     // Arming it twice does not count as only rearming it.
     let twice = || {
-        let arms = |it: &mut crate::puppet::Turn<'_>| {
+        let arms = |it: &mut super::puppet::Turn<'_>| {
             it.arm(1);
             it.arm(1);
         };

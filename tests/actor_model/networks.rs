@@ -1,6 +1,6 @@
 //! Delivery, duplication and loss on stateright's three networks.
 
-use crate::puppet::{NETWORKS, Puppet, counted, model, same};
+use super::puppet::{NETWORKS, Puppet, counted, model, same};
 use stateright::actor::{Envelope, Id, LossyNetwork, Network};
 
 /// Two actors send 1, 2 and 3 to a third, one of them 3 twice. The receiver answers 1, ignores 2 and records 3.

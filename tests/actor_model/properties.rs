@@ -1,6 +1,6 @@
 //! Properties, their `reads` declarations, and wrong declarations.
 
-use crate::puppet::{NETWORKS, Puppet, Puppets, model};
+use super::puppet::{NETWORKS, Puppet, Puppets, model};
 use stateright::Expectation;
 use stateright::actor::{ActorModel, Network};
 use std::sync::atomic::{AtomicU64, Ordering};

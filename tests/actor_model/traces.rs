@@ -1,6 +1,6 @@
 //! Counterexamples are minimal and use stateright's notation.
 
-use crate::puppet::{NETWORKS, Puppet, Puppets, model};
+use super::puppet::{NETWORKS, Puppet, Puppets, model};
 use stateright::Expectation;
 use stateright::actor::{LossyNetwork, Network};
 use synod::check::check;

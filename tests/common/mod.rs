@@ -5,6 +5,7 @@ pub mod od;
 pub mod ports;
 pub mod sample;
 pub mod view_change;
+pub mod wait;
 
 use stateright::actor::{Actor, Id, Out};
 use stateright::{Checker, Model};

@@ -1,6 +1,6 @@
 //! Signatures and MACs of values whose encoding changes in transit.
 
-use crate::transmitted;
+use super::transmitted;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;

@@ -1,6 +1,6 @@
 //! The size of a text, and the texts of earlier releases.
 
-use crate::transmitted;
+use super::transmitted;
 use synod::crdt::text::{Position, Text, Update};
 use synod::crdt::{Splice, Versioned};
 use synod::patch::Patch;

@@ -1,6 +1,6 @@
 //! Unsound declarations, and systems in which something else could observe a dropped message.
 
-use crate::{Epochs, FIRST_WINS, is_earlier};
+use super::{Epochs, FIRST_WINS, is_earlier};
 use std::time::Duration;
 use synod::check::check;
 use synod::system::{Limit, Network, System, Timing};

@@ -1,6 +1,6 @@
 //! Whenever the checker accepts a declaration, the reduced search finds what the full search finds.
 
-use crate::{Epochs, FIRST_WINS, Message, State, Table, is_earlier};
+use super::{Epochs, FIRST_WINS, Message, State, Table, is_earlier};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};

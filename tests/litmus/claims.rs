@@ -1,6 +1,6 @@
 //! Each kind of property, both satisfied and violated, and every place that can panic.
 
-use crate::case::{Case, case};
+use super::case::{Case, case};
 use synod::system::{NO_PANIC, Script, System};
 use synod_tests::{Toy, is_in};
 

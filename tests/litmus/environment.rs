@@ -1,6 +1,6 @@
 //! Request scripts, random choices, histories and state constraints.
 
-use crate::case::{Case, case};
+use super::case::{Case, case};
 use std::collections::BTreeSet;
 use synod::system::{Observation, ObservationOf, Script, System};
 use synod_tests::{Toy, is_in};

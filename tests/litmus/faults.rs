@@ -1,6 +1,6 @@
 //! Process faults.
 
-use crate::case::{Case, case};
+use super::case::{Case, case};
 use stateright::actor::Id;
 use synod::system::{Faults, Life, Limit, Network, Observation, ObservationOf, Script, System};
 use synod_tests::{Toy, everything, is_in};

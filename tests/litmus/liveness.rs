@@ -1,6 +1,6 @@
 //! Each kind of liveness property, satisfied and violated, and each kind of fairness. `tlc` compares with TLC.
 
-use crate::case::{Case, case};
+use super::case::{Case, case};
 use std::time::Duration;
 use synod::system::{Fair, Fairness, Limit, Network, Predicate, Script, System, Timing};
 use synod_tests::{Toy, is_in, processes};

@@ -1,6 +1,6 @@
 //! Network faults.
 
-use crate::case::{Case, case};
+use super::case::{Case, case};
 use std::time::Duration;
 use synod::check::check;
 use synod::system::{Limit, Network, System, Timing};

@@ -1,6 +1,6 @@
 //! Probabilistic properties: random choices against an adversarial scheduler.
 
-use crate::case::{Case, case};
+use super::case::{Case, case};
 use synod::system::{Fair, Fairness, Predicate, Script, System};
 use synod_tests::{Toy, is_in, processes};
 

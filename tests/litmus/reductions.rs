@@ -1,6 +1,6 @@
 //! Symmetry reduction and normal forms.
 
-use crate::case::{Case, case};
+use super::case::{Case, case};
 use synod::system::{Life, Processes, Script, System};
 use synod_tests::Toy;
 

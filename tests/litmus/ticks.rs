@@ -1,6 +1,6 @@
 //! Time that passes in ticks: messages take time, and a time-out can be too short.
 
-use crate::case::{Case, case};
+use super::case::{Case, case};
 use std::ops::Range;
 use std::time::Duration;
 use synod::system::{Faults, System, Timing};

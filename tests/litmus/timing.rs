@@ -1,6 +1,6 @@
 //! Timer semantics under each timing model.
 
-use crate::case::{Case, case};
+use super::case::{Case, case};
 use std::ops::Range;
 use std::time::Duration;
 use synod::system::{Faults, System, Timing};

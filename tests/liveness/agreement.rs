@@ -43,7 +43,7 @@ fn systems_of_every_kind_have_the_same_states_for_stateright() {
     for (name, system) in sample::of_every_kind() {
         let plain = check(&system).run();
         let live = system.eventually("seven").history(|told| told.contains(&7));
-        let report = crate::judged(&live);
+        let report = super::judged(&live);
         assert!(report.unique >= plain.unique, "{name}: {report}");
     }
 }

@@ -1,6 +1,6 @@
 //! The kinds of liveness property and how they differ.
 
-use crate::{AT_REST, fails, holds, judged, keeps};
+use super::{AT_REST, fails, holds, judged, keeps};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 use synod::check::{Vacuity, Verdict, check};

@@ -1,6 +1,6 @@
 //! Fairness of deliveries: loss, retransmission, early messages, faulty senders and head-of-line blocking.
 
-use crate::{AT_REST, fails, holds, judged, keeps};
+use super::{AT_REST, fails, holds, judged, keeps};
 use synod::check::check;
 use synod::system::{Fair, Fairness, Faults, Limit, Network, Script, System};
 use synod_tests::{Toy, Turn, everything, is_in};

@@ -1,6 +1,6 @@
 //! Liveness with a normal form: infinite runs become cycles, and fairness refers to the concrete states.
 
-use crate::keeps;
+use super::keeps;
 use synod::check::{Report, Undecided, Verdict, check};
 use synod::system::{Fair, Fairness, Life, Parts, Process, Script, System};
 use synod_tests::{Toy, is_in};

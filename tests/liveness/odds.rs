@@ -1,6 +1,6 @@
 //! Probabilistic properties that stay undecided, and why. `litmus/odds.rs` has the decided ones.
 
-use crate::judged;
+use super::judged;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use synod::check::{Limit, Undecided, Verdict, Walks, check};
 use synod::system::{Probability, System};

@@ -1,6 +1,6 @@
 //! Pitfalls of liveness checking: joins, cycles, self-loops, stuttering, and weak versus strong fairness.
 
-use crate::{AT_REST, fails, holds, keeps};
+use super::{AT_REST, fails, holds, keeps};
 use synod::system::{Fair, Fairness, Script, System};
 use synod_tests::{Toy, is_in, processes};
 

@@ -1,6 +1,6 @@
 //! Algorithms on real nodes, mostly with one node down.
 
-use crate::soon;
+use super::soon;
 use std::time::Duration;
 use synod::broadcast::raft_broadcast::RaftBroadcast;
 use synod::commit::paxos_commit::PaxosCommit;

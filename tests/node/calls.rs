@@ -1,9 +1,9 @@
 //! Calls: requests paired with their responses.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Said, start};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::Kept;
+use super::puppet::{Do, Said, start};
+use super::wire::Wire;
+use super::{soon, until};
 use std::time::Duration;
 use synod::runtime::node::Error;
 

@@ -1,8 +1,8 @@
 //! A store does its deferred work while the node has nothing to save.
 
-use crate::puppet::{Do, Puppet};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::puppet::{Do, Puppet};
+use super::wire::Wire;
+use super::{soon, until};
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};

@@ -1,9 +1,9 @@
 //! Random choices.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said};
-use crate::soon;
-use crate::wire::Wire;
+use super::kept::Kept;
+use super::puppet::{Do, Puppet, Said};
+use super::soon;
+use super::wire::Wire;
 use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use synod::runtime::Node;

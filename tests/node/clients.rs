@@ -1,6 +1,6 @@
 //! The async clients of Dynamo, the durable map and the lock.
 
-use crate::soon;
+use super::soon;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;

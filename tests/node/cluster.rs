@@ -1,7 +1,7 @@
 //! Whole clusters in one process.
 
-use crate::kept::Kept;
-use crate::soon;
+use super::kept::Kept;
+use super::soon;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::{Broadcast, Deliver};
 use synod::consensus::paxos::{Acceptor, Message, Paxos};

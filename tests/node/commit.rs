@@ -1,7 +1,7 @@
 //! The nodes of atomic commit and of sharded transactions.
 
-use crate::hosted::configs;
-use crate::soon;
+use super::hosted::configs;
+use super::soon;
 use synod::commit::{Decision, Indication, Request, Vote};
 use synod::quorum::ProcessSet;
 use synod::runtime::{Handle, commit};

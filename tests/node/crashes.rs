@@ -1,9 +1,9 @@
 //! Crashes at every point of a batch. Everything sent is durable, and everything acknowledged survives the restart.
 
-use crate::kept::{Fate, Kept};
-use crate::puppet::{Do, Puppeteer, Said, one_and_a_batch, spawn_request, start};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::{Fate, Kept};
+use super::puppet::{Do, Puppeteer, Said, one_and_a_batch, spawn_request, start};
+use super::wire::Wire;
+use super::{soon, until};
 use synod::runtime::node::Error;
 use tokio::task::JoinHandle;
 

@@ -1,10 +1,10 @@
 //! Outputs released before their batch is durable: those that depend only on durable state, and those that
 //! `sending_early` allows.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Said, builder, spawn_request, start};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::Kept;
+use super::puppet::{Do, Said, builder, spawn_request, start};
+use super::wire::Wire;
+use super::{soon, until};
 use std::sync::{Arc, Mutex};
 
 fn is_even(_: Option<&u64>, number: &u64) -> bool {

@@ -1,9 +1,9 @@
 //! A failure stops the node with an error that names the cause.
 
-use crate::kept::{Fate, Kept};
-use crate::puppet::{Do, Puppet, builder, start};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::{Fate, Kept};
+use super::puppet::{Do, Puppet, builder, start};
+use super::wire::Wire;
+use super::{soon, until};
 use synod::runtime::Node;
 use synod::runtime::node::Error;
 use synod::step::Misuse;

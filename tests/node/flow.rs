@@ -1,6 +1,6 @@
 //! Flow control over TCP with default settings: bursts, slow links, slow receivers, absent peers and large requests.
 
-use crate::{soon, until};
+use super::{soon, until};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};

@@ -1,9 +1,9 @@
 //! Store ownership: a node starts with its own store, and never modifies another node's.
 
-use crate::kept::Kept;
-use crate::puppet::Puppet;
-use crate::soon;
-use crate::wire::Wire;
+use super::kept::Kept;
+use super::puppet::Puppet;
+use super::soon;
+use super::wire::Wire;
 use std::path::Path;
 use synod::runtime::node::Error;
 use synod::runtime::store::{Disk, Owner};

@@ -1,9 +1,9 @@
 //! A temporarily full disk: the node suspends, reports it, and then resumes as if the disk had been slow.
 
-use crate::kept::{Fate, Kept};
-use crate::puppet::{Do, Puppeteer, Said, builder, spawn_request, start};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::{Fate, Kept};
+use super::puppet::{Do, Puppeteer, Said, builder, spawn_request, start};
+use super::wire::Wire;
+use super::{soon, until};
 use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 use std::time::{Duration, SystemTime};

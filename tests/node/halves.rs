@@ -1,9 +1,9 @@
 //! A crash between two indications of one step: the application gets the first but not the second.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Said, one_and_a_batch, start};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::Kept;
+use super::puppet::{Do, Said, one_and_a_batch, start};
+use super::wire::Wire;
+use super::{soon, until};
 use std::pin::pin;
 use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Wake, Waker};

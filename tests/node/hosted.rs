@@ -1,6 +1,6 @@
 //! Plain nodes on the host.
 
-use crate::{soon, until};
+use super::{soon, until};
 use std::fs;
 use std::path::Path;
 use std::time::Duration;

@@ -1,8 +1,8 @@
 //! Metrics and state observation.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Puppet};
-use crate::soon;
+use super::kept::Kept;
+use super::puppet::{Do, Puppet};
+use super::soon;
 use metrics_util::debugging::{DebugValue, DebuggingRecorder};
 use std::collections::BTreeMap;
 use synod::consensus::raft::{Indication, Refusal, Request};

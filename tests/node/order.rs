@@ -1,9 +1,9 @@
 //! A step's save is durable before any of its outputs is released or acknowledged.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Said, builder, one_and_a_batch, start};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::Kept;
+use super::puppet::{Do, Said, builder, one_and_a_batch, start};
+use super::wire::Wire;
+use super::{soon, until};
 use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};

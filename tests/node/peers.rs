@@ -1,9 +1,9 @@
 //! Adding, moving and removing peers at run time.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::Kept;
+use super::puppet::{Do, Puppet, Said};
+use super::wire::Wire;
+use super::{soon, until};
 use synod::runtime::node::{Error, PeersError};
 use synod::runtime::{Handle, Node};
 use synod::step::Misuse;

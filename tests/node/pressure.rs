@@ -1,9 +1,9 @@
 //! What happens when the application does not read, or peers send more than is handled.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said, spawn_request};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::Kept;
+use super::puppet::{Do, Puppet, Said, spawn_request};
+use super::wire::Wire;
+use super::{soon, until};
 use std::borrow::Cow;
 use std::num::NonZeroUsize;
 use synod::event::{Emit, Event};

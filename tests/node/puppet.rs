@@ -1,8 +1,8 @@
 //! A scripted actor: each request is a list of actions, and it indicates every event.
 
-use crate::kept::{Kept, Opened};
-use crate::until;
-use crate::wire::Wire;
+use super::kept::{Kept, Opened};
+use super::until;
+use super::wire::Wire;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::time::Duration;

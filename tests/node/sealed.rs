@@ -1,6 +1,6 @@
 //! Authenticated links on nodes.
 
-use crate::soon;
+use super::soon;
 use synod::link::authenticated::AuthenticatedLinks;
 use synod::link::deduplication::Deduplication;
 use synod::link::hmac::SharedKeys;

@@ -1,9 +1,9 @@
 //! Graceful shutdown.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said, spawn_request, start};
-use crate::wire::Wire;
-use crate::{soon, until};
+use super::kept::Kept;
+use super::puppet::{Do, Puppet, Said, spawn_request, start};
+use super::wire::Wire;
+use super::{soon, until};
 use synod::runtime::Node;
 use synod::runtime::node::Error;
 

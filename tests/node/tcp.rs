@@ -1,6 +1,6 @@
 //! Nodes with TCP transports and disk stores.
 
-use crate::soon;
+use super::soon;
 use std::path::Path;
 use std::time::Duration;
 use synod::consensus::paxos::Paxos;

@@ -1,9 +1,9 @@
 //! Timers, on tokio's paused clock.
 
-use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said};
-use crate::soon;
-use crate::wire::Wire;
+use super::kept::Kept;
+use super::puppet::{Do, Puppet, Said};
+use super::soon;
+use super::wire::Wire;
 use std::time::Duration;
 use synod::runtime::node::Indications;
 use synod::runtime::{Handle, Node};

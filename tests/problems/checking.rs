@@ -1,6 +1,6 @@
 //! Properties, workloads and specifications.
 
-use crate::actors::{Dictator, Flood, NODES, Poll, Primary};
+use super::actors::{Dictator, Flood, NODES, Poll, Primary};
 use synod::check::check;
 use synod::consensus::Propose;
 use synod::consistency::Operation::{Read, Write};

@@ -91,7 +91,7 @@ fn the_broadcast_oracle_agrees_with_the_model_checkers_properties() {
                         Observation::Request { process, request: Broadcast(payload) }
                     }
                 };
-                seen.observe::<crate::actors::Flood>(&observation);
+                seen.observe::<super::actors::Flood>(&observation);
             }
             assert_eq!(verdict(broadcast::Oracle::new(order), &events) == "accepted", holds(&seen), "{events:?}");
             violations += usize::from(!holds(&seen));

@@ -1,6 +1,6 @@
 //! Node workloads, and the replay of their recordings.
 
-use crate::actors::{Dictator, Flood, NODES, Poll, Primary};
+use super::actors::{Dictator, Flood, NODES, Poll, Primary};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;

@@ -1,7 +1,7 @@
 //! The default simulation: every kind of system, its bounds, and runs that depend on their seeds alone.
 
-use crate::mapping::hold_against_system;
-use crate::systems::{consensus, three_acceptors};
+use super::mapping::hold_against_system;
+use super::systems::{consensus, three_acceptors};
 use stateright::actor::Id;
 use std::cell::Cell;
 use std::time::Duration;

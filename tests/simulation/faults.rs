@@ -1,6 +1,6 @@
 //! Simulated faults behave as configured: delays, partitions, crashes, disks and clocks.
 
-use crate::systems::{consensus, three_acceptors};
+use super::systems::{consensus, three_acceptors};
 use std::borrow::Cow;
 use std::time::Duration;
 use synod::event::Event;

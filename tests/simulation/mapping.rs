@@ -1,6 +1,6 @@
 //! Every behaviour of the batched process, crashes included, is a behaviour of the system with its crash rule.
 
-use crate::systems::{atomic_commit, consensus, linked_broadcast, three_acceptors};
+use super::systems::{atomic_commit, consensus, linked_broadcast, three_acceptors};
 use std::borrow::Cow;
 use std::time::Duration;
 use synod::detector::oracle::{CrashNotification, Oracle};

@@ -1,6 +1,6 @@
 //! Simulation finds bugs and shrinks their runs.
 
-use crate::systems::{Decisions, Value, consensus, three_acceptors};
+use super::systems::{Decisions, Value, consensus, three_acceptors};
 use std::borrow::Cow;
 use std::time::Duration;
 use synod::consensus::paxos::{Acceptor, Message, Paxos, State};

@@ -50,7 +50,7 @@ fn a_panic_is_told_with_its_place() {
 #[test]
 fn nothing_else_is_printed() {
     let program = std::env::current_exe().expect("this program");
-    let test = "panics::a_panic_is_told_with_its_place";
+    let test = "simulation::panics::a_panic_is_told_with_its_place";
     let output = Command::new(program).args(["--exact", test, "--nocapture"]).output().expect("it runs");
     assert!(String::from_utf8_lossy(&output.stdout).contains("1 passed"), "{output:?}");
     assert_eq!(String::from_utf8_lossy(&output.stderr), "");

@@ -1,6 +1,6 @@
 //! The default simulation finds known protocol bugs within a budget of events, and accepts their fixes.
 
-use crate::kafka::{self, Cut, KEPT, SAME};
+use super::kafka::{self, Cut, KEPT, SAME};
 use std::ops::RangeInclusive;
 use synod::system::AnySystem;
 use synod_tests::view_change::{self, Adopt, DURABLE};

@@ -1,6 +1,6 @@
 //! The seed determines the run.
 
-use crate::systems::{atomic_commit, consensus, linked_broadcast, three_acceptors};
+use super::systems::{atomic_commit, consensus, linked_broadcast, three_acceptors};
 use synod::event::{Data, Module};
 use synod::runtime::simulation::{End, Judging, Simulation};
 use synod::system::System;

@@ -13,16 +13,13 @@ use synod::link::perfect::PerfectLinks;
 use synod::quorum::{Majority, ProcessSet};
 use synod::stack::{self, Linked};
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Limit, Network, Observation, Script, System};
+use synod::system::{Faults, Observation, Script, System};
+use synod_testkit::live::any_network;
 
 pub type Value = u8;
 
 /// Which values were proposed and which decided.
 pub type Decisions = (BTreeSet<Value>, BTreeSet<Value>);
-
-pub fn any_network() -> Network {
-    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
-}
 
 pub fn three_acceptors() -> Vec<Paxos<Value, Majority>> {
     vec![Paxos::new(Majority::new(3)); 3]

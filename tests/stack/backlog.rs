@@ -1,6 +1,6 @@
 //! A step of a composed actor drains any backlog, and does not clone the state of its parts.
 
-use crate::toy_layer::ToyLayer;
+use super::toy_layer::ToyLayer;
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -1,6 +1,6 @@
 //! Misuse by a part of a stack panics with a clear message, which the checker reports like any other panic.
 
-use crate::toy_layer::ToyLayer;
+use super::toy_layer::ToyLayer;
 use stateright::actor::Id;
 use synod::check::{Report, check};
 use synod::event::{Event, Module};

@@ -1,6 +1,6 @@
 //! Storage, timers and choices of the parts are kept apart.
 
-use crate::toy_layer::ToyLayer;
+use super::toy_layer::ToyLayer;
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::stack::{Part, Stack};
@@ -74,7 +74,7 @@ fn parts_crash_and_recover_together() {
 }
 
 /// Each part arms its own timer 1 on start, and records its timeouts.
-fn timed(request: impl Fn(&mut crate::toy_layer::Turn<'_>, u8) + Send + Sync + 'static) -> Stack<ToyLayer, Toy> {
+fn timed(request: impl Fn(&mut super::toy_layer::Turn<'_>, u8) + Send + Sync + 'static) -> Stack<ToyLayer, Toy> {
     let layer = ToyLayer::new()
         .on_start(|it, _| it.out.set_timer(1, SECOND))
         .on_timeout(|it, timer| it.state.push(timer))

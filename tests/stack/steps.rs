@@ -1,6 +1,6 @@
 //! What happens in one step of a stack, and in which order.
 
-use crate::toy_layer::ToyLayer;
+use super::toy_layer::ToyLayer;
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use synod::broadcast::eager::Eager;

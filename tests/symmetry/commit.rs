@@ -4,7 +4,7 @@
 mod two_phase_commit;
 
 use self::two_phase_commit::{Decided, Party, State, system};
-use crate::agrees;
+use super::agrees;
 use synod::check::check;
 use synod::system::System;
 

@@ -1,7 +1,7 @@
 //! Counterexamples under symmetry reduction are the same concrete runs as without it, however the search renamed
 //! processes.
 
-use crate::gossip::{self, Rule};
+use super::gossip::{self, Rule};
 use stateright::actor::Id;
 use synod::check::check;
 use synod::system::{Network, Processes, System};

@@ -1,7 +1,7 @@
 //! Random symmetric protocols, on every kind of network and with every kind of fault. They keep IDs in states, sets,
 //! per-process vectors, messages, timers, choices, storage and history.
 
-use crate::{agrees, brute_force};
+use super::{agrees, brute_force};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeSet;

@@ -1,6 +1,6 @@
 //! States that coloring alone cannot distinguish: each process points at another, so states are graphs.
 
-use crate::agrees;
+use super::agrees;
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use synod::check::check;

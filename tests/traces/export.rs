@@ -1,6 +1,6 @@
 //! Reads exported runs with the `itf` crate, and drives a second implementation of the register with them.
 
-use crate::register::{Register, TEXT, system};
+use super::register::{Register, TEXT, system};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::check::check;

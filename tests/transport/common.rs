@@ -10,12 +10,11 @@ use synod::stateright::actor::Id;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
+
+pub use synod_tests::wait::{soon, until};
 
 pub const CLUSTER: &str = "dairy";
-
-/// The timeout for events that must happen.
-const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Returns settings with fast retries, and timeouts long enough for a loaded machine.
 pub fn quick() -> Settings {
@@ -100,11 +99,11 @@ impl Node {
                 }
             }
         };
-        timeout(TIMEOUT, attempts).await.expect("the message arrives")
+        soon(attempts).await
     }
 
     pub async fn next(&mut self) -> Inbound<String> {
-        timeout(TIMEOUT, self.letters.recv()).await.expect("a letter arrives").expect("the transport runs")
+        soon(self.letters.recv()).await.expect("the transport runs")
     }
 
     pub fn traffic(&self) -> Traffic {
@@ -118,16 +117,6 @@ impl Node {
     pub fn refused(&self, why: Refusal) -> u64 {
         self.traffic().refused.get(&why).copied().unwrap_or(0)
     }
-}
-
-/// Polls until `is_so` returns `true`, and panics after [`TIMEOUT`].
-pub async fn until(what: &str, is_so: impl Fn() -> bool) {
-    let wait = async {
-        while !is_so() {
-            sleep(Duration::from_millis(1)).await;
-        }
-    };
-    timeout(TIMEOUT, wait).await.unwrap_or_else(|_| panic!("in vain: {what}"));
 }
 
 /// Binds a free port on IPv4 loopback.
@@ -171,7 +160,7 @@ impl Hand {
 
     /// Accepts a connection and answers the handshake as `node`.
     pub async fn accept(listener: &TcpListener, node: u8) -> Hand {
-        let dialled = timeout(TIMEOUT, listener.accept()).await.expect("in time");
+        let dialled = soon(listener.accept()).await;
         let (mut stream, _) = dialled.expect("the node dials");
         stream.read_exact(&mut [0; 19]).await.expect("the node says hello");
         stream.write_all(&welcome(CLUSTER, node, 1)).await.expect("the node reads");
@@ -188,7 +177,7 @@ impl Hand {
     pub async fn message(&mut self) -> String {
         let mut frame = Vec::new();
         while frame.is_empty() {
-            let length = timeout(TIMEOUT, self.0.read_u32()).await.expect("in time").expect("the node writes");
+            let length = soon(self.0.read_u32()).await.expect("the node writes");
             frame = vec![0; length as usize];
             self.0.read_exact(&mut frame).await.expect("all of it");
         }
@@ -197,7 +186,7 @@ impl Hand {
 
     pub async fn answer(&mut self) -> (u8, u8) {
         let mut head = [0; 10];
-        timeout(TIMEOUT, self.0.read_exact(&mut head)).await.expect("in time").expect("the node answers");
+        soon(self.0.read_exact(&mut head)).await.expect("the node answers");
         assert_eq!(head[..9], *b"SYNOD\n\0\x02\0");
         let mut answer = vec![0; head[9].into()];
         self.0.read_exact(&mut answer).await.expect("all of it");
@@ -208,7 +197,7 @@ impl Hand {
     pub async fn hung_up(&mut self) {
         let mut bytes = [0; 1_024];
         let reading = async { while matches!(self.0.read(&mut bytes).await, Ok(length) if length > 0) {} };
-        timeout(TIMEOUT, reading).await.expect("the node hangs up");
+        soon(reading).await;
     }
 }
 

@@ -1,6 +1,6 @@
 //! Guarantees of the TCP transport.
 
-use crate::common::*;
+use super::common::*;
 use std::net::SocketAddr;
 use std::time::Duration;
 use synod::runtime::transport::counters::Refusal;
@@ -25,7 +25,7 @@ async fn messages_arrive_in_order_with_their_sender() {
         assert_eq!((letter.from, letter.incarnation, letter.number), (zero.id, 1, number));
         assert_eq!(letter.message, number.to_string());
     }
-    until("what was received is counted", || one.with(0).received.messages == 10_000).await;
+    until(|| one.with(0).received.messages == 10_000).await;
     assert_eq!(one.with(0).received, zero.with(1).sent);
     assert!(zero.with(1).connected && one.with(0).heard);
 }
@@ -68,7 +68,7 @@ async fn an_invalid_address_is_retried_and_can_be_corrected() {
     let right = one.address().to_string();
     let mut zero = Node::start(zero, 0, 1, addresses(["-", "no port here"])).await;
     let mut one = Node::start(one, 1, 1, addresses(["-", "-"])).await;
-    until("it was tried", || zero.with(1).failed_dials > 1).await;
+    until(|| zero.with(1).failed_dials > 1).await;
     zero.addresses.send_modify(|known| {
         known.insert(one.id, right);
     });
@@ -98,12 +98,12 @@ async fn a_taken_port_and_invalid_settings_are_reported() {
 #[tokio::test]
 async fn dropping_the_outbox_closes_the_port_and_the_connections() {
     let (zero, mut one, target) = pair(quick()).await;
-    until("both are connected", || one.with(0).connected && one.with(0).heard).await;
+    until(|| one.with(0).connected && one.with(0).heard).await;
     // Only the outbox is dropped.
     let Node { outbox, mut letters, .. } = zero;
     drop(outbox);
     assert!(letters.recv().await.is_none(), "nobody can put letters in any more");
-    until("the peer has noticed", || !one.with(0).connected && !one.with(0).heard).await;
+    until(|| !one.with(0).connected && !one.with(0).heard).await;
     let mut again = Node::start(bind_again(target).await, 0, 2, one.addresses.borrow().clone()).await;
     assert_eq!(again.reach(&mut one, "back").await.incarnation, 2);
 }
@@ -135,14 +135,14 @@ async fn a_peer_can_move_and_be_removed() {
     zero.addresses.send_replace(all);
     zero.send(1, "nowhere");
     assert_eq!(zero.traffic().without_address, 1);
-    until("the connections are gone", || !moved.with(0).heard && !zero.with(1).heard && !zero.with(1).connected).await;
+    until(|| !moved.with(0).heard && !zero.with(1).heard && !zero.with(1).connected).await;
     assert_eq!(Hand::dial(target).await.hello(1, 0, 3).await, (1, Refusal::Stranger as u8));
 }
 
 #[tokio::test]
 async fn a_new_incarnation_replaces_the_old_connection() {
     let (zero, one, target) = pair(quick()).await;
-    until("the peer is connected", || zero.with(1).heard).await;
+    until(|| zero.with(1).heard).await;
     drop(one);
     let mut zero = zero;
     let mut former = Hand::dial(target).await;
@@ -167,7 +167,7 @@ async fn a_full_inbox_stops_reading_without_losing_messages() {
         zero.send(1, number.to_string());
     }
     zero.flush();
-    until("the inbox is full", || one.letters.len() == 4).await;
+    until(|| one.letters.len() == 4).await;
     // Only keep-alives flow, for many keep-alive intervals.
     tokio::time::timeout(Duration::from_millis(500), std::future::pending::<()>()).await.expect_err("it never ends");
     assert_eq!((one.letters.len(), one.with(0).heard, one.traffic().refused.len()), (4, true, 0));

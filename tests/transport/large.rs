@@ -1,6 +1,6 @@
 //! Messages above `frame_limit`, retransmissions, and peers of earlier releases.
 
-use crate::common::*;
+use super::common::*;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use synod::runtime::transport::counters::Refusal;
 use synod::runtime::transport::tcp::{Settings, Tcp};
@@ -33,7 +33,7 @@ async fn messages_above_the_frame_limit_and_the_queue_arrive_in_order_both_ways(
     for message in &messages {
         assert!(one.next().await.message == *message && zero.next().await.message == *message);
     }
-    until("both count the same", || zero.with(1).sent == one.with(0).received).await;
+    until(|| zero.with(1).sent == one.with(0).received).await;
     assert_eq!(zero.with(1).queued, Default::default());
 }
 
@@ -54,7 +54,7 @@ async fn fragments_beyond_the_message_limit_are_refused() {
     let fragment = [&[0, 0, 0, 100, 0x80, 0, 0][..], &[1; 97]].concat();
     hand.0.write_all(&fragment.repeat(256 * 100 / 97 + 1)).await.expect("the node reads");
     hand.hung_up().await;
-    until("it is counted", || zero.refused(Refusal::Oversized) == 1).await;
+    until(|| zero.refused(Refusal::Oversized) == 1).await;
 }
 
 /// `Hand` speaks the protocol of earlier releases, and fails on any frame other than a message or a keep-alive.
@@ -106,11 +106,11 @@ async fn the_inbox_is_bounded_in_bytes() {
     one.outbox.handled(&Default::default());
     for sent in 1..=4 {
         zero.send_now(1, text(90_000));
-        until("it has left", || zero.with(1).queued.messages == 0).await;
-        until("it has arrived, if there is room", || one.letters.len() >= sent.min(3)).await;
+        until(|| zero.with(1).queued.messages == 0).await;
+        until(|| one.letters.len() >= sent.min(3)).await;
     }
     one.reach(&mut zero, "meanwhile").await;
     assert_eq!(one.letters.len(), 3);
     one.outbox.handled(&[(zero.id, 3)].into());
-    until("the rest has arrived", || one.letters.len() == 4).await;
+    until(|| one.letters.len() == 4).await;
 }

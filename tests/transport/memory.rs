@@ -1,6 +1,6 @@
 //! The in-memory transport.
 
-use crate::common::*;
+use super::common::*;
 use synod::runtime::transport::memory::Hub;
 use synod::runtime::transport::{Identity, Transport};
 use tokio::sync::{mpsc, watch};

@@ -1,7 +1,7 @@
 //! Two nodes share one connection for both directions, which the node with the smaller ID dials.
 
-use crate::common::*;
-use crate::flow::cut_after;
+use super::common::*;
+use super::flow::cut_after;
 use synod::runtime::transport::tcp::Tcp;
 use tokio::net::{TcpListener, TcpStream};
 

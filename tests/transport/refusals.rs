@@ -1,6 +1,6 @@
 //! Misbehaving peers are refused and counted, without disturbing legitimate traffic.
 
-use crate::common::*;
+use super::common::*;
 use std::time::Duration;
 use synod::runtime::transport::counters::Refusal;
 use synod::runtime::transport::tcp::Settings;
@@ -21,7 +21,7 @@ async fn under_attack(settings: Settings) -> (Node, Node, std::net::SocketAddr) 
 
 /// Asserts that exactly one refusal was counted, for `why`, and that the legitimate connections are intact.
 async fn unharmed(mut zero: Node, mut one: Node, why: Refusal) {
-    until(&format!("{why:?} is counted"), || zero.refused(why) > 0).await;
+    until(|| zero.refused(why) > 0).await;
     assert_eq!(zero.traffic().refused.into_iter().collect::<Vec<_>>(), [(why, 1)]);
     one.exchange(&mut zero, "after").await;
     assert_eq!((zero.with(1).reconnections, one.with(0).reconnections), (0, 0));
@@ -97,7 +97,7 @@ async fn an_older_incarnation_is_refused() {
     assert_eq!(newer.hello(2, 0, 8).await.0, 0);
     assert_eq!(Hand::dial(target).await.hello(2, 0, 7).await, refused(Refusal::Incarnation));
     // The newer incarnation stays connected.
-    until("the later life is heard", || zero.with(2).heard).await;
+    until(|| zero.with(2).heard).await;
     unharmed(zero, one, Refusal::Incarnation).await;
 }
 
@@ -150,7 +150,7 @@ async fn many_half_open_connections_do_not_lock_out_a_peer() {
     for _ in 0..50 {
         crowd.push(Hand::dial(target).await);
     }
-    until("46 are cut off", || zero.refused(Refusal::Crowded) == 46).await;
+    until(|| zero.refused(Refusal::Crowded) == 46).await;
     // A node that starts only now gets in at once.
     let addresses = one.addresses.borrow().clone();
     drop(one);
@@ -175,7 +175,7 @@ async fn a_bad_handshake_reply_is_refused() {
         stream.read_exact(&mut heard).await.expect("the node says hello");
         assert_eq!(heard[..], hello(CLUSTER, 0, 1, 1));
         stream.write_all(&answer).await.expect("the node reads");
-        until(&format!("{why:?} is counted"), || node.refused(why) == 1 && node.with(1).failed_dials > 0).await;
+        until(|| node.refused(why) == 1 && node.with(1).failed_dials > 0).await;
         assert!(!node.with(1).connected);
     }
 }

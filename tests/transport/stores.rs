@@ -1,6 +1,6 @@
 //! Rollback detection: all peers refuse a node that restarts from an old copy of its store.
 
-use crate::common::*;
+use super::common::*;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
@@ -90,7 +90,7 @@ async fn an_old_copy_is_detected_and_all_peers_refuse_its_node() {
         let others = [0, 1, 2].into_iter().filter(|id| *id != old);
         histories[old].reach(9);
         for other in others.clone() {
-            until("it is told while they are connected", || books[other].has_seen(old, 9)).await;
+            until(|| books[other].has_seen(old, 9)).await;
         }
         end(nodes.remove(old)).await;
 
@@ -101,9 +101,9 @@ async fn an_old_copy_is_detected_and_all_peers_refuse_its_node() {
         let address = all[old].to_string();
         let port = Tcp::bind(&address).await.expect("the port is free again").with_settings(quick());
         let node = start(port, old, &all, &book, (2, &copy)).await;
-        until("it is refused", || book.is_refused()).await;
-        until("nobody talks to it", || (0..3).all(|peer| !node.with(peer).connected)).await;
-        until("that is counted", || nodes.iter().any(|other| other.refused(Refusal::Store) > 0)).await;
+        until(|| book.is_refused()).await;
+        until(|| (0..3).all(|peer| !node.with(peer).connected)).await;
+        until(|| nodes.iter().any(|other| other.refused(Refusal::Store) > 0)).await;
         assert!(others.clone().all(|other| !books[other].is_refused()), "only the copy is old");
         let [one, other] = &mut nodes[..] else { panic!("there are two") };
         one.reach(other, "still there").await;
@@ -118,13 +118,13 @@ async fn the_real_store_is_accepted_however_often_an_old_copy_was_started() {
     let (history, store_of_zero) = (store(7), store(5));
     let mut zero = start(zero, 0, &all, &others, (1, &store_of_zero)).await;
     let node = start(one, 1, &all, &own, (1, &history)).await;
-    until("they have met", || others.has_seen(1, 7)).await;
+    until(|| others.has_seen(1, 7)).await;
     end(node).await;
     let again =
         || async { Tcp::bind(&all[1].to_string()).await.expect("the port is free again").with_settings(quick()) };
     let refused = Arc::new(Book::default());
     let copy = start(again().await, 1, &all, &refused, (90, &store(3))).await;
-    until("the copy is refused", || refused.is_refused()).await;
+    until(|| refused.is_refused()).await;
     end(copy).await;
     history.begin(2);
     history.reach(8);
@@ -140,7 +140,7 @@ async fn an_intact_store_is_accepted_after_a_restart() {
     let histories = [store(5), store(7)];
     let mut zero = start(zero, 0, &all, &books[0], (1, &histories[0])).await;
     let node = start(one, 1, &all, &books[1], (1, &histories[1])).await;
-    until("they have met", || books[0].has_seen(1, 7) && books[1].has_seen(0, 5)).await;
+    until(|| books[0].has_seen(1, 7) && books[1].has_seen(0, 5)).await;
     end(node).await;
     histories[1].begin(2);
     histories[1].reach(8);

@@ -1,7 +1,7 @@
 //! TLS: a peer that cannot prove its node identity is refused.
 
-use crate::common::*;
-use crate::pairs::dial_at_once;
+use super::common::*;
+use super::pairs::dial_at_once;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
@@ -65,7 +65,7 @@ async fn secured() -> (Node, Node, SocketAddr, Authority) {
 
 /// Asserts that the intruder was refused as unauthenticated, and that the legitimate connections are intact.
 async fn unharmed(mut zero: Node, mut one: Node) {
-    until("it is counted", || zero.refused(Refusal::Identity) > 0).await;
+    until(|| zero.refused(Refusal::Identity) > 0).await;
     assert_eq!(zero.traffic().refused.len(), 1);
     zero.exchange(&mut one, "after").await;
     assert_eq!((zero.with(1).reconnections, one.with(0).reconnections), (0, 0));
@@ -139,7 +139,7 @@ async fn another_node_at_a_peers_address_is_refused() {
     zero.addresses.send_modify(|known| {
         known.insert(one.id, at_two);
     });
-    until("it is refused", || zero.refused(Refusal::Identity) > 0).await;
+    until(|| zero.refused(Refusal::Identity) > 0).await;
     assert_eq!(two.with(0).received.messages, 0);
     one.reach(&mut zero, "after").await;
 }
@@ -173,7 +173,7 @@ async fn a_replayed_handshake_is_refused() {
     let mut again = TcpStream::connect(target).await.expect("the node listens");
     again.write_all(&recorded).await.expect("the node reads");
     Hand(again).hung_up().await;
-    until("it is counted", || one.refused(Refusal::Identity) == 1).await;
+    until(|| one.refused(Refusal::Identity) == 1).await;
     // The recorded connection stays up.
     zero.exchange(&mut one, "after").await;
     assert_eq!(zero.with(1).reconnections, 0);

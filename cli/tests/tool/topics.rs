@@ -47,11 +47,11 @@ fn is_valid(command: &str, algorithms: &[Algorithm]) -> bool {
         }
         // The tests of the examples check the argument.
         ["cargo", "run", "-p", "synod-examples", "--bin", name, ..] => {
-            include_str!("../../../examples/Cargo.toml").contains(&format!("[[bin]]\nname = \"{name}\"\n"))
+            include_str!("../../../examples/Cargo.toml").contains(&format!("{{ name = \"{name}\","))
         }
         ["cargo", "test", "-p", "synod", "--lib", module] => has_tests("src", module),
         ["cargo", "test", "-p", "synod-proofs", module] => has_tests("proofs", module),
-        ["cargo", "test", "-p", "synod-tests", "--test", test, module] => has_tests(&format!("tests/{test}"), module),
+        ["cargo", "test", "-p", "synod-tests", "--test", "checker", module] => has_tests("tests", module),
         ["cargo", "test", "-p", package, "--test", test] if package.starts_with("synod-models-") => {
             has_tests(&format!("models/{}/tests", &package["synod-models-".len()..]), test)
         }

@@ -3,7 +3,7 @@
 //! The bytes were captured by a socket acting as the peer of `synod serve`, with `cluster = "kitchen"` and `engine =
 //! "abd"`, while a client wrote the key "greeting".
 
-use crate::soon;
+use crate::node::soon;
 use synod::event::Module;
 use synod::runtime::transport::tcp::Tcp;
 use synod::runtime::transport::tcp::frame::{self, HEADER, SIGN_OF_LIFE};

@@ -6,10 +6,10 @@ mod merged;
 mod replayed;
 mod rotation;
 
-use crate::kept::{Fate, Kept};
-use crate::puppet::{Do, Puppet, Said};
-use crate::wire::Wire;
-use crate::{soon, until};
+use crate::node::kept::{Fate, Kept};
+use crate::node::puppet::{Do, Puppet, Said};
+use crate::node::wire::Wire;
+use crate::node::{soon, until};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use synod::consensus::paxos::{Acceptor, Message, Paxos};

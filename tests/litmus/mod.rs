@@ -21,7 +21,7 @@ macro_rules! tables {
         mod $table {
             #[test]
             fn every_case_matches_in_every_exploration_order() {
-                crate::case::hold_all(super::super::$table::cases());
+                crate::litmus::case::hold_all(super::super::$table::cases());
             }
         }
     )* };

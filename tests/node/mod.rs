@@ -1,0 +1,34 @@
+//! Actors as nodes: the order of their effects, time, back-pressure, and what happens when something breaks.
+
+mod algorithms;
+mod calls;
+mod catching_up;
+mod choices;
+mod clients;
+mod cluster;
+mod commit;
+mod config;
+mod crash_stop;
+mod crashes;
+mod earlier;
+mod early;
+mod failures;
+mod flow;
+mod foreign;
+mod full;
+mod halves;
+mod hosted;
+mod kept;
+mod observed;
+mod order;
+mod peers;
+mod pressure;
+mod puppet;
+mod record;
+mod sealed;
+mod shutdown;
+mod tcp;
+mod timers;
+mod wire;
+
+use synod_tests::wait::{soon, until};
