@@ -36,9 +36,6 @@ struct ParameterRow {
     max: usize,
 }
 
-/// The number of columns that the overview fills.
-const WIDTH: usize = 100;
-
 /// Prints an overview of the algorithms, or the systems of the chosen ones.
 pub fn run(args: &args::List, algorithms: &[Algorithm], out: &mut Output<'_>) -> Result<Exit, Refusal> {
     if args.names.is_empty() && !args.all && !args.json {
@@ -58,22 +55,16 @@ pub fn run(args: &args::List, algorithms: &[Algorithm], out: &mut Output<'_>) ->
     Ok(Exit::Fine)
 }
 
-/// Prints each family with its algorithms and their usual names, as many to a line as fit.
+/// Prints each family's algorithms with their usual names, one per line.
 fn overview(algorithms: &[Algorithm], out: &mut Output<'_>) {
+    let width = algorithms.iter().map(|algorithm| algorithm.name.len()).max().unwrap_or(0);
     for family in algorithms.chunk_by(|one, other| one.family == other.family) {
-        let margin = around("", family[0].family, "  ").len();
-        let mut lines: Vec<String> = Vec::new();
-        for algorithm in family {
-            let about =
-                if algorithm.usual_name() == algorithm.name { algorithm.summary } else { algorithm.usual_name() };
-            let entry = format!("{}{}", algorithm.name, around(": ", about, ""));
-            let heading = if lines.is_empty() { algorithm.family } else { "" };
-            match lines.last_mut().filter(|line| line.len() + 3 + entry.len() <= WIDTH) {
-                Some(line) => *line += &format!(" | {entry}"),
-                None => lines.push(format!("{heading:<margin$}{entry}")),
-            }
-        }
-        out.line(lines.join("\n"));
+        let indent = if family[0].family.is_empty() { "" } else { "  " };
+        let lines = Vec::from_iter(family.iter().map(|it| {
+            let about = if it.usual_name() == it.name { it.summary } else { it.usual_name() };
+            format!("{indent}{:<width$}  {about}", it.name).trim_end().to_string()
+        }));
+        out.line(around("", family[0].family, "\n") + &lines.join("\n"));
     }
     let systems = text::counted(algorithms.iter().map(|algorithm| algorithm.systems.len() as u64).sum(), "system");
     let algorithms = text::counted(algorithms.len() as u64, "algorithm");

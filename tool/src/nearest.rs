@@ -70,6 +70,7 @@ mod tests {
     #[test]
     fn a_partial_name_gets_suggestions() {
         assert_eq!(nearest("lossy", &NAMES), ["paxos/lossy", "eager/lossy"]);
+        assert!(unknown("system", "x", ["a/x", "b/x", "c/x", "d/x"]).ends_with("did you mean a/x, b/x or c/x?"));
     }
 
     #[test]

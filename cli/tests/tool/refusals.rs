@@ -18,8 +18,6 @@ fn unknown_names_get_suggestions() {
     for (arguments, answer) in [
         ("check paxso", "unknown algorithm or system \"paxso\"; did you mean paxos?"),
         ("check paxos paxos/two_balots", "did you mean paxos/two_ballots?"),
-        ("check three_ballots", "did you mean paxos/three_ballots?"),
-        ("check one_process", "did you mean lamport_broadcast/one_process, raft_broadcast/one_process or zab/"),
         #[cfg(feature = "mutants")]
         ("mutants paxos/half_is_a_quorun", "did you mean paxos/half_is_a_quorum?"),
         ("explore Paxoss", "did you mean paxos?"),

@@ -71,11 +71,11 @@ fn list_all_names_every_system_in_text() {
 }
 
 #[test]
-fn plain_list_is_short_and_names_every_algorithm() {
+fn plain_list_has_a_line_for_every_algorithm() {
     let text = run("list").stdout;
-    assert!(text.lines().count() <= 60 && text.lines().all(|line| line.len() <= 100), "{text}");
+    let rows = Vec::from_iter(text.lines().filter_map(|line| line.trim().split_once(' ')));
     for algorithm in synod_models::algorithms() {
-        assert!(text.contains(&format!(" {}: {}", algorithm.name, algorithm.usual_name())), "{}", algorithm.name);
+        assert!(rows.iter().any(|row| row.0 == algorithm.name && row.1.trim() == algorithm.usual_name()), "{text}");
     }
 }
 
