@@ -133,6 +133,9 @@ pub struct Mutants {
     /// With --generated: run unit tests last, to count the mutants that no system detects
     #[arg(long, requires = "generated")]
     pub tests_last: bool,
+    /// With --generated: if no mutant survives, write the counts to this Markdown table
+    #[arg(long, value_name = "FILE", requires = "generated", conflicts_with = "shard")]
+    pub scores: Option<PathBuf>,
     /// Simulate the safety mutants instead, for --max-time each [default: 10s]
     #[arg(long, conflicts_with_all = ["generated", "threads", "max_states", "max_memory", "max_steps", "max_depth"])]
     pub simulate: bool,

@@ -97,7 +97,11 @@ fn mutate(
         !interrupt.has_come() && out.is_read()
     });
     finished.map_err(Refusal)?;
-    Ok(report.finish(out))
+    let (row, exit) = (report.scores(), report.finish(out));
+    if let Some((file, row)) = args.scores.as_ref().zip(row) {
+        report::write_row(file, &row).map_err(|why| Refusal(format!("cannot write {}: {why}", file.display())))?;
+    }
+    Ok(exit)
 }
 
 /// Runs the systems and tests without a mutant. Slow systems and those above `--max-states` are left out.

@@ -7,6 +7,8 @@ use crate::output::Output;
 use crate::text;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::{fs, io};
 use synod_mutator::Mutation;
 
 /// The class of a mutant, in the order of the summary.
@@ -97,6 +99,15 @@ impl<'a> Report<'a> {
         if survives || !stale.is_empty() { Exit::NotSo } else { Exit::Fine }
     }
 
+    /// Returns the row for `--scores`, if every viable mutant has run and is detected or harmless.
+    pub fn scores(&self) -> Option<String> {
+        let count = |standing| self.counts.get(&standing).copied().unwrap_or(0);
+        let [caught, tested, harmless] = [Standing::Caught, Standing::Tested, Standing::Harmless].map(count);
+        let (name, viable) = (self.name, self.mutants.iter().filter(|mutant| mutant.viable).count() as u64);
+        let row = format!("| `{name}` | {viable} | {caught} | {tested} | {harmless} |");
+        (caught + tested + harmless == viable).then_some(row)
+    }
+
     /// Returns the entries that the harmless list should not have, each with the cause.
     fn stale(&self) -> Vec<(&str, &'static str)> {
         let why = |name: &str| match self.mutants.iter().any(|mutant| mutant.viable && mutant.name == name) {
@@ -112,6 +123,16 @@ impl<'a> Report<'a> {
         let parts: Vec<_> = self.counts.iter().map(|(standing, count)| format!("{count} {}", word(standing))).collect();
         let all = text::counted(self.counts.values().sum(), "mutant");
         if parts.is_empty() { all } else { format!("{all}: {}", parts.join(", ")) }
+    }
+}
+
+/// Replaces the row with the same name in a table of scores, or appends it.
+pub fn write_row(file: &Path, row: &str) -> io::Result<()> {
+    const HEADER: &str = "| name | mutants | caught | tested | harmless |\n| --- | ---: | ---: | ---: | ---: |";
+    let table = if file.exists() { fs::read_to_string(file)? } else { HEADER.to_string() };
+    match table.lines().find(|line| line.split(" | ").next() == row.split(" | ").next()) {
+        Some(old) => fs::write(file, table.replace(old, row)),
+        None => fs::write(file, format!("{}\n{row}\n", table.trim_end())),
     }
 }
 
@@ -178,8 +199,17 @@ mod tests {
         for (outcome, exit) in [(Outcome::Counted(seen()), Exit::NotSo), (Outcome::Tested(seen()), Exit::Fine)] {
             let mut report = Report::new("flood", false, &mutants, &harmless);
             Output::of(|out| report.add(&mutants[0], Some(outcome), out));
+            assert_eq!(report.scores().as_deref(), (exit == Exit::Fine).then_some("| `flood` | 1 | 0 | 1 | 0 |"));
             assert_eq!(Output::of(|out| report.finish(out)).0, exit);
         }
+    }
+
+    #[test]
+    fn a_row_of_scores_replaces_the_one_with_its_name() {
+        let directory = tempfile::tempdir().unwrap();
+        let file = directory.path().join("scores.md");
+        ["| `a` | 1 |", "| `b` | 2 |", "| `a` | 3 |"].iter().for_each(|row| write_row(&file, row).unwrap());
+        assert!(fs::read_to_string(file).unwrap().ends_with("---: |\n| `a` | 3 |\n| `b` | 2 |\n"));
     }
 
     #[test]
