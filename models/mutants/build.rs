@@ -11,6 +11,7 @@ mod bodies;
 mod head;
 mod original;
 mod patches;
+mod transplant;
 
 use bodies::Bodies;
 use head::Head;

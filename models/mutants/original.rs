@@ -1,6 +1,6 @@
 //! Reads an algorithm and its systems, and writes copies of them that compile in this package.
 
-use crate::Result;
+use crate::{Result, transplant};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -70,7 +70,7 @@ impl<'a> Original<'a> {
             let text = match place.strip_prefix("systems") {
                 Ok(below) if below == Path::new("spec.rs") && !has_spec => NO_SPECIFICATION.to_string(),
                 Ok(below) => self.redirect(text, name, below),
-                Err(_) => without_former_names(text).replace("crate::", "::synod::"),
+                Err(_) => transplant::algorithm(text, &[]),
             };
             let copy = out.join(place);
             fs::create_dir_all(copy.parent().ok_or("a copy has no directory")?)?;
@@ -90,8 +90,7 @@ impl<'a> Original<'a> {
         let Original { algorithm, family, .. } = self;
         let depth = below.components().count() + usize::from(!below.ends_with("mod.rs"));
         // Until the end, a mark stands for the copy's module.
-        source
-            .replace(&format!("synod::{family}::{algorithm}::"), "\u{1}algorithm::")
+        transplant::systems(source, &[(format!("{family}::{algorithm}"), "\u{1}algorithm".to_string())])
             .replace(&format!("crate::{algorithm}::"), "\u{1}systems::")
             .replace("crate::", &format!("::synod_models::{family}::"))
             .replace("\nsystems! {", "\n::synod_models::systems! {")
@@ -120,11 +119,6 @@ fn read_module(root: &Path, module: &Path) -> Result<Files> {
         }
     }
     Ok(files)
-}
-
-/// Disables the re-export of former names, which refer to the original algorithm.
-fn without_former_names(source: &str) -> String {
-    source.replace("pub use crate::compat::", "#[cfg(any())] use crate::compat::")
 }
 
 /// Disables unit tests and removes module documentation, whose examples use the original algorithm.

@@ -4,6 +4,7 @@
 //! are compiled again, as modules of `synod-mutator-runner`.
 
 mod target;
+#[path = "../../../models/mutants/transplant.rs"]
 mod transplant;
 
 use std::fs;
@@ -14,6 +15,7 @@ use synod_mutator::{Host, Source, write_if_changed};
 use synod_tool::nearest::unknown;
 use synod_tool::{Algorithm, Refusal, complete, generated};
 use target::Target;
+use transplant::Copied;
 
 const RUNNER: &str = "synod-mutator-runner";
 /// The variable that gives the runner's build the path of its root file.
@@ -88,10 +90,12 @@ impl Runner {
     }
 
     /// Copies a module of the project into the directory `to`.
-    fn copy(&self, parent: &Path, name: &str, to: &Path, adapt: fn(&str, &Target) -> String) -> Result<(), String> {
+    fn copy(&self, parent: &Path, name: &str, to: &Path, adapt: fn(&str, &[Copied]) -> String) -> Result<(), String> {
         let sources = Source::read_module(&self.project, parent, name)?;
         remove_others(&to.join(name), &Vec::from_iter(sources.iter().map(|it| to.join(nested(it)))));
-        sources.iter().try_for_each(|it| write_if_changed(&to.join(nested(it)), &adapt(it.text(), &self.target)))
+        sources
+            .iter()
+            .try_for_each(|it| write_if_changed(&to.join(nested(it)), &adapt(it.text(), &self.target.paths())))
     }
 
     fn cargo(&self, command: &str, options: &[&str]) -> Command {
@@ -141,7 +145,7 @@ impl Host for Runner {
         if mutated.name == "stack" {
             self.copy(Path::new("src/stack"), "linked", &altered, transplant::algorithm)?;
         }
-        write_if_changed(&self.directory.join("root.rs"), &transplant::root(&self.target, &altered, &systems))
+        write_if_changed(&self.directory.join("root.rs"), &target::root(&self.target, &altered, &systems))
     }
 
     fn destination(&self, source: &Source) -> PathBuf {
@@ -149,7 +153,7 @@ impl Host for Runner {
     }
 
     fn translate(&self, text: &str) -> String {
-        transplant::algorithm(text, &self.target)
+        transplant::algorithm(text, &self.target.paths())
     }
 
     fn build_program(&self) -> Command {

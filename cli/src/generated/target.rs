@@ -1,5 +1,6 @@
 //! What is mutated, and the algorithms whose systems check it.
 
+use super::transplant::Copied;
 use std::path::{Path, PathBuf};
 
 /// Raft re-exports the replicated log and shares its internals, so the two are always copied together.
@@ -63,11 +64,41 @@ impl Target {
         self.algorithms.iter().map(String::as_str).chain(lies)
     }
 
-    /// Redirects the paths into copied modules that begin with `root`.
-    pub fn redirect(&self, text: &str, root: &str) -> String {
-        self.copied.iter().fold(text.to_string(), |text, module| {
-            let (from, to) = (format!("{root}::{}", module.public()), format!("erring::altered::{}", module.name));
-            text.replace(&format!("{from}::"), &format!("{to}::")).replace(&format!("{from};"), &format!("{to};"))
-        })
+    /// Returns the path of each copied module in the library, and in the runner.
+    pub fn paths(&self) -> Vec<Copied> {
+        self.copied.iter().map(|module| (module.public(), format!("erring::altered::{}", module.name))).collect()
     }
+}
+
+/// Returns the runner's root file. It takes the place of the family's package: it re-exports all of that crate, and
+/// replaces the algorithm's systems with those in `systems`. The mutated algorithm is a separate module, `altered`.
+pub fn root(target: &Target, altered: &Path, systems: &Path) -> String {
+    let Target { family, algorithms, copied, .. } = target;
+    let module_at = |directory: &Path, name: &str| format!("#[path = {:?}] pub mod {name};", directory.join("mod.rs"));
+    let module = |file: &str, name: &str| module_at(&altered.join(file), name);
+    let declare = |name: &str| match name {
+        // The library's `stack` is that of the core, plus `linked`.
+        "stack" => {
+            let (core, linked) = (module("stack", "core_stack"), module("linked", "over_links"));
+            format!("{core} pub mod stack {{ {linked} pub use self::over_links::*; pub use super::core_stack::*; }}\n")
+        }
+        _ => module(name, name) + "\n",
+    };
+    format!(
+        "pub use ::synod_models::{family}::*;
+
+pub mod altered {{
+    pub use ::synod::{family}::*;
+    {modules}
+}}
+
+{systems}
+fn algorithms() -> Vec<::synod_testkit::Algorithm> {{
+    vec![{entries}]
+}}
+",
+        modules = copied.iter().map(|module| declare(&module.name)).collect::<String>(),
+        systems = target.systems().map(|name| module_at(&systems.join(name), name) + "\n").collect::<String>(),
+        entries = algorithms.iter().map(|name| format!("{name}::algorithm(),")).collect::<String>(),
+    )
 }
