@@ -16,6 +16,7 @@ A run inherits every key, and every single constant, that it does not set from i
   mapped_states  the number of specification states that the actors reach with these constants. They are a subset of
                  TLC's states, so equal counts mean that the actors reach them all. Explain any difference
   actions        for a specification: the disjuncts of its Next
+  problem        for a specification: true if it describes only what applications may observe, and no protocol
 
 The expected numbers are optional, except with --strict. Deadlocks are not reported. If there is no manifest, each
 SPEC.cfg beside a SPEC.tla is a run, with TLC's usual meaning.
@@ -63,8 +64,9 @@ KEYS = {
     **dict.fromkeys(["constants", "violates"], dict),
     **dict.fromkeys(["distinct", "depth", "mapped_states"], int),
     "specification": str,
+    "problem": bool,
 }
-TYPES = {list: "an array", dict: "a table", int: "an integer", str: "a string"}
+TYPES = {list: "an array", dict: "a table", int: "an integer", str: "a string", bool: "a boolean"}
 
 
 class Stop(Exception):

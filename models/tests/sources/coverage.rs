@@ -1,9 +1,11 @@
 //! Generates `docs/assurance/coverage.md` from the registry and the sources. No system is searched.
 
-use super::{first_file, project, read};
+use super::{first_file, generate, read, verified};
 use std::collections::BTreeSet;
 use std::path::Path;
-use synod_models::{Algorithm, Case, Expectation, algorithms};
+use std::sync::LazyLock;
+use synod_models::conformance::Manifest;
+use synod_models::{Algorithm, algorithms};
 
 const COLUMNS: &str = "\
 - **Processes**, **systems** and **most states** describe the systems that are model-checked to completion with every
@@ -20,12 +22,12 @@ const COLUMNS: &str = "\
 | --- | --- | --- | ---: | ---: | --- | --- | ---: |
 ";
 
-/// Returns the path of the algorithm's specification, and whether it specifies a protocol. The header of a problem's
-/// specification begins with "What", as in "What consensus promises".
-fn specification(algorithm: &Algorithm) -> (String, bool) {
+/// Returns the path of the algorithm's specification, and whether it specifies a protocol.
+pub fn specification(algorithm: &Algorithm) -> (String, bool) {
+    static MANIFEST: LazyLock<Manifest> = LazyLock::new(Manifest::read);
     let paths = super::files_below(Path::new("tla"));
     let path = paths.iter().find(|path| path.ends_with(algorithm.spec)).expect("the specification exists");
-    let is_problem = read(path).split_once("(* ").is_some_and(|(_, header)| header.starts_with("What "));
+    let is_problem = MANIFEST.is_problem(algorithm.spec.trim_end_matches(".tla"));
     (path.display().to_string().replace('\\', "/"), !is_problem)
 }
 
@@ -64,13 +66,12 @@ fn runs_on_nodes(algorithm: &Algorithm) -> bool {
     read(Path::new("models/nodes/table.rs")).lines().any(|line| line.starts_with(&row))
 }
 
-fn with_commas(number: u64) -> String {
+pub fn with_commas(number: u64) -> String {
     if number < 1000 { number.to_string() } else { format!("{},{:03}", with_commas(number / 1000), number % 1000) }
 }
 
 fn row(algorithm: &Algorithm) -> String {
-    let is_verified = |case: &&Case| case.expects == Expectation::Verified && !case.endless;
-    let systems: Vec<_> = algorithm.systems.iter().filter(is_verified).collect();
+    let systems = Vec::from_iter(verified(algorithm));
     let sizes: BTreeSet<_> = systems.iter().map(|case| case.system.trace(&[]).processes).collect();
     let (spec, is_protocol) = specification(algorithm);
     let cells = [
@@ -108,9 +109,5 @@ fn the_coverage_page_is_current() {
         not_on_nodes.join(", "),
         all.iter().map(row).collect::<String>(),
     );
-    let file = Path::new("docs/assurance/coverage.md");
-    if std::env::var_os("SYNOD_WRITE").is_some() {
-        std::fs::write(project().join(file), &page).expect("the page can be written");
-    }
-    assert_eq!(read(file), page, "docs/assurance/coverage.md is out of date: set SYNOD_WRITE=1 to rewrite it");
+    generate("docs/assurance/coverage.md", &page);
 }

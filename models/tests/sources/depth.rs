@@ -1,13 +1,9 @@
 //! The checks that every algorithm must have. No system is searched.
 
 use super::head::Head;
-use super::{read, sources};
+use super::{read, sources, verified};
 use synod::system::Kind;
-use synod_models::{Algorithm, Case, Expectation, algorithms};
-
-fn verified(algorithm: &Algorithm) -> impl Iterator<Item = &Case> {
-    algorithm.systems.iter().filter(|case| case.expects == Expectation::Verified && !case.endless)
-}
+use synod_models::{Algorithm, Case, algorithms};
 
 /// Unlike `finally`, these kinds are also violated by a cycle that a run could leave.
 fn sees_livelocks(kind: Kind) -> bool {
@@ -62,7 +58,7 @@ fn every_fault_tolerant_algorithm_has_fair_liveness_under_its_fault() {
         let is_among = |names: &str| names.split(' ').any(|name| name == algorithm.name);
         let fault = OTHER_FAULTS.iter().find(|(_, names)| is_among(names)).map_or("crash", |(fault, _)| fault);
         // A Byzantine process may stay silent.
-        let is_checked = verified(&algorithm).filter(|case| !case.endless).any(|case| {
+        let is_checked = verified(&algorithm).any(|case| {
             case.system.fault_kinds().iter().any(|kind| [fault, "Byzantine"].contains(kind))
                 && case.system.properties().into_iter().any(|(_, kind)| sees_livelocks(kind))
         });

@@ -1,6 +1,6 @@
 //! Former names of the properties that Synod defines. Programs refer to properties by name, so these still work.
 
-/// Each line has a former name, a tab, and a current name.
+/// Each line has a former name, a tab, and a current name. Removing a line would break released programs.
 const RENAMED: &str = include_str!("former.tsv");
 
 fn pairs() -> impl Iterator<Item = (&'static str, &'static str)> {

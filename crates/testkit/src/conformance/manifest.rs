@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 pub struct Manifest {
     pub(super) runs: Vec<Run>,
     actions: BTreeMap<String, Vec<String>>,
+    problems: Vec<String>,
 }
 
 /// The parts of a TLC run that conformance checking needs. The rest is for TLC.
@@ -31,6 +32,8 @@ pub struct Run {
 #[derive(Deserialize)]
 struct SpecificationTable {
     actions: Option<Vec<String>>,
+    #[serde(default)]
+    problem: bool,
     #[serde(default)]
     constants: BTreeMap<String, toml::Value>,
     #[serde(default)]
@@ -61,7 +64,7 @@ impl Manifest {
     }
 
     fn parse(files: Vec<File>) -> Result<Self, Error> {
-        let mut manifest = Manifest { runs: Vec::new(), actions: BTreeMap::new() };
+        let mut manifest = Manifest { runs: Vec::new(), actions: BTreeMap::new(), problems: Vec::new() };
         for File { place, text } in files {
             let tables: BTreeMap<String, SpecificationTable> = toml::from_str(&text).map_err(|error| {
                 let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
@@ -99,6 +102,7 @@ impl Manifest {
             mapped_states: run.mapped_states,
         });
         self.runs.extend(runs);
+        self.problems.extend(table.problem.then(|| spec.to_string()));
         self.actions.extend(table.actions.map(|actions| (spec.to_string(), actions)));
     }
 
@@ -119,6 +123,11 @@ impl Manifest {
     /// Panics if no manifest lists them.
     pub fn actions(&self, spec: &str) -> &[String] {
         self.actions.get(spec).unwrap_or_else(|| panic!("no manifest lists the actions of {spec}"))
+    }
+
+    /// Returns `true` if `spec` has `problem = true`: it describes only what applications may observe.
+    pub fn is_problem(&self, spec: &str) -> bool {
+        self.problems.iter().any(|problem| problem == spec)
     }
 
     /// Returns the runs that have a conformance instance.

@@ -94,6 +94,11 @@ impl AnySystem {
         self.system.rules().soak
     }
 
+    /// Returns `true` if the network may reorder the messages from one process to another.
+    pub fn reorders_messages(&self) -> bool {
+        !self.system.rules().network.is_fifo()
+    }
+
     /// Returns a word for each kind of fault that the system allows, such as "loss" or "restart".
     pub fn fault_kinds(&self) -> Vec<&'static str> {
         let rules = self.system.rules();

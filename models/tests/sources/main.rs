@@ -1,25 +1,23 @@
 //! Compares the algorithms' sources with their checks: a guard names the mutants that alter it, and a header says what
 //! checks the algorithm.
 
-#[path = "sources/coverage.rs"]
 mod coverage;
-#[path = "sources/depth.rs"]
 mod depth;
-#[path = "sources/faults.rs"]
 mod faults;
 #[allow(dead_code)]
-#[path = "../mutants/head.rs"]
+#[path = "../../mutants/head.rs"]
 mod head;
-#[path = "sources/names.rs"]
 mod names;
-#[path = "../mutants/patches.rs"]
+mod pages;
+#[path = "../../mutants/patches.rs"]
 mod patches;
+mod registry;
 
 use diffy::{Hunk, Line, Patch};
 use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use synod_models::{Algorithm, algorithms};
+use synod_models::{Algorithm, Case, Expectation, algorithms};
 
 fn project() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the package stands in the project")
@@ -29,6 +27,18 @@ fn project() -> &'static Path {
 fn read(path: &Path) -> String {
     let text = fs::read_to_string(project().join(path)).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     text.replace("\r\n", "\n")
+}
+
+/// Asserts that a generated file is current. With `SYNOD_WRITE`, rewrites it instead.
+fn generate(file: &str, text: &str) {
+    if read(file.as_ref()) != text {
+        assert!(std::env::var_os("SYNOD_WRITE").is_some(), "{file} is out of date: set SYNOD_WRITE=1 to rewrite it");
+        fs::write(project().join(file), text).expect(file);
+    }
+}
+
+fn verified(algorithm: &Algorithm) -> impl Iterator<Item = &Case> {
+    algorithm.systems.iter().filter(|case| case.expects == Expectation::Verified && !case.endless)
 }
 
 /// The files of a directory, and of those below it.

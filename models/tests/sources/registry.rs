@@ -1,5 +1,6 @@
 //! Every algorithm has the checks that its family's tests run.
 
+use super::{first_file, read};
 use std::collections::BTreeSet;
 use synod::system::Kind;
 use synod_models::conformance::{Instance, Manifest};
@@ -39,8 +40,7 @@ fn every_algorithm_is_checked_against_its_spec() {
 /// `synod-problems` is packaged by itself, so it has copies. A Windows checkout would turn symbolic links into text.
 #[test]
 fn the_problems_have_the_current_specifications() {
-    let project = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-    let read = |path: String| std::fs::read_to_string(project.join(path)).unwrap();
+    let read = |path: String| read(path.as_ref());
     for (family, name) in
         [("broadcast", "Delivery"), ("commit", "Commit"), ("consensus", "Consensus"), ("register", "Histories")]
     {
@@ -63,11 +63,9 @@ fn compositions_pass_on_every_input_and_output() {
 
 #[test]
 fn an_algorithm_that_depends_on_its_driver_says_so_in_its_header() {
-    for Algorithm { name, family, .. } in algorithms() {
-        let module = format!("{}/../src/{family}/{name}", env!("CARGO_MANIFEST_DIR"));
-        let source = [".rs", "/mod.rs"].iter().find_map(|end| std::fs::read_to_string(format!("{module}{end}")).ok());
+    for algorithm @ Algorithm { name, family, .. } in algorithms() {
         let is_exception = EXCEPTIONS.iter().any(|(algorithm, ..)| *algorithm == name);
-        assert_eq!(source.unwrap().contains("**Other drivers.**"), is_exception, "{name}");
+        assert_eq!(read(&first_file(&algorithm)).contains("**Other drivers.**"), is_exception, "{name}");
         assert!(!is_exception || !["register", "consensus", "commit"].contains(&family), "{name}");
     }
 }
