@@ -15,7 +15,6 @@ pub use lessons::lessons;
 pub use showcases::mark as mark_showcase;
 pub use synod_models_batch as batch;
 pub use synod_models_broadcast as broadcast;
-pub use synod_models_broadcast::broadcasts;
 pub use synod_models_commit as commit;
 pub use synod_models_consensus as consensus;
 pub use synod_models_crdt as crdt;

@@ -4,9 +4,8 @@
 extern crate synod_testkit;
 
 pub mod map_reduce;
-mod pictures;
 
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
-    vec![map_reduce::algorithm().view(pictures::map_reduce)]
+    vec![map_reduce::algorithm()]
 }

@@ -11,6 +11,7 @@ use synod::stack::{Linked, Stack, linked};
 use synod::system::{Limit, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for FIFO broadcast.
 pub fn algorithm() -> Algorithm {
@@ -20,6 +21,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Delivery.tla", suite)
         .known_as("FIFO broadcast", &["fifo-broadcast"])
+        .view(|p| Picture::new("member").rows(p, &["sent=broadcast", "received"]))
 }
 
 /// The state count of `reordering`: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice,

@@ -8,9 +8,12 @@ use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::full_history::FullHistory;
 use synod::stack::Stack;
-use synod::system::{Limit, Network, System};
+use synod::system::System;
+use synod_models_common::pictures::vector_clock;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::live::any_network;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for causal broadcast by full history.
 pub fn algorithm() -> Algorithm {
@@ -20,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Delivery.tla", suite)
         .known_as("causal broadcast by full history", &["no-waiting-causal-broadcast"])
+        .view(|p| vector_clock(Picture::new("member"), "delivered", p.get("delivered"), p.count()).rows(p, &["past"]))
 }
 
 systems! {
@@ -60,10 +64,6 @@ fn best_effort(n: usize) -> Vec<Stack<FullHistory<Payload>, BestEffort<History>>
 
 fn eager(n: usize) -> Vec<Stack<FullHistory<Payload>, Eager<History>>> {
     vec![Stack::new(FullHistory::new(), Eager::new(n)); n]
-}
-
-fn any_network() -> Network {
-    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
 }
 
 fn three_messages<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {

@@ -8,6 +8,7 @@ use synod::stack::Linked;
 use synod::system::{Faults, Network, Processes, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for gossip (epidemic) broadcast.
 pub fn algorithm() -> Algorithm {
@@ -17,6 +18,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Delivery.tla", suite)
         .known_as("gossip (epidemic) broadcast", &["epidemic", "probabilistic-broadcast"])
+        .view(|p| Picture::new("member").rows(p, &["delivered", "forwarding=telling"]))
 }
 
 /// The state count of `three_processes`. Before the broadcast, and while the sender picks a target: 2. Then, for either

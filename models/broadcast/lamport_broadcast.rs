@@ -9,6 +9,7 @@ use synod::stack::{Linked, linked};
 use synod::system::{Faults, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -20,6 +21,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Delivery.tla", suite)
         .known_as("total order broadcast with Lamport timestamps", &["stamped"])
+        .view(|p| Picture::new("member").rows(p, &["clock", "clocks of peers=heard", "held back=waiting"]))
 }
 
 systems! {

@@ -11,6 +11,7 @@ use synod::event::{Data, Module};
 use synod::stack::Linked;
 use synod::stateright::actor::{Actor, Id};
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod_models_common::pictures::replicated_log;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::soak;
@@ -28,6 +29,7 @@ pub fn algorithm() -> Algorithm {
             "total order broadcast over Raft",
             &["total-order", "total-order-broadcast", "atomic-broadcast", "tob", "agreed"],
         )
+        .view(replicated_log)
 }
 
 systems! {

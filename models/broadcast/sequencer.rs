@@ -10,6 +10,7 @@ use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -21,6 +22,10 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Delivery.tla", suite)
         .known_as("total order broadcast with a fixed sequencer", &["fixed-sequencer"])
+        .view(|p| {
+            Picture::new(if p.id() == 0 { "sequencer" } else { "member" })
+                .rows(p, &["delivered=received.next", "held back=received.early"])
+        })
 }
 
 systems! {

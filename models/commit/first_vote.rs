@@ -13,6 +13,7 @@ use synod::stack::{Both, Either, Stack};
 use synod::system::{Faults, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for atomic commit by total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -22,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Commit.tla", suite)
         .known_as("atomic commit over total order broadcast", &["total-order-commit"])
+        .view(|p| Picture::new("participant").rows(p, &["transactions=open", "suspects=suspected"]))
 }
 
 systems! {

@@ -18,8 +18,8 @@ pub use synod_problems::commit::{CommitActor as Committing, Outcomes, system};
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
         two_phase::algorithm().view(pictures::two_phase),
-        three_phase::algorithm().view(pictures::three_phase),
-        first_vote::algorithm().view(pictures::first_vote),
-        paxos_commit::algorithm().view(pictures::paxos_commit),
+        three_phase::algorithm(),
+        first_vote::algorithm(),
+        paxos_commit::algorithm(),
     ]
 }

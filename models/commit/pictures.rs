@@ -1,6 +1,6 @@
-//! The roles and pictures of the processes.
+//! The pictures that several algorithms or playgrounds share.
 
-use synod_models_common::pictures::{each, table};
+use synod_models_common::pictures::each;
 use synod_testkit::view::{Field, Picture, Process};
 
 pub fn two_phase(p: &Process<'_>) -> Picture {
@@ -22,18 +22,4 @@ pub fn two_phase(p: &Process<'_>) -> Picture {
         .log("decisions", each(begun, &|it| cell(it, it.get("decision"), "undecided")), &[])
         .rows(p, &["rounds"]);
     if own.is_empty() { picture } else { picture.log("local state", own, &[]) }
-}
-
-pub fn three_phase(p: &Process<'_>) -> Picture {
-    let role = if p.id() != 0 && p.get("last").is_empty() { "participant" } else { "coordinator" };
-    table(Picture::new(role), p.get("records"), &["transaction", "voter", "is_precommitted", "leader"])
-        .rows(p, &["suspects=stopped"])
-}
-
-pub fn first_vote(p: &Process<'_>) -> Picture {
-    Picture::new("participant").rows(p, &["transactions=open", "suspects=suspected"])
-}
-
-pub fn paxos_commit(p: &Process<'_>) -> Picture {
-    table(Picture::new("participant"), p.get("records"), &["transaction", "participants", "voter"]).rows(p, &["votes"])
 }

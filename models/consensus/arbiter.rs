@@ -8,6 +8,7 @@ use synod::system::{Faults, Network, Script, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for centralized consensus.
 pub fn algorithm() -> Algorithm {
@@ -17,6 +18,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Consensus.tla", suite)
         .known_as("centralized consensus", &["centralized-consensus"])
+        .view(|p| Picture::new(if p.id() == 0 { "arbiter" } else { "proposer" }).row("has decided", **p))
 }
 
 /// The state count of `two_processes`. Undecided, and process 1 has proposed or not: 2. Its proposal has won; the

@@ -12,6 +12,7 @@ use synod::system::{Faults, Network, Script, System};
 use synod_models_common::broadcast::Broadcasting;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for consensus from total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -21,6 +22,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Consensus.tla", suite)
         .known_as("consensus from total order broadcast", &["total-order-consensus"])
+        .view(|p| Picture::new("proposer").rows(p, &["has decided=layer"]))
 }
 
 systems! {

@@ -23,13 +23,13 @@ pub use synod_problems::consensus::{ConsensusActor as Deciding, Decisions, Value
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
-        arbiter::algorithm().view(pictures::arbiter),
-        first_delivered::algorithm().view(pictures::first_delivered),
+        arbiter::algorithm(),
+        first_delivered::algorithm(),
         paxos::algorithm().view(pictures::paxos),
-        multi_paxos::algorithm().view(pictures::log),
-        raft::algorithm().view(pictures::log),
-        ben_or::algorithm().view(pictures::ben_or),
-        pictures::pbft(pbft::algorithm()),
+        multi_paxos::algorithm().view(synod_models_common::pictures::replicated_log),
+        raft::algorithm().view(synod_models_common::pictures::replicated_log),
+        ben_or::algorithm(),
+        pbft::algorithm(),
     ]
 }
 

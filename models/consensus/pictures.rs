@@ -1,16 +1,7 @@
-//! The roles and pictures of the processes.
+//! The pictures that several algorithms or playgrounds share.
 
-use synod_models_common::pictures::{cells, configured, each, replicated_log};
-use synod_testkit::Algorithm;
+use synod_models_common::pictures::each;
 use synod_testkit::view::{Field, Picture, Process};
-
-pub fn arbiter(p: &Process<'_>) -> Picture {
-    Picture::new(if p.id() == 0 { "arbiter" } else { "proposer" }).row("has decided", **p)
-}
-
-pub fn first_delivered(p: &Process<'_>) -> Picture {
-    Picture::new("proposer").rows(p, &["has decided=layer"])
-}
 
 pub fn paxos(p: &Process<'_>) -> Picture {
     let (proposal, decided, vote) = (p.get("proposal"), p.get("decided"), p.get("acceptor.vote"));
@@ -29,27 +20,6 @@ pub fn paxos(p: &Process<'_>) -> Picture {
         .rows(&proposal, &["own ballot=ballot", "own value=value", "votes"])
         .row("promises", each(proposal.get("answers"), &|it| it.key().to_string()).join(", "));
     if decided.is_empty() { picture } else { picture.badge(&format!("decided {decided}")) }
-}
-
-pub fn log(p: &Process<'_>) -> Picture {
-    replicated_log(p)
-}
-
-pub fn ben_or(p: &Process<'_>) -> Picture {
-    let picture = Picture::new("voter").rows(p, &["phase", "own vote=own", "votes"]);
-    picture.badge(if p.is_empty() { "decided" } else { "" })
-}
-
-pub fn pbft(algorithm: Algorithm) -> Algorithm {
-    let replicas = |system: &str| match system {
-        _ if system.contains("seven") => 7,
-        _ if system.contains("client_restart") || system.contains("diskless") => 1,
-        _ => 4,
-    };
-    configured(algorithm, replicas, |p, replicas| match pbft_process(p, replicas, "") {
-        client if client.role() == "client" => client,
-        replica => replica.log("applied commands", cells(p.get("machine").item(0)), &[]),
-    })
 }
 
 /// `prefix` qualifies the role of a replica.

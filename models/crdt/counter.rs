@@ -7,6 +7,7 @@ use synod::crdt::state_based::StateBased;
 use synod::crdt::{Mergeable, Versioned};
 use synod::event::Module;
 use synod::system::{Faults, Network, System};
+use synod_models_common::pictures::each;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::live::{any_network, over_fair_links};
@@ -21,6 +22,15 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Counter.tla", suite)
         .known_as("grow-only and positive-negative counters", &["g-counter", "pn-counter"])
+        .view(|p| {
+            let sums = each(p.get("sums"), &|it| [0, 1].map(|side| it.item(side).number().unwrap_or(0) as i64));
+            let cells = sums.iter().zip(1..).map(|([up, down], color)| (format!("+{up} −{down}"), color)).collect();
+            crate::pictures::replica(p).row("value", sums.iter().map(|[up, down]| up - down).sum::<i64>()).log(
+                "sums, by author",
+                cells,
+                &[],
+            )
+        })
 }
 
 systems! {

@@ -33,9 +33,9 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
         multi_value::algorithm().view(pictures::map),
         state_based::algorithm().view(pictures::map),
         text::algorithm().view(pictures::text),
-        transformation::algorithm().view(pictures::transformation),
-        counter::algorithm().view(pictures::counter),
-        or_set::algorithm().view(pictures::or_set),
+        transformation::algorithm(),
+        counter::algorithm(),
+        or_set::algorithm(),
     ]
 }
 

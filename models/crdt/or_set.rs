@@ -9,6 +9,7 @@ use synod::crdt::state_based::StateBased;
 use synod::crdt::{MergeableMap, Request, Versioned};
 use synod::event::Module;
 use synod::system::{Faults, Network, Script, System};
+use synod_models_common::pictures::each;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::live::{any_network, over_fair_links};
@@ -23,6 +24,12 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("OrSet.tla", suite)
         .known_as("observed-remove set (OR-Set)", &["add-wins-set", "orset"])
+        .view(|p| {
+            let additions = |entry| each(entry, &|it| format!("{} #{}", it.get("author"), it.get("number"))).join(", ");
+            let entries = crate::pictures::copy(p).get("value").item(0).item(0).items();
+            let rows = entries.into_iter().map(|entry| vec![entry.key().to_string(), additions(entry)]).collect();
+            crate::pictures::replica(p).table(&["element", "additions"], rows)
+        })
 }
 
 systems! {

@@ -20,7 +20,7 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
         ping::algorithm().view(pictures::heartbeats),
         eventually_perfect::algorithm().view(pictures::heartbeats),
-        oracle::algorithm().view(pictures::oracle),
+        oracle::algorithm(),
     ]
 }
 

@@ -7,6 +7,7 @@ use synod::system::{System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::conformance::value::number;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the failure detector oracle.
 pub fn algorithm() -> Algorithm {
@@ -16,6 +17,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Detector.tla", suite)
         .known_as("failure detector oracle", &[])
+        .view(|p| Picture::new("monitor").row("suspects", **p))
 }
 
 systems! {

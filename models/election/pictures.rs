@@ -1,4 +1,4 @@
-//! The roles and pictures of the processes.
+//! The pictures that several algorithms or playgrounds share.
 
 use synod_testkit::view::{Picture, Process};
 

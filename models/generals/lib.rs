@@ -21,7 +21,7 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
         oral_messages::algorithm().view(pictures::byzantine),
         signed_messages::algorithm().view(pictures::byzantine),
-        two_generals::algorithm().view(pictures::two_generals),
+        two_generals::algorithm(),
     ]
 }
 

@@ -5,6 +5,7 @@ use synod::system::{Network, System};
 use synod_models_common::broadcast::{Deliveries, Payload, broadcasting, delivery, system, validity};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the two generals problem.
 pub fn algorithm() -> Algorithm {
@@ -14,6 +15,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Delivery.tla", suite)
         .known_as("two generals problem", &["coordinated-attack"])
+        .view(|_| Picture::new("general").row("state", "none"))
 }
 
 const TOGETHER: &str = "all generals attack, or none";

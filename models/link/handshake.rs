@@ -8,6 +8,7 @@ use synod_testkit::Algorithm;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the three-way handshake.
 pub fn algorithm() -> Algorithm {
@@ -17,6 +18,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Handshake.tla", suite)
         .known_as("three-way handshake", &["three-way-handshake"])
+        .view(|p| Picture::new("peer").rows(p, &["opening=asked", "connected=agreed"]))
 }
 
 systems! {

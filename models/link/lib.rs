@@ -35,9 +35,9 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
         authenticated::algorithm().view(pictures::numbered),
         perfect::algorithm().view(pictures::reliable),
         fifo_link::algorithm().view(pictures::reliable),
-        rpc::algorithm().view(pictures::rpc),
-        handshake::algorithm().view(pictures::handshake),
-        tcp::algorithm().view(pictures::tcp),
+        rpc::algorithm(),
+        handshake::algorithm(),
+        tcp::algorithm(),
         mailbox::algorithm().view(pictures::numbered),
     ]
 }

@@ -1,4 +1,4 @@
-//! The roles and pictures of the processes.
+//! The pictures that several algorithms or playgrounds share.
 
 use synod_models_common::pictures::table;
 use synod_testkit::view::{Picture, Process};
@@ -18,21 +18,4 @@ pub fn reliable(p: &Process<'_>) -> Picture {
         p.get("incoming"),
         &["from", "received"],
     )
-}
-
-pub fn rpc(p: &Process<'_>) -> Picture {
-    let role = match (p.get("calls").number() > Some(0), !p.get("callers").is_empty()) {
-        (true, false) => "caller",
-        (false, true) => "callee",
-        _ => "peer",
-    };
-    Picture::new(role).rows(p, &["calls", "pending=open", "machine"])
-}
-
-pub fn handshake(p: &Process<'_>) -> Picture {
-    Picture::new("peer").rows(p, &["opening=asked", "connected=agreed"])
-}
-
-pub fn tcp(p: &Process<'_>) -> Picture {
-    table(Picture::new("endpoint").rows(p, &["opening=asked"]), p.get("ends"), &["socket", "unacknowledged"])
 }

@@ -6,17 +6,26 @@ use synod::mutex::Place;
 use synod::mutex::central::{Central, State};
 use synod::stack::linked;
 use synod::system::{Faults, Network, System};
+use synod_models_common::pictures::{cells, configured};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for centralized mutual exclusion.
 pub fn algorithm() -> Algorithm {
-    Algorithm::new("central")
+    let algorithm = Algorithm::new("central")
         .family("mutex")
         .summary("centralized mutual exclusion: a server grants the lock to one process at a time")
         .cases(Systems::all())
         .conformance("Mutex.tla", suite)
-        .known_as("centralized mutual exclusion", &["centralized-mutex", "lock-server"])
+        .known_as("centralized mutual exclusion", &["centralized-mutex", "lock-server"]);
+    let server = |system: &str| if matches!(system, "last_process_is_server" | "soak") { 2 } else { 0 };
+    configured(algorithm, server, |p, server| {
+        if p.id() == server {
+            crate::pictures::contender(p, "server").log("queue", cells(p.get("queue")), &[])
+        } else {
+            crate::pictures::contender(p, "client")
+        }
+    })
 }
 
 systems! {

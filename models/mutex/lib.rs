@@ -12,7 +12,8 @@ use synod::system::{Observation, ObservationOf, Script, System, history};
 pub mod central;
 pub mod evicting_queue;
 pub mod lamport;
-mod pictures;
+#[doc(hidden)]
+pub mod pictures;
 pub mod queue;
 pub mod ricart_agrawala;
 pub mod runs;
@@ -22,10 +23,10 @@ pub mod token;
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
-        pictures::central(central::algorithm()),
-        token::algorithm().view(pictures::token),
-        ricart_agrawala::algorithm().view(pictures::ricart_agrawala),
-        lamport::algorithm().view(pictures::lamport),
+        central::algorithm(),
+        token::algorithm(),
+        ricart_agrawala::algorithm(),
+        lamport::algorithm(),
         queue::algorithm().view(pictures::replicated),
         evicting_queue::algorithm().view(pictures::replicated),
     ]

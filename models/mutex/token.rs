@@ -16,6 +16,11 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Mutex.tla", suite)
         .known_as("token ring mutual exclusion", &["token-ring"])
+        .view(|p| {
+            let has_token = !p.get("token").is_empty();
+            let token = Vec::from_iter(has_token.then(|| ("●".to_string(), 1)));
+            crate::pictures::contender(p, if has_token { "token holder" } else { "peer" }).log("token", token, &[])
+        })
 }
 
 /// The state count of `three_processes`. A process that is not inside has not requested the lock, waits, or has left.

@@ -14,6 +14,7 @@ use synod::stack::Stack;
 use synod::system::{Faults, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the bitwise register.
 pub fn algorithm() -> Algorithm {
@@ -23,6 +24,9 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Histories.tla", suite)
         .known_as("multi-valued register from binary registers", &["bitwise-register"])
+        .view(|p| {
+            Picture::new(if p.id() == 0 { "writer" } else { "reader" }).rows(p, &["pending", "bits", "stores=below"])
+        })
 }
 
 /// The two values differ in their lowest two bits and in the highest one.

@@ -9,17 +9,31 @@ use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::register::invalidation::Invalidation;
 use synod::system::{Faults, Network, System};
+use synod_models_common::pictures::configured;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for write-invalidate caching.
 pub fn algorithm() -> Algorithm {
-    Algorithm::new("invalidation")
+    let algorithm = Algorithm::new("invalidation")
         .family("register")
         .summary("write-invalidate register: readers cache the value, and a write first invalidates the caches")
         .cases(Systems::all())
         .conformance("Histories.tla", suite)
-        .known_as("write-invalidate cache coherence", &["write-invalidate", "cache-coherence"])
+        .known_as("write-invalidate cache coherence", &["write-invalidate", "cache-coherence"]);
+    let primaries = |system: &str| match system {
+        "split_brain" => 0b011,
+        "reordering_causes_stale_read" | "cache_holder_crashes" => 0b001,
+        _ => 0b100,
+    };
+    configured(algorithm, primaries, |p, primaries| {
+        if primaries & (1 << p.id()) == 0 {
+            Picture::new("cache").rows(p, &["cached=copy"])
+        } else {
+            Picture::new("primary").rows(p, &["value", "cached at=holders", "invalidating"])
+        }
+    })
 }
 
 const ALL: Scripts = &[&[Read, Write(1)], &[Read, Read], &[Write(2), Read]];

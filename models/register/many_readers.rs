@@ -13,6 +13,7 @@ use synod::stack::Stack;
 use synod::system::{Faults, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the multi-reader register.
 pub fn algorithm() -> Algorithm {
@@ -22,6 +23,9 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Histories.tla", suite)
         .known_as("single-writer multi-reader (SWMR) register", &["swmr"])
+        .view(|p| {
+            Picture::new(if p.id() == 0 { "writer" } else { "reader" }).rows(p, &["latest", "request", "stores=below"])
+        })
 }
 
 systems! {

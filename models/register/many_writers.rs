@@ -15,6 +15,7 @@ use synod::stack::Stack;
 use synod::system::{Faults, System};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the multi-writer register.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +25,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Histories.tla", suite)
         .known_as("multi-writer multi-reader (MWMR) register", &["mwmr"])
+        .view(|p| Picture::new("client").rows(p, &["operation", "stores=below"]))
 }
 
 const THREE: Scripts = &[&[Write(1)], &[Write(2)], &[Read, Read]];

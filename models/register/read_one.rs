@@ -14,6 +14,7 @@ use synod::stack::{Both, Either, Stack};
 use synod::system::System;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the read-one write-all register.
 pub fn algorithm() -> Algorithm {
@@ -23,6 +24,9 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Histories.tla", suite)
         .known_as("read-one write-all (ROWA) register", &["rowa", "read-one-write-all"])
+        .view(|p| {
+            Picture::new(if p.id() == 0 { "writer" } else { "reader" }).rows(p, &["value", "trusts=correct", "writing"])
+        })
 }
 
 /// The state count of `two_processes`. The write is not requested, in flight, stored or completed, and the read is made

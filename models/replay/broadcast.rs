@@ -14,7 +14,7 @@ use synod_models::broadcast::{self as models, Broadcasting, Payload};
 use synod_models::conformance::Conformance;
 use synod_testkit::replay::{Ordinal, follow};
 
-/// Returns a checker for each broadcast algorithm.
+/// Returns a checker for each broadcast that needs no application snapshots.
 pub fn judges() -> Vec<Box<dyn Judge>> {
     macro_rules! judges {
         ($($name:ident)*) => {
@@ -26,7 +26,7 @@ pub fn judges() -> Vec<Box<dyn Judge>> {
             })),*]
         };
     }
-    synod_models::broadcasts!(judges)
+    judges!(best_effort eager gossip uniform fifo causal sequencer lamport_broadcast raft_broadcast consensus_broadcast)
 }
 
 /// Builds a conformance instance from the actors, the number that may crash, and each process's payloads.

@@ -14,6 +14,7 @@ use synod_models_common::broadcast::{Broadcasting, Payload, delivery};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for state machine replication.
 pub fn algorithm() -> Algorithm {
@@ -27,6 +28,7 @@ pub fn algorithm() -> Algorithm {
             "state machine replication (SMR)",
             &["smr", "state-machine-replication", "active-replication", "active"],
         )
+        .view(|p| Picture::new("replica").rows(p, &["machine=layer"]))
 }
 
 systems! {

@@ -6,6 +6,7 @@ use synod_testkit::Algorithm;
 use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Suite};
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the job handler.
 pub fn algorithm() -> Algorithm {
@@ -15,6 +16,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Jobs.tla", suite)
         .known_as("job handler", &["jobs"])
+        .view(|p| Picture::new("handler").row("jobs", **p))
 }
 
 const PROCESSED: &str = "every confirmed job is processed";

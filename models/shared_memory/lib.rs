@@ -15,9 +15,9 @@ pub mod single_copy;
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
-        pictures::single_copy(single_copy::algorithm()),
-        atomic_snapshot::algorithm().view(pictures::atomic_snapshot),
-        dsm::algorithm().view(pictures::dsm),
+        single_copy::algorithm(),
+        atomic_snapshot::algorithm(),
+        dsm::algorithm(),
         eager_release::algorithm().view(pictures::release),
         lazy_release::algorithm().view(pictures::release),
     ]

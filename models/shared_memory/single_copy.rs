@@ -6,6 +6,7 @@ use synod::register::Indication;
 use synod::shared_memory::single_copy::{Cells, Register, SingleCopy};
 use synod::stack::Keyed;
 use synod::system::{Faults, Observation, Script, System};
+use synod_models_common::pictures::configured;
 use synod_models_common::register::properties::{live, new_reads};
 use synod_models_common::register::runs;
 use synod_models_common::register::runs::{PAIR, TWICE, TWO_WRITERS, doing};
@@ -13,15 +14,20 @@ use synod_models_common::register::spec::{ATOMIC, held, recording};
 use synod_models_common::register::{Atomic, Value, atomic, impatient, numbered, termination};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the single-copy object.
 pub fn algorithm() -> Algorithm {
-    Algorithm::new("single_copy")
+    let algorithm = Algorithm::new("single_copy")
         .family("shared_memory")
         .summary("single-copy object: one process hosts it and applies all requests")
         .cases(Systems::all())
         .conformance("Histories.tla", suite)
-        .known_as("single-copy (central server) object", &["central-server"])
+        .known_as("single-copy (central server) object", &["central-server"]);
+    let owner = |system: &str| if system == "two_keys" { 1 } else { 2 };
+    configured(algorithm, owner, |p, owner| {
+        Picture::new(if p.id() == owner { "owner" } else { "client" }).row("stores", **p)
+    })
 }
 
 /// The state count of `one_writer_one_reader`. The write is not requested, in flight, applied or completed. The read is

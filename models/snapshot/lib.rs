@@ -10,12 +10,11 @@ use synod::snapshot::{Indication, Request, Snapshot};
 use synod::system::{Observation, ObservationOf, Script, System, history};
 
 pub mod chandy_lamport;
-mod pictures;
 pub mod purse;
 
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
-    vec![chandy_lamport::algorithm().view(pictures::chandy_lamport)]
+    vec![chandy_lamport::algorithm()]
 }
 
 /// An actor that takes snapshots of purses: one of the library's, or a mutant of it.

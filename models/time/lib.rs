@@ -12,14 +12,13 @@ use tla_eval::State;
 
 pub mod lease;
 pub mod ntp;
-mod pictures;
 
 /// The unit of true time, and the maximum delay of a message.
 pub const TICK: Duration = Duration::from_millis(100);
 
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
-    vec![ntp::algorithm().view(pictures::ntp), pictures::lease(lease::algorithm())]
+    vec![ntp::algorithm(), lease::algorithm()]
 }
 
 /// Returns the intermediate states of a step: after the specification's `now` has advanced, and before a crash.

@@ -24,8 +24,8 @@ pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
     vec![
         two_phase_locking::algorithm().view(pictures::shard),
         optimistic::algorithm().view(pictures::shard),
-        commit_wait::algorithm().view(pictures::commit_wait),
-        pictures::spanner(spanner::algorithm()),
+        commit_wait::algorithm(),
+        spanner::algorithm(),
     ]
 }
 

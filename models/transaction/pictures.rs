@@ -1,33 +1,10 @@
-//! The roles and pictures of the processes.
+//! The pictures that several algorithms or playgrounds share.
 
-use synod_models_common::pictures::{configured, each, interval};
-use synod_testkit::Algorithm;
+use synod_models_common::pictures::{each, interval};
 use synod_testkit::view::{Field, Picture, Process};
 
 pub fn shard(p: &Process<'_>) -> Picture {
     Picture::new(&format!("shard {}", p.id())).rows(p, &["values", "prepared", "waiting"])
-}
-
-pub fn commit_wait(p: &Process<'_>) -> Picture {
-    let mut picture = Picture::new(&format!("shard {}", p.id())).table(&["key", "versions"], versions(p.get("keys")));
-    picture = picture.badge(if p.get("latest").is_empty() { "no clock reading" } else { "" });
-    picture = interval(picture, "clock", p.get("earliest"), p.get("latest"));
-    p.get("held")
-        .items()
-        .iter()
-        .fold(picture, |picture, it| interval(picture, "reply waits for", it.item(0), it.item(0)))
-}
-
-pub fn spanner(algorithm: Algorithm) -> Algorithm {
-    let replicas = |system: &str| match system {
-        "soak" | "leader_clock_ahead" | "leader_without_time" => 3,
-        "lease_takeover" | "follower_read" | "old_leader_regains_lease" => 2,
-        "leader_change_during_commit" | "leader_misses_output" => 2,
-        _ => 1,
-    };
-    configured(algorithm, replicas, |p, replicas| {
-        if p.get("holder").exists() { spanner_server(p, p.id() / replicas) } else { spanner_client(p) }
-    })
 }
 
 pub fn spanner_server(p: &Process<'_>, shard: usize) -> Picture {
@@ -63,6 +40,6 @@ pub fn spanner_client(p: &Process<'_>) -> Picture {
         .fold(picture, |picture, wait| interval(picture, "commit wait", earliest, wait.item(0)))
 }
 
-fn versions(keys: Field<'_>) -> Vec<Vec<String>> {
+pub fn versions(keys: Field<'_>) -> Vec<Vec<String>> {
     each(keys, &|key| vec![key.key().to_string(), each(key.item(0), &|it| format!("{it} at {}", it.key())).join(", ")])
 }

@@ -8,11 +8,13 @@ use synod::batch::map_reduce::coordinator::{Coordinator, Indication};
 use synod::batch::map_reduce::{Job, Phase, Worker};
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod::system::{Faults, Network, Script, System, Timing};
 use synod_testkit::Algorithm;
+use synod_testkit::live::any_network;
 use synod_testkit::soak;
 
 pub mod hosts;
+mod picture;
 pub mod properties;
 mod scheduling;
 pub mod spec;
@@ -26,6 +28,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("MapReduce.tla", spec::suite)
         .known_as("MapReduce", &["mapreduce"])
+        .view(picture::draw)
 }
 
 systems! {
@@ -213,11 +216,6 @@ impl Setup {
 
 fn fair_loss() -> Network {
     Network::unordered().fair_loss().copies(1)
-}
-
-/// Returns a network on which every message that was sent may arrive at any later time, or never.
-fn any_network() -> Network {
-    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
 }
 
 fn live(system: MapReduce) -> MapReduce {

@@ -11,6 +11,7 @@ use synod::stack::Linked;
 use synod::system::{Limit, Network, System};
 use synod_testkit::Algorithm;
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for best-effort broadcast.
 pub fn algorithm() -> Algorithm {
@@ -20,6 +21,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("BestEffort.tla", spec::suite)
         .known_as("best-effort broadcast", &["beb", "best-effort-broadcast"])
+        .view(|p| Picture::new("member").row("state", "none").rows(p, &["links=outgoing"]))
 }
 
 /// The state count of [`runs::pair`].

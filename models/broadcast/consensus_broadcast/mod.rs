@@ -18,6 +18,7 @@ use synod::stack::{Both, Either, Forgetting, Instance, Linked, Many, Stack};
 use synod::system::{Faults, Network, System, Timing};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
+use synod_testkit::view::Picture;
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -29,6 +30,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Rounds.tla", suite)
         .known_as("consensus-based total order broadcast", &["rounds"])
+        .view(|p| Picture::new("member").rows(p, &["round=rounds.next", "unordered"]))
 }
 
 systems! {

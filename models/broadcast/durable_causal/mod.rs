@@ -13,8 +13,10 @@ use std::time::Duration;
 use synod::broadcast::durable_causal::{Body, DurableCausal, INTERVAL, Log};
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, Processes, System, Timing};
+use synod_models_common::pictures::vector_clock;
 use synod_testkit::Algorithm;
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for crash-recovery causal broadcast.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +26,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Logged.tla", spec::suite)
         .known_as("crash-recovery causal broadcast", &["logged-broadcast", "durable-broadcast", "logged"])
+        .view(|p| vector_clock(Picture::new("member"), "delivered", p.get("log.version"), p.count()))
 }
 
 /// The states of `two_processes`: the update is not yet broadcast, is in flight, or is delivered.

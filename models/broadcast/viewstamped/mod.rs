@@ -9,6 +9,7 @@ use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, li
 use synod::broadcast::viewstamped::{Body, Timer, Viewstamped};
 use synod::system::{Faults, Network, Parameter, System};
 use synod_testkit::live::any_network;
+use synod_testkit::view::Picture;
 use synod_testkit::{Algorithm, soak};
 
 /// Returns the registry entry for Viewstamped Replication.
@@ -19,6 +20,14 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Viewstamped.tla", spec::suite)
         .known_as("Viewstamped Replication (VR)", &["vr", "vsr", "viewstamped-replication"])
+        .view(|p| {
+            let role = p.get("status").name().replace("ViewChange", "changing view").to_lowercase();
+            crate::pictures::primary_log(
+                Picture::new(&role).rows(p, &["view=durable.view", "last normal view=last_normal"]),
+                p,
+                p.get("log"),
+            )
+        })
 }
 
 const REPLICAS: Parameter = Parameter::new("replicas", 3, 3..=7);

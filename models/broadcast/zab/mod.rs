@@ -9,6 +9,7 @@ use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, li
 use synod::broadcast::zab::{Body, Timer, Zab};
 use synod::system::{Faults, LocalStep, Network, Parameter, System};
 use synod_testkit::live::any_network;
+use synod_testkit::view::Picture;
 use synod_testkit::{Algorithm, soak};
 
 /// Returns the registry entry for Zab.
@@ -19,6 +20,16 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Zab.tla", spec::suite)
         .known_as("ZooKeeper atomic broadcast (Zab)", &["zookeeper"])
+        .view(|p| {
+            let role = match p.get("role").name() {
+                "Leading" if !p.get("leader").is_empty() => "leader",
+                "Leading" | "Discovering" => "prospective leader",
+                "Following" => "follower",
+                _ => "looking",
+            };
+            let rows = ["promised epoch=durable.promised", "accepted epoch=durable.accepted"];
+            crate::pictures::primary_log(Picture::new(role).rows(p, &rows), p, p.get("durable.history"))
+        })
 }
 
 const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);

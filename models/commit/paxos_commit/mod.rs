@@ -20,9 +20,11 @@ use synod::link::fair_loss::FairLossLinks;
 use synod::quorum::Majority;
 use synod::stack::{Both, Forgetting, Instance, Many, Part, Stack};
 use synod::system::{Faults, Limit, Network, Processes, Script, System, Timing};
+use synod_models_common::pictures::table;
 use synod_testkit::Algorithm;
 use synod_testkit::live::{any_network, over_fair_links};
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for Paxos Commit.
 pub fn algorithm() -> Algorithm {
@@ -32,6 +34,10 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("PaxosCommit.tla", spec::suite)
         .known_as("Paxos Commit", &[])
+        .view(|p| {
+            table(Picture::new("participant"), p.get("records"), &["transaction", "participants", "voter"])
+                .rows(p, &["votes"])
+        })
 }
 
 systems! {

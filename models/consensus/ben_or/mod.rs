@@ -13,6 +13,7 @@ use synod::event::{Data, Emit, Event};
 use synod::system::{Faults, Life, Network, Parameter, Parts, Script, System};
 use synod_testkit::Algorithm;
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for Ben-Or's consensus.
 pub fn algorithm() -> Algorithm {
@@ -22,6 +23,10 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("BenOr.tla", spec::suite)
         .known_as("Ben-Or's randomized consensus", &["benor", "randomized-consensus"])
+        .view(|p| {
+            let picture = Picture::new("voter").rows(p, &["phase", "own vote=own", "votes"]);
+            picture.badge(if p.is_empty() { "decided" } else { "" })
+        })
 }
 
 systems! {

@@ -21,17 +21,27 @@ use synod::consensus::replicated_log::Request;
 use synod::quorum::Byzantine;
 use synod::signature::Ideal;
 use synod::system::{Faults, Network, Script, Timing};
+use synod_models_common::pictures::{cells, configured};
 use synod_testkit::Algorithm;
 use synod_testkit::live::any_network;
 
 /// Returns the registry entry for PBFT.
 pub fn algorithm() -> Algorithm {
-    Algorithm::new("pbft")
+    let algorithm = Algorithm::new("pbft")
         .family("consensus")
         .summary("a replicated state machine that tolerates Byzantine replicas, fewer than a third")
         .cases(Systems::all())
         .conformance("Pbft.tla", spec::suite)
-        .known_as("Practical Byzantine Fault Tolerance (PBFT)", &["bft"])
+        .known_as("Practical Byzantine Fault Tolerance (PBFT)", &["bft"]);
+    let replicas = |system: &str| match system {
+        _ if system.contains("seven") => 7,
+        _ if system.contains("client_restart") || system.contains("diskless") => 1,
+        _ => 4,
+    };
+    configured(algorithm, replicas, |p, replicas| match crate::pictures::pbft_process(p, replicas, "") {
+        client if client.role() == "client" => client,
+        replica => replica.log("applied commands", cells(p.get("machine").item(0)), &[]),
+    })
 }
 
 systems! {

@@ -12,6 +12,7 @@ use synod::crdt::transformation::{Transformed, Update};
 use synod::crdt::{OnBroadcast, Replica, Splice};
 use synod::stack::Stack;
 use synod::system::{Faults, Network, System};
+use synod_models_common::pictures::each;
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::Suite;
 
@@ -23,6 +24,11 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Transformation.tla", suite)
         .known_as("operational transformation (OT)", &["ot", "operational-transformation"])
+        .view(|p| {
+            crate::pictures::replica(p)
+                .log("text", each(p.get("text"), &|it| (crate::pictures::character(it), 0)), &[])
+                .rows(p, &["pending"])
+        })
 }
 
 systems! {

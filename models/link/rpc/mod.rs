@@ -14,6 +14,7 @@ use synod_testkit::conformance::value::*;
 use synod_testkit::conformance::{Conformance, Instance, Suite};
 use synod_testkit::soak;
 use synod_testkit::view::Field;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for remote procedure calls (RPC).
 pub fn algorithm() -> Algorithm {
@@ -23,6 +24,14 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Rpc.tla", suite)
         .known_as("remote procedure call (RPC)", &["remote-procedure-call", "call"])
+        .view(|p| {
+            let role = match (p.get("calls").number() > Some(0), !p.get("callers").is_empty()) {
+                (true, false) => "caller",
+                (false, true) => "callee",
+                _ => "peer",
+            };
+            Picture::new(role).rows(p, &["calls", "pending=open", "machine"])
+        })
 }
 
 /// The state count of two calls, each of which is not made, made, applied or answered. If the server crashes once,

@@ -11,8 +11,10 @@ use std::time::Duration;
 use synod::link::handshake::Unanswered;
 use synod::link::tcp::{Message, Request, Role, Socket, State, Tcp, Timer};
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod_models_common::pictures::table;
 use synod_testkit::Algorithm;
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for TCP.
 pub fn algorithm() -> Algorithm {
@@ -22,6 +24,9 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Tcp.tla", spec::suite)
         .known_as("TCP connections with data and FIN", &["transmission-control-protocol"])
+        .view(|p| {
+            table(Picture::new("endpoint").rows(p, &["opening=asked"]), p.get("ends"), &["socket", "unacknowledged"])
+        })
 }
 
 systems! {

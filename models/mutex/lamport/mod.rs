@@ -4,6 +4,7 @@ use super::{Visits, cleaned_up, entry, entry_eventually, runs, system, tracked};
 use synod::mutex::Place;
 use synod::mutex::lamport::{Lamport, State};
 use synod::system::{Faults, Network, System};
+use synod_models_common::pictures::{color, each};
 use synod_testkit::Algorithm;
 
 mod spec;
@@ -16,6 +17,12 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("LamportMutex.tla", spec::suite)
         .known_as("Lamport's mutual exclusion", &["lamport-mutex"])
+        .view(|p| {
+            let queue = each(p.get("requests"), &|it| {
+                (format!("{} at {}", it.get("process"), it.get("time")), color(it.get("process")))
+            });
+            crate::pictures::contender(p, "peer").rows(p, &["clock", "replies=acknowledged"]).log("queue", queue, &[])
+        })
 }
 
 systems! {

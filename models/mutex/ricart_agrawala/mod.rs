@@ -4,6 +4,7 @@ use super::{Visits, cleaned_up, entry, entry_eventually, runs, system, tracked};
 use synod::mutex::Place;
 use synod::mutex::ricart_agrawala::{Message, RicartAgrawala};
 use synod::system::{Faults, System};
+use synod_models_common::pictures::cells;
 use synod_testkit::Algorithm;
 
 mod spec;
@@ -16,6 +17,13 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("RicartAgrawala.tla", spec::suite)
         .known_as("Ricart-Agrawala mutual exclusion", &[])
+        .view(|p| {
+            crate::pictures::contender(p, "peer").rows(p, &["clock", "requested at=asked", "replies=agreed"]).log(
+                "deferred",
+                cells(p.get("waiting")),
+                &[],
+            )
+        })
 }
 
 systems! {

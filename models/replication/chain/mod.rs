@@ -27,6 +27,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Chain.tla", spec::suite)
         .known_as("chain replication", &["chain-replication"])
+        .view(|p| crate::pictures::member(p, ["head", "middle", "tail"]))
 }
 
 systems! {

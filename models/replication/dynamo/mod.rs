@@ -6,6 +6,7 @@
 mod background;
 pub mod client;
 pub mod log;
+mod picture;
 pub mod properties;
 mod requests;
 mod soak;
@@ -31,6 +32,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Dynamo.tla", spec::suite)
         .known_as("Dynamo", &["leaderless", "sloppy-quorum", "hinted-handoff"])
+        .view(picture::draw)
 }
 
 systems! {

@@ -21,6 +21,7 @@ pub mod assembled;
 mod directory;
 pub mod disk;
 pub mod hosts;
+mod picture;
 pub mod properties;
 mod requests;
 mod soak;
@@ -36,6 +37,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Gfs.tla", spec::suite)
         .known_as("Google File System", &["record-append", "distributed-file-system"])
+        .view(picture::draw)
 }
 
 const APPEND: Operation = Operation::Append(1, 1);

@@ -27,9 +27,11 @@ use synod::event::{Data, Module};
 use synod::quorum::Majority;
 use synod::replication::group::{Group, Layout, Log, Machine, Replicable};
 use synod::system::{Faults, Limit, Network, Processes, Script, System, Timing};
+use synod_models_common::pictures::replicated_log;
 use synod_testkit::Algorithm;
 use synod_testkit::live::any_network;
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for replicated groups.
 pub fn algorithm() -> Algorithm {
@@ -39,6 +41,9 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Group.tla", spec::suite)
         .known_as("replicated group", &["replicated-actor", "paxos-group", "raft-group"])
+        .view(|p| {
+            if p.get("durable").exists() { replicated_log(p) } else { Picture::new("single process").row("state", **p) }
+        })
 }
 
 systems! {

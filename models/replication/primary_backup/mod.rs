@@ -29,6 +29,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("PrimaryBackup.tla", spec::suite)
         .known_as("primary-backup replication", &["passive-replication"])
+        .view(|p| crate::pictures::member(p, ["primary", "backup", "backup"]))
 }
 
 systems! {

@@ -21,6 +21,7 @@ use synod_models_common::register::spec::{ATOMIC, History, held};
 use synod_models_common::register::{Value, numbered};
 use synod_testkit::Algorithm;
 use synod_testkit::conformance::{Suite, value};
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for the atomic snapshot.
 pub fn algorithm() -> Algorithm {
@@ -31,6 +32,7 @@ pub fn algorithm() -> Algorithm {
         .cases(endless::Systems::all())
         .conformance("AtomicSnapshot.tla", suite)
         .known_as("atomic snapshot object", &["snapshot-object"])
+        .view(|p| Picture::new("client").rows(p, &["request", "scan"]))
 }
 
 const WRITERS: usize = 2;

@@ -15,6 +15,7 @@ use synod_models_common::register::runs;
 use synod_models_common::register::runs::{PAIR, Scripts, TWO_READERS, doing};
 use synod_models_common::register::{Atomic, Value, atomic, impatient, termination};
 use synod_testkit::Algorithm;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for page-based shared memory.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +25,7 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Ownership.tla", spec::suite)
         .known_as("distributed shared memory (DSM)", &["distributed-shared-memory", "ownership"])
+        .view(|p| Picture::new("node").rows(p, &["access=right", "page=variables", "version"]))
 }
 
 const ALL: Scripts = &[&[Write(1), Read], &[Write(2), Read], &[Read, Read]];

@@ -9,6 +9,7 @@ use synod::stack::Stack;
 use synod::stateright::actor::Id;
 use synod::system::{Network, Script, System};
 use synod_testkit::Algorithm;
+use synod_testkit::view::Picture;
 
 pub mod spec;
 
@@ -20,6 +21,16 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Snapshot.tla", spec::suite)
         .known_as("Chandy-Lamport distributed snapshot", &["distributed-snapshot"])
+        .view(|p| {
+            let mut picture = Picture::new(if p.get("begun").number() > Some(0) { "initiator" } else { "peer" })
+                .rows(p, &["coins=actor"]);
+            for recording in p.get("recordings").items() {
+                picture = picture
+                    .cut(&recording.key().replace(['{', '}', ':'], ""))
+                    .rows(&recording, &["recorded coins=state", "awaits markers from=open", "in transit=under_way"]);
+            }
+            picture
+        })
 }
 
 systems! {

@@ -8,7 +8,9 @@ use synod::stack::Stack;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Observation, System, Timing, View};
 use synod::time::lease::{Fence, Leases};
+use synod_models_common::pictures::configured;
 use synod_testkit::Algorithm;
+use synod_testkit::view::Picture;
 
 pub mod clocks;
 mod soak;
@@ -16,12 +18,20 @@ pub mod spec;
 
 /// Returns the registry entry for leases.
 pub fn algorithm() -> Algorithm {
-    Algorithm::new("lease")
+    let algorithm = Algorithm::new("lease")
         .family("time")
         .summary("leases: a lock that expires by clocks with bounded error, with fencing tokens")
         .cases(Systems::all())
         .conformance("Lease.tla", spec::suite)
-        .known_as("leases with fencing tokens", &["leases", "fencing"])
+        .known_as("leases with fencing tokens", &["leases", "fencing"]);
+    let grantor = |system: &str| usize::from(system == "soak");
+    configured(algorithm, grantor, |p, grantor| {
+        if p.id() == grantor {
+            Picture::new("grantor").rows(p, &["granted", "waiting", "held"])
+        } else {
+            Picture::new(if p.get("held").is_empty() { "client" } else { "holder" }).rows(p, &["lease=held"])
+        }
+    })
 }
 
 systems! {

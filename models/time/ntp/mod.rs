@@ -9,6 +9,7 @@ use synod::system::{Faults, Limit, Network, System, Timing, View};
 use synod::time::clock::Reading;
 use synod::time::ntp::{Client, Message, Origin, STEP, Server, Time, client};
 use synod_testkit::Algorithm;
+use synod_testkit::view::Picture;
 
 pub mod clocks;
 mod soak;
@@ -22,6 +23,13 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("Ntp.tla", spec::suite)
         .known_as("Network Time Protocol (NTP)", &["network-time-protocol", "clock-synchronization"])
+        .view(|p| {
+            if p.get("samples").exists() {
+                Picture::new("client").rows(p, &["local time=local", "offset=clock.offset", "next poll=next_poll"])
+            } else {
+                Picture::new("time server").row("state", "none")
+            }
+        })
 }
 
 systems! {

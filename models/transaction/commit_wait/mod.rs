@@ -15,8 +15,10 @@ use synod::system::{Observation, Processes, System, Timing};
 use synod::time::clock::{Clock, Reading};
 use synod::transaction::Abort;
 use synod::transaction::commit_wait::{CommitWait, Note, State};
+use synod_models_common::pictures::interval;
 use synod_testkit::Algorithm;
 use synod_testkit::soak;
+use synod_testkit::view::Picture;
 
 /// Returns the registry entry for commit wait.
 pub fn algorithm() -> Algorithm {
@@ -26,6 +28,16 @@ pub fn algorithm() -> Algorithm {
         .cases(Systems::all())
         .conformance("CommitWait.tla", spec::suite)
         .known_as("commit wait (Spanner)", &["truetime"])
+        .view(|p| {
+            let mut picture = Picture::new(&format!("shard {}", p.id()))
+                .table(&["key", "versions"], crate::pictures::versions(p.get("keys")));
+            picture = picture.badge(if p.get("latest").is_empty() { "no clock reading" } else { "" });
+            picture = interval(picture, "clock", p.get("earliest"), p.get("latest"));
+            p.get("held")
+                .items()
+                .iter()
+                .fold(picture, |picture, it| interval(picture, "reply waits for", it.item(0), it.item(0)))
+        })
 }
 
 systems! {

@@ -18,16 +18,30 @@ use std::time::Duration;
 use synod::stack::{Either, Role, Stack};
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
 use synod::transaction::spanner::{Client, Config, Error, Server, shard};
+use synod_models_common::pictures::configured;
 use synod_testkit::Algorithm;
 
 /// Returns the registry entry for Spanner.
 pub fn algorithm() -> Algorithm {
-    Algorithm::new("spanner")
+    let algorithm = Algorithm::new("spanner")
         .family("transaction")
         .summary("Spanner: replicated shards, wound-wait, two-phase commit, commit wait, snapshot reads, leader leases")
         .cases(Systems::all())
         .conformance("Spanner.tla", spec::suite)
-        .known_as("Spanner", &["wound-wait", "safe-time"])
+        .known_as("Spanner", &["wound-wait", "safe-time"]);
+    let replicas = |system: &str| match system {
+        "soak" | "leader_clock_ahead" | "leader_without_time" => 3,
+        "lease_takeover" | "follower_read" | "old_leader_regains_lease" => 2,
+        "leader_change_during_commit" | "leader_misses_output" => 2,
+        _ => 1,
+    };
+    configured(algorithm, replicas, |p, replicas| {
+        if p.get("holder").exists() {
+            crate::pictures::spanner_server(p, p.id() / replicas)
+        } else {
+            crate::pictures::spanner_client(p)
+        }
+    })
 }
 
 systems! {

@@ -3,7 +3,7 @@
 use synod_models_common::pictures::{each, has};
 use synod_testkit::view::{Field, Picture, Process};
 
-pub fn map_reduce(p: &Process<'_>) -> Picture {
+pub fn draw(p: &Process<'_>) -> Picture {
     let workers = p.get("workers");
     if !workers.exists() {
         let cell = |it: Field<'_>, color| Vec::from_iter((!it.is_empty()).then(|| (task(it), color)));
