@@ -1,5 +1,7 @@
 //! Runs each example and checks its output, and checks that the programs in the docs match the examples.
 
+mod model_check;
+
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream, UdpSocket};

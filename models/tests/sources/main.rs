@@ -234,3 +234,18 @@ fn headers_say_what_checks_the_algorithm() {
         }
     }
 }
+
+/// The example must come before the guarantees, run as a doc test, and assert something.
+#[test]
+fn headers_start_with_a_runnable_example() {
+    for algorithm in algorithms() {
+        let file = first_file(&algorithm);
+        let text = read(&file);
+        let header = text.lines().map_while(|line| line.strip_prefix("//!")).map(str::trim);
+        let introduction = header.take_while(|line| !line.starts_with("**Guarantees"));
+        let mut block = introduction.skip_while(|line| !line.starts_with("```"));
+        let runs = matches!(block.next(), Some("```" | "```rust"));
+        let asserts = block.take_while(|line| *line != "```").any(|line| line.starts_with("assert"));
+        assert!(runs && asserts, "{}: add an example that runs and asserts, before the guarantees", file.display());
+    }
+}
