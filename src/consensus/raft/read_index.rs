@@ -79,8 +79,16 @@ impl<M: StateMachine> Server<'_, M> {
         }
     }
 
+    /// Retransmits the current round, or ends it: in a new configuration, its confirmations may already be a quorum.
+    pub(super) fn retry_round(&mut self) {
+        let Role::Leader { rounds, .. } = &self.state.role else { return };
+        let Some(current) = rounds.current() else { return };
+        self.send_round();
+        self.on_confirmed(self.id, current);
+    }
+
     /// Sends the current round to all voters that have not confirmed it.
-    pub(super) fn send_round(&mut self) {
+    fn send_round(&mut self) {
         let Role::Leader { rounds, .. } = &self.state.role else { return };
         let Some(round) = rounds.current() else { return };
         let confirmed = rounds.confirmed();

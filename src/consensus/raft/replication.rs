@@ -70,7 +70,7 @@ impl<M: StateMachine> Server<'_, M> {
                 self.tell_commit(follower);
             }
         }
-        self.send_round();
+        self.retry_round();
         if let Some(to) = self.state.handover.as_ref().map(|handover| handover.to) {
             self.hand_over(to);
         }

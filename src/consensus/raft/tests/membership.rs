@@ -481,3 +481,15 @@ fn a_change_cancels_snapshot_transfers_only_to_removed_servers() {
     ask(&mut five, 0, 10, voters(&[0, 1, 2]));
     assert_eq!(sent(&five), [(2, 1)]);
 }
+
+#[test]
+fn a_read_is_served_after_the_voters_that_have_not_confirmed_it_are_removed() {
+    let mut two = led(2, &[0, 1]);
+    two.read(0, 1);
+    two.lose_all();
+    ask(&mut two, 0, 2, voters(&[0]));
+    two.deliver_all();
+    assert_eq!(two.told, [(0, done(2))]);
+    two.heartbeat(0);
+    assert_eq!(two.told[1..], [(0, Indication::Answered { number: 1, output: 1 })]);
+}
