@@ -4,10 +4,12 @@ use super::asked::answered_eventually;
 use super::catching_up::{beside_a_learner, with_a_learner};
 use super::linearizable::{Judged, judged};
 use super::live::{in_step, in_turn};
+use super::membership::voters;
+use super::outcomes::{Outcomes, keeping};
 use super::{
     FIRST, IN_TURN, Journal, Known, Server, contested, decided_by_others, following, servers, without_retransmission,
 };
-use synod::consensus::raft::{Configuration, Indication, Raft, Request};
+use synod::consensus::raft::{Configuration, Indication, Raft, Request, Role};
 use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Process, Processes, Script, System, View};
@@ -29,6 +31,9 @@ systems! {
     read_during_read_index_round: verified(683, reads_during_a_round());
     /// a learner that still follows a deposed leader receives a read (candidates: 0, 1)
     learner_read_via_deposed_leader: verified(8_732, reads_behind_a_deposed_leader());
+    /// synchronous; the leader of two servers receives a read and removes the other, whose confirmation may be lost
+    /// (candidates: 0)
+    read_during_voter_removal: verified(718, read_during_voter_removal());
 }
 
 pub(super) fn propose() -> Request<u8> {
@@ -173,4 +178,16 @@ fn reads_behind_a_deposed_leader() -> System<Server, Judged> {
         .history(|judged: &Judged| !judged.read.is_empty())
         .sometimes("the read waits although the command is applied")
         .processes(|p| waits_in_vain(p, 3))
+}
+
+/// Once the follower is removed, the leader's own confirmation is a quorum, and no other will arrive.
+fn read_during_voter_removal() -> System<Server, Outcomes> {
+    let alone = voters(&[0]);
+    let system = keeping(in_turn(servers(2)), |_| false)
+        .script(0, Script::at_any_time([read(1), Request::Reconfigure { number: 2, configuration: alone }]))
+        .omission(Faults::at_most(1).among([1]));
+    let has_round = |state: &Known| matches!(&state.role, Role::Leader { rounds, .. } if rounds.current().is_some());
+    answered_eventually(in_step(system))
+        .sometimes("a round is in flight after the removal")
+        .processes(move |p| p.states().any(|(_, state)| has_round(state) && state.configurations.current() == alone))
 }

@@ -83,8 +83,11 @@ impl<M: StateMachine> Server<'_, M> {
     pub(super) fn retry_round(&mut self) {
         let Role::Leader { rounds, .. } = &self.state.role else { return };
         let Some(current) = rounds.current() else { return };
+        // Without this: mutant read_waits_for_removed_voter.
+        if self.state.configurations.current().is_quorum(rounds.confirmed()) {
+            return self.on_confirmed(self.id, current);
+        }
         self.send_round();
-        self.on_confirmed(self.id, current);
     }
 
     /// Sends the current round to all voters that have not confirmed it.

@@ -56,6 +56,8 @@ fn check_rounds(step: &Step<'_>) {
         assert_eq!(asked, Vec::from_iter(silent.iter().filter(|_| is_due)), "only silent voters must be asked again");
     }
     assert!(current.is_none() || confirmed.contains(id), "a leader must confirm its own round");
+    let is_open = !after.configurations.current().is_quorum(confirmed);
+    assert!(current.is_none() || is_open || !step.handles(Timer::Heartbeat), "a confirmed round must end");
     if let (Role::Leader { rounds: ended, .. }, true) = (&before.role, earlier.is_some() && current != earlier) {
         for (reader, turn) in ended.clone().serve(after.commit) {
             let is_served = match reader == id {
@@ -67,7 +69,6 @@ fn check_rounds(step: &Step<'_>) {
     }
     match step.received {
         Some((from, &Body::Confirmed { round })) if current == Some(round) => {
-            let is_open = !after.configurations.current().is_quorum(confirmed);
             assert!(confirmed.contains(from) && is_open, "a round must end with a quorum of confirmations");
         }
         Some((from, &Body::Read { turn })) => {
