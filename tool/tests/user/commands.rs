@@ -86,6 +86,18 @@ fn a_wrong_declaration_is_refused_in_one_line() {
         let line = refusal(algorithm, &["list"]);
         assert!(line.starts_with(why), "{line}");
     }
+}
+
+#[test]
+fn a_panic_while_building_systems_prints_one_line() {
+    // The panic hook writes to the process's standard error, which only a parent process can read.
+    if std::env::var_os("SYNOD_TEST_CHILD").is_none() {
+        let mut child = std::process::Command::new(std::env::current_exe().unwrap());
+        child.args(["--nocapture", "a_panic_while_building_systems_prints_one_line"]);
+        let output = child.env("SYNOD_TEST_CHILD", "").output().unwrap();
+        assert!(String::from_utf8_lossy(&output.stdout).contains("1 passed") && output.stderr.is_empty(), "{output:?}");
+        return;
+    }
     let build = || -> [Algorithm; 1] { panic!("first\nsecond") };
     let (_, _, line) = Output::of(|out| Tool::new(build).name("synod-tool").run_with(["list"], out));
     assert!(line.contains("cannot build a system: panic at ") && line.ends_with(": first\n"), "{line}");
