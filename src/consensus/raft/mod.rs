@@ -371,6 +371,9 @@ impl<M> Raft<M> {
     /// `weight` have been applied, or of a twelfth of the state machine's [size](StateMachine::size) if that is more.
     /// Meanwhile storage writes the snapshot piece by piece, and no step waits for it. Snapshots are then taken more
     /// often: each time entries worth a seventh to a fifth of the state machine's size have been applied.
+    ///
+    /// A restart discards a pending snapshot. If restarts let the log grow to twice its usual weight and twice the
+    /// state machine's size, the next snapshot is saved in the step that takes it.
     pub fn snapshots_ahead(self, weight: u64) -> Self {
         Raft { ahead: weight, ..self }
     }

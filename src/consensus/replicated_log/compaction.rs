@@ -25,6 +25,10 @@ const OFTEN: u64 = 7;
 /// no earlier snapshot can announce it to the store.
 const FIRST: u64 = 16;
 
+/// A restart discards a background snapshot, so a server that restarts often would never compact its log. A snapshot
+/// takes effect at once if the entries that it covers exceed both their usual weight and the state by this factor.
+const OVERDUE: u64 = 2;
+
 /// The compaction policy. All three fields are total [weights](StateMachine::weight) of entries.
 #[derive(Clone, Copy, Debug)]
 pub struct Compaction {
@@ -77,10 +81,11 @@ impl Compaction {
         }
         let last = durable.log.position_at(applied.index).expect("the log has what was applied last");
         let taken = Arc::new(applied.snapshot(header(last)));
+        let is_overdue = *applied.uncompacted / OVERDUE >= size.max(due.saturating_add(self.ahead));
         *applied.uncompacted = 0;
         match &durable.snapshot {
             // The store learns of it with the next save.
-            Some(last) if self.ahead > 0 => {
+            Some(last) if self.ahead > 0 && !is_overdue => {
                 durable.snapshot = Some(Arc::new(last.followed_by(taken)));
                 None
             }

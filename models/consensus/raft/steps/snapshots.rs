@@ -53,7 +53,8 @@ fn check_compaction(step: &Step<'_>) {
         let counts = Vec::from_iter(snapshot.parts().filter_map(sessions));
         assert!(matches!(counts[..], [] | [0..=2] | [2, 1]), "a part must have as many sessions as fit");
         let is_written = covered(before) == 0 || after.commit - covered(after) >= settings.ahead;
-        assert!(is_written, "a background snapshot must not take effect before it is written");
+        let is_overdue = applied >= 2 * size.max(settings.after + settings.ahead);
+        assert!(is_written || is_overdue, "a background snapshot must not take effect before it is written");
     }
     if settings.ahead > 0 {
         return assert!([0, applied].contains(&after.uncompacted), "all entries since the last snapshot must count");

@@ -174,6 +174,17 @@ fn a_crash_loses_a_pending_background_snapshot_but_no_entries() {
     assert_eq!(one.state(0).machine, Journal(vec![10, 20, 30]));
 }
 
+#[test]
+fn frequent_restarts_do_not_prevent_compaction() {
+    let mut one = Servers::of(1, |server| server.snapshots(2, 0).snapshots_ahead(3), &[None]);
+    let restart = |_| {
+        one.restart(0);
+        one.timeout(0, Timer::Election);
+        log_of(&one, 0).len()
+    };
+    assert_eq!((0..30).map(restart).max(), Some(2 * (2 + 3) - 1));
+}
+
 /// The saved snapshot and the entries after it together restore the state.
 #[test]
 fn a_server_recovers_from_its_snapshot() {

@@ -38,6 +38,19 @@ fn background_snapshots_of_a_large_machine_are_staggered_by_server() {
 }
 
 #[test]
+fn a_snapshot_is_overdue_only_if_its_entries_weigh_twice_as_much_as_the_machine() {
+    for (replayed, expected) in [(199, None), (200, Some(2))] {
+        let mut durable = Durable { log: log(2), ..Durable::default() };
+        let [_, second] = [(1, 1), (2, replayed)].map(|(index, mut weight)| {
+            let (machine, clients) = (&Machine(100), &Clients::default());
+            let applied = Applied { index, machine, clients, uncompacted: &mut weight };
+            Compaction { after: 16, keep: 0, ahead: 4 }.compact(Id::from(0), &mut durable, applied, header)
+        });
+        assert_eq!(second, expected);
+    }
+}
+
+#[test]
 fn sessions_are_split_into_parts_by_number_and_by_size() {
     for (sessions, output, expected) in [(0, 0, vec![0]), (300, 0, vec![256, 44]), (3, 200 << 10, vec![2, 1])] {
         let mut clients = Clients::default();
