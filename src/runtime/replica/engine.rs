@@ -83,6 +83,12 @@ pub(super) fn founding(founders: usize) -> Configuration {
     Configuration::new(ProcessSet::all(founders)).expect("the options are checked")
 }
 
+/// A snapshot takes effect when the entries after it are the ones to retain. Storage then keeps them where they are,
+/// whereas it would have to rewrite retained entries from before the snapshot.
+fn compaction(limits: Limits) -> Compaction {
+    Compaction { after: limits.log, keep: limits.log, ahead: limits.log }
+}
+
 fn load_of<O>(part: &snapshot::Part<Piece<Part, O>>) -> Load<'_> {
     match &*part.part {
         Piece::Machine(part) => Load::Snapshot(part),
@@ -97,12 +103,14 @@ impl Consensus for Raft<StandIn> {
 
     #[inline]
     fn create(machine: StandIn, founders: usize, limits: Limits) -> Self {
+        let Compaction { after, keep, ahead } = compaction(limits);
         Raft::new(founding(founders), machine)
             .election_timeout(ELECTION_TIMEOUT)
             .heartbeat_interval(HEARTBEAT_INTERVAL)
             .max_message_weight(limits.batch())
             .max_inflight_messages(FLIGHT)
-            .snapshots(limits.log, limits.log)
+            .snapshots(after, keep)
+            .snapshots_ahead(ahead)
             .check_quorum()
     }
 
@@ -177,7 +185,7 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
             .election_timeout(ELECTION_TIMEOUT)
             .heartbeat_interval(HEARTBEAT_INTERVAL)
             .max_message_weight(limits.batch())
-            .snapshots(Compaction { after: limits.log, keep: limits.log, ahead: 0 })
+            .snapshots(compaction(limits))
     }
 
     #[inline]
