@@ -176,6 +176,7 @@ impl<K, V> fmt::Debug for Client<K, V> {
 mod tests {
     use super::*;
     use crate::bytes::Bytes;
+    use crate::runtime::Encoding;
     use crate::runtime::fixtures::{free_address, restore};
 
     #[tokio::test]
@@ -190,5 +191,24 @@ mod tests {
         assert_eq!(first.get("cart".into()).await.unwrap().0, ["milk".into(), "tea".into()]);
         let (values, context) = second.get("gone".into()).await.unwrap();
         assert!(values.is_empty() && !context.clock().runs().is_empty());
+    }
+
+    #[tokio::test]
+    async fn large_siblings_upgrade_the_format_and_survive_restarts() {
+        for encoding in [Encoding::Postcard, Encoding::Cbor] {
+            let (directory, addresses, mut values) = (tempfile::tempdir().unwrap(), [free_address()], Vec::new());
+            for (value, format) in [(0, 4), (1, 4), (2, 5), (3, 5), (4, 5)] {
+                let mut config = Config::new(0, &addresses);
+                config.encoding = Some(encoding);
+                let dynamo = Dynamo::<Bytes, Bytes>::new(1, 0..1, (1, 1, 1)).unwrap();
+                let node = Client::open(dynamo, config, directory.path()).await.unwrap();
+                assert!(node.get("key".into()).await.unwrap().0 == values);
+                let value = Bytes::from([value; 3000]);
+                node.put("key".into(), value.clone(), Context::default()).await.unwrap();
+                values.push(value);
+                node.shutdown().await.unwrap();
+                assert_eq!(std::fs::read(directory.path().join("log/synod.store")).unwrap()[12], format);
+            }
+        }
     }
 }

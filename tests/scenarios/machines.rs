@@ -11,7 +11,7 @@ pub const SCENARIOS: [(&str, fn() -> Scenario); 8] = [
     ("checkable", || Scenario::checkable(Chain::default, command)),
     ("on_disk", || Scenario::on_disk(Chain::default, command)),
     ("or_set", || Scenario::or_set(|number| number)),
-    ("dynamo", || Scenario::dynamo(|number| number)),
+    ("dynamo", || Scenario::dynamo(|number| (number, "x".repeat(if number % 4 == 0 { 4096 } else { 0 })))),
     ("upgrade", || {
         Scenario::in_memory(Chain::default, command).upgrade(Scenario::in_memory(Next::default, edit), upgrade())
     }),

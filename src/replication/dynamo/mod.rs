@@ -43,7 +43,7 @@
 //!
 //! **Cost**: a read takes one round trip to N nodes. So does a write whose contact node is a replica; otherwise it
 //! takes one more, to the coordinator. Under strict quorums, once the membership has changed, a read that finds no
-//! value takes two more, one of them to all nodes. A save is proportional to the keys that have changed. All data is
+//! value takes two more, one of them to all nodes. A save is proportional to the values that are new. All data is
 //! held in memory, and a deleted key keeps its clock. A clock has one entry per coordinator of its key, whatever the
 //! number of clients. `docs/assurance/performance.md` has measurements.
 //!
@@ -66,6 +66,7 @@
 
 mod absence;
 mod anti_entropy;
+mod changes;
 mod config;
 mod coordinator;
 mod dispatch;

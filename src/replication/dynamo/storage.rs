@@ -3,11 +3,9 @@
 use super::{Entries, Step, Versions};
 use crate::event::Data;
 use crate::merkle::digest;
-use crate::patch::{MapChange, Patch};
 use crate::shared_map::SharedMap;
 use crate::size;
 use crate::time::vector::VectorClock;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::sync::Arc;
@@ -32,39 +30,6 @@ impl<K: Ord + Clone, V> Default for Storage<K, V> {
     fn default() -> Self {
         let (membership, data, hints, counters) = Default::default();
         Storage { incarnation: 0, membership, data, hints, counters }
-    }
-}
-
-impl<K, V> Patch for Storage<K, V>
-where
-    K: Data + Serialize + DeserializeOwned,
-    V: Data + Serialize + DeserializeOwned,
-{
-    type Change = (
-        (u64, VectorClock),
-        MapChange<K, Arc<Versions<V>>>,
-        MapChange<(Id, Option<K>), Arc<Versions<V>>>,
-        MapChange<K, u64>,
-    );
-
-    fn change_since(&self, before: &Self) -> Option<Self::Change> {
-        Some((
-            (self.incarnation, self.membership.clone()),
-            self.data.change_since(&before.data)?,
-            self.hints.change_since(&before.hints)?,
-            self.counters.change_since(&before.counters)?,
-        ))
-    }
-
-    fn apply(&mut self, (header, data, hints, counters): Self::Change) {
-        (self.incarnation, self.membership) = header;
-        self.data.apply(data);
-        self.hints.apply(hints);
-        self.counters.apply(counters);
-    }
-
-    fn follow(&mut self, now: &Self, _: Self::Change) {
-        *self = now.clone();
     }
 }
 

@@ -49,8 +49,8 @@ impl Clock {
 /// Merging is commutative, associative and idempotent, so messages may be reordered and repeated.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Versions<V> {
-    clock: Clock,
-    siblings: Vec<(Dot, V)>,
+    pub(super) clock: Clock,
+    pub(super) siblings: Vec<(Dot, V)>,
 }
 
 /// [`Versions`] without the values, which the dots identify.

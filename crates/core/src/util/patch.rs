@@ -61,6 +61,13 @@ pub trait Patch: Clone {
     /// Returns the change that turns `before` into this value, or `None` to save the whole value instead.
     fn change_since(&self, before: &Self) -> Option<Self::Change>;
 
+    /// Rewrites a change since this value in a shorter form that earlier releases of Synod would misread, and returns
+    /// whether it did. Storage then takes a format that those releases refuse.
+    #[doc(hidden)]
+    fn shorten_change(&self, _change: &mut Self::Change) -> bool {
+        false
+    }
+
     /// Applies a change. The change is read from disk, so this method must not panic if it does not match the value.
     fn apply(&mut self, change: Self::Change);
 

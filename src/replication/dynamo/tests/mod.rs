@@ -2,6 +2,7 @@
 
 mod absence;
 mod background;
+mod changes;
 mod examples;
 mod races;
 mod repair;

@@ -31,6 +31,11 @@ pub(super) mod sealed {
         /// Returns the change from the kept value, if a change is to be written.
         fn change(before: &S, value: &S) -> Option<Self::Change>;
 
+        /// Shortens a change, and returns whether it now needs the latest format.
+        fn shorten(_before: &S, _change: &mut Self::Change) -> bool {
+            false
+        }
+
         /// Applies a change.
         fn apply(value: &mut S, change: Self::Change);
 
@@ -136,6 +141,10 @@ impl<S: Patch, F: sealed::Incremental> sealed::Form<S> for F {
 
     fn change(before: &S, value: &S) -> Option<S::Change> {
         value.change_since(before)
+    }
+
+    fn shorten(before: &S, change: &mut S::Change) -> bool {
+        before.shorten_change(change)
     }
 
     fn apply(value: &mut S, change: S::Change) {

@@ -16,8 +16,8 @@
 //!
 //! New storage has the **first format**. The second allows values in [pieces](super::pieces), the third has a
 //! [log](super::log), and the fourth aligns the log's records to 4 KiB. Storage is upgraded to the fourth at the start
-//! of a process, and to the fifth before its first [delta](super::delta). Earlier versions of Synod reject formats that
-//! they do not support.
+//! of a process, and to the fifth before its first [delta](super::delta) or shortened change. Earlier versions of
+//! Synod reject formats that they do not support.
 //!
 //! The marker of a **failed sync** is written like a witness, after the failure, and may reach the disk late or never.
 //! It is read back from the operating system's page cache, so it is present for as long as that cache may differ from

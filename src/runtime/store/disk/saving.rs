@@ -138,22 +138,18 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         Ok(())
     }
 
-    /// Returns the change that turns `before` into the value, and its entry; `None` if the whole value is to be
-    /// written.
-    fn change_from(&self, before: &S, value: &S) -> Result<Option<(Entry, F::Change)>, Fault> {
-        let Some(change) = F::change(before, value) else { return Ok(None) };
-        let entry = self.entry(Kind::Change, self.extent.incarnation, &change)?;
-        Ok(Some((entry, change)))
-    }
-
     /// Returns the change from the last saved value, and its entry. `None` also if the whole value would have to be
     /// written after the change, which may be as large.
-    fn change_to(&self, value: &S) -> Result<Option<(Entry, F::Change)>, Fault> {
+    fn change_to(&mut self, value: &S) -> Result<Option<(Entry, F::Change)>, Fault> {
         let Some(before) = self.before.as_ref().filter(|before| F::has_pieces_of(value, before)) else {
             return Ok(None);
         };
-        let change = self.change_from(before, value)?;
-        Ok(change.filter(|(entry, _)| !self.extent.with(entry).is_long()))
+        let Some(mut change) = F::change(before, value) else { return Ok(None) };
+        if F::shorten(before, &mut change) {
+            self.note_format(head::FORMAT)?;
+        }
+        let entry = self.entry(Kind::Change, self.extent.incarnation, &change)?;
+        Ok((!self.extent.with(&entry).is_long()).then_some((entry, change)))
     }
 
     pub(super) fn save_value(&mut self, database: &Database, value: &S) -> Result<(), Fault> {
@@ -182,12 +178,12 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     fn save_what_was_coming(&mut self, database: &Database, value: &S) -> Result<bool, Fault> {
         let Some(mut coming) = self.coming.take() else { return Ok(false) };
         let before = self.before.as_ref().filter(|_| F::has_pieces_of(value, coming.value())).and_then(F::coming);
-        let change = before.map(|before| self.change_from(&before, value)).transpose()?.flatten();
-        let Some((entry, _)) = change else {
+        let Some(change) = before.and_then(|before| F::change(&before, value)) else {
             let places = &self.places;
             self.pieces.iter_mut().for_each(|pieces| writing::release(pieces, coming.places(), places));
             return Ok(false);
         };
+        let entry = self.entry(Kind::Change, self.extent.incarnation, &change)?;
         self.write_pieces(&mut coming, usize::MAX)?;
         self.settle(database, &coming, Some(&entry))?;
         Ok(true)
