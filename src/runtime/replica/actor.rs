@@ -1,15 +1,17 @@
 //! The actor of a replica: it wraps the engine, and carries the messages between replicas that are not the engine's.
 //!
-//! The wrapper interferes with the engine in two ways: it drops messages, and it postpones the election timer. The
-//! models of both engines allow either at any time, so their model-checked safety properties still hold. A message is
-//! dropped if:
+//! The wrapper drops and delays the engine's messages, and postpones its election timer. The models of both engines
+//! allow that at any time, so their model-checked safety properties still hold. A message is dropped if:
 //!
 //! - it comes from a replica with a different origin checksum;
 //! - it begins a snapshot that is ahead of the state machine. The application is notified and fetches the state, so a
 //!   replica never acknowledges a snapshot without having its data;
-//! - it carries commands, and the backlog of the state machine is too large;
+//! - it carries log entries, and the backlog of the state machine is too large;
 //! - it is sent by a leader whose state machine hangs with such a backlog. That leader accepts no commands, so the
 //!   others must elect another. It does not stand for election until its machine recovers.
+//!
+//! Forwarded proposals wait for the backlog to shrink instead, because a follower retransmits large ones only after
+//! many seconds.
 
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
 use super::members::Roster;
@@ -17,11 +19,13 @@ use super::retries::LastCommands;
 use super::stand_in::{Command, Image, Output, Tagged, Updates};
 use super::transfer::Transfer;
 use crate::consensus::raft;
-use crate::event::{Emit, Event};
+use crate::event::{Emit, Event, Module};
 use crate::quorum::ProcessSet;
+use crate::size;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{self, Actor, Id, Out};
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub(super) struct Wrapper<E> {
@@ -44,13 +48,17 @@ pub(super) struct Readiness {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct State<S> {
+pub(super) struct State<S, W> {
     /// `None` only while the engine takes a step, which it does in place.
     pub engine: Option<S>,
     readiness: Readiness,
     /// The index of the last command that was indicated.
     indicated: u64,
+    /// The proposals of each follower that wait for the machine, and their bytes.
+    delayed: BTreeMap<Id, (Vec<W>, u64)>,
 }
+
+type StateOf<E> = State<<E as Actor>::State, <E as Module>::Wire>;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Request {
@@ -102,7 +110,7 @@ pub(super) enum Body<W> {
 
 impl<E: Consensus> Actor for Wrapper<E> {
     type Msg = Event<Request, Indication, Wire<E::Wire>>;
-    type State = State<E::State>;
+    type State = StateOf<E>;
     type Storage = E::Storage;
     type Timer = E::Timer;
     type Random = ();
@@ -110,7 +118,7 @@ impl<E: Consensus> Actor for Wrapper<E> {
     fn on_start(&self, id: Id, storage: &Option<E::Storage>, out: &mut Out<Self>) -> Self::State {
         let mut effects = Out::new();
         let engine = Some(self.engine.on_start(id, storage, &mut effects));
-        let mut state = State { engine, readiness: self.initial, indicated: 0 };
+        let mut state = State { engine, readiness: self.initial, indicated: 0, delayed: BTreeMap::new() };
         self.pass_on(id, &mut state, effects, out);
         state
     }
@@ -133,6 +141,9 @@ impl<E: Consensus> Actor for Wrapper<E> {
             Event::Request(Request::Ready(readiness)) => {
                 state.readiness = readiness;
                 self.pass_on(id, state, Out::new(), out);
+                for (follower, (messages, _)) in std::mem::take(&mut state.delayed) {
+                    messages.into_iter().for_each(|message| self.receive(id, state, follower, message, out));
+                }
             }
             Event::Request(Request::Send(to, note)) => {
                 out.wire(to, Wire { origin: state.readiness.origin, body: Body::Note(note) })
@@ -141,13 +152,7 @@ impl<E: Consensus> Actor for Wrapper<E> {
                 out.indicate(id, Indication::Foreign(from))
             }
             Event::Wire(Wire { body: Body::Note(note), .. }) => out.indicate(id, Indication::Received(from, note)),
-            Event::Wire(Wire { body: Body::Engine(message), .. }) => {
-                if from == id || self.admits(id, state, from, &message, out) {
-                    self.step(id, state, out, |engine, effects| {
-                        self.engine.on_msg(id, engine, from, Event::Wire(message), effects)
-                    });
-                }
-            }
+            Event::Wire(Wire { body: Body::Engine(message), .. }) => self.receive(id, state, from, message, out),
             Event::Indication(_) => {}
         }
     }
@@ -166,25 +171,42 @@ impl<E: Consensus> Actor for Wrapper<E> {
 }
 
 impl<E: Consensus> Wrapper<E> {
+    fn receive(&self, id: Id, state: &mut StateOf<E>, from: Id, message: E::Wire, out: &mut Out<Self>) {
+        // The calls of one replica cannot reach this limit, so those of the leader do not starve the others.
+        let limit = 2 * self.backlog_limit;
+        let backlog = E::machine(state.engine.as_mut().expect("no step is in progress")).backlog_bytes;
+        if from != id && backlog > limit && matches!(E::load(&message), Load::Proposals) {
+            let (messages, bytes) = state.delayed.entry(from).or_default();
+            if *bytes <= limit {
+                *bytes += size::of(&message);
+                messages.push(message);
+            }
+        } else if from == id || self.admits(id, state, from, &message, out) {
+            self.step(id, state, out, |engine, effects| {
+                self.engine.on_msg(id, engine, from, Event::Wire(message), effects)
+            });
+        }
+    }
+
     /// Returns whether the replica drops commands because its machine hangs.
-    fn is_stuck(&self, state: &mut State<E::State>) -> bool {
+    fn is_stuck(&self, state: &mut StateOf<E>) -> bool {
         let engine = state.engine.as_mut().expect("no step is in progress");
         state.readiness.is_hung && E::machine(engine).backlog_bytes > self.backlog_limit
     }
 
-    fn leads(id: Id, state: &State<E::State>) -> bool {
+    fn leads(id: Id, state: &StateOf<E>) -> bool {
         state.engine.as_ref().and_then(E::leader) == Some(id)
     }
 
     /// Returns whether the engine gets this message.
-    fn admits(&self, id: Id, state: &mut State<E::State>, from: Id, message: &E::Wire, out: &mut Out<Self>) -> bool {
+    fn admits(&self, id: Id, state: &mut StateOf<E>, from: Id, message: &E::Wire, out: &mut Out<Self>) -> bool {
         let engine = state.engine.as_mut().expect("no step is in progress");
         match E::load(message) {
             Load::Snapshot(part) => match part.requires(self.is_on_disk) {
                 Some(index) if index > state.readiness.stored => out.indicate(id, Indication::Behind(from, index)),
                 _ => return true,
             },
-            Load::Commands if E::machine(engine).backlog_bytes > self.backlog_limit => {}
+            Load::Entries if E::machine(engine).backlog_bytes > self.backlog_limit => {}
             _ => return true,
         }
         // The message was also a heartbeat.
@@ -197,7 +219,7 @@ impl<E: Consensus> Wrapper<E> {
     fn step(
         &self,
         id: Id,
-        state: &mut State<E::State>,
+        state: &mut StateOf<E>,
         out: &mut Out<Self>,
         handler: impl FnOnce(&mut Cow<E::State>, &mut Out<E>),
     ) {
@@ -208,7 +230,7 @@ impl<E: Consensus> Wrapper<E> {
     }
 
     /// Passes on the effects of the engine's step, and indicates what it has committed.
-    fn pass_on(&self, id: Id, state: &mut State<E::State>, effects: Out<E>, out: &mut Out<Self>) {
+    fn pass_on(&self, id: Id, state: &mut StateOf<E>, effects: Out<E>, out: &mut Out<Self>) {
         let (mut answers, is_silent) = (Vec::new(), self.is_stuck(state) && Self::leads(id, state));
         let origin = state.readiness.origin;
         for effect in effects {
@@ -235,5 +257,42 @@ impl<E: Consensus> Wrapper<E> {
             state.indicated = machine.index;
         }
         machine.release(state.readiness.stored);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{options::Limits, stand_in::StandIn};
+    use super::*;
+    use crate::by_hand::Cluster;
+    use crate::consensus::multi_paxos::MultiPaxos;
+    use crate::quorum::Majority;
+
+    fn forward_to_a_slow_leader<E: Consensus>() {
+        let ready = |stored| Readiness { origin: 0, stored, is_hung: false };
+        let replica = |stored| {
+            let engine = E::create(StandIn::new(false, 2), 2, Limits { log: 1 << 20 });
+            Wrapper { engine, is_on_disk: false, initial: ready(stored), backlog_limit: 10_000 }
+        };
+        let mut cluster = Cluster::new(vec![replica(0), replica(u64::MAX)]);
+        cluster.timeout(0, E::ELECTION);
+        cluster.settle();
+        for number in 0..8 {
+            let command = Command::Plain([0; 7000][..].into());
+            cluster.request(1, Request::Engine(vec![raft::Request::Propose { number, command }]));
+            cluster.settle();
+        }
+        // Three commands fill the backlog, three wait, and the others are dropped.
+        for (stored, committed) in [(0, 3), (1, 6), (6, 6)] {
+            cluster.request(0, Request::Ready(ready(stored)));
+            cluster.settle();
+            assert_eq!(cluster.processes[0].state.indicated, committed, "{}", E::NAME);
+        }
+    }
+
+    #[test]
+    fn forwarded_proposals_wait_for_a_slow_machine_within_a_limit() {
+        forward_to_a_slow_leader::<raft::Raft<StandIn>>();
+        forward_to_a_slow_leader::<MultiPaxos<StandIn, Majority>>();
     }
 }

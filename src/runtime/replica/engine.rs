@@ -48,8 +48,10 @@ impl View {
 /// What a message would add to the state of its receiver.
 pub(super) enum Load<'m> {
     Snapshot(&'m Part),
-    /// Commands from the leader, or for the leader.
-    Commands,
+    /// Commands from the leader.
+    Entries,
+    /// Commands for the leader.
+    Proposals,
     Nothing,
 }
 
@@ -163,8 +165,8 @@ impl Consensus for Raft<StandIn> {
     fn load(message: &Self::Wire) -> Load<'_> {
         match &message.body {
             raft::Body::InstallSnapshot(part) => load_of(part),
-            raft::Body::AppendEntries { entries, .. } if !entries.is_empty() => Load::Commands,
-            raft::Body::Propose { .. } => Load::Commands,
+            raft::Body::AppendEntries { entries, .. } if !entries.is_empty() => Load::Entries,
+            raft::Body::Propose { .. } => Load::Proposals,
             _ => Load::Nothing,
         }
     }
@@ -226,8 +228,8 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
     fn load(message: &Self::Wire) -> Load<'_> {
         match &message.body {
             multi_paxos::Body::Part(part) => load_of(part),
-            multi_paxos::Body::Accept { entries, .. } if !entries.is_empty() => Load::Commands,
-            multi_paxos::Body::Propose(..) => Load::Commands,
+            multi_paxos::Body::Accept { entries, .. } if !entries.is_empty() => Load::Entries,
+            multi_paxos::Body::Propose(..) => Load::Proposals,
             _ => Load::Nothing,
         }
     }
