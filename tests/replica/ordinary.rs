@@ -233,11 +233,13 @@ async fn the_journal_survives_a_torn_end_and_its_loss_is_detected() {
         let mut cluster = Cluster::of_one(Engine::Raft);
         cluster.log_bytes = 4096;
         let (replica, file) = (open(cluster.options(0)).await, cluster.path(0).join("replica.state"));
-        for _ in 0..100 {
+        // The journal also takes snapshots by itself, so the file may have just shrunk.
+        let (mut count, before) = (0, 2 * 4096);
+        while count < 105 || file.metadata().unwrap().len() < before {
             replica.propose(add(1.0)).await.unwrap();
+            count += 1;
         }
-        let before = file.metadata().unwrap().len();
-        assert_eq!(replica.snapshot().await.unwrap(), 100);
+        assert_eq!(replica.snapshot().await.unwrap(), count);
         assert!(file.metadata().unwrap().len() < before, "the snapshot replaces the commands");
         replica.propose(add(1.0)).await.unwrap();
         replica.shutdown().await.unwrap();
@@ -246,7 +248,7 @@ async fn the_journal_survives_a_torn_end_and_its_loss_is_detected() {
         for torn in [whole[..whole.len() - 1].to_vec(), [&whole[..], &[0; 100]].concat()] {
             std::fs::write(&file, torn).unwrap();
             let replica = open(cluster.options(0)).await;
-            assert_eq!(settled(&replica).await, 101.0);
+            assert_eq!(settled(&replica).await, count as f64 + 1.0);
             replica.shutdown().await.unwrap();
         }
         std::fs::write(&file, &whole[..100]).unwrap();
