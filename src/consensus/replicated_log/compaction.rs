@@ -73,7 +73,7 @@ impl Compaction {
             (_, None) => self.after / FIRST,
             (_, Some(_)) => {
                 let due = self.after.max(size / OFTEN);
-                due + due / 8 * (usize::from(id) as u64 % 3)
+                due.saturating_add(due / 8 * (usize::from(id) as u64 % 3))
             }
         };
         if *applied.uncompacted < due {
