@@ -43,9 +43,10 @@
 //!
 //! **Cost**: a read takes one round trip to N nodes. So does a write whose contact node is a replica; otherwise it
 //! takes one more, to the coordinator. Under strict quorums, once the membership has changed, a read that finds no
-//! value takes two more, one of them to all nodes. A save is proportional to the values that are new. All data is
-//! held in memory, and a deleted key keeps its clock. A clock has one entry per coordinator of its key, whatever the
-//! number of clients. `docs/assurance/performance.md` has measurements.
+//! value takes two more, one of them to all nodes. A save writes the keys that changed; of a key with several large
+//! siblings, it writes only the new ones. All data is held in memory, and a deleted key keeps its clock. A clock has
+//! one entry per coordinator of its key, whatever the number of clients. `docs/assurance/performance.md` has
+//! measurements.
 //!
 //! **Deviations.** Versions have dots (dotted version vectors): with plain vector clocks, one of two concurrent writes
 //! through the same coordinator is lost. For the same reason a coordinator does not merge its own clocks into a write

@@ -136,6 +136,7 @@ impl Options {
     ///
     /// The log is also held in memory. A compaction retains the same number of bytes for lagging followers; a follower
     /// that is further behind needs a snapshot. Proposals in flight are limited to half of `bytes`, up to 8 MiB.
+    /// A restart interrupts a compaction, so frequent restarts can let the log grow to several times `bytes`.
     pub fn log_bytes(self, bytes: u64) -> Self {
         Options { limits: Limits { log: bytes }, ..self }
     }
