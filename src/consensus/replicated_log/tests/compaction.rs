@@ -38,6 +38,16 @@ fn background_snapshots_of_a_large_machine_are_staggered_by_server() {
 }
 
 #[test]
+fn the_longest_interval_can_be_staggered() {
+    let mut durable = Durable { log: log(2), ..Durable::default() };
+    let taken = [(1, 1), (2, u64::MAX)].map(|(index, after)| {
+        let applied = Applied { index, machine: &Machine(0), clients: &Clients::default(), uncompacted: &mut 1 };
+        Compaction { after, keep: 0, ahead: 4 }.compact(Id::from(1), &mut durable, applied, header)
+    });
+    assert_eq!(taken, [Some(1), None]);
+}
+
+#[test]
 fn a_snapshot_is_overdue_only_if_its_entries_weigh_twice_as_much_as_the_machine() {
     for (replayed, expected) in [(199, None), (200, Some(2))] {
         let mut durable = Durable { log: log(2), ..Durable::default() };
