@@ -1,14 +1,10 @@
 //! The directories that commit 28eb5bf0 has written, for the tests of each system.
 
-#[path = "../../tests/common/od.rs"]
-mod od;
-#[path = "../../tests/common/ports.rs"]
-mod ports;
-
-pub use ports::free_address;
+pub use synod_test_support::ports::free_address;
 
 use std::fs;
 use std::path::Path;
+use synod_test_support::od;
 
 /// Restores the files of `tests/data/earlier/NAME` in `directory`.
 pub fn restore(name: &str, directory: &Path) {

@@ -1,11 +1,8 @@
 //! Shared test helpers: an actor whose handlers are closures, and functions that count the states of its systems.
 
 pub mod found;
-pub mod od;
-pub mod ports;
 pub mod sample;
 pub mod view_change;
-pub mod wait;
 
 use stateright::actor::{Actor, Id, Out};
 use stateright::{Checker, Model};

@@ -11,7 +11,7 @@ use synod::runtime::node::{CallError, Error};
 use synod::runtime::store::Memory;
 use synod::runtime::{Config, Node, crdt, dynamo, gfs, lock::Lock, map_reduce, spanner, transport::memory::Hub};
 use synod::stack::linked;
-use synod_tests::ports::free_address;
+use synod_test_support::ports::free_address;
 use tokio::time::timeout;
 
 type Shop = dynamo::Client<u8, u8>;

@@ -17,7 +17,7 @@ use synod::stack::linked;
 type PaxosNode = Handle<Propose<String>, Decide<String>>;
 
 pub fn configs(count: usize) -> Vec<Config> {
-    let addresses = Vec::from_iter((0..count).map(|_| synod_tests::ports::free_address()));
+    let addresses = Vec::from_iter((0..count).map(|_| synod_test_support::ports::free_address()));
     let config = |id| {
         let mut config = Config::new(id, &addresses);
         config.transport.backoff_limit = Duration::from_millis(100);

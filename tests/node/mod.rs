@@ -31,4 +31,4 @@ mod tcp;
 mod timers;
 mod wire;
 
-use synod_tests::wait::{soon, until};
+use synod_test_support::wait::{soon, until};

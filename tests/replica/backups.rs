@@ -1,6 +1,6 @@
 //! Backups, restores, and recovery from a lost majority.
 
-use crate::cluster::{Cluster, Command, List, free_address, push, simulated, until};
+use crate::cluster::{Cluster, Command, List, free_address, push, simulated, until_some};
 use crate::on_disk::{Disk, Stored};
 use std::fs;
 use std::sync::Arc;
@@ -135,7 +135,7 @@ async fn replicas_whose_directories_are_deleted_refuse_commands_and_can_write_a_
         old[0].propose(push(0)).await.unwrap();
         for id in 0..3 {
             // The replica may replace its record meanwhile.
-            until(|| fs::remove_dir_all(old.path(id)).ok()).await;
+            until_some(|| fs::remove_dir_all(old.path(id)).ok()).await;
         }
         let mut acknowledged = 1;
         let error = loop {

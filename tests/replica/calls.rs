@@ -1,6 +1,6 @@
 //! Proposals, reads and the stream of applied commands.
 
-use crate::cluster::{Cluster, Command, assert_truthful, bounded, push, until};
+use crate::cluster::{Cluster, Command, assert_truthful, bounded, push, until_some};
 use std::time::Duration;
 use synod::runtime::node;
 use synod::runtime::replica::{COMMAND_LIMIT, Engine, Error, Options, Outcome};
@@ -77,7 +77,7 @@ async fn without_a_quorum_errors_tell_the_truth(engine: Engine) {
     assert!(results.iter().all(|(_, result)| result.as_ref().is_err_and(|error| error.outcome() != Outcome::Applied)));
     assert!(matches!(cluster[leader].read(Command::List).await, Err(Error::Unavailable(_))));
     if engine == Engine::Raft {
-        until(|| cluster[leader].leader().is_none().then_some(())).await;
+        until_some(|| cluster[leader].leader().is_none().then_some(())).await;
         let error = cluster[leader].propose(push(5000)).await.unwrap_err();
         assert!(error.outcome() == Outcome::NotApplied && error.to_string().contains("no leader"), "{error}");
         results.push((5000, Err(error)));

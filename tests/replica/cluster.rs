@@ -8,7 +8,8 @@ use std::time::Duration;
 use synod::consensus::raft::StateMachine;
 use synod::runtime::Config;
 use synod::runtime::replica::{Engine, Error, Options, Outcome, Replica, Sandbox};
-pub use synod_tests::ports::free_address;
+pub use synod_test_support::ports::free_address;
+pub use synod_test_support::wait::until_some;
 use tempfile::TempDir;
 use tokio::task::JoinSet;
 
@@ -144,7 +145,8 @@ impl Cluster {
 
     /// Waits for a running replica that leads.
     pub async fn leader(&self) -> usize {
-        until(|| self.replicas.iter().find(|(id, replica)| replica.leader() == Some(**id)).map(|(id, _)| *id)).await
+        until_some(|| self.replicas.iter().find(|(id, replica)| replica.leader() == Some(**id)).map(|(id, _)| *id))
+            .await
     }
 
     /// Reads the list at a replica, as soon as that is possible.
@@ -193,15 +195,6 @@ pub fn assert_truthful(results: &[(u64, Result<Vec<u64>, Error>)], list: &[u64])
             Err(Outcome::NotApplied) => assert!(!places.contains_key(number)),
             Err(Outcome::Unknown) => {}
         }
-    }
-}
-
-pub async fn until<T>(mut happened: impl FnMut() -> Option<T>) -> T {
-    loop {
-        if let Some(value) = happened() {
-            return value;
-        }
-        tokio::time::sleep(Duration::from_millis(10)).await;
     }
 }
 

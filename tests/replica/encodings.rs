@@ -1,6 +1,6 @@
 //! An application's own types, and the encoding of its cluster.
 
-use crate::cluster::{Cluster, free_address, push, simulated, until};
+use crate::cluster::{Cluster, free_address, push, simulated, until_some};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::HashMap;
@@ -147,7 +147,7 @@ async fn new_members_adopt_postcard_and_a_rolling_restart_converts_the_cluster()
         assert_eq!(retry.unwrap_err().outcome(), Outcome::Applied);
         assert!(matches!(cluster[0].propose_once(&mut session.clone(), push(9)).await, Err(Error::NotARetry)));
         assert_eq!(cluster[0].propose(push(2)).await.unwrap(), [3]);
-        until(|| (!is_postcard(&cluster, 0)).then_some(())).await;
+        until_some(|| (!is_postcard(&cluster, 0)).then_some(())).await;
         cluster.stop(0).await;
         assert!(matches!(cluster.open(cluster.options(0).encoding(Encoding::Postcard)).await, Err(Error::Invalid(_))));
         cluster.start(0).await;

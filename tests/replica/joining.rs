@@ -1,6 +1,6 @@
 //! Replicas that join with imperfect lists of addresses, or get their IDs from the cluster.
 
-use crate::cluster::{Cluster, Command, Handle, bounded, push, until};
+use crate::cluster::{Cluster, Command, Handle, bounded, push, until_some};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use std::time::Duration;
 use synod::runtime::Config;
@@ -19,7 +19,7 @@ fn joining(cluster: &Cluster, machine: usize, contact: usize) -> Options {
 
 async fn until_voters(replica: &Handle, ids: &[usize]) {
     let voters = || replica.members().into_iter().filter(|member| member.is_voter).map(|member| member.id);
-    until(|| voters().eq(ids.iter().copied()).then_some(())).await;
+    until_some(|| voters().eq(ids.iter().copied()).then_some(())).await;
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,6 +1,6 @@
 //! State machines on disk. The disk is simulated, so that it can fail, hang, and lose what was not flushed.
 
-use crate::cluster::{Cluster, Command, List, bounded, push, until};
+use crate::cluster::{Cluster, Command, List, bounded, push, until_some};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -121,7 +121,7 @@ async fn restoring(engine: Engine) -> (Cluster, [Arc<Disk>; 3]) {
     let (mut cluster, disks) = left_behind(engine).await;
     start(&mut cluster, 2, &disks[2]).await;
     disks[2].hangs.store(true, SeqCst);
-    until(|| (disks[2].restores.load(SeqCst) > 0).then_some(())).await;
+    until_some(|| (disks[2].restores.load(SeqCst) > 0).then_some(())).await;
     (cluster, disks)
 }
 
@@ -130,7 +130,7 @@ async fn a_follower_catches_up_while_commands_go_on(engine: Engine) {
     // More than the log keeps. A candidate of Multi-Paxos that needs a snapshot would hold these up.
     let proposals = cluster.propose(0, 200..300, 1000);
     if engine == Engine::Raft {
-        until(|| disks[..2].iter().all(|disk| disk.durable.lock().unwrap().0.len() == 300).then_some(())).await;
+        until_some(|| disks[..2].iter().all(|disk| disk.durable.lock().unwrap().0.len() == 300).then_some(())).await;
     }
     disks[2].hangs.store(false, SeqCst);
     proposals.join_all().await;
@@ -190,7 +190,7 @@ async fn a_slow_machine_does_not_pile_up_commands(engine: Engine) {
     disks[slow].hangs.store(true, SeqCst);
     let mut proposals = cluster.propose(leader, 0..300, 1000);
     // The slow replica could win an election, and would then hold up the others.
-    until(|| {
+    until_some(|| {
         while proposals.try_join_next().is_some() {}
         (proposals.is_empty() || cluster[leader].leader() != Some(leader)).then_some(())
     })

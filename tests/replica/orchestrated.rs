@@ -1,6 +1,6 @@
 //! The manual's recipe for an orchestrator, with real processes whose options never change.
 
-use crate::cluster::{Command, List, free_address, push, until};
+use crate::cluster::{Command, List, free_address, push, until_some};
 use std::io::{BufRead, BufReader};
 use std::path::PathBuf;
 use std::process::{Child, Stdio};
@@ -22,7 +22,7 @@ async fn serve((ordinal, directory, addresses): (usize, PathBuf, Vec<String>)) {
     };
     let replica = Replica::open(List::default(), options.replace_if_wiped()).await.unwrap();
     let work = async {
-        until(|| replica.members().into_iter().find(|member| member.id == replica.id() && member.is_voter)).await;
+        until_some(|| replica.members().into_iter().find(|member| member.id == replica.id() && member.is_voter)).await;
         replica.propose(push(replica.id() as u64)).await.unwrap();
         println!("{READY}{:?}", replica.read(Command::List).await.unwrap());
         std::future::pending().await

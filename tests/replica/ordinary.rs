@@ -1,6 +1,6 @@
 //! An ordinary machine, mostly in a sandbox under a paused clock.
 
-use crate::cluster::{Cluster, bounded, until};
+use crate::cluster::{Cluster, bounded, until_some};
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::time::Duration;
@@ -69,7 +69,7 @@ pub async fn settled(replica: &Replicated<Sums>) -> f64 {
 }
 
 async fn leader(replicas: &[Replicated<Sums>]) -> usize {
-    until(|| replicas.iter().position(|replica| replica.status().borrow().role == Role::Leader)).await
+    until_some(|| replicas.iter().position(|replica| replica.status().borrow().role == Role::Leader)).await
 }
 
 #[tokio::test(start_paused = true)]

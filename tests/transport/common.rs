@@ -12,7 +12,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
-pub use synod_tests::wait::{soon, until};
+pub use synod_test_support::wait::{soon, until};
 
 pub const CLUSTER: &str = "dairy";
 

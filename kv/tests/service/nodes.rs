@@ -4,13 +4,13 @@ use crate::http::Client;
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::{self, File, OpenOptions};
 use std::io::{BufRead, BufReader};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Output, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering::Relaxed};
 use std::sync::mpsc::{self, Receiver};
 use std::thread;
 use std::time::{Duration, Instant};
+pub use synod_test_support::ports::free_port;
 use tempfile::TempDir;
 
 /// The timeout for any expected event.
@@ -50,21 +50,6 @@ pub fn refused(command: &mut Command) -> String {
     assert_eq!((ended.status.code(), text.lines().count()), (Some(2), 1), "{text}");
     assert_eq!(ended.stdout, b"");
     text
-}
-
-/// Returns a free port below the ephemeral range, so that it stays free while its node is down.
-pub fn free_port() -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    const PORTS: std::ops::Range<u16> = 12_000..32_000;
-    let start = std::process::id() as u16;
-    for _ in PORTS {
-        let place = start.wrapping_mul(17).wrapping_add(NEXT.fetch_add(1, Relaxed)) % PORTS.len() as u16;
-        let port = PORTS.start + place;
-        if TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok() {
-            return port;
-        }
-    }
-    panic!("no port is free");
 }
 
 /// A server process, which is killed on drop.

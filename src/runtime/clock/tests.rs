@@ -7,6 +7,7 @@ use crate::time::leap;
 use crate::time::lease::{self, Leases};
 use std::cell::Cell;
 use std::sync::Mutex;
+use synod_test_support::wait::until_some;
 use tokio::net::UdpSocket;
 
 const MS: Duration = Duration::from_millis(1);
@@ -65,18 +66,8 @@ fn config<'a>(mocks: impl IntoIterator<Item = &'a Mock>) -> NtpConfig {
     NtpConfig::new(mocks.into_iter().map(|mock| mock.address)).poll(20 * MS)
 }
 
-async fn until<T>(mut condition: impl FnMut() -> Option<T>) -> T {
-    for _ in 0..6_000 {
-        if let Some(value) = condition() {
-            return value;
-        }
-        sleep(10 * MS).await;
-    }
-    panic!("the condition did not become true within a minute");
-}
-
 async fn until_refused_with(clock: &ClockSource, text: &str) -> Error {
-    until(|| clock.now().err().filter(|error| error.to_string().contains(text))).await
+    until_some(|| clock.now().err().filter(|error| error.to_string().contains(text))).await
 }
 
 /// Asserts that the clock's reading contains the system time plus `ahead`.
@@ -100,7 +91,7 @@ async fn two_servers_outvote_a_third() {
     let mocks = [mock(right).await, mock(Behavior::default()).await, mock(right).await];
     let clock = ClockSource::ntp(config(&mocks)).unwrap();
     assert!(matches!(clock.now(), Err(Error::Unsynchronized { .. })));
-    let status = until(|| clock.status().ok().filter(|status| !status.falsetickers.is_empty())).await;
+    let status = until_some(|| clock.status().ok().filter(|status| !status.falsetickers.is_empty())).await;
     assert_eq!((status.stratum, status.falsetickers), (Some(2), vec![mocks[1].address]));
     assert!(status.time > system_time() + 200 * SECOND, "the node's clock was stepped");
     assert_follows(&clock, 300 * SECOND);
@@ -126,7 +117,7 @@ async fn a_refusal_names_each_server_and_its_problem() {
         until_refused_with(&clock, &format!("; {}: {problem}", mock.address)).await;
     }
     let queries = |index: usize| mocks[index].behavior.lock().unwrap().queries;
-    until(|| (queries(0) > 5).then_some(())).await;
+    until_some(|| (queries(0) > 5).then_some(())).await;
     assert_eq!(queries(4), 1, "a server that denies access is not asked again");
     assert!(queries(3) < queries(0), "a server that limits the rate is asked less often");
 }
@@ -162,7 +153,8 @@ async fn a_node_gives_up_its_lease_while_its_clock_is_inaccurate() {
     let mut indications = node.indications();
     for (root_delay_seconds, is_held) in [(0, true), (20, false), (0, true)] {
         server.behavior.lock().unwrap().root_delay_seconds = root_delay_seconds;
-        until(|| indications.try_next().filter(|told| matches!(told, lease::Indication::Held(_)) == is_held)).await;
+        until_some(|| indications.try_next().filter(|told| matches!(told, lease::Indication::Held(_)) == is_held))
+            .await;
     }
     node.shutdown().await.unwrap();
     supplier.await.unwrap();
@@ -219,7 +211,7 @@ async fn the_tasks_end_with_the_last_clone() {
     let clock = ClockSource::ntp(config([&server])).unwrap();
     clock.clone().ready().await;
     drop(clock);
-    until(|| (tokio::runtime::Handle::current().metrics().num_alive_tasks() == 1).then_some(())).await;
+    until_some(|| (tokio::runtime::Handle::current().metrics().num_alive_tasks() == 1).then_some(())).await;
 }
 
 /// There is no runtime, so none of these can send a packet.

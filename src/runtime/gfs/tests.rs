@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
+use synod_test_support::wait::until_async;
 
 const CHUNK: usize = 100_000;
 
@@ -19,15 +20,6 @@ pub(in crate::runtime) struct Fixture {
     cluster: Cluster,
     addresses: Vec<Address>,
     directory: tempfile::TempDir,
-}
-
-async fn until(mut condition: impl AsyncFnMut() -> bool) {
-    let wait = async {
-        while !condition().await {
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(300), wait).await.expect("the condition holds eventually");
 }
 
 fn clock() -> ClockSource {
@@ -119,7 +111,7 @@ impl Fixture {
     /// Another test may have the port for a while.
     async fn restart(&mut self, node: usize) {
         let mut endpoint = None;
-        until(async || {
+        until_async(async || {
             endpoint = Endpoint::bind(&self.addresses[node]).await.ok();
             endpoint.is_some()
         })
@@ -157,7 +149,7 @@ async fn writes_cross_chunks_leave_holes_and_survive_a_restart_of_all_servers() 
     assert_eq!(other.read_at(u64::MAX, 10, &mut Vec::new()).await.unwrap(), 0);
 
     fixture.client().delete("/a/b").await.unwrap();
-    until(async || (1..=4).all(|handle| fixture.replicas(handle).is_empty())).await;
+    until_async(async || (1..=4).all(|handle| fixture.replicas(handle).is_empty())).await;
     assert_eq!(file.write_at(0, b"late").await.unwrap_err().reason(), Some(Reason::NotFound));
 }
 
@@ -170,7 +162,7 @@ async fn records_survive_the_loss_of_a_server_and_of_the_leader_and_damage_is_re
     for number in 0..8_u8 {
         if number == 3 {
             let leader = |fixture: &Fixture| fixture.servers.iter().flatten().position(Server::is_leader);
-            until(async || leader(&fixture).is_some()).await;
+            until_async(async || leader(&fixture).is_some()).await;
             fixture.stop(leader(&fixture).unwrap()).await;
             fixture.stop(3).await;
         }
@@ -178,7 +170,7 @@ async fn records_survive_the_loss_of_a_server_and_of_the_leader_and_damage_is_re
         let (first, second) = tokio::join!(file.append(&records[0]), other.append(&records[1]));
         appended.extend([first.unwrap(), second.unwrap()].into_iter().zip(records));
     }
-    until(async || (1..=2).all(|handle| fixture.replicas(handle).len() == 2)).await;
+    until_async(async || (1..=2).all(|handle| fixture.replicas(handle).len() == 2)).await;
 
     // The first byte of the data. Only the background verification reads it.
     let path = fixture.replicas(1).remove(0);
@@ -186,7 +178,7 @@ async fn records_survive_the_loss_of_a_server_and_of_the_leader_and_damage_is_re
     let (intact, mut damaged) = (first_byte(), fs::File::options().write(true).open(&path).unwrap());
     std::io::Seek::seek(&mut damaged, std::io::SeekFrom::Start(8192)).unwrap();
     std::io::Write::write_all(&mut damaged, b"?").unwrap();
-    until(async || first_byte() == intact).await;
+    until_async(async || first_byte() == intact).await;
 
     let mut records = file.records().await.unwrap();
     while let Some(record) = records.next().await.unwrap() {
@@ -234,7 +226,7 @@ async fn a_full_disk_loses_nothing_and_a_deletion_makes_room() {
     assert_eq!(content(&kept).await, data[..10]);
     assert!(content(&filler).await == data);
     client.delete("/filler").await.unwrap();
-    until(async || kept.write_at(CHUNK as u64, &data).await.is_ok()).await;
+    until_async(async || kept.write_at(CHUNK as u64, &data).await.is_ok()).await;
 }
 
 #[tokio::test]
@@ -243,7 +235,7 @@ async fn a_shadow_serves_reads_while_the_master_is_down() {
     fixture.client().create("/file").await.unwrap().write_at(0, b"text").await.unwrap();
     let shadow = fixture.cluster.shadow_peers();
     let call = flow::Call::Shadow { user: 0, query: gfs::Query::Locate(1, 0) };
-    until(async || {
+    until_async(async || {
         let answer = shadow.response(0.into(), shadow.call(0.into(), &call).await.unwrap()).await;
         matches!(answer, Ok(flow::Shadowed::Ok(gfs::Answer::Chunk(_))))
     })
@@ -265,7 +257,7 @@ async fn a_chunk_server_with_a_new_disk_is_refilled() {
     fs::remove_dir_all(fixture.path(1)).unwrap();
     fixture.cluster.format(1, fixture.path(1)).unwrap();
     fixture.restart(1).await;
-    until(async || fixture.replicas(1).len() == 2).await;
+    until_async(async || fixture.replicas(1).len() == 2).await;
     fixture.stop(2).await;
     assert_eq!(content(&file).await, b"text");
 }
@@ -293,10 +285,10 @@ async fn a_master_accepts_the_handshake_of_28eb5bf0_and_rejects_another_cluster(
 
     // Like the nodes of that release, it has the default cluster name and no host.
     let earlier = peer(1).start().await.unwrap();
-    until(async || earlier.status().traffic.peers.get(&0).is_some_and(|master| master.connected)).await;
+    until_async(async || earlier.status().traffic.peers.get(&0).is_some_and(|master| master.connected)).await;
 
     let foreign = peer(2).cluster_label("other".into()).open(directory.path().join("2"), "gfs").await.unwrap();
-    until(async || foreign.host().unwrap().rejection().is_some()).await;
+    until_async(async || foreign.host().unwrap().rejection().is_some()).await;
     assert!(foreign.host().unwrap().rejection().unwrap().contains("it belongs to the cluster \"files"));
 }
 
@@ -325,7 +317,7 @@ async fn a_master_that_has_lost_its_disk_is_refused_and_replaced_although_clocks
     };
     assert!(matches!(refusal, Error::Node(node::Error::LostState(_))), "{refusal}");
     _ = fs::remove_dir_all(fixture.path(2));
-    until(async || {
+    until_async(async || {
         let Some(leader) = fixture.servers.iter().flatten().find(|server| server.is_leader()) else { return false };
         leader.export_replica(2, fixture.path(2)).await.is_ok()
     })
@@ -342,5 +334,5 @@ async fn an_unreadable_replica_is_replaced() {
     fixture.client().create("/file").await.unwrap().write_at(0, b"text").await.unwrap();
     let path = fixture.replicas(1).remove(0);
     fs::remove_file(&path).and_then(|()| fs::create_dir(&path)).unwrap();
-    until(async || path.is_file()).await;
+    until_async(async || path.is_file()).await;
 }

@@ -43,7 +43,7 @@ fn directory(engine: &str) -> PathBuf {
 fn found<A: Runnable<Storage: Patch>>(_: &A, engine: &str, algorithm: &str) -> A::Storage {
     let place = tempfile::tempdir().unwrap();
     let printed = std::fs::read_to_string(directory(engine).join("synod.store.od")).unwrap();
-    std::fs::write(place.path().join("synod.store"), synod_tests::od::bytes(&printed)).unwrap();
+    std::fs::write(place.path().join("synod.store"), synod_test_support::od::bytes(&printed)).unwrap();
     let owner = Owner { cluster: "kitchen".to_string(), node: Id::from(0), algorithm: algorithm.to_string() };
     let mut store: Disk<A::Storage, Changes> = Disk::open(place.path(), &owner).unwrap();
     let (incarnation, value) = store.start().unwrap();

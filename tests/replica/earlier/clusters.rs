@@ -34,7 +34,7 @@ fn unpack(from: &Path, to: &Path) {
         fs::create_dir_all(to).unwrap();
         from.read_dir().unwrap().map(Result::unwrap).for_each(|it| unpack(&it.path(), &to.join(it.file_name())));
     } else if from.extension().is_some_and(|extension| extension == "od") {
-        fs::write(to.with_extension(""), synod_tests::od::bytes(&fs::read_to_string(from).unwrap())).unwrap();
+        fs::write(to.with_extension(""), synod_test_support::od::bytes(&fs::read_to_string(from).unwrap())).unwrap();
     } else {
         fs::copy(from, to).unwrap();
     }

@@ -26,7 +26,7 @@ async fn directories_of_28eb5bf0_open(engine: Engine) {
         fs::copy(fixture.join("replica.json"), directory.path().join("replica.json")).unwrap();
         for file in ["synod.store", "synod.wal", "synod.pieces"] {
             let dump = fs::read_to_string(fixture.join(format!("{file}.od"))).unwrap();
-            fs::write(directory.path().join("log").join(file), synod_tests::od::bytes(&dump)).unwrap();
+            fs::write(directory.path().join("log").join(file), synod_test_support::od::bytes(&dump)).unwrap();
         }
 
         let options = Options::new(directory.path(), 0, [free_address()]).engine(engine);
