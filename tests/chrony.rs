@@ -59,7 +59,14 @@ fn config(servers: &[Chrony]) -> NtpConfig {
 
 /// Waits for the first result of the clock that satisfies `condition`.
 async fn until(clock: &ClockSource, condition: impl Fn(&Result<Reading, Error>) -> bool) -> Result<Reading, Error> {
-    synod_test_support::wait::until_some(|| Some(clock.now()).filter(&condition)).await
+    for _ in 0..6_000 {
+        let now = clock.now();
+        if condition(&now) {
+            return now;
+        }
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+    panic!("after a minute the clock still gives {:?}", clock.now());
 }
 
 /// The servers serve the machine's clock, so that is the true time.

@@ -1,11 +1,11 @@
 //! Nodes that record what they do.
 
+use std::future::Future;
 use std::path::Path;
 use std::time::Duration;
 use synod::runtime::store::Memory;
 use synod::runtime::transport::memory::Hub;
 use synod::runtime::{Handle, Node, Runnable};
-use synod_test_support::wait::soon;
 use tokio::runtime::{Builder, Runtime};
 
 /// Runs the nodes of a cluster, each in a tokio runtime of its own, so that it can be killed.
@@ -16,6 +16,10 @@ pub struct Cluster<'f, A: Runnable> {
     hub: Hub<A::Wire>,
     stores: Vec<Memory<A::Storage>>,
     nodes: Vec<Option<(Runtime, Handle<A::Request, A::Indication>)>>,
+}
+
+async fn soon<T>(what: impl Future<Output = T>) -> T {
+    tokio::time::timeout(Duration::from_secs(30), what).await.expect("what must happen has happened within 30 s")
 }
 
 impl<'f, A: Runnable> Cluster<'f, A> {
