@@ -6,7 +6,9 @@
 use super::conditions::Conditions;
 use super::hash::{Mix, Set};
 use super::judge::Judge;
+use super::rows::Row;
 use super::source::{Numbers, Source};
+use super::visited::Visited;
 use crate::system::{Kind, counted};
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, BuildHasherDefault};
@@ -14,8 +16,27 @@ use std::hash::{BuildHasher, BuildHasherDefault};
 /// Counting stops here, which bounds each thread's memory to a few megabytes.
 const COUNTED_MAX: usize = 100_000;
 
+/// A thread forgets the excluded states that it has seen once they take this many bytes.
+const EXCLUDED_BYTES: usize = 32 << 20;
+
 const EXCLUDED: &str = "excluding ";
 const VIOLATING: &str = ", with violations of ";
+
+/// The excluded states that a thread has seen recently. Several steps lead to each, and one evaluation is enough.
+#[derive(Default)]
+pub(super) struct Excluded(Option<Visited>);
+
+impl Excluded {
+    pub fn contains(&self, row: &Row) -> bool {
+        self.0.as_ref().is_some_and(|rows| rows.find(row).is_some())
+    }
+
+    /// Adds a state, and returns whether it is new.
+    pub fn insert(&mut self, row: &Row) -> bool {
+        self.0.take_if(|rows| rows.bytes() > EXCLUDED_BYTES);
+        self.0.get_or_insert_with(|| Visited::new(1, 0)).add(row).1
+    }
+}
 
 /// What one thread has seen outside the state constraints.
 #[derive(Default)]

@@ -1,6 +1,6 @@
 //! Expands states: computes the successors of a state.
 
-use super::boundary::Boundary;
+use super::boundary::{Boundary, Excluded};
 use super::determinism::refuse_unrepeatable;
 use super::direct::Direct;
 use super::interned::Interned;
@@ -18,9 +18,6 @@ use std::ops::Range;
 /// this many.
 const COMPARED: u64 = 256;
 const COMPARED_FIRST: u64 = 64;
-
-/// A thread forgets the excluded states that it has seen once they take this many bytes.
-const EXCLUDED_BYTES: usize = 32 << 20;
 
 /// The result of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,8 +40,8 @@ pub(super) struct Expander<'a> {
     apart: Vec<usize>,
     /// The steps that state constraints exclude. Only the main search records them.
     pub boundary: Option<Boundary>,
-    /// The states that are known to be excluded, if the constraints are [deferred](Expander::defer_constraints).
-    excluded: Option<Visited>,
+    excluded: Excluded,
+    defers_constraints: bool,
     pub cells: Interned<'a>,
     pub codec: Codec,
     judge: Judge,
@@ -75,7 +72,8 @@ impl<'a> Expander<'a> {
             cuts: conditions.cuts.clone(),
             apart: conditions.apart(),
             boundary: None,
-            excluded: None,
+            excluded: Excluded::default(),
+            defers_constraints: false,
             cells: Interned::new(source).reduced(),
             codec: Codec::new(rules),
             judge: Judge::new(&conditions, rules.processes),
@@ -103,28 +101,27 @@ impl<'a> Expander<'a> {
     /// visited state, which satisfies them. The caller must pass all other successors to [`Expander::admits`].
     pub fn defer_constraints(&mut self) {
         let is_uncached = self.source.conditions().reads[self.cuts.clone()].contains(&Reads::Everything);
-        self.excluded = (is_uncached && self.quotient.is_none() && self.shuffle.is_none()).then(|| Visited::new(1, 0));
+        self.defers_constraints = is_uncached && self.quotient.is_none() && self.shuffle.is_none();
     }
 
     pub fn defers_constraints(&self) -> bool {
-        self.excluded.is_some()
+        self.defers_constraints
     }
 
     /// Returns whether a successor satisfies the deferred constraints.
     pub fn admits(&mut self, row: &[Quad]) -> bool {
-        let Some(excluded) = &mut self.excluded else { return true };
+        if !self.defers_constraints {
+            return true;
+        }
         self.row.read(row.iter().copied());
-        if excluded.count() > 0 && excluded.find(&self.row).is_some() {
+        if self.excluded.contains(&self.row) {
             return false;
         }
         self.codec.decode(&self.row, &mut self.next);
         if self.cuts.clone().all(|cut| self.judge.holds(cut, self.source, &self.next).unwrap_or(true)) {
             return true;
         }
-        if excluded.bytes() > EXCLUDED_BYTES {
-            *excluded = Visited::new(1, 0);
-        }
-        excluded.add(&self.row);
+        self.excluded.insert(&self.row);
         if let Some(boundary) = &mut self.boundary {
             boundary.cross(&mut self.judge, self.source, &self.next);
         }
@@ -311,7 +308,10 @@ impl<'a> Expander<'a> {
                     })
                 });
                 if !is_explored {
-                    if let Some(boundary) = &mut self.boundary {
+                    self.row.read(mail.row(mail.len() - 1).iter().copied());
+                    if let Some(boundary) = &mut self.boundary
+                        && self.excluded.insert(&self.row)
+                    {
                         codec.decode(row, next);
                         boundary.cross(judge, self.source, next);
                     }
@@ -350,7 +350,9 @@ impl<'a> Expander<'a> {
             let changed = self.perform(enabled);
             quiescent &= !(changed && enabled.duty == Duty::Due);
             if changed && !self.defers_constraints() && !self.next_is_explored() {
-                if let Some(boundary) = &mut self.boundary {
+                if let Some(boundary) = &mut self.boundary
+                    && self.excluded.insert(&self.row)
+                {
                     boundary.cross(&mut self.judge, self.source, &self.next);
                 }
                 note(&enabled.step, Fate::LeftOut);
