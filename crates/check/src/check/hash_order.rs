@@ -1,7 +1,7 @@
 //! Detects the hash maps that user code creates or stores. Their iteration order depends on a random seed.
 
+use std::fmt::{self, Write};
 use std::hash::{BuildHasher, Hash, Hasher, RandomState};
-use std::io::Write;
 
 /// Returns the result of `compute`, and whether it has created one of the standard library's hash maps or sets.
 pub(super) fn creates_hasher<T>(compute: impl FnOnce() -> T) -> (T, bool) {
@@ -13,11 +13,19 @@ pub(super) fn creates_hasher<T>(compute: impl FnOnce() -> T) -> (T, bool) {
 /// Returns the key of a new hasher. The standard library adds one for each hasher that a thread creates, and shows the
 /// key only in `Debug` output. If that changes, a test fails, and calls are merely repeated less often.
 fn next_hasher_key() -> Option<u64> {
-    // The key comes first. Formatting stops with an error when the buffer is full, which saves most of its time.
-    let mut start = [0; 72];
-    let _ = write!(&mut start[..], "{:?}", RandomState::new().build_hasher());
-    let shown = str::from_utf8(&start).ok()?;
-    shown.split_once("k0: ")?.1.split_once(',')?.0.parse().ok()
+    let mut key = FirstNumber(None);
+    let _ = write!(key, "{:?}", RandomState::new().build_hasher());
+    key.0
+}
+
+/// Keeps the first number that is written, and then fails, which ends the formatting.
+struct FirstNumber(Option<u64>);
+
+impl Write for FirstNumber {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        self.0 = self.0.or_else(|| text.parse().ok());
+        if self.0.is_some() { Err(fmt::Error) } else { Ok(()) }
+    }
 }
 
 /// Returns whether `value` seems to contain a `HashableHashMap` or `HashableHashSet` with several entries. Those feed
