@@ -1,4 +1,4 @@
-//! Properties of each process and of each message give the results of the equivalent loops, with fewer evaluations.
+//! Properties of each process, message or pair give the results of the equivalent loops, with fewer evaluations.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -94,6 +94,71 @@ fn each_message_is_tested_with_each_state_of_its_sender() {
         );
         assert_eq!(holds, state == Some(&[3]));
     }
+}
+
+#[test]
+fn each_pair_of_parts_is_compared() {
+    #[derive(Clone, Copy, PartialEq)]
+    enum Part {
+        State(Id, Option<&'static [u8]>),
+        Message(Id, u8),
+    }
+    // Each process forwards a token once, so some messages are in flight together and others are not.
+    let relays = || {
+        let relay = |id: usize| {
+            Toy::sending([((id + 1) % 3, 1)]).on_message(move |it, _, message| {
+                it.state.push(message);
+                if message == 1 {
+                    it.send((id + 1) % 3, 2);
+                }
+            })
+        };
+        System::new([0, 1, 2].map(relay)).crash_stop(1).always("p")
+    };
+    let ids = || (0..3).map(Id::from);
+    let states = ids().flat_map(|id| STATES.map(|state| Part::State(id, state)));
+    let parts = Vec::from_iter(states.chain(ids().flat_map(|id| [1, 2].map(|message| Part::Message(id, message)))));
+    let is_state =
+        |part, id, process: &_| matches!(part, Part::State(own, state) if own == id && is_in(process, state));
+    let is_message = |part, sent: &EnvelopeOf<Toy>| part == Part::Message(sent.from, sent.message);
+    let mut verdicts = Vec::new();
+    for pair in (0..parts.len()).flat_map(|one| (0..one).map(move |other| [one, other])) {
+        let pair = pair.map(|index| parts[index]);
+        let cached = relays().one_value_per_key(
+            move |id, process| Some(((), pair.iter().position(|part| is_state(*part, id, process))?)),
+            move |sent| Some(((), pair.iter().position(|part| is_message(*part, sent))?)),
+        );
+        let plain = relays().everything(move |view| {
+            !pair.into_iter().all(|part| {
+                view.processes.iter().any(|(id, process)| is_state(part, id, process))
+                    || view.messages.iter().any(|sent| is_message(part, sent))
+            })
+        });
+        let [cached, plain] = [cached, plain].map(|system| check(&system).threads(1).run());
+        assert_eq!(cached.property("p").steps, plain.property("p").steps);
+        assert_eq!(cached.property("p").verdict, plain.property("p").verdict);
+        verdicts.push(plain.property("p").verdict);
+    }
+    assert!(verdicts.contains(&Verdict::Verified) && verdicts.contains(&Verdict::Violated));
+}
+
+#[test]
+fn equal_values_and_distinct_keys_do_not_conflict() {
+    let system = ring().always("p").one_value_per_key(|id, _| Some((id, id)), |sent| Some((sent.from, sent.from)));
+    check(&system).verified();
+}
+
+#[test]
+fn an_excluded_state_is_evaluated_once() {
+    let calls = Arc::new(AtomicUsize::new(0));
+    let counter = calls.clone();
+    let system = ring().explore_while("one delivery").history(|count| *count < 2).always("p").everything(move |view| {
+        counter.fetch_add(usize::from(*view.history == 2), Relaxed);
+        true
+    });
+    check(&system).threads(1).run();
+    // 30 steps lead to 18 states: 3 * 2 with both deliveries at one process, and 3 * 4 with one at each of two.
+    assert_eq!(calls.load(Relaxed), 18);
 }
 
 #[test]

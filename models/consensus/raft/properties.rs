@@ -17,9 +17,9 @@ use synod::system::{EnvelopeOf, Process, Processes, System, View, processes};
 pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
     let system = system
         .always("election safety")
-        .everything(has_one_leader_per_term)
+        .one_value_per_key(current_leadership, sent_leadership)
         .always("one vote per term")
-        .everything(has_one_vote_per_term)
+        .one_value_per_key(stored_vote, sent_vote)
         .always("leader append-only")
         .each_message(leaders_append_only)
         .always("log matching")
@@ -56,54 +56,31 @@ fn of_what_is_committed() -> [Named; 3] {
     ]
 }
 
-/// Returns `true` if no key has two different values. Every state is checked, usually without optimization, so these
-/// properties use plain loops.
-fn is_function<K: PartialEq>(mut pairs: &[(K, Id)]) -> bool {
-    while let [(key, value), rest @ ..] = pairs {
-        let mut others = rest;
-        while let [(other_key, other_value), rest @ ..] = others {
-            if *other_key == *key && *other_value != *value {
-                return false;
-            }
-            others = rest;
-        }
-        pairs = rest;
-    }
-    true
+fn current_leadership(id: Id, process: &Process<Server>) -> Option<(u64, Id)> {
+    let state = process.state()?;
+    state.is_leader().then_some((state.term(), id))
 }
 
-/// A server counts as the leader of a term if it leads that term, or has sent entries in it.
-fn has_one_leader_per_term<H>(view: View<'_, Server, H>) -> bool {
-    let mut leaders = Vec::with_capacity(16);
-    for (id, state) in view.processes.states() {
-        if state.is_leader() {
-            leaders.push((state.term(), id));
-        }
-    }
-    for sent in view.messages.iter() {
-        if let Body::AppendEntries { .. } = sent.message.body {
-            leaders.push((sent.message.term, sent.from));
-        }
-    }
-    is_function(&leaders)
+/// A server that has sent entries in a term counts as its leader.
+fn sent_leadership(sent: &EnvelopeOf<Server>) -> Option<(u64, Id)> {
+    matches!(sent.message.body, Body::AppendEntries { .. }).then_some((sent.message.term, sent.from))
 }
 
-/// Counts both stored votes and votes in messages. A candidate votes for itself.
-fn has_one_vote_per_term<H>(view: View<'_, Server, H>) -> bool {
-    let mut votes = Vec::with_capacity(16);
-    for (id, durable) in view.processes.stored() {
-        if let Some(candidate) = durable.ballot.vote {
-            votes.push(((id, durable.ballot.term), candidate));
-        }
+/// A voter and a term, and the candidate.
+type Vote = ((Id, u64), Id);
+
+fn stored_vote(id: Id, process: &Process<Server>) -> Option<Vote> {
+    let ballot = process.storage.as_ref()?.ballot;
+    Some(((id, ballot.term), ballot.vote?))
+}
+
+/// A candidate votes for itself.
+fn sent_vote(sent: &EnvelopeOf<Server>) -> Option<Vote> {
+    match sent.message.body {
+        Body::VoteGranted => Some(((sent.from, sent.message.term), sent.to)),
+        Body::RequestVote { .. } => Some(((sent.from, sent.message.term), sent.from)),
+        _ => None,
     }
-    for sent in view.messages.iter() {
-        match sent.message.body {
-            Body::VoteGranted => votes.push(((sent.from, sent.message.term), sent.to)),
-            Body::RequestVote { .. } => votes.push(((sent.from, sent.message.term), sent.from)),
-            _ => {}
-        }
-    }
-    is_function(&votes)
 }
 
 /// Every entry that a leader has sent in its term is still at the same index of its log, unless a snapshot covers it.

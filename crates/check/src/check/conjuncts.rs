@@ -1,14 +1,17 @@
-//! Caches the conjuncts of a property that holds for each process or for each message.
+//! Caches the conjuncts of a property that holds for each process, each message or each pair of them.
 //!
 //! If a conjunction holds in a state, so does each conjunct. It therefore holds in any other state that has only those
 //! conjuncts. A system has far fewer distinct processes and messages than states, so few states need an evaluation.
 
-use super::memo::Memo;
+use super::memo::{Memo, Pairs};
 use super::source::Numbers;
 use crate::system::Each;
 
 /// The cache starts anew beyond this many conjuncts, which take 4 MiB.
 const CONJUNCTS_MAX: usize = 250_000;
+
+/// Pairs are cached for this many words of messages, so a process or a message takes at most 128 bytes.
+const MESSAGE_WORDS: usize = 16;
 
 /// The conjuncts of one property that are known to hold.
 pub(super) struct Conjuncts {
@@ -17,11 +20,13 @@ pub(super) struct Conjuncts {
     known: Option<Memo<()>>,
     /// The sender and the receiver of each message, by its number.
     ends: Vec<(u8, u8)>,
+    /// The pairs that contain a message and are known to hold: first of two messages, then those of each process.
+    with_messages: Vec<Pairs>,
 }
 
 impl Conjuncts {
     pub fn new(each: Each) -> Self {
-        Conjuncts { each, known: None, ends: Vec::new() }
+        Conjuncts { each, known: None, ends: Vec::new(), with_messages: Vec::new() }
     }
 
     /// Returns whether the property holds in `state`. Calls `evaluate` unless all conjuncts are known to hold.
@@ -31,40 +36,75 @@ impl Conjuncts {
         update_ends: impl FnOnce(&mut Vec<(u8, u8)>),
         evaluate: impl FnOnce() -> Result<bool, String>,
     ) -> Result<bool, String> {
-        let count = match self.each {
+        let processes = (0..).zip(state.processes.iter().copied());
+        match self.each {
+            Each::Process => cached(&mut self.known, processes, true, evaluate),
             // A key has 24 bits for the history, and 8 for the ID.
-            Each::ProcessWithHistory if state.history >= 1 << 24 => return evaluate(),
-            Each::Process | Each::ProcessWithHistory => state.processes.len(),
+            Each::ProcessWithHistory if state.history >= 1 << 24 => evaluate(),
+            Each::ProcessWithHistory => {
+                let keys = processes.map(|(id, process)| (state.history << 8 | id, process));
+                cached(&mut self.known, keys, true, evaluate)
+            }
             Each::Message => {
                 if state.network.iter().any(|message| *message as usize >= self.ends.len()) {
                     update_ends(&mut self.ends);
                 }
-                state.network.len()
+                let sender = |message: u32| state.processes[usize::from(self.ends[message as usize].0)];
+                cached(
+                    &mut self.known,
+                    state.network.iter().map(|message| (*message, sender(*message))),
+                    true,
+                    evaluate,
+                )
             }
-        };
-        let keys = (0..count).map(|index| {
-            let (part, process) = match self.each {
-                Each::Process => (index as u32, index),
-                Each::ProcessWithHistory => (state.history << 8 | index as u32, index),
-                Each::Message => (state.network[index], self.ends[state.network[index] as usize].0.into()),
-            };
-            u64::from(part) << 32 | u64::from(state.processes[process])
-        });
-        if self.known.as_ref().is_some_and(|known| keys.clone().all(|key| known.get(key).is_some())) {
-            return Ok(true);
+            Each::Pair => self.pairs_hold(state, evaluate),
         }
-        if !evaluate()? {
-            return Ok(false);
-        }
-        self.known.take_if(|known| known.len() > CONJUNCTS_MAX);
-        let known = self.known.get_or_insert_with(Memo::new);
-        for key in keys {
-            if known.get(key).is_none() {
-                known.insert(key, ());
-            }
-        }
-        Ok(true)
     }
+
+    fn pairs_hold(&mut self, state: &Numbers, evaluate: impl FnOnce() -> Result<bool, String>) -> Result<bool, String> {
+        let Numbers { processes, network, .. } = state;
+        let words = network.iter().max().map_or(0, |last| *last as usize / 64 + 1);
+        if words > MESSAGE_WORDS || processes.iter().any(|process| *process as usize > CONJUNCTS_MAX) {
+            return evaluate();
+        }
+        let in_flight = &mut [0_u64; MESSAGE_WORDS][..words];
+        network.iter().for_each(|message| in_flight[*message as usize / 64] |= 1 << (message % 64));
+        self.with_messages.resize_with(processes.len() + 1, Pairs::new);
+        let parts = network.iter().map(|message| (0, message)).chain((1..).zip(processes));
+        let knows_messages = parts.clone().all(|(table, part)| self.with_messages[table].has_all(*part, in_flight));
+
+        let key = |id: usize| processes[id] << 8 | id as u32;
+        let keys = (0..processes.len()).flat_map(|one| (0..=one).map(move |other| (key(one), key(other))));
+        let holds = cached(&mut self.known, keys, knows_messages, evaluate)?;
+        if holds && !knows_messages {
+            parts.for_each(|(table, part)| self.with_messages[table].insert_all(*part, in_flight));
+        }
+        Ok(holds)
+    }
+}
+
+/// Calls `evaluate` unless the conjuncts with these keys are `known` and `others_hold`. Records the keys if it is true.
+fn cached(
+    known: &mut Option<Memo<()>>,
+    keys: impl Iterator<Item = (u32, u32)> + Clone,
+    others_hold: bool,
+    evaluate: impl FnOnce() -> Result<bool, String>,
+) -> Result<bool, String> {
+    let keys = keys.map(|(high, low)| u64::from(high) << 32 | u64::from(low));
+    if others_hold && known.as_ref().is_some_and(|known| keys.clone().all(|key| known.get(key).is_some())) {
+        return Ok(true);
+    }
+    if !evaluate()? {
+        return Ok(false);
+    }
+    known.take_if(|known| known.len() > CONJUNCTS_MAX);
+    let known = known.get_or_insert_with(Memo::new);
+    for key in keys {
+        if known.get(key).is_none() {
+            known.insert(key, ());
+        }
+    }
+    Ok(true)
 }
 
 #[cfg(test)]

@@ -82,7 +82,10 @@ impl Pairs {
     }
 
     pub fn insert(&mut self, first: u32, second: u32) {
-        let word = second as usize / 64;
+        *self.word_mut(first, second as usize / 64) |= 1 << (second % 64);
+    }
+
+    fn word_mut(&mut self, first: u32, word: usize) -> &mut u64 {
         if word >= self.words {
             self.widen((word + 1).next_power_of_two());
         }
@@ -90,7 +93,18 @@ impl Pairs {
         if place >= self.bits.len() {
             self.bits.resize((first as usize + 1) * self.words, 0);
         }
-        self.bits[place] |= 1 << (second % 64);
+        &mut self.bits[place]
+    }
+
+    /// Returns whether `first` is paired with all numbers in the bit set `seconds`.
+    #[inline]
+    pub fn has_all(&self, first: u32, seconds: &[u64]) -> bool {
+        seconds.iter().enumerate().all(|(index, bits)| bits & !self.word(first, index) == 0)
+    }
+
+    /// Pairs `first` with all numbers in the bit set `seconds`.
+    pub fn insert_all(&mut self, first: u32, seconds: &[u64]) {
+        seconds.iter().enumerate().for_each(|(index, bits)| *self.word_mut(first, index) |= bits);
     }
 
     fn widen(&mut self, words: usize) {

@@ -117,6 +117,26 @@ impl<A: Module, H: Data> PropertyBuilder<A, H> {
         self.that(predicate)
     }
 
+    /// Sets the condition that no key has two different values, such as two leaders of a term. `of_process` and
+    /// `of_message` return the key and the value, if any, that a process or a message in flight is evidence of.
+    ///
+    /// This is faster than a loop in [`everything`](Self::everything): unless the property has a
+    /// [premise](Self::given), a search skips the states in which every two parts have been compared before. A state
+    /// constraint gains nothing.
+    pub fn one_value_per_key<K: Eq, V: Eq>(
+        self,
+        of_process: impl Fn(Id, &Process<A>) -> Option<(K, V)> + Send + Sync + 'static,
+        of_message: impl Fn(&EnvelopeOf<A>) -> Option<(K, V)> + Send + Sync + 'static,
+    ) -> System<A, H> {
+        let mut predicate = everything(move |view: View<'_, A, H>| {
+            let (mut entries, mut messages) = (Vec::new(), view.messages.iter());
+            view.processes.iter().all(|(id, process)| insert_agreeing(&mut entries, of_process(id, process)))
+                && messages.all(|sent| insert_agreeing(&mut entries, of_message(sent)))
+        });
+        predicate.each = Some(Each::Pair);
+        self.that(predicate)
+    }
+
     /// Sets an existing predicate as the condition.
     ///
     /// # Panics
@@ -133,4 +153,14 @@ impl<A: Module, H: Data> PropertyBuilder<A, H> {
             }
         }
     }
+}
+
+/// Adds an entry if its key is new. Returns `false` if the key has another value.
+fn insert_agreeing<K: Eq, V: Eq>(entries: &mut Vec<(K, V)>, entry: Option<(K, V)>) -> bool {
+    let Some((key, value)) = entry else { return true };
+    if let Some((_, known)) = entries.iter().find(|(known, _)| *known == key) {
+        return *known == value;
+    }
+    entries.push((key, value));
+    true
 }

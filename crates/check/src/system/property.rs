@@ -87,6 +87,8 @@ pub(crate) enum Each {
     ProcessWithHistory,
     /// A message in flight and its sender.
     Message,
+    /// Two parts, which may be the same. Each is a process with its ID, or a message in flight.
+    Pair,
 }
 
 /// A condition on states, together with what it reads; see [`history`], [`processes`], [`messages`], [`everything`].
