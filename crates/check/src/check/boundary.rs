@@ -7,7 +7,7 @@ use super::conditions::Conditions;
 use super::hash::{Mix, Set};
 use super::judge::Judge;
 use super::rows::Row;
-use super::source::{Numbers, Source};
+use super::source::Numbers;
 use super::visited::Visited;
 use crate::system::{Kind, counted};
 use std::collections::BTreeSet;
@@ -16,8 +16,9 @@ use std::hash::{BuildHasher, BuildHasherDefault};
 /// Counting stops here, which bounds each thread's memory to a few megabytes.
 const COUNTED_MAX: usize = 100_000;
 
-/// A thread forgets the excluded states that it has seen once they take this many bytes.
-const EXCLUDED_BYTES: usize = 32 << 20;
+/// A thread forgets the excluded states that it has seen once they take this many bytes. A set that outgrows the CPU
+/// cache costs more than the evaluations that it saves.
+const EXCLUDED_BYTES: usize = 512 << 10;
 
 const EXCLUDED: &str = "excluding ";
 const VIOLATING: &str = ", with violations of ";
@@ -55,11 +56,11 @@ impl Boundary {
     }
 
     /// Records a step to a state that a constraint excludes. A property may panic in such a state.
-    pub fn cross(&mut self, judge: &mut Judge, source: &dyn Source, outside: &Numbers) {
+    pub fn cross(&mut self, judge: &mut Judge<'_>, outside: &Numbers) {
         if self.states.len() < COUNTED_MAX {
             self.states.insert(BuildHasherDefault::<Mix>::default().hash_one(outside));
         }
-        self.broken.extend(self.holding.extract_if(.., |index| judge.holds(*index, source, outside) == Ok(false)));
+        self.broken.extend(self.holding.extract_if(.., |index| judge.holds(*index, outside) == Ok(false)));
     }
 }
 

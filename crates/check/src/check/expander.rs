@@ -44,7 +44,7 @@ pub(super) struct Expander<'a> {
     defers_constraints: bool,
     pub cells: Interned<'a>,
     pub codec: Codec,
-    judge: Judge,
+    judge: Judge<'a>,
     quotient: Option<Quotient<'a>>,
     /// The current state, if it is decoded.
     pub state: Numbers,
@@ -76,7 +76,7 @@ impl<'a> Expander<'a> {
             defers_constraints: false,
             cells: Interned::new(source).reduced(),
             codec: Codec::new(rules),
-            judge: Judge::new(&conditions, rules.processes),
+            judge: Judge::new(source, &conditions),
             quotient: Quotient::new(source),
             state: Numbers::blank(),
             is_decoded: false,
@@ -118,12 +118,12 @@ impl<'a> Expander<'a> {
             return false;
         }
         self.codec.decode(&self.row, &mut self.next);
-        if self.cuts.clone().all(|cut| self.judge.holds(cut, self.source, &self.next).unwrap_or(true)) {
+        if self.cuts.clone().all(|cut| self.judge.holds(cut, &self.next).unwrap_or(true)) {
             return true;
         }
         self.excluded.insert(&self.row);
         if let Some(boundary) = &mut self.boundary {
-            boundary.cross(&mut self.judge, self.source, &self.next);
+            boundary.cross(&mut self.judge, &self.next);
         }
         false
     }
@@ -204,14 +204,14 @@ impl<'a> Expander<'a> {
             return Ok(verdict);
         }
         self.decode();
-        self.judge.holds(index, self.source, &self.state)
+        self.judge.holds(index, &self.state)
     }
 
     /// Returns whether the next state satisfies all state constraints. A constraint that panics excludes nothing: its
     /// panic is found when the state is checked.
     pub fn next_is_explored(&mut self) -> bool {
         self.cuts.clone().all(|cut| {
-            let holds = self.judge.holds(cut, self.source, &self.next);
+            let holds = self.judge.holds(cut, &self.next);
             holds.unwrap_or(true)
         })
     }
@@ -304,7 +304,7 @@ impl<'a> Expander<'a> {
                 let is_explored = self.cuts.clone().all(|cut| {
                     judge.recalls(cut, &row[..processes], row[processes]).unwrap_or_else(|| {
                         codec.decode(row, next);
-                        judge.holds(cut, self.source, next).unwrap_or(true)
+                        judge.holds(cut, next).unwrap_or(true)
                     })
                 });
                 if !is_explored {
@@ -313,7 +313,7 @@ impl<'a> Expander<'a> {
                         && self.excluded.insert(&self.row)
                     {
                         codec.decode(row, next);
-                        boundary.cross(judge, self.source, next);
+                        boundary.cross(judge, next);
                     }
                     mail.pop();
                     fate = Fate::LeftOut;
@@ -353,7 +353,7 @@ impl<'a> Expander<'a> {
                 if let Some(boundary) = &mut self.boundary
                     && self.excluded.insert(&self.row)
                 {
-                    boundary.cross(&mut self.judge, self.source, &self.next);
+                    boundary.cross(&mut self.judge, &self.next);
                 }
                 note(&enabled.step, Fate::LeftOut);
                 continue;

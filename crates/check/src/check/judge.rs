@@ -3,7 +3,7 @@
 use super::conditions::Conditions;
 use super::conjuncts::Conjuncts;
 use super::rows::Row;
-use super::source::{Copies, Numbers, Source};
+use super::source::{Evaluator, Numbers, Source};
 use super::state::write_all;
 use super::validate::Validator;
 use super::verdicts::Verdicts;
@@ -11,13 +11,14 @@ use super::visited::Visited;
 use crate::system::Reads;
 
 /// Evaluates one condition, and caches each verdict by the parts of the state that the condition reads.
-pub(super) struct Judge {
+pub(super) struct Judge<'a> {
     memories: Vec<Memory>,
     /// The verdicts of the conditions that read the processes.
     by_processes: Verdicts,
     /// For each condition that is a conjunction, the conjuncts that hold.
     conjuncts: Vec<Option<Conjuncts>>,
-    copies: Copies,
+    source: &'a dyn Source,
+    evaluator: Evaluator<'a>,
 }
 
 struct Memory {
@@ -33,8 +34,9 @@ struct Memory {
     row: Row,
 }
 
-impl Judge {
-    pub fn new(conditions: &Conditions, processes: usize) -> Self {
+impl<'a> Judge<'a> {
+    pub fn new(source: &'a dyn Source, conditions: &Conditions) -> Self {
+        let processes = source.rules().processes;
         let memory = |(index, reads): (usize, &Reads)| Memory {
             reads: *reads,
             validator: Validator::new(conditions, index, processes),
@@ -51,7 +53,8 @@ impl Judge {
             memories: conditions.reads.iter().enumerate().map(memory).collect(),
             by_processes: Verdicts::new(processes, conditions.reads.len()),
             conjuncts,
-            copies: Copies::default(),
+            source,
+            evaluator: source.evaluator(),
         }
     }
 
@@ -73,14 +76,14 @@ impl Judge {
     /// # Errors
     ///
     /// The message of the condition's panic.
-    pub fn holds(&mut self, condition: usize, source: &dyn Source, state: &Numbers) -> Result<bool, String> {
+    pub fn holds(&mut self, condition: usize, state: &Numbers) -> Result<bool, String> {
         let memory = &mut self.memories[condition];
         let (reads, mut remembered) = (memory.reads, true);
         let mut judge = || {
             remembered = false;
-            let mut evaluate = || source.holds_among(condition, reads, state, &mut self.copies);
+            let mut evaluate = || (self.evaluator)(condition, reads, state);
             match &mut self.conjuncts[condition] {
-                Some(conjuncts) => conjuncts.hold(state, |ends| source.ends(ends), evaluate),
+                Some(conjuncts) => conjuncts.hold(state, |ends| self.source.ends(ends), evaluate),
                 None => evaluate(),
             }
         };
@@ -94,7 +97,7 @@ impl Judge {
             Reads::Everything => return judge(),
         }?;
         if remembered && let Some(validator) = &mut memory.validator {
-            validator.test(state, verdict, || source.holds(condition, state));
+            validator.test(state, verdict, || (self.evaluator)(condition, Reads::Everything, state));
         }
         Ok(verdict)
     }

@@ -9,7 +9,7 @@ use super::determinism::Calls;
 use super::ledger::{Fact, Ledger};
 use super::pool::Pool;
 use super::refused::{refuse, unless_panics};
-use super::source::{Copies, Drops, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
+use super::source::{Drops, Evaluator, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
 use super::trace;
 use crate::system::{
     Behaviour, Cause, Chosen, Content, DeadMessages, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local,
@@ -62,11 +62,6 @@ impl Pools {
             Local::Random(key, ()) => Local::Random(key, ()),
             Local::Recover => Local::Recover,
         }
-    }
-
-    /// Evaluates a condition, given the processes, messages and histories by number.
-    fn evaluate(&self, condition: usize, seen: Seen<'_>) -> Result<bool, String> {
-        self.unaffected(condition, || caught(|| self.system.holds(condition, seen)))
     }
 
     /// Returns a state in values.
@@ -194,41 +189,26 @@ impl Source for Pools {
         conditions
     }
 
-    fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String> {
-        let (processes, envelopes, histories) = (self.processes.read(), self.envelopes.read(), self.histories.read());
-        let seen = Seen {
-            processes: Chosen::Erased(&processes.values, &state.processes),
-            messages: Chosen::Erased(&envelopes.values, &state.network),
-            history: &*histories.values[state.history as usize],
-            spent: &state.spent,
-        };
-        self.evaluate(condition, seen)
-    }
-
-    fn holds_among(
-        &self,
-        condition: usize,
-        reads: Reads,
-        state: &Numbers,
-        copies: &mut Copies,
-    ) -> Result<bool, String> {
-        let Copies { processes, envelopes, histories } = copies;
-        let (read_processes, read_messages): (&[u32], &[u32]) = match reads {
-            Reads::History => (&[], &[]),
-            Reads::Processes => (&state.processes, &[]),
-            Reads::Messages => (&[], &state.network),
-            Reads::Everything => (&state.processes, &state.network),
-        };
-        self.processes.copy_up_to(read_processes, processes, Content::any);
-        self.envelopes.copy_up_to(read_messages, envelopes, Content::any);
-        self.histories.copy_up_to(&[state.history], histories, |history| history);
-        let seen = Seen {
-            processes: Chosen::Typed(processes, read_processes),
-            messages: Chosen::Typed(envelopes, read_messages),
-            history: &*histories[state.history as usize],
-            spent: &state.spent,
-        };
-        self.evaluate(condition, seen)
+    fn evaluator(&self) -> Evaluator<'_> {
+        let (mut processes, mut envelopes, mut histories) = (Vec::new(), Vec::new(), Vec::new());
+        Box::new(move |condition, reads, state| {
+            let (read_processes, read_messages): (&[u32], &[u32]) = match reads {
+                Reads::History => (&[], &[]),
+                Reads::Processes => (&state.processes, &[]),
+                Reads::Messages => (&[], &state.network),
+                Reads::Everything => (&state.processes, &state.network),
+            };
+            self.processes.copy_up_to(read_processes, &mut processes, Content::any);
+            self.envelopes.copy_up_to(read_messages, &mut envelopes, Content::any);
+            self.histories.copy_up_to(&[state.history], &mut histories, |history| history);
+            let seen = Seen {
+                processes: Chosen::Typed(&processes, read_processes),
+                messages: Chosen::Typed(&envelopes, read_messages),
+                history: &*histories[state.history as usize],
+                spent: &state.spent,
+            };
+            self.unaffected(condition, || caught(|| self.system.holds(condition, seen)))
+        })
     }
 
     fn choice(&self, step: &NumberedStep) -> Option<u32> {

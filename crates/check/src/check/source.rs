@@ -12,9 +12,7 @@ use crate::system::{
     self, Cause, EnvelopeInWords, Global, Kind, LocalInWords, Mark, Outcome, Reads, Rules, Sort, Standing, Step, Tick,
     Timing, Trace,
 };
-use std::any::Any;
 use std::cmp::Ordering;
-use std::sync::Arc;
 
 /// A step whose values are interned IDs.
 pub(super) type NumberedStep = Step<u32, u32>;
@@ -25,14 +23,8 @@ pub(super) const NOTHING_SEEN: u32 = 0;
 /// A state whose values are interned IDs.
 pub(super) type Numbers = Global<u32, u32, u32>;
 
-/// One thread's pointers to the processes, messages and histories, by number. Even a read lock on the shared pools
-/// would move a cache line between the cores for each state.
-#[derive(Default)]
-pub(super) struct Copies {
-    pub processes: Vec<Arc<dyn Any + Send + Sync>>,
-    pub envelopes: Vec<Arc<dyn Any + Send + Sync>>,
-    pub histories: Vec<Arc<dyn system::Content>>,
-}
+/// Evaluates the condition with this index, which reads this part of a state. An error is the message of its panic.
+pub(super) type Evaluator<'a> = Box<dyn FnMut(usize, Reads, &Numbers) -> Result<bool, String> + Send + 'a>;
 
 /// A fair action that a step takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -77,21 +69,12 @@ pub(super) trait Source: Sync {
     fn lies(&self, id: usize, history: u32) -> Vec<u32>;
     /// Returns the conditions to evaluate.
     fn conditions(&self) -> Conditions;
-    /// Returns whether a state satisfies the condition with this index.
-    ///
-    /// # Errors
-    ///
-    /// The message of the condition's panic.
-    fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String>;
-    /// Like [`Source::holds`], but may keep values in the calling thread's `copies`, to avoid locks.
-    fn holds_among(
-        &self,
-        condition: usize,
-        _reads: Reads,
-        state: &Numbers,
-        _copies: &mut Copies,
-    ) -> Result<bool, String> {
-        self.holds(condition, state)
+    /// Returns an evaluator for one thread. It keeps its own copies of values, because even a read lock on the shared
+    /// pools would move a cache line between the cores for each state.
+    fn evaluator(&self) -> Evaluator<'_>;
+    /// Evaluates one condition in one state, with a new [`Evaluator`].
+    fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String> {
+        self.evaluator()(condition, Reads::Everything, state)
     }
     /// Returns the number of the random choice that is made in a step, if one is. Asked where a probability is claimed,
     /// which no model of stateright does.

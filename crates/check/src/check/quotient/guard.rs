@@ -49,12 +49,11 @@ impl Difference {
 pub(in crate::check) struct Ground<'g, 's> {
     pub rules: &'s Rules,
     pub cells: &'g mut Interned<'s>,
-    pub judge: &'g mut Judge,
+    pub judge: &'g mut Judge<'s>,
 }
 
 /// The guard of one thread.
-pub(super) struct Guard<'a> {
-    source: &'a dyn Source,
+pub(super) struct Guard {
     conditions: Conditions,
     random: Random,
     /// All permutations, where there are few; computed when they are first needed.
@@ -67,10 +66,9 @@ pub(super) struct Guard<'a> {
     futures: Map<Numbers, Futures>,
 }
 
-impl<'a> Guard<'a> {
-    pub fn new(source: &'a dyn Source) -> Self {
+impl Guard {
+    pub fn new(source: &dyn Source) -> Self {
         Guard {
-            source,
             conditions: source.conditions(),
             random: Random::new(0),
             all: Vec::new(),
@@ -165,7 +163,7 @@ impl<'a> Guard<'a> {
         let verdict = |index| {
             // A `finally` says nothing of states that are not quiescent, and may panic in them.
             let applies = quiescent || self.conditions.properties.get(index) != Some(&Kind::Finally);
-            applies.then(|| ground.judge.holds(index, self.source, state).ok()).flatten()
+            applies.then(|| ground.judge.holds(index, state).ok()).flatten()
         };
         (0..self.conditions.reads.len()).map(verdict).collect()
     }

@@ -45,7 +45,7 @@ pub(super) fn assumption(source: &dyn Source) -> Option<String> {
 pub(super) struct Quotient<'a> {
     source: &'a dyn Source,
     classes: Kinds<'a>,
-    guard: Guard<'a>,
+    guard: Guard,
     equivariance: Equivariance<'a>,
     auditor: Option<Auditor<'a>>,
 }

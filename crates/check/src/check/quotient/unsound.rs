@@ -106,7 +106,7 @@ impl<'a> Search<'a> {
 
     fn witness(&mut self) -> Option<Witness> {
         let (source, conditions) = (self.source, self.source.conditions());
-        let (rules, mut judge) = (source.rules(), Judge::new(&conditions, source.rules().processes));
+        let (rules, mut judge) = (source.rules(), Judge::new(source, &conditions));
         let initial = rules.initial(&mut self.cells);
         let mut seen = Set::from_iter([self.class(&initial)]);
         let (mut open, mut elsewhere) = (VecDeque::from([(0, initial)]), None);
@@ -121,7 +121,7 @@ impl<'a> Search<'a> {
             for enabled in steps {
                 let mut next = state.clone();
                 rules.perform_enabled(&mut self.cells, &mut next, &enabled);
-                if conditions.cuts.clone().any(|cut| judge.holds(cut, source, &next) == Ok(false)) {
+                if conditions.cuts.clone().any(|cut| judge.holds(cut, &next) == Ok(false)) {
                     continue;
                 }
                 for message in self.revived(&state, &next) {

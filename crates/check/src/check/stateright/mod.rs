@@ -59,7 +59,6 @@
 //! state, so every state must be rebuilt to evaluate it. [`Check::reads`] avoids most of that work.
 
 mod cell;
-mod desks;
 mod models;
 mod network;
 mod reads;

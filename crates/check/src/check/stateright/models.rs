@@ -1,14 +1,13 @@
 //! The checker's interface to an [`ActorModel`]: its actors and hooks.
 
 use super::cell::{Cell, CellOf, Life, LocalOf, offers, step};
-use super::desks::Desks;
 use super::network::{last_delivered, messages, rules};
 use super::rebuilt::Rebuilt;
 use super::{History, Shareable};
 use crate::check::conditions::Conditions;
 use crate::check::determinism::Calls;
 use crate::check::pool::Pool;
-use crate::check::source::{NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Source};
+use crate::check::source::{Evaluator, NOTHING_SEEN, NumberedStep, Part, Promise, Source};
 use crate::system::{
     Cause, Kind, Local, LocalInWords, NO_PANIC, Outcome, Reads, Rules, Sort, Standing, Step, Tick, Trace, caught,
     counted, readable,
@@ -55,8 +54,6 @@ pub(super) struct Models<'a, A: Shareable, C, H: History> {
     seen: Pool<Vec<Passage>>,
     /// The senders and receivers of messages that are no actors. Their numbers follow those of the actors.
     strangers: Mutex<Vec<Id>>,
-    /// For each thread, the state that it has rebuilt last.
-    rebuilt: Desks<Rebuilt<A, H>>,
     calls: Calls,
 }
 
@@ -75,7 +72,6 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
             locals: Pool::new(),
             seen: Pool::new(),
             strangers: Mutex::default(),
-            rebuilt: Desks::new(),
             calls: Calls::default(),
         };
         let nothing = models.seen.number(Vec::new());
@@ -270,11 +266,13 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
         }
     }
 
-    fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String> {
-        let mut mine = self.rebuilt.mine();
-        let rebuilt = mine.get_or_insert_with(|| Rebuilt::new(self));
-        rebuilt.show(self, state)?;
-        caught(|| self.judge(condition, rebuilt))
+    fn evaluator(&self) -> Evaluator<'_> {
+        let mut rebuilt = None;
+        Box::new(move |condition, _, state| {
+            let rebuilt = rebuilt.get_or_insert_with(|| Rebuilt::new(self));
+            rebuilt.show(self, state)?;
+            caught(|| self.judge(condition, rebuilt))
+        })
     }
 
     /// All steps are one action, because the only fairness assumed is that a run goes on while it can.
