@@ -8,8 +8,8 @@
 mod measure;
 
 use measure::{Cost, RUNS, median, run};
-use synod::check::Verdict;
-use synod_stateright::{Explorer, Found, examples, explore, two_phase_commit};
+use synod::check::{Verdict, check};
+use synod_stateright::{Explorer, Found, election, examples, explore, explore_actors, two_phase_commit};
 
 /// The recorded result of a stateright run that takes minutes.
 struct Recorded {
@@ -30,7 +30,7 @@ struct Row {
     conflated: bool,
 }
 
-const ROWS: [Row; 5] = [
+const ROWS: [Row; 7] = [
     Row {
         name: "Paxos, 3 servers, 3 clients",
         stateright: "paxos bfs",
@@ -51,6 +51,22 @@ const ROWS: [Row; 5] = [
         name: "two-phase commit, 8 managers",
         stateright: "2pc-8 bfs",
         engine: &["2pc-8 check_model", "2pc-8 plain", "2pc-8 plain two-threads"],
+        quick: true,
+        recorded: None,
+        conflated: false,
+    },
+    Row {
+        name: "election, unordered, 3 terms",
+        stateright: "election bfs",
+        engine: &["election plain"],
+        quick: true,
+        recorded: None,
+        conflated: false,
+    },
+    Row {
+        name: "election, ordered, 3 terms",
+        stateright: "election-ordered bfs",
+        engine: &["election-ordered plain"],
         quick: true,
         recorded: None,
         conflated: false,
@@ -89,11 +105,25 @@ fn main() {
         return measure::measured(|| counts(words));
     }
     let is_said = |flag| arguments.iter().any(|argument| argument == flag);
+    if is_said("--growth") {
+        return growth();
+    }
     let quick = is_said("--quick");
     println!("| example | checker | states | generated | CPU s | wall s | B/state | speedup |");
     println!("| --- | --- | --- | --- | --- | --- | --- | --- |");
     for row in ROWS.iter().filter(|row| row.quick || !quick) {
         compare(row, quick, is_said("--anew"));
+    }
+}
+
+/// Stops the search of one large system at three sizes. Later states have more steps, so the time per step is shown too.
+fn growth() {
+    println!("| states | CPU s | ns per state | ns per step | bytes per state |");
+    println!("| --- | --- | --- | --- | --- |");
+    for states in ["1000000", "10000000", "100000000"] {
+        let Cost { unique, generated, seconds, bytes, .. } = run(&["--explore", "growth", states]);
+        let [per_state, per_step] = [unique, generated].map(|count| seconds * 1e9 / count);
+        println!("| {} | {seconds:.1} | {per_state:.0} | {per_step:.0} | {:.0} |", grouped(unique), bytes / unique);
     }
 }
 
@@ -160,11 +190,17 @@ fn counts(words: &[String]) -> (u64, u64) {
         "2pc-8" if is_said("check_model") => examples::two_phase_commit::check_model(8),
         "2pc-8" => two_phase(8, explorer),
         "2pc-9" => two_phase(9, explorer),
+        "election" => explore_actors(election::model(3, false), explorer),
+        "election-ordered" => explore_actors(election::model(3, true), explorer),
+        "growth" => {
+            let states = words[1].parse().expect("a number of states");
+            check(&two_phase_commit::system(11)).threads(1).max_states(states).run().into()
+        }
         unknown => panic!("there is no system {unknown}"),
     };
     if let Some(report) = found.report {
         // Raft's terms are unbounded, so its search is never complete.
-        let expected = if words[0] == "raft" { Verdict::Incomplete } else { Verdict::Verified };
+        let expected = if is_said("raft") || is_said("growth") { Verdict::Incomplete } else { Verdict::Verified };
         assert_eq!(report.verdict, expected, "{report}");
     }
     (found.unique, found.generated)

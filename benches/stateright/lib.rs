@@ -5,6 +5,7 @@
 //! cargo bench -p synod-stateright                 the table: processor time, memory and counts of whole explorations
 //! cargo bench -p synod-stateright -- --quick      the smaller examples on one thread, as in the docs
 //! cargo bench -p synod-stateright -- --anew       also reruns the slow baselines, which are otherwise recorded
+//! cargo bench -p synod-stateright -- --growth     the cost per state at 1, 10 and 100 million states
 //! cargo test -p synod-stateright --test counts    the counts: equal to stateright's, and to the recorded ones
 //! ```
 
@@ -19,6 +20,7 @@ pub mod examples {
     include!(concat!(env!("OUT_DIR"), "/examples.rs"));
 }
 
+pub mod election;
 pub mod two_phase_commit;
 
 /// A model checker and its settings.
@@ -54,7 +56,7 @@ impl From<Report> for Found {
     }
 }
 
-/// Explores one of the register examples, which all have the same two properties.
+/// Explores a model. The declarations fit the register examples, which all have the same two properties.
 pub fn explore_actors<A, C, H>(model: ActorModel<A, C, H>, explorer: Explorer) -> Found
 where
     A: Shareable + 'static,

@@ -1,7 +1,7 @@
 //! Checks that both sides do the same work: their counts equal each other and the known values.
 
 use synod::check::Verdict;
-use synod_stateright::{Explorer, Found, examples, explore, two_phase_commit};
+use synod_stateright::{Explorer, Found, election, examples, explore, explore_actors, two_phase_commit};
 
 const ENGINE: [Explorer; 4] = [
     Explorer::Engine { declared: true, threads: 1 },
@@ -38,6 +38,15 @@ fn a_linearizable_register_with_two_servers_and_two_clients() {
 fn a_single_copy_register_with_one_server() {
     agreed(93, None, |explorer| examples::single_copy_register::explore(2, 1, explorer));
     agreed(4_243, None, |explorer| examples::single_copy_register::explore(3, 1, explorer));
+}
+
+#[test]
+fn an_election_within_a_boundary() {
+    for is_ordered in [false, true] {
+        let [expected, found] = [Explorer::Bfs, ENGINE[3]].map(|it| explore_actors(election::model(1, is_ordered), it));
+        assert_eq!((found.unique, found.generated), (expected.unique, expected.generated));
+        assert_eq!(found.report.unwrap().verdict, Verdict::Verified);
+    }
 }
 
 #[test]
