@@ -110,6 +110,8 @@ fn cached(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::random::Random;
+    use std::collections::BTreeSet;
 
     fn hold(conjuncts: &mut Conjuncts, process: u32, history: u32, evaluation: bool) -> bool {
         let state = Numbers { processes: vec![process], history, ..Numbers::blank() };
@@ -121,6 +123,30 @@ mod tests {
         let (mut conjuncts, last) = (Conjuncts::new(Each::Process), CONJUNCTS_MAX as u32 + 1);
         assert!((0..=last).all(|process| hold(&mut conjuncts, process, 0, true)));
         assert_eq!([0, last].map(|process| hold(&mut conjuncts, process, 0, false)), [false, true]);
+    }
+
+    #[test]
+    fn a_state_is_evaluated_exactly_if_it_has_a_new_pair_or_exceeds_the_cache() {
+        let (mut random, mut skipped) = (Random::new(1), 0);
+        for _ in 0..50 {
+            let (mut conjuncts, mut known) = (Conjuncts::new(Each::Pair), BTreeSet::new());
+            for _ in 0..200 {
+                let (mut processes, mut network) = ([0, 0, 1, 1, 256], [0, 1, 63, 64, 65, 200, 1023, 1024]);
+                random.shuffle(&mut processes);
+                random.shuffle(&mut network);
+                let (processes, network, holds) = (&processes[..2], &network[..2], network[2] > network[3]);
+                let parts = || (1..).zip(processes.iter().copied()).chain(network.iter().map(|message| (0, *message)));
+                let pairs = BTreeSet::from_iter(parts().flat_map(|one| parts().map(move |other| (one, other))));
+                let state = Numbers { processes: processes.into(), network: network.into(), ..Numbers::blank() };
+                let is_known = pairs.is_subset(&known);
+                assert_eq!(conjuncts.hold(&state, |_| {}, || Ok(holds)), Ok(holds || is_known));
+                skipped += usize::from(is_known && !holds);
+                if holds && !network.contains(&1024) {
+                    known.extend(pairs);
+                }
+            }
+        }
+        assert!(skipped > 0);
     }
 
     #[test]
