@@ -116,7 +116,7 @@ fn main() {
     }
 }
 
-/// Stops the search of one large system at three sizes. Later states have more steps, so the time per step is shown too.
+/// Stops the search of one large system at three sizes. Later states have more steps, so steps are timed too.
 fn growth() {
     println!("| states | CPU s | ns per state | ns per step | bytes per state |");
     println!("| --- | --- | --- | --- | --- |");
