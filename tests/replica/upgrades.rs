@@ -3,6 +3,7 @@
 use crate::cluster::{Cluster, free_address, simulated};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use std::marker::PhantomData;
 use std::time::Duration;
 use synod::runtime::Encoding;
@@ -207,5 +208,90 @@ async fn a_new_variant_waits_for_all_members_and_can_be_rolled_back_until_then()
         second.shutdown().await.unwrap();
         let (refunded, _second) = tokio::join!(first.propose(Appended::Refund(1)), open::<Appended>(options(1)));
         assert_eq!(refunded.unwrap(), 6);
+    }
+}
+
+/// Declares two releases of a command type, with a command that both can decode and one that only the second can.
+macro_rules! hidden_changes {
+    ($($test:ident { old { $($old:item)* } new { $($new:item)* } $common:tt $changed:tt })*) => {$(
+        #[tokio::test(start_paused = true)]
+        async fn $test() {
+            mod old {
+                $(#[derive(serde::Serialize, serde::Deserialize)] $old)*
+                impl From<Command> for i64 { fn from(_: Command) -> i64 { 1 } }
+            }
+            mod new {
+                $(#[derive(serde::Serialize, serde::Deserialize)] $new)*
+                impl From<Command> for i64 { fn from(_: Command) -> i64 { 1 } }
+            }
+            refused_until_all_can_decode::<old::Command, new::Command>(json!($common), json!($changed)).await;
+        }
+    )*};
+}
+
+hidden_changes! {
+    a_new_field_in_a_tagged_variant_stops_no_replica {
+        old { #[serde(tag = "type")] pub enum Command { Pay { amount: i64 } } }
+        new {
+            #[serde(tag = "type")]
+            pub enum Command { Pay { amount: i64, #[serde(skip_serializing_if = "Option::is_none")] fee: Option<i64> } }
+        }
+        { "type": "Pay", "amount": 5 } { "type": "Pay", "amount": 5, "fee": 1 }
+    }
+    a_new_variant_beside_an_alias_stops_no_replica {
+        old { pub enum Command { #[serde(alias = "Add")] Pay } }
+        new { pub enum Command { #[serde(alias = "Add")] Pay, Refund } }
+        "Pay" "Refund"
+    }
+    a_new_untagged_variant_stops_no_replica {
+        old { #[serde(untagged)] pub enum Command { Amount(i64) } }
+        new { #[serde(untagged)] pub enum Command { Amount(i64), Note(String) } }
+        5 "five"
+    }
+    a_new_variant_in_a_flattened_struct_stops_no_replica {
+        old {
+            pub struct Command { #[serde(flatten)] payment: Payment }
+            struct Payment { method: Method }
+            enum Method { Cash }
+        }
+        new {
+            pub struct Command { #[serde(flatten)] payment: Payment }
+            struct Payment { method: Method }
+            enum Method { Cash, Card }
+        }
+        { "method": "Cash" } { "method": "Card" }
+    }
+}
+
+async fn refused_until_all_can_decode<Old: Data + Into<i64>, New: Data + Into<i64>>(common: Value, changed: Value) {
+    let command = |json: &Value| serde_json::from_value::<New>(json.clone()).unwrap();
+    for engine in [Engine::Raft, Engine::MultiPaxos] {
+        let sandbox = Sandbox::new(3);
+        let options = |id| sandbox.options(id).engine(engine);
+        let old = tokio::try_join!(open::<Old>(options(0)), open(options(1)), open(options(2))).unwrap();
+        let (old, mut new) = (<[_; 3]>::from(old), Vec::new());
+        old[0].propose(serde_json::from_value(common.clone()).unwrap()).await.unwrap();
+        for id in 0..2 {
+            old[id].shutdown().await.unwrap();
+            new.push(open::<New>(options(id)).await.unwrap());
+            let replica = &new[id];
+            let (before, refused, after) = tokio::join!(
+                replica.propose(command(&common)),
+                replica.propose(command(&changed)),
+                replica.propose(command(&common)),
+            );
+            assert_eq!([before.unwrap(), after.unwrap()], [2, 3].map(|balance| balance + 2 * id as i64));
+            assert_invalid(refused, "runs another build: cannot decode");
+            let session = &mut replica.open_session().await.unwrap();
+            assert_invalid(replica.propose_once(session, command(&changed)).await, "runs another build");
+        }
+        assert_eq!(balance(&old[2]).await, 5);
+
+        // The others serve while the last old member is down.
+        old[2].shutdown().await.unwrap();
+        assert_eq!(new[0].propose(command(&common)).await.unwrap(), 6);
+        new.push(open::<New>(options(2)).await.unwrap());
+        assert_eq!(balance(&new[2]).await, 6);
+        assert_eq!(new[0].propose(command(&changed)).await.unwrap(), 7);
     }
 }

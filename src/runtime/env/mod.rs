@@ -15,11 +15,13 @@ pub(super) mod stack;
 pub(super) mod thread;
 
 use simulated::Process;
+use std::fs::File;
 use std::future::poll_fn;
 use std::hash::{BuildHasher, RandomState};
+use std::io::{self, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::{Pin, pin};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{LazyLock, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -76,6 +78,21 @@ pub(super) fn random() -> u64 {
 /// Returns the time since the Unix epoch.
 pub(super) fn unix_time() -> Duration {
     Process::current().map_or_else(|| UNIX_EPOCH.elapsed().unwrap_or_default(), |process| process.world().unix_time())
+}
+
+/// Returns a checksum of the running executable, or a random number if it cannot be read. The first call blocks.
+pub(super) fn executable() -> u32 {
+    fn checksum() -> io::Result<u32> {
+        // A deployment may have replaced the file at the executable's path.
+        let mut file = File::open("/proc/self/exe").or_else(|_| File::open(std::env::current_exe()?))?;
+        let (mut hasher, mut buffer) = (crc32fast::Hasher::new(), vec![0; 1 << 16]);
+        while let length @ 1.. = file.read(&mut buffer)? {
+            hasher.update(&buffer[..length]);
+        }
+        Ok(hasher.finalize())
+    }
+    static CHECKSUM: LazyLock<u32> = LazyLock::new(|| checksum().unwrap_or_else(|_| random() as u32));
+    if Process::current().is_some() { 0 } else { *CHECKSUM }
 }
 
 /// Returns `true` while a simulated process winds down after a crash. It must then leave real files alone.

@@ -15,6 +15,7 @@
 
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
 use super::members::Roster;
+use super::probe::Probe;
 use super::retries::LastCommands;
 use super::stand_in::{Command, Image, Output, Tagged, Updates};
 use super::transfer::Transfer;
@@ -94,6 +95,8 @@ pub(super) enum Note {
     /// A committed roster, from which a replica that has missed the current leader's addition learns its address.
     Roster(Arc<Roster>),
     Transfer(Transfer),
+    /// Only a replica that has announced its build can decode it.
+    Probe(Probe),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

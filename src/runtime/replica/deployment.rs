@@ -1,7 +1,10 @@
 //! Follows the programs of the members, which determine what this replica may write.
 
+use super::probe::Peers;
 use super::program::{ORIGIN, PROGRAM, Program, vouched_origin};
 use super::shared::Shared;
+use crate::quorum::ProcessSet;
+use stateright::actor::Id;
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -16,6 +19,8 @@ pub(super) struct Deployment {
     pub version: watch::Sender<u32>,
     pub new_variants: watch::Sender<BTreeSet<String>>,
     pub is_withdrawing: bool,
+    /// The peers whose programs are known.
+    introduced: ProcessSet,
     grace_end: Option<Instant>,
 }
 
@@ -23,7 +28,7 @@ impl Deployment {
     pub fn new(program: Program, is_withdrawing: bool) -> Self {
         let (version, new_variants) =
             (watch::Sender::new(program.common_version), watch::Sender::new(program.new_variants()));
-        Deployment { program, version, new_variants, is_withdrawing, grace_end: None }
+        Deployment { program, version, new_variants, is_withdrawing, introduced: ProcessSet::new(), grace_end: None }
     }
 
     /// Returns whether calls must wait. It is called only while a leader is known.
@@ -34,6 +39,15 @@ impl Deployment {
         self.is_withdrawing || shared.is_replacing.load(Relaxed) || is_imminent && is_early()
     }
 
+    /// Returns `None` if no member has another build.
+    pub fn peers_to_probe(&self, shared: &Shared) -> Option<Peers> {
+        (!self.program.other_builds.is_empty()).then(|| Peers {
+            configuration: shared.view.borrow().configuration,
+            other_builds: self.program.other_builds.iter().copied().map(Id::from).collect(),
+            connected: shared.reachable().intersection(self.introduced),
+        })
+    }
+
     /// `seen` is a version that has taken effect in the log. Returns the cluster's origin if it has just become known.
     pub fn update(&mut self, shared: &Shared, seen: u32) -> Option<u32> {
         let (members, program) = (&shared.members, &mut self.program);
@@ -42,6 +56,8 @@ impl Deployment {
         if has_changed {
             self.new_variants.send_replace(program.new_variants());
         }
+        has_changed |= program.compare_builds(&ids, &peers);
+        self.introduced = ids.iter().copied().filter(|id| peers.contains_key(id)).map(Id::from).collect();
         let others = || ids.iter().filter(|id| **id != shared.id).map(|id| peers.get(id));
         let mut common = peers.values().map(|peer| peer.common_version).fold(seen, u32::max);
         // Commit 5302dc45 writes a version as soon as all members run it.

@@ -9,11 +9,12 @@ use super::journal::Journal;
 use super::program::{ORIGIN, PROGRAM, Program};
 use super::state_file::Medium;
 use super::{Error, Options};
-use crate::runtime::env::fs;
+use crate::runtime::env::{self, fs};
 use crate::runtime::host::{Members, Site};
 use crate::runtime::store::Disk;
 use crate::runtime::store::disk::{self, Changes};
 use crate::runtime::{Encoding, Store};
+use std::any::type_name;
 
 /// The member record.
 pub(in crate::runtime) const RECORD: &str = "replica.json";
@@ -31,6 +32,7 @@ fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founder
     let hashed = machine.hash_initial_state(&mut checksum);
     hashed.map_err(|error| Error::Invalid(format!("cannot encode the initial state: {error}")))?;
     let formats = options.upgrades.formats(A::format()).map_err(Error::Invalid)?;
+    let build = format!("{} {} {}", env::executable(), type_name::<A>(), options.upgrades.version());
     Ok(Program {
         initial: checksum.finalize(),
         formats,
@@ -40,6 +42,8 @@ fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founder
         has_names: false,
         lacking: Default::default(),
         activates: true,
+        build: Some(crc32fast::hash(build.as_bytes())),
+        other_builds: Default::default(),
         previous: None,
     })
 }

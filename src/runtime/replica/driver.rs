@@ -11,6 +11,7 @@ use super::engine::View;
 use super::format::untag;
 use super::leadership::Transfers;
 use super::options::Limits;
+use super::probe::{Probe, Prober};
 use super::retries::LastCommands;
 use super::shared::{Senders, Shared};
 use super::stand_in::{Command, Output};
@@ -18,7 +19,7 @@ use super::{Engine, Error};
 use crate::consensus::raft::{self, Refusal};
 use crate::consensus::replicated_log::WINDOW;
 use crate::runtime::host::{Reconciler, lock};
-use crate::runtime::{Encoding, Handle, node};
+use crate::runtime::{Encoding, Handle, env, node};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
 use std::future::pending;
@@ -26,7 +27,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc;
-use tokio::time::{MissedTickBehavior, interval, timeout};
+use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
 /// The time after which a refused request is made again.
 const RETRY: Duration = Duration::from_millis(100);
@@ -64,6 +65,7 @@ pub(super) struct Driver<O> {
     /// The replica's own next command, and the number of its last one until the response.
     internal: (Option<Command>, Option<u64>),
     transfers: Transfers,
+    prober: Prober,
     /// Until it is verified, the machine may be ahead of the cluster, and no call is submitted.
     unverified: Option<Unverified>,
     /// The reason to stop, if an indication has given one.
@@ -108,6 +110,7 @@ impl<O: Send + 'static> Driver<O> {
             reconfiguring: None,
             internal: (None, None),
             transfers: Transfers::default(),
+            prober: Prober::new(Instant::now(), env::random()),
             unverified: (readiness.stored > 0).then_some(Unverified { applied: readiness.stored, read: None }),
             failure: None,
         }
@@ -255,6 +258,7 @@ impl<O: Send + 'static> Driver<O> {
     /// Makes the next request, if there is one.
     fn submit(&mut self) -> Option<Submission> {
         let first = self.number;
+        self.probe();
         let request = if self.is_paused {
             return None;
         } else if self.reported.replace(self.readiness) != Some(self.readiness) {
@@ -268,6 +272,49 @@ impl<O: Send + 'static> Driver<O> {
         };
         let node = self.node.clone();
         Some(Box::pin(async move { (first, node.request(request).await) }))
+    }
+
+    /// Lets the members with other builds check the commands in the queue.
+    fn probe(&mut self) {
+        let Some(peers) = self.senders.deployment.peers_to_probe(&self.shared) else { return };
+        let needs_postcard = self.shared.members.encoding() == Encoding::Postcard;
+        loop {
+            self.prober.poll(Instant::now(), peers, |to, probe| self.notes.push_back((to, Note::Probe(probe))));
+            if !self.prober.is_idle() {
+                return;
+            }
+            let (mut commands, mut bytes, mut last_place) = (Vec::new(), 0, None);
+            for (place, Call { action, .. }) in self.queue.range_mut(self.prober.passed + 1..) {
+                bytes += action.weight();
+                if last_place.is_some() && bytes > self.limits.batch() {
+                    break;
+                }
+                last_place = Some(*place);
+                // A command that cannot be converted is refused when it is submitted.
+                if (!needs_postcard || action.convert_to_postcard(&self.shared.upgrades).is_ok())
+                    && let Action::Propose(command) | Action::ProposeOnce { command, .. } = action
+                {
+                    commands.extend(command.tagged().map(|command| (*place, command)));
+                }
+            }
+            let Some(last_place) = last_place else { return };
+            self.prober.begin(commands, last_place);
+        }
+    }
+
+    fn on_probe(&mut self, peer: Id, probe: Probe) {
+        match probe {
+            Probe::Request { round, commands } => {
+                self.notes.push_back((peer, Note::Probe(Probe::respond(round, &commands, &self.shared.upgrades))));
+            }
+            Probe::Response { round, refusals } => {
+                for (place, reason) in self.prober.on_response(peer, round, refusals) {
+                    let Some(call) = self.queue.remove(&place) else { continue };
+                    let peer = usize::from(peer);
+                    call.answer(Err(Error::Invalid(format!("replica {peer} runs another build: {reason}"))));
+                }
+            }
+        }
     }
 
     /// Takes calls from the queue. They stay there while no leader is known, so that a timeout has a definite outcome.
@@ -303,7 +350,9 @@ impl<O: Send + 'static> Driver<O> {
         }
         let window = WINDOW - usize::from(self.internal.1.is_some());
         let needs_postcard = !self.queue.is_empty() && self.shared.members.encoding() == Encoding::Postcard;
-        while let Some(entry) = self.queue.first_entry() {
+        let passed =
+            if self.senders.deployment.program.other_builds.is_empty() { u64::MAX } else { self.prober.passed };
+        while let Some(entry) = self.queue.first_entry().filter(|entry| *entry.key() <= passed) {
             let weight = entry.get().action.weight();
             if bytes > 0 && bytes + weight > self.limits.batch() || self.submitted.len() >= window {
                 break;
@@ -391,6 +440,7 @@ impl<O: Send + 'static> Driver<O> {
                 self.applier.behind(peer, index);
             }
             Indication::Received(peer, Note::Transfer(message)) => self.applier.received(peer, message),
+            Indication::Received(peer, Note::Probe(probe)) => self.on_probe(peer, probe),
             Indication::Received(peer, Note::Roster(roster)) => self.shared.members.hear(peer, roster.view()),
             Indication::Foreign(peer) => self.shared.note(format!(
                 "replica {} was created with another initial state, engine or number of founders, and is ignored; a \

@@ -50,7 +50,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// [`Error::outcome`] reports whether the command was applied.
     ///
-    /// - [`Error::TooLarge`], [`Error::Invalid`]: the command is too large, or cannot be encoded. It is not applied.
+    /// - [`Error::TooLarge`], [`Error::Invalid`]: the command is too large, cannot be encoded, or cannot be decoded
+    ///   by a member that runs another build. It is not applied.
     /// - [`Error::Unavailable`], or the reason why the replica has stopped: the command is not applied.
     /// - [`Error::Unknown`]: the call timed out or the replica stopped after the command was submitted. It is applied
     ///   at most once.

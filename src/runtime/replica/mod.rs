@@ -57,9 +57,9 @@
 //! from the others' stops.
 //!
 //! Commands and snapshots use the cluster's [`Encoding`](super::Encoding). A command that cannot be decoded again is
-//! refused, and such a snapshot fails. A replica stops rather than ignore a field that a newer version of the program
-//! has written. Its log is intact, so a corrected program can take over.
-//! It refuses to open if the types or the initial state have changed; [`Upgrade`] is the way to change them.
+//! refused, and such a snapshot fails. Members that run another build decode each command before it enters the log. A
+//! replica that was down meanwhile stops rather than ignore a field; its log is intact, so an upgraded program can take
+//! over. A replica refuses to open if the types or the initial state have changed; [`Upgrade`] changes them.
 //!
 //! # Lost disks
 //!
@@ -104,6 +104,7 @@ mod memory;
 pub(super) mod observed;
 mod open;
 mod options;
+mod probe;
 mod program;
 mod progress;
 mod proposal;

@@ -44,6 +44,13 @@ pub(super) struct Program {
     /// Whether its release of Synod takes part in [activations](super::versions).
     #[serde(default)]
     pub activates: bool,
+    /// Identifies the executable, the machine's type and the version. Earlier releases of Synod have none, and respond
+    /// to no [probe](super::probe).
+    #[serde(default)]
+    pub build: Option<u32>,
+    /// The members that have another build, or had one when they were last seen.
+    #[serde(default)]
+    pub other_builds: BTreeSet<usize>,
     /// The formats of the previous program, while that may return. The record has them in place of `formats`.
     #[serde(skip)]
     pub previous: Option<BTreeMap<u32, Format>>,
@@ -98,6 +105,17 @@ impl Program {
         self.lacking = peers
             .map(|peer| (peer, recorded.lacking.get(&peer).map_or(appended.clone(), |it| it | &appended)))
             .collect();
+        let is_new = recorded.build != self.build;
+        self.other_builds = if is_new { self.lacking.keys().copied().collect() } else { recorded.other_builds.clone() };
+    }
+
+    /// Updates the `members` with another build, and returns whether they have changed.
+    pub fn compare_builds(&mut self, members: &[usize], peers: &BTreeMap<usize, Program>) -> bool {
+        let is_other = |peer: &Program| peer.build.is_some() && peer.build != self.build;
+        let others =
+            members.iter().copied().filter(|id| peers.get(id).map_or(self.other_builds.contains(id), is_other));
+        let others = others.collect();
+        std::mem::replace(&mut self.other_builds, others) != self.other_builds
     }
 
     /// Updates the variants that the `members` lack, and returns whether they have changed.

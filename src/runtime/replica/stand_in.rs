@@ -56,6 +56,15 @@ impl Command {
     /// The marker at which replicas compare their states. To earlier releases it is an invalid change, without effect.
     pub const COMPARE: Command = Command::Member(u16::MAX as usize, Role::Removed);
 
+    /// Returns the application's command, if this is one.
+    pub fn tagged(&self) -> Option<Tagged> {
+        match self {
+            Command::Plain(bytes) => Some(Tagged::plain(bytes)),
+            Command::Tagged(command) => Some(command.clone()),
+            _ => None,
+        }
+    }
+
     pub fn weight(&self) -> u64 {
         match self {
             Command::Plain(bytes) | Command::Tagged(Tagged { bytes, .. }) => bytes.weight(),
