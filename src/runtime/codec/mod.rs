@@ -14,6 +14,7 @@
 //! | a sequence of `u8` | a typed array of RFC 8746 |
 //! | a value that only postcard can decode, such as one with other names for reading | [`EMBEDDED`], and its postcard |
 
+mod bounded;
 mod census;
 mod de;
 mod defaults;
@@ -25,6 +26,7 @@ mod shape;
 #[cfg(test)]
 mod tests;
 
+pub(super) use bounded::decode_bounded;
 pub(super) use digest::Digest;
 pub(super) use shape::{Format, Shape};
 

@@ -102,6 +102,9 @@ where
 fn decode<W: Serialize + DeserializeOwned>(frame: &[u8], has_received_cbor: &AtomicBool) -> Option<(u64, W)> {
     let Ok(((number, MARK), body)) = postcard::take_from_bytes(frame) else { return frame::decode(frame).ok() };
     has_received_cbor.store(true, Relaxed);
+    if let Some(embedded) = Encoding::Postcard.extract(body) {
+        return Some((number, codec::decode_bounded(embedded).ok()?));
+    }
     let report = |error: &_| tracing::error!("cannot decode a message ({error}); its sender has other types");
     Some((number, codec::decode(body).inspect_err(report).ok()?))
 }

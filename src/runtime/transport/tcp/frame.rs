@@ -6,13 +6,13 @@
 //! the maximum frame size or [`CHUNK`], whichever is larger.
 //!
 //! The memory that a decoded message uses depends on its type. Decoding preallocates at most 1 MiB (serde's limit) for
-//! elements that are announced but absent. However, a sequence of zero-sized elements can be arbitrarily long, and a
-//! recursive type arbitrarily deep. The actors' messages contain neither.
+//! elements that are announced but absent. However, a sequence of zero-sized elements can be arbitrarily long. The
+//! actors' messages contain none.
 
 use super::in_flight::Key;
 use crate::copies;
-use crate::runtime::round_trip;
 use crate::runtime::transport::size_on_wire;
+use crate::runtime::{codec, round_trip};
 use postcard::ser_flavors::Flavor;
 use serde::{Serialize, de::DeserializeOwned};
 use std::error::Error;
@@ -211,12 +211,9 @@ pub(super) fn key(frame: &[u8], start: usize, skipped: Range<usize>) -> Key {
 ///
 /// # Errors
 ///
-/// Returns an error if the payload is malformed or has trailing bytes.
+/// Returns an error if the payload is malformed, is nested too deeply for the stack, or has trailing bytes.
 pub fn decode<W: DeserializeOwned>(frame: &[u8]) -> Result<(u64, W), postcard::Error> {
-    match postcard::take_from_bytes(frame)? {
-        (letter, []) => Ok(letter),
-        _ => Err(postcard::Error::DeserializeBadEncoding),
-    }
+    codec::decode_bounded(frame)
 }
 
 #[cfg(test)]
