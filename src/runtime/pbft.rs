@@ -14,19 +14,27 @@
 //! # }
 //! ```
 
+mod values;
+
 use super::node::Error;
-use super::{Config, Handle, Node};
+use super::{Config, Encoding, Handle, Node};
 use crate::consensus::pbft::{Keys, Machine, Pbft};
 use crate::consensus::replicated_log::{Indication, Request};
 use crate::quorum::Quorums;
 use crate::runtime::node::ConfigError;
 use serde::de::DeserializeOwned;
 use std::path::PathBuf;
+use values::{NamedDigests, Validated};
+
+const ALGORITHM: &str = "pbft with named digests";
 
 /// Starts a process on TCP, with its data in `directory`, which is created at the first start. `config` lists the
 /// addresses of the replicas, followed by those of the other clients.
 ///
 /// A new cluster starts once all replicas have connected. A process that is only a client may lose its directory.
+///
+/// A command that would not be decoded as an equal value, or is nested too deeply, is refused as
+/// [`Unsupported`](crate::consensus::replicated_log::Refusal::Unsupported), and ignored if a peer sends it.
 ///
 /// # Errors
 ///
@@ -77,18 +85,25 @@ where
     K: Keys<Signature: DeserializeOwned>,
 {
     let (replicas, faulty) = (process.quorums().processes(), process.quorums().faulty());
+    let invalid = |key: &str, reason| ConfigError::Invalid { file: None, line: None, key: Some(key.into()), reason };
     if config.addresses.len() < replicas {
         let reason = format!("there are {replicas} replicas, but only {} addresses", config.addresses.len());
-        return Err(ConfigError::Invalid { file: None, line: None, key: Some("addresses".into()), reason }.into());
+        return Err(invalid("addresses", reason).into());
+    }
+    if config.encoding == Some(Encoding::Postcard) {
+        return Err(invalid("encoding", "PBFT supports only CBOR; remove the key".into()).into());
     }
     config.found = config.found.filter(|_| !may_be_empty);
     let label = process.shared_settings();
-    let builder = Node::builder(process.durable()).config(config).cluster_label(label).throttle_peers();
+    let actor = Validated(process.map_keys(NamedDigests).durable());
+    let builder = Node::builder(actor).config(config).cluster_label(label).throttle_peers();
     let builder = if may_be_empty { builder.replaceable() } else { builder };
     // Digests and signatures cover the encoding of these types, so like keys they must never change.
     let storage =
-        builder.open_storage::<(M::Command, M::Output, M::Part), ()>(directory, "pbft", replicas, None, |_| false);
+        builder.open_storage::<(M::Command, M::Output, M::Part), ()>(directory, ALGORITHM, replicas, None, |_| false);
     let (store, members, tcp) = storage.await?;
     members.tolerate_byzantine(faulty);
+    // No peer may make this process write postcard, in which some commands cannot be sent.
+    members.set_first_client(0);
     builder.start_encoded(members, store, tcp).await
 }

@@ -3,6 +3,7 @@
 //! A verifier re-encodes the decoded value, and each hash container iterates in a different order. All other values
 //! keep their postcard encoding, so that signatures from earlier releases stay valid.
 
+use super::is_hash_container;
 use postcard::Error;
 use serde::ser::{self, Serialize, Serializer};
 
@@ -21,13 +22,6 @@ fn bytes_of(value: &impl Serialize) -> Result<Vec<u8>, Error> {
     let mut writer = Writer(Vec::new());
     value.serialize(&mut writer)?;
     Ok(writer.0)
-}
-
-/// Serde's data model has no sets, but a container passes itself to `collect_seq` or `collect_map`, so its type is
-/// known. A test fails if a compiler names these types differently.
-fn is_hash_container<T>() -> bool {
-    let path = std::any::type_name::<T>().split('<').next().unwrap_or_default();
-    path.ends_with("::HashSet") || path.ends_with("::HashMap")
 }
 
 struct Writer(Vec<u8>);

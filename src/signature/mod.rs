@@ -16,3 +16,11 @@ pub use digest::{Digest, Digests};
 pub use ed25519::Ed25519;
 #[doc(inline)]
 pub use synod_core::signature::*;
+
+/// Serde's data model has no sets, but a container passes itself to `collect_seq` or `collect_map`, so its type is
+/// known. A test fails if a compiler names these types differently.
+#[cfg(feature = "nodes")]
+pub(crate) fn is_hash_container<T>() -> bool {
+    let path = std::any::type_name::<T>().split('<').next().unwrap_or_default();
+    path.ends_with("::HashSet") || path.ends_with("::HashMap")
+}

@@ -5,6 +5,7 @@ mod encodings;
 mod handles;
 mod locks;
 mod machines;
+mod pbft_types;
 mod restarts;
 
 use machines::SCENARIOS;

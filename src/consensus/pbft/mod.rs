@@ -212,6 +212,22 @@ impl<M, K> Pbft<M, K> {
         )
     }
 
+    /// Replaces the keys, and keeps all settings.
+    #[doc(hidden)]
+    pub fn map_keys<L>(self, map: impl FnOnce(K) -> L) -> Pbft<M, L> {
+        Pbft {
+            quorums: self.quorums,
+            initial: self.initial,
+            keys: map(self.keys),
+            timeout: self.timeout,
+            checkpoint_interval: self.checkpoint_interval,
+            max_inflight_batches: self.max_inflight_batches,
+            max_message_bytes: self.max_message_bytes,
+            max_request_operations: self.max_request_operations,
+            max_pending_requests: self.max_pending_requests,
+        }
+    }
+
     /// Returns the primary of `view`.
     pub fn primary(&self, view: u64) -> Id {
         Id::from((view % self.quorums.processes() as u64) as usize)

@@ -170,6 +170,11 @@ pub(super) fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<T,
     Ok(value)
 }
 
+/// Returns bytes that identify a value in every process: its CBOR, with the entries of hash containers sorted.
+pub(super) fn canonical<T: Serialize>(value: &T) -> Result<Vec<u8>, Error> {
+    Ok(Writer::new(Vec::new(), None).for_reading().canonical().write(value)?.0)
+}
+
 /// Returns one of these names that occurs in a value, as a variant or as any other string.
 pub(super) fn find_name<T: Serialize>(value: &T, names: &BTreeSet<String>) -> Result<Option<String>, Error> {
     let (bytes, _) = Writer::new(Vec::new(), None).write(value)?;
@@ -212,7 +217,7 @@ impl Error {
         Error::Other(reason.to_string().into())
     }
 
-    fn changed() -> Self {
+    pub(super) fn changed() -> Self {
         Error::new(&"the value would deserialize to a different value")
     }
 

@@ -3,8 +3,9 @@
 use super::{BYTE_ARRAY, Error, SOME};
 use crate::copies;
 use crate::runtime::env::stack::StackLimit;
+use crate::signature::is_hash_container;
 use minicbor::data::Tag;
-use serde::ser::{self, Serialize};
+use serde::ser::{self, Serialize, SerializeMap, SerializeSeq};
 use std::convert::Infallible;
 use std::mem::take;
 use std::ops::Range;
@@ -37,6 +38,7 @@ pub(super) struct Writer<'s> {
     held: Vec<u8>,
     varying: Option<Range<usize>>,
     limit: StackLimit,
+    is_canonical: bool,
 }
 
 impl<'s> Writer<'s> {
@@ -44,12 +46,26 @@ impl<'s> Writer<'s> {
     pub fn new(mut buffer: Vec<u8>, sink: Option<&'s mut dyn FnMut(&[u8])>) -> Self {
         buffer.clear();
         let (encoder, limit) = (Encoder::new(Buffer(buffer)), StackLimit::for_writing());
-        Writer { encoder, sink, somes: 0, held_length: None, held: Vec::new(), varying: None, limit }
+        Writer {
+            encoder,
+            sink,
+            somes: 0,
+            held_length: None,
+            held: Vec::new(),
+            varying: None,
+            limit,
+            is_canonical: false,
+        }
     }
 
     /// Allows any depth that can be read.
     pub fn for_reading(self) -> Self {
         Writer { limit: StackLimit::for_reading(), ..self }
+    }
+
+    /// Writes a hash container as the sorted encodings of its entries, which cannot be decoded again.
+    pub fn canonical(self) -> Self {
+        Writer { is_canonical: true, ..self }
     }
 
     /// Returns the buffer, and the place of the first varying field.
@@ -103,6 +119,22 @@ impl<'s> Writer<'s> {
         self.item()?.map(1)?.str(name)?;
         Ok(self)
     }
+
+    fn sorted(&mut self, entries: impl Iterator<Item: Serialize>) -> Result<(), Error> {
+        if self.limit.is_exceeded() {
+            return Err(Error::TooDeep);
+        }
+        let writer = || Writer { limit: self.limit, ..Writer::new(Vec::new(), None).canonical() };
+        let mut entries = entries.map(|entry| Ok(writer().write(&entry)?.0)).collect::<Result<Vec<_>, Error>>()?;
+        entries.sort_unstable();
+        self.item()?.array(entries.len() as u64)?;
+        entries.iter().try_for_each(|entry| Ok(self.encoder.bytes(entry)?.ok()?))
+    }
+}
+
+fn exact_length(items: &impl Iterator) -> Option<usize> {
+    let (least, most) = items.size_hint();
+    most.filter(|most| *most == least)
 }
 
 impl From<minicbor::encode::Error<Infallible>> for Error {
@@ -199,6 +231,26 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
         self.item()?;
         self.held_length = Some(length);
         Ok(Compound { writer: self, has_length: length.is_some() })
+    }
+
+    fn collect_seq<I: IntoIterator<Item: Serialize>>(self, items: I) -> Result<(), Error> {
+        let mut items = items.into_iter();
+        if self.is_canonical && is_hash_container::<I>() {
+            return self.sorted(items);
+        }
+        let mut sequence = self.serialize_seq(exact_length(&items))?;
+        items.try_for_each(|item| sequence.serialize_element(&item))?;
+        sequence.finish()
+    }
+
+    fn collect_map<K: Serialize, V: Serialize, I: IntoIterator<Item = (K, V)>>(self, entries: I) -> Result<(), Error> {
+        let mut entries = entries.into_iter();
+        if self.is_canonical && is_hash_container::<I>() {
+            return self.sorted(entries);
+        }
+        let mut map = self.serialize_map(exact_length(&entries))?;
+        entries.try_for_each(|(key, value)| map.serialize_entry(&key, &value))?;
+        map.finish()
     }
 
     fn serialize_tuple(self, length: usize) -> Result<Compound<'w, 's>, Error> {

@@ -1,0 +1,213 @@
+//! Adapts PBFT to an application's serde types, of which a Byzantine process may send any value.
+
+use crate::bytes::Bytes;
+use crate::consensus::pbft::message::{Content, Message, Operation, Request, Signed};
+use crate::consensus::pbft::{DurablePbft, Keys, Machine, Timer};
+use crate::consensus::replicated_log::{self as log, Indication, Refusal};
+use crate::event::{Emit, Event};
+use crate::runtime::env::stack;
+use crate::runtime::{Encoding, codec};
+use crate::signature::{Digest, Digests, Signatures};
+use serde::{Serialize, de::DeserializeOwned};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::hash::Hash;
+use std::slice;
+
+/// Keys whose digests cover the names of fields and variants. Without them, two values of an untagged enum, or of a
+/// struct that skips fields, can have the same digest, and a primary could have replicas execute different batches.
+pub(super) struct NamedDigests<K>(pub K);
+
+impl<K: Digests> Digests for NamedDigests<K> {
+    fn digest<T: Serialize + Hash>(&self, value: &T) -> Digest {
+        // A correct process neither sends nor saves a value that it cannot encode, so no signature of one is valid.
+        self.0.digest(&codec::canonical(value).ok().map(Bytes::from))
+    }
+}
+
+impl<K: Signatures<Digest>> Signatures<Digest> for NamedDigests<K> {
+    type Signature = K::Signature;
+
+    fn sign(&self, digest: &Digest) -> K::Signature {
+        self.0.sign(digest)
+    }
+
+    fn verify(&self, signer: Id, digest: &Digest, signature: &K::Signature) -> bool {
+        self.0.verify(signer, digest, signature)
+    }
+}
+
+/// A process that receives only commands that it can save and relay. A failed save would stop every replica.
+pub(super) struct Validated<M, K>(pub DurablePbft<M, K>);
+
+impl<M: Machine<Command: DeserializeOwned>, K: Keys> Actor for Validated<M, K> {
+    type Msg = <DurablePbft<M, K> as Actor>::Msg;
+    type State = <DurablePbft<M, K> as Actor>::State;
+    type Storage = <DurablePbft<M, K> as Actor>::Storage;
+    type Timer = Timer;
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
+        delegate(out, |effects| self.0.on_start(id, storage, effects))
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        match &event {
+            Event::Request(request) => {
+                if let Err(error) = commands_of(request).iter().try_for_each(check) {
+                    tracing::error!("cannot encode a command: {error}");
+                    for offset in 0..commands_of(request).len() as u64 {
+                        let number = request.number().wrapping_add(offset);
+                        out.indicate(id, Indication::Refused { number, reason: Refusal::Unsupported });
+                    }
+                    return;
+                }
+            }
+            Event::Wire(Message::Request(request)) if !are_valid(slice::from_ref(request)) => return,
+            Event::Wire(Message::PrePrepare(_, batch) | Message::Content(Content::Batch(batch)))
+                if !are_valid(batch) =>
+            {
+                return;
+            }
+            _ => {}
+        }
+        delegate(out, |effects| self.0.on_msg(id, state, from, event, effects));
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Timer, out: &mut Out<Self>) {
+        delegate(out, |effects| self.0.on_timeout(id, state, timer, effects));
+    }
+
+    fn name(&self) -> String {
+        self.0.name()
+    }
+}
+
+fn commands_of<C>(request: &log::Request<C>) -> &[C] {
+    match request {
+        log::Request::Propose { command, .. } | log::Request::Read { query: command, .. } => slice::from_ref(command),
+        log::Request::ProposeAll { commands, .. } => commands,
+        _ => &[],
+    }
+}
+
+fn are_valid<C: Serialize + DeserializeOwned + Eq, S>(requests: &[Signed<Request<C>, S>]) -> bool {
+    let mut operations = requests.iter().flat_map(|request| request.value.operations.iter());
+    operations.all(|(Operation::Apply(command) | Operation::Read(command))| check(command).is_ok())
+}
+
+/// Each command is checked alone, so that the verdict is the same in a request and in a batch.
+fn check<C: Serialize + DeserializeOwned + Eq>(command: &C) -> Result<(), codec::Error> {
+    let bytes = stack::with_margin(|| Encoding::Cbor.encode(command))?;
+    if codec::decode::<C>(&bytes)? == *command { Ok(()) } else { Err(codec::Error::changed()) }
+}
+
+fn delegate<M: Machine<Command: DeserializeOwned>, K: Keys, T>(
+    out: &mut Out<Validated<M, K>>,
+    handler: impl FnOnce(&mut Out<DurablePbft<M, K>>) -> T,
+) -> T {
+    let mut effects = Out::new();
+    let result = handler(&mut effects);
+    out.append(&mut effects);
+    result
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Cluster;
+    use crate::consensus::pbft::{
+        Pbft,
+        message::{Phase, Vote},
+    };
+    use crate::consensus::replicated_log::StateMachine;
+    use crate::quorum::Byzantine;
+    use crate::signature::Ideal;
+    use serde::Deserialize;
+    use stateright::util::{HashableHashMap, HashableHashSet};
+
+    #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+    enum Command {
+        Leaf,
+        Not(Box<Command>),
+        Lossy(u8, #[serde(skip_serializing, default)] u8),
+    }
+
+    #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+    struct Sink;
+
+    impl StateMachine for Sink {
+        type Command = Command;
+        type Output = ();
+        type Part = ();
+
+        fn apply(&mut self, _: &Command) {}
+
+        fn snapshot(&self) -> Vec<()> {
+            Vec::new()
+        }
+
+        fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
+    }
+
+    fn keys(id: usize) -> NamedDigests<Ideal> {
+        NamedDigests(Ideal(id.into()))
+    }
+
+    fn process(id: usize) -> Validated<Sink, NamedDigests<Ideal>> {
+        Validated(Pbft::new(Byzantine::new(4, 1).unwrap(), Sink, keys(id)).durable())
+    }
+
+    /// Returns a command that a peer can decode, and that no replica could save.
+    fn too_deep() -> Command {
+        let mut command = Command::Leaf;
+        while Encoding::Cbor.encode(&command).is_ok() {
+            command = (0..100).fold(command, |inner, _| Command::Not(inner.into()));
+        }
+        assert!(codec::decode::<Command>(&codec::canonical(&command).unwrap()).is_ok());
+        command
+    }
+
+    #[test]
+    fn an_invalid_command_of_a_peer_is_ignored() {
+        for (command, is_valid) in [(Command::Leaf, true), (too_deep(), false), (Command::Lossy(1, 1), false)] {
+            let request = Signed::new(&keys(0), 0.into(), Request::new(1, vec![Operation::Apply(command)]));
+            let digest = keys(0).digest(&Content::<_, (), (), _>::Batch(vec![request.clone()]));
+            let vote = Signed::new(&keys(0), 0.into(), Vote::new(Phase::Prepare(0), 1, digest));
+            for message in [Message::Request(request.clone()), Message::PrePrepare(vote, vec![request])] {
+                let (backup, id, mut out) = (process(1), Id::from(1), Out::new());
+                let state = backup.on_start(id, &None, &mut Out::new());
+                backup.on_msg(id, &mut Cow::Owned(state), 0.into(), Event::Wire(message), &mut out);
+                assert_eq!(!out.is_empty(), is_valid);
+            }
+        }
+    }
+
+    #[test]
+    fn an_invalid_command_of_the_application_is_refused_and_later_ones_are_applied() {
+        let mut cluster = Cluster::new((0..4).map(process).collect());
+        cluster.request(0, log::Request::ProposeAll { number: 1, commands: vec![Command::Leaf, too_deep()] });
+        cluster.request(0, log::Request::Propose { number: 3, command: Command::Leaf });
+        cluster.settle();
+        let refused = |number| Indication::Refused { number, reason: Refusal::Unsupported };
+        assert_eq!(cluster.told[0], [refused(1), refused(2), Indication::Applied { number: 3, index: 1, output: () }]);
+    }
+
+    #[test]
+    fn digests_distinguish_values_with_equal_postcard_and_ignore_the_order_of_hash_containers() {
+        #[derive(Hash, Serialize)]
+        #[serde(untagged)]
+        enum Amount {
+            Credit { credit: u8 },
+            Debit { debit: u8 },
+        }
+        let amounts = [Amount::Credit { credit: 1 }, Amount::Debit { debit: 1 }];
+        assert_eq!(postcard::to_stdvec(&amounts[0]), postcard::to_stdvec(&amounts[1]));
+        assert_ne!(codec::canonical(&amounts[0]).unwrap(), codec::canonical(&amounts[1]).unwrap());
+        let digest = |last| {
+            let set = |key| HashableHashSet::<u8>::from_iter(key..last);
+            keys(0).digest(&HashableHashMap::<u8, _>::from_iter((0..40).map(|key| (key, set(key)))))
+        };
+        assert!(digest(50) == digest(50) && digest(50) != digest(51));
+    }
+}
