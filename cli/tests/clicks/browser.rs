@@ -17,6 +17,7 @@ pub struct Browser {
     driver: Child,
     port: String,
     session: String,
+    is_firefox: bool,
     /// The browser's profile and sockets, which would otherwise be left behind.
     _files: TempDir,
 }
@@ -26,7 +27,7 @@ impl Browser {
         let files = tempfile::tempdir().expect("a directory");
         // chromedriver sometimes exits with "Address already in use", although it picks the port itself.
         let (driver, port) = (0..5).find_map(|_| start_driver(&files)).expect("chromedriver starts in five attempts");
-        let mut browser = Browser { driver, port, session: String::new(), _files: files };
+        let mut browser = Browser { driver, port, session: String::new(), is_firefox: false, _files: files };
         // There is no sandbox for root, and the pages are our own.
         let arguments = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--window-size=1280,900"];
         let options = json!({
@@ -36,6 +37,7 @@ impl Browser {
         });
         let session = browser.ask("POST", "", &json!({ "capabilities": { "alwaysMatch": options } }));
         browser.session = format!("/{}", session["sessionId"].as_str().expect("a session"));
+        browser.is_firefox = session["capabilities"]["browserName"] == "firefox";
         browser
     }
 
@@ -72,14 +74,18 @@ impl Browser {
         self.ask("POST", "/execute/sync", &json!({ "script": format!("return {expression}"), "args": [] }))
     }
 
-    /// Emulates a screen of this width.
+    /// Emulates a screen of this width. Firefox has no emulation, and resizes its window.
     pub fn set_width(&self, width: u32) {
+        if self.is_firefox {
+            self.ask("POST", "/window/rect", &json!({ "width": width, "height": 900 }));
+            return;
+        }
         let params = json!({ "width": width, "height": 800, "deviceScaleFactor": 1, "mobile": width < 500 });
         let command = json!({ "cmd": "Emulation.setDeviceMetricsOverride", "params": params });
         self.ask("POST", "/goog/cdp/execute", &command);
     }
 
-    /// Emulates the dark color scheme.
+    /// Emulates the dark color scheme. Chromium only.
     pub fn set_dark(&self) {
         let params = json!({ "features": [{ "name": "prefers-color-scheme", "value": "dark" }] });
         self.ask("POST", "/goog/cdp/execute", &json!({ "cmd": "Emulation.setEmulatedMedia", "params": params }));
@@ -123,7 +129,7 @@ impl Browser {
         }
         let mut json = vec![0; length];
         answer.read_exact(&mut json).expect("an answer");
-        serde_json::from_slice(&json).expect("JSON")
+        serde_json::from_slice(&json).unwrap_or_else(|_| panic!("{method} {command}: {}", json.escape_ascii()))
     }
 }
 
