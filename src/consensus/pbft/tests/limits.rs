@@ -60,3 +60,12 @@ fn the_largest_numbers_of_a_faulty_process_do_not_stop_the_service() {
     }
     assert_eq!(cluster.run(&["settle 0124"]).indications[4].len(), 1);
 }
+
+#[test]
+fn replacing_the_keys_keeps_all_settings() {
+    let configured = |id| {
+        let node = node(id).view_timeout(Duration::from_secs(2)).checkpoint_interval(3).max_inflight_batches(5);
+        node.max_message_bytes(6).max_request_operations(7).max_pending_requests(8)
+    };
+    assert_eq!(format!("{:?}", configured(0).map_keys(|_| Ideal(1.into()))), format!("{:?}", configured(1)));
+}
