@@ -108,22 +108,20 @@ impl<'a> Expander<'a> {
         self.defers_constraints
     }
 
-    /// Returns whether a successor satisfies the deferred constraints.
+    /// Returns whether a successor satisfies the deferred constraints. If so, it is the current state.
     pub fn admits(&mut self, row: &[Quad]) -> bool {
-        if !self.defers_constraints {
-            return true;
-        }
-        self.row.read(row.iter().copied());
-        if self.excluded.contains(&self.row) {
+        self.here.read(row.iter().copied());
+        self.is_decoded = false;
+        if self.excluded.contains(&self.here) {
             return false;
         }
-        self.codec.decode(&self.row, &mut self.next);
-        if self.cuts.clone().all(|cut| self.judge.holds(cut, &self.next).unwrap_or(true)) {
+        self.decode();
+        if self.cuts.clone().all(|cut| self.judge.holds(cut, &self.state).unwrap_or(true)) {
             return true;
         }
-        self.excluded.insert(&self.row);
+        self.excluded.insert(&self.here);
         if let Some(boundary) = &mut self.boundary {
-            boundary.cross(&mut self.judge, &self.next);
+            boundary.cross(&mut self.judge, &self.state);
         }
         false
     }

@@ -14,6 +14,10 @@
 //! ([`Pairs`](super::memo::Pairs)). Steps that change nothing are dropped before the lookup. Where steps are local,
 //! successors are written straight into the buffer of rows to insert, and the state is decoded only if a property needs
 //! it ([`direct`](super::direct)).
+//!
+//! A constraint that reads whole states is evaluated when a state is inserted, which for a stateright model requires
+//! building that state. The properties are then evaluated too. Only a level in which some state decides a property is
+//! checked again when it is expanded.
 
 use super::barrier::{Abandoned, Barrier};
 use super::boundary::Boundary;
@@ -33,6 +37,7 @@ const NEW: u32 = 1;
 const VIOLATED: u32 = 2;
 const STOP: u32 = 4;
 const FULL: u32 = 8;
+const DECISIVE: u32 = 16;
 
 /// The number of states between two checks of the limits by a thread.
 const ROUND_STATES: usize = 1 << 12;
@@ -96,6 +101,9 @@ struct Worker<'a> {
     expander: Expander<'a>,
     share: Share,
     level: usize,
+    /// Whether the states of this level must be checked, and whether this thread knows that of the next level.
+    is_decisive: bool,
+    is_next_decisive: bool,
     /// The place at which the next level begins in the arena of this thread.
     next: Place,
     /// The rest of the rows that the thread has claimed.
@@ -126,6 +134,8 @@ impl<'a> Worker<'a> {
             expander,
             share: Share::new(&common.conditions, begin),
             level: 0,
+            is_decisive: true,
+            is_next_decisive: false,
             next: begin,
             claimed: begin..begin,
             found: Mail::default(),
@@ -171,7 +181,8 @@ impl<'a> Worker<'a> {
             let new = end > self.next;
             let violated = self.share.has_violation(&self.common.conditions.properties, self.level);
             let stop = self.common.limit().is_some();
-            let bits = [(new, NEW), (violated, VIOLATED), (stop, STOP), (full, FULL)];
+            let decisive = self.is_next_decisive || !self.expander.defers_constraints();
+            let bits = [(new, NEW), (violated, VIOLATED), (stop, STOP), (full, FULL), (decisive, DECISIVE)];
             let bits = bits.iter().filter(|(is, _)| *is).map(|(_, bit)| bit).sum();
             let all = self.common.barrier.meet(bits)?;
             if all & STOP != 0 {
@@ -193,6 +204,7 @@ impl<'a> Worker<'a> {
             }
             self.next = end;
             self.level += 1;
+            (self.is_decisive, self.is_next_decisive) = (all & DECISIVE != 0, false);
         }
     }
 
@@ -246,7 +258,10 @@ impl<'a> Worker<'a> {
             _ => {}
         }
         self.share.generated += taken;
-        self.share.judge(&mut self.expander, &self.common.conditions.properties, self.level, place, quiescent);
+        self.share.quiescent |= quiescent;
+        if self.is_decisive {
+            self.share.judge(&mut self.expander, &self.common.conditions.properties, self.level, place, quiescent);
+        }
         self.share.watch(&mut self.expander, quiescent);
     }
 
@@ -264,8 +279,16 @@ impl<'a> Worker<'a> {
                 match &mut self.dead_ends {
                     Some(dead_ends) => visited.insert_piece(self.index, &self.found, piece, dead_ends.recorder(rows)),
                     None if self.expander.defers_constraints() => {
-                        let admits = &mut |row: &[Quad]| self.expander.admits(row);
-                        self.share.generated -= visited.insert_admitted(self.index, &self.found, piece, admits);
+                        let Worker { common, expander, share, is_next_decisive, .. } = self;
+                        let admits = &mut |row: &[Quad]| {
+                            let is_admitted = expander.admits(row);
+                            if is_admitted && !*is_next_decisive {
+                                *is_next_decisive = share.is_decisive(expander, &common.conditions.properties);
+                            }
+                            is_admitted
+                        };
+                        let rejected = visited.insert_admitted(self.index, &self.found, piece, admits);
+                        self.share.generated -= rejected;
                     }
                     None => visited.insert_piece(self.index, &self.found, piece, |_, _| {}),
                 }

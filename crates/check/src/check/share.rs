@@ -58,6 +58,15 @@ impl Share {
         }
     }
 
+    /// Returns whether [checking](Share::judge) the current state in the next level would record anything.
+    pub fn is_decisive(&self, expander: &mut Expander<'_>, properties: &[Kind]) -> bool {
+        let mut open = properties.iter().enumerate().filter(|(index, _)| self.decided[*index].is_none());
+        expander.panic_of_a_cut().is_some()
+            || open.any(|(index, kind)| expander.holds(index).ok().is_none_or(|holds| decides(*kind, holds)))
+            || self.unmet.iter().any(|(_, premise)| expander.holds(*premise) == Ok(true))
+            || expander.has_panicked()
+    }
+
     /// Checks the state at `place` in `level`, which has just been expanded.
     pub fn judge(
         &mut self,
@@ -67,18 +76,14 @@ impl Share {
         place: Place,
         quiescent: bool,
     ) {
-        self.quiescent |= quiescent;
         let mut panic = expander.panic_of_a_cut();
         for (index, kind) in properties.iter().enumerate() {
             let settled = self.decided[index].as_ref().is_some_and(|(at, _)| *at < level);
             if settled || (*kind == Kind::Finally && !quiescent) {
                 continue;
             }
-            // For a liveness property only a panic counts here: it is checked after all states are found.
             match expander.holds(index) {
-                Ok(holds) if !kind.is_liveness() && holds == (*kind == Kind::Sometimes) => {
-                    self.decide(index, level, place)
-                }
+                Ok(holds) if decides(*kind, holds) => self.decide(index, level, place),
                 Ok(_) => {}
                 Err(message) => panic = panic.or(Some(message)),
             }
@@ -111,4 +116,9 @@ impl Share {
             .filter(|(index, _)| properties.get(*index) != Some(&Kind::Sometimes))
             .any(|(_, decided)| decided.as_ref().is_some_and(|(at, _)| *at == level))
     }
+}
+
+/// Returns whether one state decides a property. A liveness property is checked after all states are found.
+fn decides(kind: Kind, holds: bool) -> bool {
+    !kind.is_liveness() && holds == (kind == Kind::Sometimes)
 }

@@ -105,12 +105,12 @@ impl<M: Clone + Eq + Hash> Patcher<M> {
         after.clone_into(&mut self.numbers);
     }
 
-    /// Refills the channels that differ.
+    /// Refills the channels that differ, which are those between the common prefix and the common suffix.
     fn patch_channels(&mut self, channels: &mut BTreeMap<(Id, Id), VecDeque<M>>, after: &[u32]) {
         let Patcher { values, numbers: before, spare, ranks } = self;
         let ends = |number: u32| (values[number as usize].src, values[number as usize].dst);
         let rank = |list: &[u32]| list.first().map_or(u32::MAX, |number| ranks[*number as usize].into());
-        let (mut before, mut after) = (&before[..], after);
+        let (mut before, mut after) = without_common_channels(before, after, ranks);
         while !(before.is_empty() && after.is_empty()) {
             let next = rank(before).min(rank(after));
             let length = |list: &[u32]| list.iter().take_while(|it| u32::from(ranks[**it as usize]) == next).count();
@@ -127,6 +127,23 @@ impl<M: Clone + Eq + Hash> Patcher<M> {
             }
         }
     }
+}
+
+/// Removes the equal channels at both ends of two lists.
+fn without_common_channels<'a>(before: &'a [u32], after: &'a [u32], ranks: &[u16]) -> (&'a [u32], &'a [u32]) {
+    let is_split = |list: &[u32], at: usize| {
+        at == 0 || at == list.len() || ranks[list[at - 1] as usize] != ranks[list[at] as usize]
+    };
+    let mut prefix = before.iter().zip(after).take_while(|(old, new)| old == new).count();
+    while !(is_split(before, prefix) && is_split(after, prefix)) {
+        prefix -= 1;
+    }
+    let (before, after) = (&before[prefix..], &after[prefix..]);
+    let mut suffix = before.iter().rev().zip(after.iter().rev()).take_while(|(old, new)| old == new).count();
+    while !(is_split(before, before.len() - suffix) && is_split(after, after.len() - suffix)) {
+        suffix -= 1;
+    }
+    (&before[..before.len() - suffix], &after[..after.len() - suffix])
 }
 
 /// Calls `differ` for each number that is in only one of two sorted lists, with whether it is in the second.
