@@ -81,6 +81,41 @@ fn each_process_is_tested_with_each_history() {
 }
 
 #[test]
+fn each_ordered_pair_of_processes_is_tested() {
+    let parts = || (0..3).flat_map(|id| STATES.map(|state| (Id::from(id), state)));
+    for (one, other) in parts().flat_map(|one| parts().map(move |other| (one, other))).step_by(5) {
+        let is = |(id, process): (Id, &Process<Toy>), (target, state)| id == target && is_in(process, state);
+        let test =
+            move |first: (Id, &Process<Toy>), second: (Id, &Process<Toy>)| !(is(first, one) && is(second, other));
+        let holds = compare(
+            |property| property.each_pair(test),
+            |property| property.processes(move |all| all.iter().all(|a| all.iter().all(|b| test(a, b)))),
+        );
+        let is_unreachable = [one.1, other.1].contains(&Some(&[3]));
+        let exclude_each_other = if one.0 == other.0 { one.1 != other.1 } else { one.1.or(other.1).is_none() };
+        assert_eq!(holds, is_unreachable || exclude_each_other);
+    }
+}
+
+#[test]
+fn properties_that_share_a_cache_have_their_own_verdicts() {
+    for violated in [0, 1, 63, 64, 69] {
+        let name = |index: usize| &*format!("p{index}").leak();
+        let system = (0..70).fold(ring(), |system, index| {
+            system.always(name(index)).each_process(move |_, process| index != violated || !is_in(process, Some(&[2])))
+        });
+        check(&system).violates(name(violated), 1);
+    }
+}
+
+#[test]
+fn an_implication_from_another_system_is_not_cached_as_a_conjunction() {
+    let given = ring().always("p").given(history(|count| *count == 4));
+    let original = given.each_process(|_, process| !is_in(process, Some(&[2])));
+    check(&ring().always("p").that(original.properties()[0].predicate.clone())).violates("p", 4);
+}
+
+#[test]
 fn each_message_is_tested_with_each_state_of_its_sender() {
     for (target, state) in (0..3).flat_map(|id| STATES.map(|state| (Id::from(id), state))) {
         let test = move |sent: &EnvelopeOf<Toy>, sender: &Process<Toy>| {

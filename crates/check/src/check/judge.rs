@@ -15,8 +15,7 @@ pub(super) struct Judge<'a> {
     memories: Vec<Memory>,
     /// The verdicts of the conditions that read the processes.
     by_processes: Verdicts,
-    /// For each condition that is a conjunction, the conjuncts that hold.
-    conjuncts: Vec<Option<Conjuncts>>,
+    conjuncts: Vec<Conjuncts>,
     source: &'a dyn Source,
     evaluator: Evaluator<'a>,
 }
@@ -24,6 +23,10 @@ pub(super) struct Judge<'a> {
 struct Memory {
     reads: Reads,
     validator: Option<Validator>,
+    /// For a conjunction: the index of its cache, and its index there.
+    conjunction: Option<(usize, usize)>,
+    /// For an invariant that is a conjunction only where its premise holds: the index of that premise.
+    premise: Option<usize>,
     /// The verdict for each history, by its number.
     histories: Vec<Option<bool>>,
     /// The messages for which the condition is false, and those for which it is true; created on first use.
@@ -40,17 +43,25 @@ impl<'a> Judge<'a> {
         let memory = |(index, reads): (usize, &Reads)| Memory {
             reads: *reads,
             validator: Validator::new(conditions, index, processes),
+            conjunction: None,
+            premise: None,
             histories: Vec::new(),
             parts: None,
             last: true,
             row: Row::default(),
         };
-        let mut conjuncts = Vec::from_iter(conditions.reads.iter().map(|_| None));
+        let mut memories: Vec<_> = conditions.reads.iter().enumerate().map(memory).collect();
+        let (mut conjuncts, premises) = (Vec::<Conjuncts>::new(), conditions.to_be_met());
         for &(index, each) in &conditions.conjunctions {
-            conjuncts[index] = Some(Conjuncts::new(each));
+            let memory = &mut memories[index];
+            while memory.conjunction.is_none() {
+                memory.conjunction = (0..).zip(&mut conjuncts).find_map(|(at, cache)| Some((at, cache.add(each)?)));
+                conjuncts.extend(memory.conjunction.is_none().then(|| Conjuncts::new(each)));
+            }
+            memory.premise = premises.iter().find(|(property, _)| *property == index).map(|(_, premise)| *premise);
         }
         Judge {
-            memories: conditions.reads.iter().enumerate().map(memory).collect(),
+            memories,
             by_processes: Verdicts::new(processes, conditions.reads.len()),
             conjuncts,
             source,
@@ -76,14 +87,27 @@ impl<'a> Judge<'a> {
     /// # Errors
     ///
     /// The message of the condition's panic.
+    #[inline(always)]
     pub fn holds(&mut self, condition: usize, state: &Numbers) -> Result<bool, String> {
+        if let Memory { reads: Reads::Everything, conjunction: None, .. } = self.memories[condition] {
+            return (self.evaluator)(condition, Reads::Everything, state);
+        }
+        self.recalls(condition, &state.processes, state.history).map_or_else(|| self.decide(condition, state), Ok)
+    }
+
+    fn decide(&mut self, condition: usize, state: &Numbers) -> Result<bool, String> {
+        let is_exempt = match self.memories[condition].premise {
+            Some(premise) => !self.holds(premise, state)?,
+            None => false,
+        };
         let memory = &mut self.memories[condition];
-        let (reads, mut remembered) = (memory.reads, true);
+        let (reads, conjunction, mut remembered) = (memory.reads, memory.conjunction, true);
         let mut judge = || {
             remembered = false;
             let mut evaluate = || (self.evaluator)(condition, reads, state);
-            match &mut self.conjuncts[condition] {
-                Some(conjuncts) => conjuncts.hold(state, |ends| self.source.ends(ends), evaluate),
+            match conjunction {
+                _ if is_exempt => Ok(true),
+                Some((cache, index)) => self.conjuncts[cache].hold(index, state, |it| self.source.ends(it), evaluate),
                 None => evaluate(),
             }
         };

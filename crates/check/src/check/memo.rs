@@ -26,6 +26,15 @@ impl<V: Copy + Default> Memo<V> {
         self.count
     }
 
+    /// Returns the value of a key, which is added with the default value if it is new.
+    pub fn entry(&mut self, key: u64) -> &mut V {
+        if self.get(key).is_none() {
+            self.insert(key, V::default());
+        }
+        let slot = self.slot(key);
+        &mut self.slots[slot].1
+    }
+
     /// Adds a key that is not there yet. The key must not be 2^64 - 1.
     pub fn insert(&mut self, key: u64, value: V) {
         // A collision costs a mispredicted branch, so tables that fit into the cache are kept emptier.

@@ -48,14 +48,16 @@ impl Verdicts {
 
     /// Records the verdict of a condition on these processes.
     pub fn insert(&mut self, processes: &[u32], condition: usize, verdict: bool) {
-        if self.count * 8 >= self.capacity * 5 {
-            self.make_room();
+        if !self.is_at(self.latest, processes) {
+            if self.count * 8 >= self.capacity * 5 {
+                self.make_room();
+            }
+            self.latest = self.find(processes).unwrap_or_else(|empty| {
+                self.cells[empty..][..self.processes].copy_from_slice(processes);
+                self.count += 1;
+                empty
+            });
         }
-        self.latest = self.find(processes).unwrap_or_else(|empty| {
-            self.cells[empty..][..self.processes].copy_from_slice(processes);
-            self.count += 1;
-            empty
-        });
         // Bits are stored inverted, so that an empty entry knows no verdict.
         let bits = (1 | u32::from(verdict) << 1) << (condition % VERDICTS * 2);
         self.cells[self.latest + self.processes + condition / VERDICTS] &= !bits;

@@ -80,9 +80,8 @@ impl<A: Module, H: Data> PropertyBuilder<A, H> {
 
     /// Sets the condition that `test` holds for each process, up or down.
     ///
-    /// This is faster than a loop in [`processes`](Self::processes): unless the property has a
-    /// [premise](Self::given), a search skips the states in which every process has passed the test before. A state
-    /// constraint gains nothing.
+    /// This is faster than a loop in [`processes`](Self::processes): a search skips the states in which every process
+    /// has passed the test before. A state constraint gains nothing.
     pub fn each_process(self, test: impl Fn(Id, &Process<A>) -> bool + Send + Sync + 'static) -> System<A, H> {
         let mut predicate = processes(move |all: Processes<'_, A>| all.iter().all(|(id, process)| test(id, process)));
         predicate.each = Some(Each::Process);
@@ -101,11 +100,22 @@ impl<A: Module, H: Data> PropertyBuilder<A, H> {
         self.that(predicate)
     }
 
+    /// Like [`each_process`](Self::each_process), for each ordered pair of processes. That includes each process with
+    /// itself.
+    pub fn each_pair(
+        self,
+        test: impl Fn((Id, &Process<A>), (Id, &Process<A>)) -> bool + Send + Sync + 'static,
+    ) -> System<A, H> {
+        let mut predicate =
+            processes(move |all: Processes<'_, A>| all.iter().all(|one| all.iter().all(|other| test(one, other))));
+        predicate.each = Some(Each::ProcessPair);
+        self.that(predicate)
+    }
+
     /// Sets the condition that `test` holds for each message in flight and its sender, in the sender's current state.
     ///
-    /// This is faster than a loop in [`everything`](Self::everything): unless the property has a
-    /// [premise](Self::given), a search skips the states in which every such pair has passed the test before. A state
-    /// constraint gains nothing.
+    /// This is faster than a loop in [`everything`](Self::everything): a search skips the states in which every such
+    /// pair has passed the test before. A state constraint gains nothing.
     pub fn each_message(
         self,
         test: impl Fn(&EnvelopeOf<A>, &Process<A>) -> bool + Send + Sync + 'static,
@@ -120,9 +130,8 @@ impl<A: Module, H: Data> PropertyBuilder<A, H> {
     /// Sets the condition that no key has two different values, such as two leaders of a term. `of_process` and
     /// `of_message` return the key and the value, if any, that a process or a message in flight is evidence of.
     ///
-    /// This is faster than a loop in [`everything`](Self::everything): unless the property has a
-    /// [premise](Self::given), a search skips the states in which every two parts have been compared before. A state
-    /// constraint gains nothing.
+    /// This is faster than a loop in [`everything`](Self::everything): a search skips the states in which every two
+    /// parts have been compared before. A state constraint gains nothing.
     pub fn one_value_per_key<K: Eq, V: Eq>(
         self,
         of_process: impl Fn(Id, &Process<A>) -> Option<(K, V)> + Send + Sync + 'static,

@@ -79,7 +79,7 @@ pub enum Reads {
 }
 
 /// The parts over which a predicate is a conjunction. Each conjunct must read only its part.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Each {
     /// A process and its ID.
     Process,
@@ -87,6 +87,8 @@ pub(crate) enum Each {
     ProcessWithHistory,
     /// A message in flight and its sender.
     Message,
+    /// Two processes with their IDs, which may be the same.
+    ProcessPair,
     /// Two parts, which may be the same. Each is a process with its ID, or a message in flight.
     Pair,
 }
@@ -94,13 +96,15 @@ pub(crate) enum Each {
 /// A condition on states, together with what it reads; see [`history`], [`processes`], [`messages`], [`everything`].
 pub struct Predicate<A: Module, H> {
     reads: Reads,
+    /// The parts over which the predicate is a conjunction, or for an implication, its conclusion.
     pub(crate) each: Option<Each>,
+    is_implication: bool,
     pub(crate) test: Arc<dyn Fn(View<'_, A, H>) -> bool + Send + Sync>,
 }
 
 /// Returns a predicate that reads only the history. This is the cheapest kind.
 pub fn history<A: Module, H>(test: impl Fn(&H) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { reads: Reads::History, each: None, test: Arc::new(move |view| test(view.history)) }
+    Predicate::new(Reads::History, Arc::new(move |view| test(view.history)))
 }
 
 /// Returns a predicate that reads only the processes.
@@ -108,21 +112,25 @@ pub fn history<A: Module, H>(test: impl Fn(&H) -> bool + Send + Sync + 'static) 
 /// If the closure calls methods of the actor's state, annotate its argument, as in `|p: Processes<'_, Office>|`: the
 /// compiler cannot infer the actor yet. The methods of [`PropertyBuilder`](super::PropertyBuilder) need no annotation.
 pub fn processes<A: Module, H>(test: impl Fn(Processes<'_, A>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { reads: Reads::Processes, each: None, test: Arc::new(move |view| test(view.processes)) }
+    Predicate::new(Reads::Processes, Arc::new(move |view| test(view.processes)))
 }
 
 /// Returns a predicate that reads only the messages in flight. See [`processes`] on type annotations.
 pub fn messages<A: Module, H>(test: impl Fn(Messages<'_, A>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { reads: Reads::Messages, each: None, test: Arc::new(move |view| test(view.messages)) }
+    Predicate::new(Reads::Messages, Arc::new(move |view| test(view.messages)))
 }
 
 /// Returns a predicate that reads the whole state, and is evaluated in every state. See [`processes`] on type
 /// annotations.
 pub fn everything<A: Module, H>(test: impl Fn(View<'_, A, H>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
-    Predicate { reads: Reads::Everything, each: None, test: Arc::new(test) }
+    Predicate::new(Reads::Everything, Arc::new(test))
 }
 
 impl<A: Module, H> Predicate<A, H> {
+    fn new(reads: Reads, test: Arc<dyn Fn(View<'_, A, H>) -> bool + Send + Sync>) -> Self {
+        Predicate { reads, each: None, is_implication: false, test }
+    }
+
     /// Returns the part of a state that the predicate reads.
     pub fn reads(&self) -> Reads {
         self.reads
@@ -137,15 +145,14 @@ impl<A: Module, H: Data> Predicate<A, H> {
     /// Returns the implication from this predicate to `conclusion`. If both read the same part, it reads only that.
     fn implies(&self, conclusion: &Self) -> Self {
         let reads = if self.reads == conclusion.reads { self.reads } else { Reads::Everything };
-        let (premise, conclusion) = (self.test.clone(), conclusion.test.clone());
-        // An implication can hold although some conjunct of its conclusion does not.
-        Predicate { reads, each: None, test: Arc::new(move |view| !premise(view) || conclusion(view)) }
+        let (each, premise, conclusion) = (conclusion.each, self.test.clone(), conclusion.test.clone());
+        Predicate { reads, each, is_implication: true, test: Arc::new(move |view| !premise(view) || conclusion(view)) }
     }
 }
 
 impl<A: Module, H> Clone for Predicate<A, H> {
     fn clone(&self) -> Self {
-        Predicate { reads: self.reads, each: self.each, test: self.test.clone() }
+        Predicate { test: self.test.clone(), ..*self }
     }
 }
 
@@ -176,7 +183,9 @@ impl<A: Module, H> Property<A, H> {
 
 impl<A: Module, H: Data> Property<A, H> {
     /// Folds an invariant's premise into its predicate, so that callers can evaluate it without knowing the premise.
-    pub(super) fn of_every_state(self) -> Self {
+    pub(super) fn of_every_state(mut self) -> Self {
+        // An implication taken from another property can hold although a conjunct does not, under an unknown premise.
+        self.predicate.each.take_if(|_| self.predicate.is_implication);
         match &self.premise {
             Some(premise) if self.kind == Kind::Always => {
                 Property { predicate: premise.implies(&self.predicate), ..self }

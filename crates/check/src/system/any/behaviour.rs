@@ -12,6 +12,7 @@ use crate::system::fault::Spent;
 use crate::system::global::{Global, Standing};
 use crate::system::local::{Cause, Local, Outcome, Sort};
 use crate::system::plain::State;
+use crate::system::process::Process;
 use crate::system::property::{Each, Kind, Reads};
 use crate::system::rules::Rules;
 use crate::system::timing::Tick;
@@ -23,6 +24,9 @@ use std::ops::Range;
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
+
+/// A view of up to this many processes needs no allocation.
+const FEW_PROCESSES: usize = 8;
 
 /// A state, of which the parts are [`Value`]s.
 pub(crate) type Untyped = Global<Value, Value, Value>;
@@ -155,16 +159,6 @@ impl<'a> Chosen<'a> {
         let Some(value) = value.downcast_ref() else { mistyped() };
         Some(value)
     }
-
-    fn known<T: 'static>(&self) -> Vec<&'a T> {
-        // No iterators: this runs for each evaluation of a property, often without optimization.
-        let (mut all, mut position) = (Vec::with_capacity(self.len()), 0);
-        while let Some(value) = self.get(position) {
-            all.push(value);
-            position += 1;
-        }
-        all
-    }
 }
 
 /// Returns the state of which these are the values, with the types of its system.
@@ -193,8 +187,21 @@ pub(crate) fn seen<T>(state: &Untyped, look: impl FnOnce(Seen<'_>) -> T) -> T {
 impl Seen<'_> {
     /// Calls `look` with the parts of the state, with the types of its system.
     pub fn view<A: Module, H: Data, T>(self, look: impl FnOnce(View<'_, A, H>) -> T) -> T {
+        // No iterators, and mostly no allocation: this runs for each evaluation, often without optimization.
+        let (count, mut few, mut many) = (self.processes.len(), None, None);
+        let all: &mut [&Process<A>] = match self.processes.get(0) {
+            None => &mut [],
+            Some(first) if count <= FEW_PROCESSES => few.insert([first; FEW_PROCESSES]).split_at_mut(count).0,
+            Some(first) => many.insert(vec![first; count]),
+        };
+        let mut position = 1;
+        while position < count {
+            let Some(process) = self.processes.get(position) else { break };
+            all[position] = process;
+            position += 1;
+        }
         look(View {
-            processes: Processes(&self.processes.known()),
+            processes: Processes(all),
             messages: Messages::erased(&AssertUnwindSafe(self.messages)),
             history: known(self.history),
             spent: self.spent,
