@@ -1,7 +1,7 @@
 //! Invariants of a server's internal state. They fail in the step that goes wrong, which is often many steps, and
 //! several faults, before one of the paper's [properties](super::properties) does.
 
-use super::properties::{both_have, is_quorum};
+use super::properties::{Member, both_have, is_quorum, servers_with};
 use super::{Journal, Known, Server};
 use synod::consensus::raft::compaction::restore;
 use synod::consensus::raft::operations::{carry_out, weight_of_entry};
@@ -36,7 +36,7 @@ pub fn consistent<H: Data>(system: System<Server, H>) -> System<Server, H> {
         .always("votes go only to up-to-date logs")
         .processes(each_among(vote_is_deserved))
         .always("a leader's view of its followers is accurate")
-        .processes(each_among(followers_are_known))
+        .each_pair(follower_is_known)
         .always("a ReadIndex round ends only with a quorum")
         .each_process(if_up(round_had_a_quorum))
 }
@@ -140,10 +140,6 @@ fn has_its_timers(process: &Process<Server>) -> bool {
         && retries(Timer::Read, !state.reads.is_empty(), state.reads.unconfirmed().is_some())
 }
 
-fn servers_with(p: Processes<'_, Server>, is_so: impl Fn(&DurableOf<Journal>) -> bool) -> ProcessSet {
-    p.stored().filter(|(_, durable)| is_so(durable)).map(|(id, _)| id).collect()
-}
-
 /// A server that has entered a later term has forgotten its vote, and counts as if it had granted it.
 fn votes_are_true(id: Id, state: &Known, p: Processes<'_, Server>) -> bool {
     let term = state.term();
@@ -177,29 +173,29 @@ fn vote_is_deserved(id: Id, state: &Known, p: Processes<'_, Server>) -> bool {
 }
 
 /// Every server that the leader has heard from has entered its term, and has stored the entries that it acknowledged.
-fn followers_are_known(_: Id, state: &Known, p: Processes<'_, Server>) -> bool {
-    let Role::Leader { followers, heard, rounds, .. } = &state.role else { return true };
+fn follower_is_known((_, leader): Member<'_>, (id, follower): Member<'_>) -> bool {
+    let Some(state @ Known { role: Role::Leader { followers, heard, rounds, .. }, .. }) = leader.state() else {
+        return true;
+    };
     let (term, log) = (state.term(), &state.durable.log);
-    let has_matched = |follower: Id, matched| {
-        p.get(follower).storage.as_ref().is_some_and(|stored| {
+    let has_matched = |matched| {
+        follower.storage.as_ref().is_some_and(|stored| {
             stored.ballot.term > term || stored.ballot.term == term && both_have(&stored.log, log, matched)
         })
     };
-    let is_true = |(follower, Progress { matched, next, flow }): (&Id, &Progress)| {
+    let is_true = |Progress { matched, next, flow }: &Progress| {
         let in_order = match flow {
             Flow::Probe { .. } => true,
             Flow::Replicate { in_flight } => {
                 [matched].into_iter().chain(in_flight).chain([next]).is_sorted_by(|a, b| a < b)
             }
-            Flow::Snapshot { .. } => state.transfers.contains_key(follower),
+            Flow::Snapshot { .. } => state.transfers.contains_key(&id),
         };
-        in_order
-            && matched < next
-            && *next <= log.last().index + 1
-            && (*matched == 0 || has_matched(*follower, *matched))
+        in_order && matched < next && *next <= log.last().index + 1 && (*matched == 0 || has_matched(*matched))
     };
-    followers.iter().all(is_true)
-        && heard.union(rounds.confirmed()).is_subset(servers_with(p, |server| server.ballot.term >= term))
+    let has_responded = heard.union(rounds.confirmed()).contains(id);
+    followers.get(&id).is_none_or(is_true)
+        && (!has_responded || follower.storage.as_ref().is_some_and(|stored| stored.ballot.term >= term))
 }
 
 /// The servers that confirmed the last round are a quorum of a configuration that the leader has used.

@@ -11,7 +11,7 @@ use synod::consensus::raft::{Body, Clients, Configuration, DurableOf, Log, Paylo
 use synod::event::Data;
 use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
-use synod::system::{EnvelopeOf, Process, Processes, System, View, processes};
+use synod::system::{EnvelopeOf, Process, Processes, PropertyBuilder, System, View, processes};
 
 /// Adds all of Raft's safety properties, and the invariants of a server's internal state. Every system has them.
 pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
@@ -24,11 +24,11 @@ pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
         .each_message(leaders_append_only)
         .always("log matching")
         .given(processes(|p: Processes<'_, Server>| p.stored().any(|(_, durable)| durable.log.last().index > 0)))
-        .processes(logs_match);
+        .each_pair(logs_match);
     let system = of_what_is_committed().into_iter().fold(system, |system, (name, holds)| {
         let does_something = |state: &Known| state.commit > 0 || !state.machine.0.is_empty();
         let something_is_done = move |p: Processes<'_, Server>| p.states().any(|(_, state)| does_something(state));
-        system.always(name).given(processes(something_is_done)).processes(holds)
+        holds(system.always(name).given(processes(something_is_done)))
     });
     invariants::consistent(
         system
@@ -42,17 +42,20 @@ pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
 pub fn safe_without_a_commit<H: Data>(system: System<Server, H>) -> System<Server, H> {
     of_what_is_committed()
         .into_iter()
-        .fold(system, |system, (name, holds)| system.without_property(name).always(name).processes(holds))
+        .fold(system, |system, (name, holds)| holds(system.without_property(name).always(name)))
 }
 
-/// A named predicate on the processes.
-type Named = (&'static str, fn(Processes<'_, Server>) -> bool);
+/// The name of a property, and a function that sets its condition.
+type Named<H> = (&'static str, fn(PropertyBuilder<Server, H>) -> System<Server, H>);
 
-fn of_what_is_committed() -> [Named; 3] {
+/// A process with its ID.
+pub type Member<'a> = (Id, &'a Process<Server>);
+
+fn of_what_is_committed<H: Data>() -> [Named<H>; 3] {
     [
-        ("committed entries are on a majority", committed_is_on_a_majority),
-        ("leader completeness", leaders_are_complete),
-        ("state machine safety", machines_agree),
+        ("committed entries are on a majority", |property| property.processes(committed_is_on_a_majority)),
+        ("leader completeness", |property| property.each_pair(leader_is_complete)),
+        ("state machine safety", |property| property.each_pair(machines_agree)),
     ]
 }
 
@@ -96,10 +99,10 @@ fn leaders_append_only(envelope: &EnvelopeOf<Server>, sender: &Process<Server>) 
 }
 
 /// Two logs that have an entry of the same term at the same index agree up to there.
-fn logs_match(processes: Processes<'_, Server>) -> bool {
-    let logs: Vec<_> = processes.stored().map(|(_, durable)| &durable.log).collect();
-    let matches = |one: &Log<_>, other: &Log<_>| one.agrees_up_to(other) >= last_same_term(one, other);
-    (1..logs.len()).all(|index| logs[..index].iter().all(|other| matches(logs[index], other)))
+fn logs_match((id, one): Member<'_>, (other_id, other): Member<'_>) -> bool {
+    let (Some(one), Some(other), true) = (&one.storage, &other.storage, id > other_id) else { return true };
+    let last = last_same_term(&one.log, &other.log);
+    last == 0 || one.log.agrees_up_to(&other.log) >= last
 }
 
 fn last_same_term<T>(one: &Log<T>, other: &Log<T>) -> u64 {
@@ -131,10 +134,10 @@ pub fn is_quorum(configuration: Configuration, servers: ProcessSet) -> bool {
 /// majority of them.
 fn committed_is_on_a_majority(processes: Processes<'_, Server>) -> bool {
     processes.states().all(|(_, knowing)| {
-        let having = |index| -> ProcessSet {
-            let has_it = |durable: &DurableOf<Journal>| both_have(&durable.log, &knowing.durable.log, index);
-            processes.stored().filter(|(_, durable)| has_it(durable)).map(|(id, _)| id).collect()
-        };
+        if knowing.commit == 0 {
+            return true;
+        }
+        let having = |index| servers_with(processes, |durable| both_have(&durable.log, &knowing.durable.log, index));
         let configuration = knowing.configurations.at(knowing.commit);
         let committed = having(knowing.commit);
         let is_committed_itself = || {
@@ -144,6 +147,17 @@ fn committed_is_on_a_majority(processes: Processes<'_, Server>) -> bool {
         is_quorum(configuration, committed)
             || configuration.is_joint() && is_quorum(configuration.left(), committed) && is_committed_itself()
     })
+}
+
+/// Returns the servers whose stored state passes `test`.
+pub fn servers_with(processes: Processes<'_, Server>, test: impl Fn(&DurableOf<Journal>) -> bool) -> ProcessSet {
+    let mut servers = ProcessSet::new();
+    for (id, durable) in processes.stored() {
+        if test(durable) {
+            servers.insert(id);
+        }
+    }
+    servers
 }
 
 /// The first index at which a server has stored that this configuration is in force.
@@ -156,26 +170,22 @@ fn in_force_since(durable: &DurableOf<Journal>, configuration: Configuration) ->
 }
 
 /// Every entry that a server knows to be committed is in the log of each leader of that term or a later one.
-fn leaders_are_complete(processes: Processes<'_, Server>) -> bool {
-    let leaders = || processes.states().filter(|(_, state)| state.is_leader());
-    processes.states().all(|(_, knowing)| {
-        let mut later = leaders().filter(|(_, leader)| leader.term() >= knowing.term());
-        later.all(|(_, leader)| both_have(&leader.durable.log, &knowing.durable.log, knowing.commit))
-    })
+fn leader_is_complete((_, knowing): Member<'_>, (_, leader): Member<'_>) -> bool {
+    let (Some(knowing), Some(leader)) = (knowing.state(), leader.state()) else { return true };
+    !leader.is_leader()
+        || leader.term() < knowing.term()
+        || both_have(&leader.durable.log, &knowing.durable.log, knowing.commit)
 }
 
 /// Servers apply the same entries: one's commands are a prefix of the other's, and equally many applied entries yield
 /// equal state.
-fn machines_agree(processes: Processes<'_, Server>) -> bool {
+fn machines_agree((_, one): Member<'_>, (_, other): Member<'_>) -> bool {
+    let (Some(one), Some(other)) = (one.state(), other.state()) else { return true };
     let is_cleared = |state: &Known| state.machine.0.first() == Some(&CLEAR);
-    processes.states().all(|(_, one)| {
-        let mut further = processes.states().filter(|(_, other)| other.commit >= one.commit);
-        further.all(|(_, other)| {
-            both_have(&one.durable.log, &other.durable.log, one.commit)
-                && (other.machine.0.starts_with(&one.machine.0) || is_cleared(other) && !is_cleared(one))
-                && (one.commit != other.commit || left_by_entries(one) == left_by_entries(other))
-        })
-    })
+    other.commit < one.commit
+        || both_have(&one.durable.log, &other.durable.log, one.commit)
+            && (other.machine.0.starts_with(&one.machine.0) || is_cleared(other) && !is_cleared(one))
+            && (one.commit != other.commit || left_by_entries(one) == left_by_entries(other))
 }
 
 /// Returns all state that applied entries can change.
