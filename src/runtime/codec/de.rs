@@ -1,7 +1,7 @@
 //! Deserializes from CBOR.
 
 use super::Error;
-use super::input::{Input, Token};
+use super::input::{ARRAY, Input, MAP, Token};
 use crate::runtime::env::stack::StackLimit;
 use serde::de::{self, Deserialize, DeserializeOwned, DeserializeSeed, Expected, Unexpected, Visitor};
 
@@ -29,6 +29,7 @@ impl<'d> Reader<'d> {
         if self.limit.is_exceeded() { Err(Error::TooDeep) } else { Ok(self) }
     }
 
+    #[inline]
     fn integer<T: TryFrom<u128> + TryFrom<i128>>(&mut self, expected: &dyn Expected) -> Result<T, Error> {
         let token =
             self.input.next_unsigned().map_or_else(|| self.input.next(), |it| Ok(Token::Unsigned(it.into())))?;
@@ -191,7 +192,7 @@ impl<'d> de::Deserializer<'d> for &mut Reader<'d> {
     }
 
     fn deserialize_seq<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
-        let token = self.input.next()?;
+        let token = self.input.next_length(ARRAY).map_or_else(|| self.input.next(), |it| Ok(Token::Array(Some(it))))?;
         let Token::Array(length) = token else { return Err(mismatch(token, &visitor)) };
         let mut items = self.items(length)?;
         let value = visitor.visit_seq(&mut items)?;
@@ -200,7 +201,7 @@ impl<'d> de::Deserializer<'d> for &mut Reader<'d> {
     }
 
     fn deserialize_map<V: Visitor<'d>>(self, visitor: V) -> Result<V::Value, Error> {
-        let token = self.input.next()?;
+        let token = self.input.next_length(MAP).map_or_else(|| self.input.next(), |it| Ok(Token::Map(Some(it))))?;
         let Token::Map(length) = token else { return Err(mismatch(token, &visitor)) };
         let mut items = self.items(length)?;
         let value = visitor.visit_map(&mut items)?;
@@ -234,6 +235,7 @@ impl Items<'_, '_> {
         Ok(has_next)
     }
 
+    #[inline]
     fn finish(mut self) -> Result<(), Error> {
         if self.advance()? { Err(Error::new(&"the value has more elements than its type")) } else { Ok(()) }
     }

@@ -13,6 +13,11 @@ const BIG_NEGATIVE: u64 = 3;
 /// Major types, which are the top three bits of an item.
 const UNSIGNED: u8 = 0;
 const TEXT: u8 = 3;
+pub(super) const ARRAY: u8 = 4;
+pub(super) const MAP: u8 = 5;
+
+/// Arguments below this are in the first byte of their item.
+const IMMEDIATE: u8 = 24;
 
 /// The content of `Text` and `Bytes` is the [last](Input::last) bytes that were read. Floats are given as their bits.
 #[derive(Clone, Copy, Debug, PartialEq, Hash)]
@@ -100,6 +105,14 @@ impl<'d> Input<'d> {
         let number = decoder.u64().ok()?;
         self.position += decoder.position();
         Some(number)
+    }
+
+    /// Likewise, for the length of a short array or map.
+    #[inline]
+    pub fn next_length(&mut self, major_type: u8) -> Option<u64> {
+        let length = self.decoder_of(major_type)?.input()[0] - (major_type << 5);
+        self.position += usize::from(length < IMMEDIATE);
+        (length < IMMEDIATE).then_some(length.into())
     }
 
     #[inline]
