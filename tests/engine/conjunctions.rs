@@ -196,6 +196,28 @@ fn an_excluded_state_is_evaluated_once() {
     assert_eq!(calls.load(Relaxed), 18);
 }
 
+/// Under such a constraint, a state's properties are evaluated when it is inserted.
+#[test]
+fn a_constraint_on_whole_states_changes_no_verdict() {
+    let properties: [fn(Ring, u8) -> Ring; 4] = [
+        |system, last| system.always("p").history(move |count| *count != last),
+        |system, last| system.sometimes("p").history(move |count| *count == last),
+        |system, last| system.always("p").given(history(move |count| *count == last)).history(|_| true),
+        |system, last| system.always("p").history(move |count| *count != last || panic!("it is the last")),
+    ];
+    for (property, last) in properties.into_iter().flat_map(|property| (0..=5).map(move |last| (property, last))) {
+        let result = |system, threads| {
+            let report = check(&property(system, last)).threads(threads).run();
+            (report.verdict, ["p", NO_PANIC].map(|name| (report.property(name).verdict, report.property(name).steps)))
+        };
+        let expected = result(ring().explore_while("four deliveries").history(|count| *count <= 4), 1);
+        for threads in [1, 2] {
+            let system = ring().explore_while("four deliveries").everything(|view| *view.history <= 4);
+            assert_eq!(result(system, threads), expected);
+        }
+    }
+}
+
 #[test]
 fn only_a_state_with_a_new_conjunct_is_evaluated() {
     let calls = Arc::new(AtomicUsize::new(0));
