@@ -258,7 +258,6 @@ impl<'a> Worker<'a> {
             _ => {}
         }
         self.share.generated += taken;
-        self.share.quiescent |= quiescent;
         if self.is_decisive {
             self.share.judge(&mut self.expander, &self.common.conditions.properties, self.level, place, quiescent);
         }

@@ -103,8 +103,9 @@ impl Share {
         }
     }
 
-    /// Tests the declared reduction on a state, and counts the states that it represents.
+    /// Tests the declared reduction on a state, counts the states that it represents, and notes quiescence.
     pub fn watch(&mut self, expander: &mut Expander<'_>, quiescent: bool) {
+        self.quiescent |= quiescent;
         let (states, orbits) = self.orbits;
         self.orbits = (states + 1, orbits.saturating_add(expander.watch(quiescent)));
     }
