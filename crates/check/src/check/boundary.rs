@@ -44,15 +44,17 @@ impl Excluded {
 pub(super) struct Boundary {
     /// The hashes of the states.
     states: Set<u64>,
-    /// The invariants that have held in all those states.
-    holding: Vec<usize>,
+    /// For each property, whether it is an invariant that has held in all those states.
+    holding: Vec<bool>,
     broken: Vec<usize>,
 }
 
 impl Boundary {
     pub fn new(conditions: &Conditions) -> Self {
-        let invariants = conditions.properties.iter().enumerate().filter(|(_, kind)| **kind == Kind::Always);
-        Boundary { holding: invariants.map(|(index, _)| index).collect(), ..Boundary::default() }
+        Boundary {
+            holding: conditions.properties.iter().map(|kind| *kind == Kind::Always).collect(),
+            ..Boundary::default()
+        }
     }
 
     /// Records a step to a state that a constraint excludes. A property may panic in such a state.
@@ -60,7 +62,12 @@ impl Boundary {
         if self.states.len() < COUNTED_MAX {
             self.states.insert(BuildHasherDefault::<Mix>::default().hash_one(outside));
         }
-        self.broken.extend(self.holding.extract_if(.., |index| judge.holds(*index, outside) == Ok(false)));
+        for index in judge.unchecked(&outside.processes, outside.history) {
+            if self.holding[index] && judge.holds(index, outside) == Ok(false) {
+                self.holding[index] = false;
+                self.broken.push(index);
+            }
+        }
     }
 }
 

@@ -22,6 +22,11 @@ pub(super) struct Conditions {
     pub merely_declared: bool,
 }
 
+/// Returns whether one state decides a property. A liveness property is checked after all states are found.
+pub(super) fn decides(kind: Kind, holds: bool) -> bool {
+    !kind.is_liveness() && holds == (kind == Kind::Sometimes)
+}
+
 impl Conditions {
     /// Adds a property. Its `reads` is added separately, as for cuts and premises.
     pub fn add_property(&mut self, name: &'static str, kind: Kind) {

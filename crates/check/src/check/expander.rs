@@ -4,7 +4,7 @@ use super::boundary::{Boundary, Excluded};
 use super::determinism::refuse_unrepeatable;
 use super::direct::Direct;
 use super::interned::Interned;
-use super::judge::Judge;
+use super::judge::{Judge, Unchecked};
 use super::quotient::{Ground, Quotient};
 use super::rows::{Mail, Quad, Row};
 use super::source::{NumberedStep, Numbers, Source};
@@ -187,6 +187,16 @@ impl<'a> Expander<'a> {
         if !self.is_decoded {
             self.codec.decode(&self.here, &mut self.state);
             self.is_decoded = true;
+        }
+    }
+
+    /// Returns the properties that the current state may decide.
+    #[inline]
+    pub fn unchecked(&mut self) -> Unchecked {
+        let processes = self.rules.processes;
+        match self.is_decoded {
+            true => self.judge.unchecked(&self.state.processes, self.state.history),
+            false => self.judge.unchecked(&self.here[..processes], self.here[processes]),
         }
     }
 

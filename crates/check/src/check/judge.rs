@@ -1,6 +1,6 @@
 //! Evaluates conditions on interned states, and caches the results.
 
-use super::conditions::Conditions;
+use super::conditions::{Conditions, decides};
 use super::conjuncts::Conjuncts;
 use super::rows::Row;
 use super::source::{Evaluator, Numbers, Source};
@@ -9,12 +9,16 @@ use super::validate::Validator;
 use super::verdicts::Verdicts;
 use super::visited::Visited;
 use crate::system::Reads;
+use std::ops::Range;
 
 /// Evaluates one condition, and caches each verdict by the parts of the state that the condition reads.
 pub(super) struct Judge<'a> {
     memories: Vec<Memory>,
     /// The verdicts of the conditions that read the processes.
     by_processes: Verdicts,
+    /// For each history, the [flags](Memory::flags) of its verdicts.
+    history_flags: Vec<u32>,
+    properties: usize,
     conjuncts: Vec<Conjuncts>,
     source: &'a dyn Source,
     evaluator: Evaluator<'a>,
@@ -23,6 +27,9 @@ pub(super) struct Judge<'a> {
 struct Memory {
     reads: Reads,
     validator: Option<Validator>,
+    /// For a false and a true verdict: the property's bit if that verdict decides nothing, or else zero. One lookup of
+    /// these flags replaces one for each property.
+    flags: [u32; 2],
     /// For a conjunction: the index of its cache, and its index there.
     conjunction: Option<(usize, usize)>,
     /// For an invariant that is a conjunction only where its premise holds: the index of that premise.
@@ -37,12 +44,33 @@ struct Memory {
     row: Row,
 }
 
+/// The indices of some properties, in ascending order: bits for the first ones, and all others.
+pub(super) struct Unchecked(u32, Range<usize>);
+
+impl Iterator for Unchecked {
+    type Item = usize;
+
+    #[inline]
+    fn next(&mut self) -> Option<usize> {
+        if self.0 == 0 {
+            return self.1.next();
+        }
+        let index = self.0.trailing_zeros();
+        self.0 &= self.0 - 1;
+        Some(index as usize)
+    }
+}
+
 impl<'a> Judge<'a> {
     pub fn new(source: &'a dyn Source, conditions: &Conditions) -> Self {
         let processes = source.rules().processes;
         let memory = |(index, reads): (usize, &Reads)| Memory {
             reads: *reads,
             validator: Validator::new(conditions, index, processes),
+            flags: [false, true].map(|verdict| {
+                let passes = conditions.properties.get(index).is_some_and(|kind| !decides(*kind, verdict));
+                u32::from(passes && !conditions.merely_declared).unbounded_shl(index as u32)
+            }),
             conjunction: None,
             premise: None,
             histories: Vec::new(),
@@ -63,10 +91,19 @@ impl<'a> Judge<'a> {
         Judge {
             memories,
             by_processes: Verdicts::new(processes, conditions.reads.len()),
+            history_flags: Vec::new(),
+            properties: conditions.properties.len(),
             conjuncts,
             source,
             evaluator: source.evaluator(),
         }
+    }
+
+    /// Returns the properties that a state with these processes and this history may decide, or in which it may panic.
+    #[inline]
+    pub fn unchecked<N: Copy + Into<u32>>(&mut self, processes: &[N], history: N) -> Unchecked {
+        let passed = self.by_processes.flags(processes) | self.history_flags.get(history.into() as usize).unwrap_or(&0);
+        Unchecked(!(passed | u32::MAX.unbounded_shl(self.properties as u32)), u32::BITS as usize..self.properties)
     }
 
     /// Returns the remembered verdict on the states with these processes and this history, if the condition reads only
@@ -112,10 +149,20 @@ impl<'a> Judge<'a> {
             }
         };
         let verdict = match memory.reads {
-            Reads::History => memory.by_history(state.history, judge),
+            Reads::History => memory.by_history(state.history, judge).inspect(|verdict| {
+                self.history_flags.resize(self.history_flags.len().max(state.history as usize + 1), 0);
+                self.history_flags[state.history as usize] |= memory.flags[usize::from(*verdict)];
+            }),
             Reads::Processes => match self.by_processes.get(&state.processes, condition) {
                 Some(verdict) => Ok(verdict),
-                None => judge().inspect(|verdict| self.by_processes.insert(&state.processes, condition, *verdict)),
+                None => judge().inspect(|verdict| {
+                    self.by_processes.insert(
+                        &state.processes,
+                        condition,
+                        *verdict,
+                        memory.flags[usize::from(*verdict)],
+                    );
+                }),
             },
             Reads::Messages => memory.by_part(&state.network, judge),
             Reads::Everything => return judge(),

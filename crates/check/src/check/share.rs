@@ -1,7 +1,7 @@
 //! The results of a search, and of each of its threads.
 
 use super::boundary::Boundary;
-use super::conditions::Conditions;
+use super::conditions::{Conditions, decides};
 use super::expander::Expander;
 use super::visited::{Place, Visited};
 use crate::system::Kind;
@@ -77,7 +77,8 @@ impl Share {
         quiescent: bool,
     ) {
         let mut panic = expander.panic_of_a_cut();
-        for (index, kind) in properties.iter().enumerate() {
+        for index in expander.unchecked() {
+            let kind = &properties[index];
             let settled = self.decided[index].as_ref().is_some_and(|(at, _)| *at < level);
             if settled || (*kind == Kind::Finally && !quiescent) {
                 continue;
@@ -117,9 +118,4 @@ impl Share {
             .filter(|(index, _)| properties.get(*index) != Some(&Kind::Sometimes))
             .any(|(_, decided)| decided.as_ref().is_some_and(|(at, _)| *at == level))
     }
-}
-
-/// Returns whether one state decides a property. A liveness property is checked after all states are found.
-fn decides(kind: Kind, holds: bool) -> bool {
-    !kind.is_liveness() && holds == (kind == Kind::Sometimes)
 }

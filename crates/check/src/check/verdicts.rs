@@ -29,7 +29,7 @@ pub(super) struct Verdicts {
 
 impl Verdicts {
     pub fn new(processes: usize, conditions: usize) -> Self {
-        Self::with_capacity(processes, processes + conditions.div_ceil(VERDICTS).max(1), 16)
+        Self::with_capacity(processes, processes + conditions.div_ceil(VERDICTS) + 1, 16)
     }
 
     fn with_capacity(processes: usize, width: usize, capacity: usize) -> Self {
@@ -46,8 +46,8 @@ impl Verdicts {
         (bits & 1 == 1).then_some(bits & 2 != 0)
     }
 
-    /// Records the verdict of a condition on these processes.
-    pub fn insert(&mut self, processes: &[u32], condition: usize, verdict: bool) {
+    /// Records the verdict of a condition on these processes, and adds to their flags.
+    pub fn insert(&mut self, processes: &[u32], condition: usize, verdict: bool, flags: u32) {
         if !self.is_at(self.latest, processes) {
             if self.count * 8 >= self.capacity * 5 {
                 self.make_room();
@@ -61,6 +61,18 @@ impl Verdicts {
         // Bits are stored inverted, so that an empty entry knows no verdict.
         let bits = (1 | u32::from(verdict) << 1) << (condition % VERDICTS * 2);
         self.cells[self.latest + self.processes + condition / VERDICTS] &= !bits;
+        self.cells[self.latest + self.width - 1] &= !flags;
+    }
+
+    /// Returns the flags of these processes, which are in the last cell of their entry.
+    #[inline]
+    pub fn flags<N: Copy + Into<u32>>(&mut self, processes: &[N]) -> u32 {
+        if self.count == 0 {
+            return 0;
+        }
+        let Ok(entry) = self.find(processes) else { return 0 };
+        self.latest = entry;
+        !self.cells[entry + self.width - 1]
     }
 
     #[inline]
@@ -110,11 +122,11 @@ mod tests {
         // Wide entries fill the table soon.
         let mut verdicts = Verdicts::new(1, VERDICTS << 14);
         for process in 0..1_000 {
-            verdicts.insert(&[process], 0, process % 2 == 0);
+            verdicts.insert(&[process], 0, process % 2 == 0, 1);
             assert_eq!(verdicts.get(&[process], 0), Some(process % 2 == 0));
         }
         assert!(verdicts.cells.len() <= CELLS_MAX);
-        assert_eq!(verdicts.get(&[0_u32], 0), None);
+        assert_eq!((verdicts.get(&[0_u32], 0), verdicts.flags(&[0_u32])), (None, 0));
     }
 
     #[test]
@@ -127,12 +139,13 @@ mod tests {
             let processes = [number % 7, number / 7];
             assert_eq!(verdicts.get(&processes, condition), None);
             if let Some(verdict) = expected(number, condition) {
-                verdicts.insert(&processes, condition, verdict);
+                verdicts.insert(&processes, condition, verdict, number);
             }
         }
         for (number, condition) in all() {
             let words = [number as u16 % 7, number as u16 / 7];
             assert_eq!(verdicts.get(&words, condition), expected(number, condition));
+            assert_eq!(verdicts.flags(&words), number);
         }
     }
 }
