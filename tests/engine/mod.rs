@@ -1,5 +1,6 @@
 //! The engine: counts, verdicts, counterexamples and memoization.
 
+mod commutation;
 mod conjunctions;
 mod counterexample;
 mod determinism;

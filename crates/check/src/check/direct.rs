@@ -6,8 +6,10 @@
 //! as in all tests, a sample of the states is expanded both ways and the results are compared.
 
 use super::interned::Interned;
-use super::moves::{Context, Move, Moves, Owner};
+use super::moves::{Context, Move, Moves, Owner, UNCONFINED};
+use super::origins::Origin;
 use super::rows::{Mail, Row, Word};
+use super::source::NOTHING_SEEN;
 use super::state::{LARGE, SpentWords, has_large};
 use crate::system::{Cells, Rules, Standing};
 
@@ -126,6 +128,40 @@ impl<'a> Direct<'a> {
         Some(self.planned.len())
     }
 
+    /// Removes the planned steps that [commute](super::origins) with the step to the current state. Returns the number
+    /// of remaining steps, and whether a removed one is due.
+    pub fn prune(&mut self, cells: &mut Interned<'a>, origin: Origin, keeps_progress: bool) -> (usize, bool) {
+        let last = self.moves.get(origin.index);
+        if matches!(last.confined_to, 0 | UNCONFINED) {
+            return (self.planned.len(), false);
+        }
+        let (mut kept, mut is_due, mut needs_progress) = (0, false, keeps_progress);
+        let all = &mut self.planned[..];
+        for which in 0..all.len() {
+            let next = self.moves.get(all[which].index);
+            let mut commutes = next.can_precede(last);
+            if commutes & (last.seen != NOTHING_SEEN) & (next.seen != NOTHING_SEEN) {
+                let between = cells.history_after(origin.history.into(), next.seen);
+                commutes = between.and_then(|it| cells.history_after(it, last.seen)) == Some(all[which].history.into());
+            }
+            is_due |= commutes & next.is_due;
+            needs_progress &= commutes | next.is_fault | !next.changes;
+            all.swap(kept, which);
+            kept += usize::from(!commutes);
+        }
+        if needs_progress && let Some(which) = (kept..all.len()).find(|it| !self.moves.get(all[*it].index).is_fault) {
+            all.swap(kept, which);
+            kept += 1;
+        }
+        (kept, is_due)
+    }
+
+    /// Returns a planned step as the origin of its successor.
+    #[inline]
+    pub fn origin(&self, which: usize) -> Origin {
+        Origin { index: self.planned[which].index, history: self.words[usize::from(self.processes)] }
+    }
+
     /// Copies a row whose processes and history take one word each, and returns its faults. Returns `None` if a message
     /// takes several words, or the observer has panicked.
     fn load(&mut self, row: &[Word]) -> Option<SpentWords> {
@@ -157,22 +193,25 @@ impl<'a> Direct<'a> {
 
     fn plan_list(&mut self, cells: &mut Interned<'a>, row: &[Word], context: Context) {
         let (processes, list) = (&row[..self.processes.into()], &row[self.first.into()..]);
-        let mut receivers = std::mem::take(&mut self.receivers);
-        cells.receivers(list, &mut receivers);
+        cells.receivers(list, &mut self.receivers);
         let mut last = LARGE;
-        for (place, (word, receiver)) in list.iter().zip(&receivers).enumerate() {
-            // Equal copies are adjacent.
-            if std::mem::replace(&mut last, *word) == *word {
-                continue;
+        for (start, words) in (0..).step_by(64).zip(list.chunks(64)) {
+            // The processor cannot predict which messages are ignored, so this loop has no branch on that.
+            let mut noticed = 0_u64;
+            for (bit, (word, receiver)) in words.iter().zip(&self.receivers[start..]).enumerate() {
+                let is_ignored = |receiver: &Word| cells.surely_ignores(&(*receiver).into(), &(*word).into());
+                let is_ignored =
+                    context.only_reactions && processes.get(usize::from(*receiver)).is_some_and(is_ignored);
+                // Equal copies are adjacent.
+                noticed |= u64::from(!is_ignored & (std::mem::replace(&mut last, *word) != *word)) << (bit % 64);
             }
-            let envelope = u32::from(*word);
-            let receiver = processes.get(usize::from(*receiver)).copied();
-            let is_ignored = |receiver: Word| cells.surely_ignores(&receiver.into(), &envelope);
-            if !(context.only_reactions && receiver.is_some_and(is_ignored)) {
-                self.add(cells, row, context, (Owner::Message(envelope), receiver.unwrap_or(0)), place as u32);
+            while noticed != 0 {
+                let place = start + noticed.trailing_zeros() as usize;
+                noticed &= noticed - 1;
+                let receiver = processes.get(usize::from(self.receivers[place])).copied().unwrap_or(0);
+                self.add(cells, row, context, (Owner::Message(list[place].into()), receiver), place as u32);
             }
         }
-        self.receivers = receivers;
     }
 
     /// Only the first message of each channel has steps.

@@ -5,6 +5,7 @@ use super::determinism::refuse_unrepeatable;
 use super::direct::Direct;
 use super::interned::Interned;
 use super::judge::{Judge, Unchecked};
+use super::origins::Origins;
 use super::quotient::{Ground, Quotient};
 use super::rows::{Mail, Quad, Row};
 use super::source::{NumberedStep, Numbers, Source};
@@ -40,6 +41,8 @@ pub(super) struct Expander<'a> {
     apart: Vec<usize>,
     /// The steps that state constraints exclude. Only the main search records them.
     pub boundary: Option<Boundary>,
+    /// Present if commuting steps are skipped. Only the main search skips them.
+    pub origins: Option<Origins>,
     excluded: Excluded,
     defers_constraints: bool,
     pub cells: Interned<'a>,
@@ -72,6 +75,7 @@ impl<'a> Expander<'a> {
             cuts: conditions.cuts.clone(),
             apart: conditions.apart(),
             boundary: None,
+            origins: None,
             excluded: Excluded::default(),
             defers_constraints: false,
             cells: Interned::new(source).reduced(),
@@ -102,6 +106,11 @@ impl<'a> Expander<'a> {
     pub fn defer_constraints(&mut self) {
         let is_uncached = self.source.conditions().reads[self.cuts.clone()].contains(&Reads::Everything);
         self.defers_constraints = is_uncached && self.quotient.is_none() && self.shuffle.is_none();
+    }
+
+    /// From now on, counts the steps that [commute](super::origins) without performing them, if the system allows that.
+    pub fn skip_commuting_steps(&mut self, origins: Origins) {
+        self.origins = (self.direct.is_some() && self.cuts.is_empty() && self.quotient.is_none()).then_some(origins);
     }
 
     pub fn defers_constraints(&self) -> bool {
@@ -175,6 +184,7 @@ impl<'a> Expander<'a> {
     /// Makes the state at a place the current one.
     pub fn load(&mut self, visited: &Visited, place: Place) {
         visited.read(place, &mut self.here);
+        self.origins.iter_mut().for_each(|origins| origins.advance(place));
         self.is_decoded = false;
         // An undecoded row has the processes and the history in one word each.
         if has_large(&self.here[..=self.rules.processes]) {
@@ -274,7 +284,7 @@ impl<'a> Expander<'a> {
     /// Expands the current state with both the general and the direct code, and compares the results.
     #[cold]
     fn compare_ways(&mut self, steps: usize) {
-        let boundary = self.boundary.take();
+        let (boundary, origins) = (self.boundary.take(), self.origins.take());
         let [directly, generally] = [true, false].map(|directly| {
             let (mut mail, mut fates) = (Mail::default(), Vec::new());
             let note: &mut dyn FnMut(&NumberedStep, Fate) = &mut |step, fate| fates.push((step.clone(), fate));
@@ -289,7 +299,7 @@ impl<'a> Expander<'a> {
             refuse_unrepeatable();
         }
         assert_eq!(directly, generally, "the fast path differs from the general code");
-        self.boundary = boundary;
+        (self.boundary, self.origins) = (boundary, origins);
     }
 
     /// Performs the steps that the fast path has planned.
@@ -301,9 +311,13 @@ impl<'a> Expander<'a> {
     ) -> (u64, bool) {
         let has_cuts = !self.cuts.is_empty() && !self.defers_constraints();
         let Expander { direct, cells, codec, judge, next, quotient, .. } = self;
-        let direct = direct.as_ref().expect("it has planned the steps");
-        let (mut taken, mut quiescent) = (0, true);
-        for which in 0..steps {
+        let direct = direct.as_mut().expect("it has planned the steps");
+        let (kept, skips_due) = match self.origins {
+            Some(Origins { current: Some(origin), keeps_progress, .. }) => direct.prune(cells, origin, keeps_progress),
+            _ => (steps, false),
+        };
+        let (mut taken, mut quiescent) = ((steps - kept) as u64, !skips_due);
+        for which in 0..kept {
             let (performed, changed) = direct.perform(which, mail);
             quiescent &= !(changed & performed.is_due);
             let mut fate = if changed { Fate::Written } else { Fate::Same };
@@ -332,6 +346,9 @@ impl<'a> Expander<'a> {
                     mail.pop();
                     mail.push(&self.row);
                 }
+            }
+            if changed && let Some(origins) = &mut self.origins {
+                origins.push(direct.origin(which));
             }
             taken += u64::from(fate != Fate::LeftOut);
             note(&performed.step, fate);
@@ -377,6 +394,7 @@ impl<'a> Expander<'a> {
         }
         let quiescent = quiescent && self.rules.nothing_keeps_coming(&mut self.cells, &self.state, &steps);
         self.steps = steps;
+        self.origins.iter_mut().for_each(|origins| origins.resize_batch(mail.len()));
         (taken, quiescent)
     }
 

@@ -3,7 +3,8 @@
 //!
 //! Building the state graph would double the time of a search, and is rarely needed. A livelock is closed under steps,
 //! so its deepest state has no successor in the next breadth-first level. The search collects these few *dead ends*. If
-//! each of them reaches a quiescent state, there is no livelock.
+//! each of them reaches a quiescent state, there is no livelock. They include states whose steps to the next level were
+//! [skipped](super::origins), which only costs time.
 
 use super::common::Common;
 use super::expander::{Expander, Fate};

@@ -73,6 +73,7 @@ mod memory;
 mod model;
 mod moves;
 mod options;
+mod origins;
 mod paths;
 mod pool;
 mod pools;

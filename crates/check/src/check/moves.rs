@@ -17,13 +17,16 @@ use std::ops::Range;
 /// The number of bits for a message in a key. A row cannot hold a larger set.
 const MESSAGE_BITS: u32 = 18;
 
+/// Greater than the ID of every process.
+pub(super) const UNCONFINED: u8 = u8::MAX;
+
 /// The effect of a step on a row.
 pub(super) struct Move {
     pub step: NumberedStep,
     /// The process that takes the step, with its next number.
     pub process: Option<(u8, Word)>,
     /// The observations.
-    seen: u32,
+    pub seen: u32,
     /// The last history that the move was applied to, and the next one. Successive states often share their history.
     histories: (Word, Word),
     /// The faults after the step.
@@ -35,9 +38,25 @@ pub(super) struct Move {
     /// Whether the step changes a state, whatever its history and its other messages are.
     pub changes: bool,
     pub is_due: bool,
+    pub is_fault: bool,
+    /// The process to which the step is [confined](Rules::confined_to), or [`UNCONFINED`].
+    pub confined_to: u8,
+    /// The message that the step receives or loses, and the messages that it sends, as bits modulo 64.
+    message_bit: u64,
+    sent_bits: u64,
     /// Whether the step needs the general code, as for a number of several words. The other fields are then invalid.
     needs_general: bool,
     sent: Range<u32>,
+}
+
+impl Move {
+    /// Returns `true` if this move changes the state, belongs to a lower process than the confined move `last`, and
+    /// could have come before it. That does not consider the history.
+    #[inline(always)]
+    pub fn can_precede(&self, last: &Move) -> bool {
+        let shared = self.message_bit & last.sent_bits | last.message_bit & self.sent_bits;
+        self.changes & (self.confined_to < last.confined_to) & (shared == 0)
+    }
 }
 
 /// The owner of a group of moves.
@@ -218,6 +237,7 @@ impl<'a> Moves<'a> {
         let has_left =
             |id: usize| matches!(cells.standing(&next.processes[id]), Standing::Stopped | Standing::Byzantine);
         let is_wide = |number: &u32| *number >= u32::from(LARGE);
+        let bits = |messages: &[u32]| messages.iter().fold(0, |bits, message| bits | 1 << (message % u64::BITS));
         Move {
             step: enabled.step.clone(),
             process: id.map(|id| (id as u8, next.processes[id] as Word)),
@@ -228,6 +248,12 @@ impl<'a> Moves<'a> {
             takes,
             changes: takes || next.processes != state.processes || next.spent != state.spent,
             is_due: enabled.duty == Duty::Due,
+            is_fault: enabled.step.is_fault(),
+            confined_to: rules
+                .confined_to(cells, state, &enabled.step, &next.network)
+                .map_or(UNCONFINED, |id| id as u8),
+            message_bit: bits(message.as_slice()),
+            sent_bits: bits(&next.network),
             needs_general: is_requeued
                 || next.processes.iter().any(is_wide)
                 || (!is_set && next.network.iter().any(is_wide)),

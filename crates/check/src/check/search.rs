@@ -13,7 +13,7 @@
 //! Most messages in flight are ignored in most states, which one bit per process and message records
 //! ([`Pairs`](super::memo::Pairs)). Steps that change nothing are dropped before the lookup. Where steps are local,
 //! successors are written straight into the buffer of rows to insert, and the state is decoded only if a property needs
-//! it ([`direct`](super::direct)).
+//! it ([`direct`](super::direct)). Of two steps that commute, only one order is performed ([`origins`](super::origins)).
 //!
 //! A constraint that reads whole states is evaluated when a state is inserted, which for a stateright model requires
 //! building that state. The properties are then evaluated too. Only a level in which some state decides a property is
@@ -25,6 +25,7 @@ use super::claims::Claims;
 use super::common::Common;
 use super::expander::{Expander, Fate};
 use super::livelock::DeadEnds;
+use super::origins::Origins;
 use super::report::Limit;
 use super::rows::{Mail, Quad};
 use super::share::{Explored, Share};
@@ -127,6 +128,7 @@ impl<'a> Worker<'a> {
         if dead_ends.is_none() {
             expander.defer_constraints();
         }
+        expander.skip_commuting_steps(Origins::new(begin, dead_ends.is_some()));
         Worker {
             common,
             claims,
@@ -275,9 +277,13 @@ impl<'a> Worker<'a> {
                 }
                 let piece = self.entered..rows.min(self.entered + PIECE);
                 self.entered = piece.end;
+                let defers_constraints = self.expander.defers_constraints();
+                let added = |row, place| self.expander.origins.iter_mut().for_each(|origins| origins.keep(row, place));
                 match &mut self.dead_ends {
-                    Some(dead_ends) => visited.insert_piece(self.index, &self.found, piece, dead_ends.recorder(rows)),
-                    None if self.expander.defers_constraints() => {
+                    Some(dead_ends) => {
+                        visited.insert_piece(self.index, &self.found, piece, dead_ends.recorder(rows), added)
+                    }
+                    None if defers_constraints => {
                         let Worker { common, expander, share, is_next_decisive, .. } = self;
                         let admits = &mut |row: &[Quad]| {
                             let is_admitted = expander.admits(row);
@@ -289,11 +295,14 @@ impl<'a> Worker<'a> {
                         let rejected = visited.insert_admitted(self.index, &self.found, piece, admits);
                         self.share.generated -= rejected;
                     }
-                    None => visited.insert_piece(self.index, &self.found, piece, |_, _| {}),
+                    None => visited.insert_piece(self.index, &self.found, piece, |_, _| {}, added),
                 }
             }
             self.dead_ends.iter_mut().for_each(|dead_ends| dead_ends.finish(&mut self.share.dead_ends));
             self.found.clear();
+            self.expander.origins.iter_mut().for_each(|origins| origins.resize_batch(0));
+            // A skipped step may be the only one to the next level, and each dead end costs another expansion.
+            self.expander.origins.take_if(|_| self.share.dead_ends.len() > ROUND_STATES + self.share.orbits.0 / 16);
             self.entered = 0;
         }
         !self.common.is_full.load(Ordering::Relaxed)

@@ -163,17 +163,28 @@ impl Visited {
     }
 
     /// Inserts the new ones among these rows, for a thread that has asked whether there is room. Only one call at a
-    /// time may insert for the same thread. Passes the index and the place of each row to `placed`.
+    /// time may insert for the same thread. Passes the index and the place of each row to `placed`, and those of each
+    /// new row to `added`.
     ///
     /// # Panics
     ///
     /// When the rows of one thread take more than 128 GiB.
-    pub fn insert_piece(&self, thread: usize, mail: &Mail, rows: Range<usize>, placed: impl Fn(usize, Place)) {
+    pub fn insert_piece(
+        &self,
+        thread: usize,
+        mail: &Mail,
+        rows: Range<usize>,
+        placed: impl Fn(usize, Place),
+        mut added: impl FnMut(usize, Place),
+    ) {
         assert!(rows.len() <= PIECE);
         let mut new = 0;
         self.sift(mail, rows, &placed, |index, hash| {
             let (place, is_new) = self.insert(thread, hash, mail.row(index));
-            new += usize::from(is_new);
+            if is_new {
+                new += 1;
+                added(index, place);
+            }
             placed(index, place);
         });
         self.count.0.fetch_add(new, Ordering::Relaxed);
@@ -456,7 +467,7 @@ mod tests {
             std::thread::scope(|scope| {
                 for thread in 0..THREADS {
                     let mail = found(thread);
-                    scope.spawn(move || shared.insert_piece(thread, &mail, 0..mail.len(), |_, _| {}));
+                    scope.spawn(move || shared.insert_piece(thread, &mail, 0..mail.len(), |_, _| {}, |_, _| {}));
                 }
             });
             done = piece.end;

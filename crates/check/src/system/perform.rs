@@ -77,6 +77,31 @@ impl Rules {
         Some((reaction, which))
     }
 
+    /// Returns the process to which a step is confined, in a system with [local steps](Rules::has_local_steps).
+    ///
+    /// Successive steps that are confined to different processes can be swapped, unless one sends the message that the
+    /// other receives or loses. The resulting states differ at most in their histories.
+    pub(crate) fn confined_to<M: Cells>(
+        &self,
+        cells: &mut M,
+        state: &StateIn<M>,
+        step: &StepIn<M>,
+        sent: &[M::Envelope],
+    ) -> Option<usize> {
+        let id = match step {
+            Step::Deliver { envelope, .. } | Step::Lose(envelope) | Step::Omit(envelope) => cells.ends(envelope).1,
+            Step::Act { process, .. } | Step::Crash(process, _) => usize::from(*process),
+            Step::Lie { .. } | Step::Corrupt(_) | Step::Cut(_) | Step::Heal | Step::Stabilise | Step::Tick => {
+                return None;
+            }
+        };
+        // A recovery can allow another process to crash.
+        let is_up = cells.standing(state.processes.get(id)?) == Standing::Up;
+        // Crash notifications queue up in the channels of other processes.
+        let shares_channel = self.network.fifo && sent.iter().any(|envelope| cells.ends(envelope).0 != id);
+        (is_up && !shares_channel).then_some(id)
+    }
+
     fn perform_with<M: Cells>(
         &self,
         cells: &mut M,
