@@ -1,4 +1,4 @@
-//! Raft's models are a package of their own so that tests can optimize them, without the rest of their family.
+//! Raft's models are a package of their own so that dev builds can optimize them without the rest of the family.
 
 #[macro_use]
 extern crate synod_testkit;

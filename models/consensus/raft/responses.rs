@@ -183,9 +183,13 @@ pub fn system<A: Module<Request = Request<u8>, Indication = Indication<usize>>>(
         .always("linearizability")
         .history(|responses| !responses.is_stale && !responses.is_contradictory)
         .always("responses agree with the applied commands")
-        .everything(move |all| all.processes.states().all(|(id, state)| all.history.agrees_with(id, view(state).0)))
+        .each_process_with_history(move |id, process, history| {
+            process.state().is_none_or(|state| history.agrees_with(id, view(state).0))
+        })
         .always("a request without a response is pending")
-        .everything(move |all| all.processes.states().all(|(id, state)| all.history.pending_at(id) == view(state).1))
+        .each_process_with_history(move |id, process, history| {
+            process.state().is_none_or(|state| history.pending_at(id) == view(state).1)
+        })
         .sometimes("a command of a session is applied")
         .history(|responses| responses.positions.values().any(|command| *command >= FIRST_IN_SESSION))
         .sometimes("twenty commands are applied")
