@@ -8,10 +8,10 @@
 //! is used.
 
 mod bodies;
+mod copier;
 mod head;
 mod original;
 mod patches;
-mod transplant;
 
 use bodies::Bodies;
 use head::Head;

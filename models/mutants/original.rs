@@ -1,6 +1,6 @@
-//! Reads an algorithm and its systems, and writes copies of them that compile in this package.
+//! Finds an algorithm and its systems, and makes their copies modules of this package.
 
-use crate::{Result, transplant};
+use crate::{Result, copier};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,33 +15,28 @@ const NO_SPECIFICATION: &str =
 /// An algorithm's source, and its systems.
 pub struct Original<'a> {
     pub algorithm: &'a str,
+    root: &'a Path,
     family: String,
     pub files: Files,
 }
 
 impl<'a> Original<'a> {
-    pub fn find(root: &Path, algorithm: &'a str) -> Result<Self> {
+    pub fn find(root: &'a Path, algorithm: &'a str) -> Result<Self> {
         for family in sorted(&root.join("src"))?.iter().filter(|path| path.is_dir()) {
             let family = name(family)?.to_string();
             let module = |package: &str| read_module(root, &Path::new(package).join(&family).join(algorithm));
             let (mut files, systems) = (module("src")?, module("models")?);
             if !files.is_empty() && !systems.is_empty() {
                 files.extend(systems);
-                return Ok(Original { algorithm, family, files });
+                return Ok(Original { algorithm, root, family, files });
             }
         }
         Err(format!("no family has the algorithm {algorithm} in both src/ and models/").into())
     }
 
-    /// Returns the path of a file's copy: "algorithm/mod.rs", "systems/spec/words.rs".
-    fn place(file: &Path) -> PathBuf {
-        let part = Path::new(if file.starts_with("src") { "algorithm" } else { "systems" });
-        let below: PathBuf = file.components().skip(3).collect();
-        if below.as_os_str().is_empty() { part.join("mod.rs") } else { part.join(below) }
-    }
-
-    fn has(&self, place: &str) -> bool {
-        self.files.keys().any(|file| Self::place(file) == Path::new(place))
+    /// Returns the path of the algorithm's module in `src` or `models`.
+    fn module(&self, package: &str) -> PathBuf {
+        Path::new(package).join(&self.family).join(self.algorithm)
     }
 
     /// Returns the path, within the systems, of the function that returns the system `system`.
@@ -50,7 +45,7 @@ impl<'a> Original<'a> {
         let declares = |text: &str| text.split_once("\nsystems! {").is_some_and(|(_, rest)| rest.contains(&entry));
         let (file, _) =
             self.files.iter().find(|(_, text)| declares(text)).ok_or(format!("there is no system {system}"))?;
-        Ok(match name(&Self::place(file))? {
+        Ok(match name(copier::place(&self.module("models"), file))? {
             "mod" => format!("Systems::{system}"),
             module => format!("{module}::Systems::{system}"),
         })
@@ -58,23 +53,23 @@ impl<'a> Original<'a> {
 
     /// Returns the path, within the systems, of the function that returns the conformance suite.
     pub fn suite(&self) -> &'static str {
-        if self.has("systems/spec.rs") { "spec::suite" } else { "suite" }
+        if self.files.contains_key(&self.module("models").join("spec.rs")) { "spec::suite" } else { "suite" }
     }
 
     /// Writes the copy `name` into `out`, with `changed` in place of the original files, and returns its module.
     /// Anything that is public is compiled, so only a public copy exports its algorithm and refinement mapping.
     pub fn copy(&self, name: &str, changed: &Files, has_spec: bool, is_public: bool, out: &Path) -> Result<String> {
         let out = out.join(name);
-        for (file, text) in &self.files {
-            let (place, text) = (Self::place(file), changed.get(file).unwrap_or(text));
-            let text = match place.strip_prefix("systems") {
-                Ok(below) if below == Path::new("spec.rs") && !has_spec => NO_SPECIFICATION.to_string(),
-                Ok(below) => self.redirect(text, name, below),
-                Err(_) => transplant::algorithm(text, &[]),
-            };
-            let copy = out.join(place);
-            fs::create_dir_all(copy.parent().ok_or("a copy has no directory")?)?;
-            fs::write(copy, without_tests(&text))?;
+        for (package, part) in [("src", "algorithm"), ("models", "systems")] {
+            let module = self.root.join(self.module(package));
+            copier::copy(&module, &out.join(part), |file, text| {
+                let text = changed.get(file.strip_prefix(self.root).ok()?).map_or(text, String::as_str);
+                Some(without_tests(&match (part, copier::place(&module, file)) {
+                    ("algorithm", _) => copier::algorithm(text, &[]),
+                    (_, below) if below == Path::new("spec.rs") && !has_spec => NO_SPECIFICATION.to_string(),
+                    (_, below) => self.redirect(text, name, below),
+                }))
+            })?;
         }
         Ok(format!(
             "pub mod {name} {{\n#[path = {:?}] mod algorithm;\n#[path = {:?}] pub(crate) mod systems;\n{}{}}}\n",
@@ -90,7 +85,7 @@ impl<'a> Original<'a> {
         let Original { algorithm, family, .. } = self;
         let depth = below.components().count() + usize::from(!below.ends_with("mod.rs"));
         // Until the end, a mark stands for the copy's module.
-        transplant::systems(source, &[(format!("{family}::{algorithm}"), "\u{1}algorithm".to_string())])
+        copier::systems(source, &[(format!("{family}::{algorithm}"), "\u{1}algorithm".to_string())])
             .replace(&format!("crate::{algorithm}::"), "\u{1}systems::")
             .replace("crate::", &format!("::synod_models::{family}::"))
             .replace("\nsystems! {", "\n::synod_models::systems! {")
@@ -101,22 +96,12 @@ impl<'a> Original<'a> {
     }
 }
 
-/// Reads the file `module.rs`, or all files below the directory `module` if it has a `mod.rs`.
+/// Reads a module, and has cargo watch its files. A new file needs a `mod` line in one of them.
 fn read_module(root: &Path, module: &Path) -> Result<Files> {
-    let is_directory = root.join(module).join("mod.rs").exists();
-    let top = root.join(if is_directory { module.to_path_buf() } else { module.with_extension("rs") });
     let mut files = Files::new();
-    if !top.exists() {
-        return Ok(files);
-    }
-    println!("cargo::rerun-if-changed={}", top.display());
-    let mut paths = vec![top];
-    while let Some(path) = paths.pop() {
-        if path.is_dir() {
-            paths.extend(sorted(&path)?);
-        } else if has_extension(&path, "rs") {
-            files.insert(path.strip_prefix(root)?.to_path_buf(), fs::read_to_string(&path)?);
-        }
+    for path in copier::files(&root.join(module)) {
+        println!("cargo::rerun-if-changed={}", path.display());
+        files.insert(path.strip_prefix(root)?.to_path_buf(), fs::read_to_string(&path)?);
     }
     Ok(files)
 }

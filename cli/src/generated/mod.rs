@@ -3,11 +3,11 @@
 //! Rebuilding the library and the models for each algorithm would take minutes. So only the algorithm and its systems
 //! are compiled again, as modules of `synod-mutator-runner`.
 
+#[path = "../../../models/mutants/copier.rs"]
+mod copier;
 mod target;
-#[path = "../../../models/mutants/transplant.rs"]
-mod transplant;
 
-use std::fs;
+use copier::Copied;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
@@ -15,7 +15,6 @@ use synod_mutator::{Host, Source, write_if_changed};
 use synod_tool::nearest::unknown;
 use synod_tool::{Algorithm, Refusal, complete, generated};
 use target::Target;
-use transplant::Copied;
 
 const RUNNER: &str = "synod-mutator-runner";
 /// The variable that gives the runner's build the path of its root file.
@@ -89,36 +88,18 @@ impl Runner {
         self.directory.join("altered")
     }
 
-    /// Copies a module of the project into the directory `to`.
+    /// Copies a module of the project into the directory `to`. The mutator writes the files of the mutated module.
     fn copy(&self, parent: &Path, name: &str, to: &Path, adapt: fn(&str, &[Copied]) -> String) -> Result<(), String> {
-        let sources = Source::read_module(&self.project, parent, name)?;
-        remove_others(&to.join(name), &Vec::from_iter(sources.iter().map(|it| to.join(nested(it)))));
-        sources
-            .iter()
-            .try_for_each(|it| write_if_changed(&to.join(nested(it)), &adapt(it.text(), &self.target.paths())))
+        let module = self.project.join(parent).join(name);
+        let is_mutated = parent == self.target.mutated.parent && name == self.target.mutated.name;
+        copier::copy(&module, &to.join(name), |_, text| (!is_mutated).then(|| adapt(text, &self.target.paths())))
+            .map_err(|error| format!("cannot copy {} to {}: {error}", module.display(), to.display()))
     }
 
     fn cargo(&self, command: &str, options: &[&str]) -> Command {
         let mut cargo = complete::cargo(command);
         cargo.args(options).args(["--package", RUNNER, "--bin", RUNNER]).env(ROOT, self.directory.join("root.rs"));
         cargo
-    }
-}
-
-/// Returns a file's path with the module's root inside the module's directory, which `#[path]` needs: `uniform/mod.rs`.
-fn nested(source: &Source) -> PathBuf {
-    let name = source.name();
-    if name.iter().count() == 1 { name.with_extension("").join("mod.rs") } else { name.to_path_buf() }
-}
-
-/// Removes the copies of files that were moved or deleted: a stale `tests.rs` would conflict with `tests/mod.rs`.
-fn remove_others(directory: &Path, kept: &[PathBuf]) {
-    for path in fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path()) {
-        if path.is_dir() {
-            remove_others(&path, kept);
-        } else if !kept.contains(&path) {
-            let _ = fs::remove_file(path);
-        }
     }
 }
 
@@ -135,25 +116,24 @@ impl Host for Runner {
         let Target { family, mutated, copied, .. } = &self.target;
         let (altered, systems) = (self.altered(), self.directory.join("systems"));
         for module in self.target.systems() {
-            self.copy(&Path::new("models").join(family), module, &systems, transplant::systems)?;
+            self.copy(&Path::new("models").join(family), module, &systems, copier::systems)?;
         }
-        let kept = Vec::from_iter(self.sources.iter().map(|it| self.destination(it)));
-        remove_others(&altered.join(&mutated.name), &kept);
-        for module in copied.iter().filter(|module| *module != mutated) {
-            self.copy(&module.parent, &module.name, &altered, transplant::algorithm)?;
+        for module in copied {
+            self.copy(&module.parent, &module.name, &altered, copier::algorithm)?;
         }
         if mutated.name == "stack" {
-            self.copy(Path::new("src/stack"), "linked", &altered, transplant::algorithm)?;
+            self.copy(Path::new("src/stack"), "linked", &altered, copier::algorithm)?;
         }
         write_if_changed(&self.directory.join("root.rs"), &target::root(&self.target, &altered, &systems))
     }
 
     fn destination(&self, source: &Source) -> PathBuf {
-        self.altered().join(nested(source))
+        let name = Path::new(&self.target.mutated.name);
+        self.altered().join(name).join(copier::place(name, source.name()))
     }
 
     fn translate(&self, text: &str) -> String {
-        transplant::algorithm(text, &self.target.paths())
+        copier::algorithm(text, &self.target.paths())
     }
 
     fn build_program(&self) -> Command {
@@ -172,9 +152,11 @@ mod tests {
     #[test]
     fn stale_copies_are_removed() {
         let directory = tempfile::tempdir().unwrap();
-        let files = ["mod.rs", "tests.rs", "tests/mod.rs", "tests/old.rs"].map(|file| directory.path().join(file));
-        files.iter().for_each(|file| write_if_changed(file, "").unwrap());
-        remove_others(directory.path(), &[files[0].clone(), files[2].clone()]);
+        let [module, copy] = ["module", "copy"].map(|name| directory.path().join(name));
+        let files = ["mod.rs", "tests.rs", "tests/mod.rs", "tests/old.rs"].map(|file| copy.join(file));
+        let originals = [module.with_extension("rs"), module.join("tests/mod.rs")];
+        files.iter().chain(&originals).for_each(|file| write_if_changed(file, "").unwrap());
+        copier::copy(&module, &copy, |_, _| None).unwrap();
         assert_eq!(files.map(|file| file.exists()), [true, false, true, false]);
     }
 

@@ -1,6 +1,6 @@
 //! What is mutated, and the algorithms whose systems check it.
 
-use super::transplant::Copied;
+use super::copier::Copied;
 use std::path::{Path, PathBuf};
 
 /// Raft re-exports the replicated log and shares its internals, so the two are always copied together.
