@@ -2,8 +2,25 @@
 
 #![allow(missing_docs)] // The fields are named as in the report.
 
-use synod::check::{Report, Verdict};
+use std::num::NonZeroUsize;
+use synod::check::{Options, Report, Verdict};
 use synod::system::{Kind, Probability, Trace};
+
+/// Asserts that `check` finds the same, including the trace of `property`, for each thread count and shuffle seed.
+#[track_caller]
+pub fn in_every_order(name: &str, property: &str, check: impl Fn(Options) -> Report) -> Found {
+    let find = |threads, shuffle| {
+        let (threads, trace) = (NonZeroUsize::new(threads), Some(property.to_string()));
+        Found::from(check(Options { threads, shuffle, trace, ..Options::default() }))
+    };
+    let alone = find(1, None);
+    for threads in [1, 2, 4] {
+        for shuffle in [None, Some(1), Some(2), Some(3), Some(0x5eed_5eed_5eed_5eed), Some(u64::MAX)] {
+            assert_eq!(find(threads, shuffle), alone, "{name}: {threads} threads, shuffled by {shuffle:?}");
+        }
+    }
+    alone
+}
 
 /// The deterministic part of a report.
 #[derive(Debug, PartialEq)]

@@ -12,7 +12,7 @@ use std::ops::Range;
 use std::time::Duration;
 use synod::check::{Report, check};
 use synod::event::{Data, Emit, Event, Module};
-use synod::system::{self, Messages, NO_PANIC, Predicate, Processes, System, View};
+use synod::system::{self, Kind, Messages, NO_PANIC, Predicate, Processes, System, View};
 
 type Handler<T> = Box<dyn Fn(&mut Turn<'_>, T) + Send + Sync>;
 
@@ -186,8 +186,8 @@ pub fn is_in<H>(id: usize, state: impl Into<Vec<u8>>) -> Predicate<Toy, H> {
     processes(move |p| p.get(Id::from(id)).state() == Some(&state))
 }
 
-/// Verifies a system and asserts its counts with one thread, three threads and stateright's breadth-first checker.
-/// `generated` is the number of steps plus one.
+/// Verifies a system in every search order, and asserts its counts. stateright's breadth-first checker must find the
+/// same counts, and each witness must be a shortest one. `generated` is the number of steps plus one.
 #[track_caller]
 pub fn counted<A: Module, H: Data>(system: &System<A, H>, unique: u64, generated: u64) -> Report {
     let stateright = with_stateright(system);
@@ -196,8 +196,21 @@ pub fn counted<A: Module, H: Data>(system: &System<A, H>, unique: u64, generated
         "expected {:?}, but stateright counts {stateright:?}",
         (unique, generated)
     );
+    let last = system.properties().last().map_or(NO_PANIC, |property| property.name);
+    let found = found::in_every_order(last, last, |options| check(system).options(options).run());
+    for property in found.properties.iter().filter(|property| property.kind == Kind::Sometimes) {
+        assert_eq!(property.steps, shortest_witness(system, property.name, found.depth), "{}", property.name);
+    }
     check(system).threads(3).unique_states(unique).generated_states(generated).verified();
     check(system).threads(1).unique_states(unique).generated_states(generated).verified()
+}
+
+/// Returns the fewest steps that reach a `sometimes` property, by trying all runs of at most `depth` states.
+fn shortest_witness<M: Model>(model: &M, property: &'static str, depth: usize) -> Option<usize> {
+    let is_reached = model.property(property).condition;
+    let next = |level: &Vec<_>| Some(level.iter().flat_map(|state| model.next_states(state)).collect());
+    let mut levels = std::iter::successors(Some(model.init_states()), next).take(depth);
+    levels.position(|level| level.iter().any(|state| is_reached(model, state)))
 }
 
 /// Returns the counts of unique and generated states from stateright's breadth-first checker.

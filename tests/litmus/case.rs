@@ -1,15 +1,11 @@
 //! A litmus case: a system, its expected state counts, and the expected verdict of each property.
 
 use std::collections::BTreeSet;
-use std::num::NonZeroUsize;
 use synod::check::{Options, Report, Verdict, check};
 use synod::event::Data;
 use synod::system::{NO_PANIC, Probability, System};
-use synod_tests::found::Found;
+use synod_tests::found::in_every_order;
 use synod_tests::{Toy, with_stateright};
-
-/// Seeds for shuffling the search order. The unshuffled order is checked too.
-const SEEDS: [u64; 4] = [1, 2, 0x5eed_5eed_5eed_5eed, u64::MAX];
 
 pub struct Case {
     name: &'static str,
@@ -105,15 +101,10 @@ impl Case {
         claims
     }
 
-    fn find(&self, threads: usize, shuffle: Option<u64>) -> Found {
-        let trace = self.claims.last().map(|(name, ..)| name.to_string());
-        (self.check)(Options { threads: NonZeroUsize::new(threads), shuffle, trace, ..Options::default() }).into()
-    }
-
     /// Asserts the expected results for every thread count and search order.
     fn hold(&self) {
         let name = self.name;
-        let alone = self.find(1, None);
+        let alone = in_every_order(name, self.claims.last().map_or(NO_PANIC, |(name, ..)| name), &self.check);
         assert_eq!((alone.unique, alone.generated), (self.unique, self.generated), "{name}");
         let claims: Vec<_> = alone.properties.iter().map(|found| (found.name, found.verdict, found.steps)).collect();
         assert_eq!(claims, self.expected(), "{name}");
@@ -128,11 +119,6 @@ impl Case {
         }
         if let Some(stateright) = self.stateright.as_ref().filter(|_| !self.cut_short) {
             assert_eq!(stateright(), (self.unique, self.generated), "{name}, by stateright's count");
-        }
-        for threads in [1, 2, 4] {
-            for shuffle in [None].into_iter().chain(SEEDS.map(Some)) {
-                assert_eq!(self.find(threads, shuffle), alone, "{name}: {threads} threads, shuffled by {shuffle:?}");
-            }
         }
     }
 }

@@ -6,8 +6,7 @@ use synod::system::{Faults, Life, Limit, Network, Observation, ObservationOf, Sc
 use synod_tests::{Toy, everything, is_in};
 
 pub fn cases() -> Vec<Case> {
-    let tables =
-        [stops(), recoveries(), crashes_in_a_step(), messages_before_the_save(), indications(), omissions(), liars()];
+    let tables = [stops(), recoveries(), crashes_in_a_step(), messages_before_the_save(), omissions(), liars()];
     tables.into_iter().flatten().collect()
 }
 
@@ -22,21 +21,7 @@ fn mortal(count: usize, faults: Faults) -> System<Toy> {
 }
 
 fn stops() -> Vec<Case> {
-    let dead = |system: System<Toy>, count: usize| {
-        system.always("few").processes(move |p| p.iter().filter(|(_, process)| !process.is_up()).count() <= count)
-    };
     vec![
-        // Neither has stopped, or one has.
-        case("one stop", dead(idle(2).crash_stop(1), 1), 3, 3).holds("few"),
-        // None, one or two of three have stopped, in either order: 1 + 3 + 3 states, 3 + 6 steps.
-        case("two stops", dead(idle(3).crash_stop(2), 2), 7, 10).holds("few"),
-        // A stop is permanent, so one at a time means one in total.
-        case("two stops, one at the same time", dead(idle(3).crash_stop(Faults::at_most(2).at_once(1)), 1), 4, 4)
-            .holds("few"),
-        case("stops of one process alone", dead(idle(3).crash_stop(Faults::at_most(2).among([1])), 1), 2, 2)
-            .holds("few"),
-        // Stops are not counted: all 8 subsets. Each process can stop in the 4 in which it is up: 3 * 4 steps.
-        case("any number of stops", dead(idle(3).crash_stop(Faults::unlimited()), 3), 8, 13).holds("few"),
         // In flight or delivered, with both up or with the sender stopped; or the receiver stopped, which drops the
         // message and its state: 5. Steps: 3 and 2 with both up; 1 with the sender stopped.
         case(
@@ -58,8 +43,6 @@ fn recoveries() -> Vec<Case> {
     let all_up =
         |system: System<Toy>| system.finally("all are up").processes(|p| p.states().count() == p.iter().count());
     vec![
-        // Up, down, up again.
-        case("a fair recovery", all_up(mortal(1, 1.into()).fair_recovery()), 3, 3).holds("all are up"),
         case("a recovery that nobody promised", all_up(mortal(1, 1.into())), 3, 3).violated("all are up", 1),
         // No crash so far: all up. One: either down, or all up. Two: either, or both, down, or all up. Steps: 2; 2 for
         // each that is down and 2; 1 for each that is down, 2.
@@ -80,50 +63,7 @@ fn recoveries() -> Vec<Case> {
 }
 
 fn crashes_in_a_step() -> Vec<Case> {
-    let asked = |toy: Toy| {
-        let system = System::new([toy]).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1);
-        system.script(0, Script::at_any_time([1]))
-    };
-    let forgotten = || {
-        everything(|view| {
-            let process = view.processes.get(0.into());
-            process.asked == 1 && process.state().is_some_and(Vec::is_empty)
-        })
-    };
     vec![
-        // Before the request: up, down, recovered. After it: up with the request recorded; down (a crash during or
-        // after the step, which is the same without storage); recovered without it; or requested after recovery. Steps:
-        // request, request with crash, crash; crash; two recoveries; request.
-        case(
-            "a request that a crash takes away",
-            {
-                asked(Toy::new().on_request(|it, request| it.state.push(request)))
-                    .sometimes("forgotten")
-                    .that(forgotten())
-            },
-            7,
-            8,
-        )
-        .reached("forgotten", 2),
-        // There are now two down states: with and without the saved data.
-        case(
-            "a crash before the save, and one after it",
-            {
-                let saving = Toy::new().on_start(|it, saved| *it.state = saved.unwrap_or_default());
-                let saving = saving.on_request(|it, request| {
-                    it.state.push(request);
-                    it.save(&[request]);
-                });
-                let remembers = everything(|view| {
-                    view.spent.crashes == 1 && view.processes.states().any(|(_, state)| *state == [1])
-                });
-                asked(saving).sometimes("forgotten").that(forgotten()).sometimes("remembered").that(remembers)
-            },
-            8,
-            9,
-        )
-        .reached("forgotten", 2)
-        .reached("remembered", 3),
         // Initial; indicated; stopped, with or without the indication. Stopping before or during the step is the same.
         case(
             "a last indication that is lost",
@@ -188,28 +128,6 @@ fn messages_before_the_save() -> Vec<Case> {
     ]
 }
 
-fn indications() -> Vec<Case> {
-    let count = |told: &mut u8, seen: &ObservationOf<Toy>| {
-        *told += u8::from(matches!(seen, Observation::Indication { .. }));
-    };
-    let telling_twice = Toy::new().on_request(|it, request| {
-        it.indicate(request);
-        it.indicate(request + 1);
-    });
-    let system = System::new([telling_twice]).crash_stop(1).script(0, Script::at_any_time([1]));
-    vec![
-        // Initial; both indicated; stopped after none, one or both. Steps: indicate both, none or one; stop before;
-        // stop after.
-        case(
-            "some of the last indications are lost",
-            system.observing(0, count).sometimes("one").history(|told| *told == 1),
-            5,
-            6,
-        )
-        .reached("one", 1),
-    ]
-}
-
 fn omissions() -> Vec<Case> {
     let two = |faults: Faults| {
         let actors = [Toy::sending([(1, 1), (1, 2)]), Toy::keeping_each_once(), Toy::new()];
@@ -253,43 +171,6 @@ fn liars() -> Vec<Case> {
             6,
         )
         .violated("the 1 arrives", 1),
-        // On a FIFO channel the lie replaces earlier messages: in flight, delivered; the same when Byzantine, the lie
-        // alone, the lie after the 1. Steps: 2 and 1; 2 and 1.
-        case(
-            "a lie overtakes nothing on a channel",
-            {
-                let system = pair().network(Network::fifo()).byzantine(Faults::at_most(1).among([0]), lies);
-                system.sometimes("the lie alone").that(is_in(1, [8]))
-            },
-            6,
-            7,
-        )
-        .reached("the lie alone", 2),
-        // In flight, delivered, or the receiver is Byzantine, which drops messages to it.
-        case(
-            "a liar hears nothing",
-            {
-                let system = pair().byzantine(Faults::at_most(1).among([1]), |_| Vec::new());
-                system.finally("nothing is in flight").messages(|m| m.count() == 0)
-            },
-            3,
-            4,
-        )
-        .holds("nothing is in flight"),
-        // Correct, Byzantine, or lie delivered; before, during or after the partition, which blocks the lie. Steps: 5
-        // while correct, 2 + 1 + 1 while Byzantine, 2 after the lie.
-        case(
-            "a lie does not cross a cut",
-            {
-                let cut = Network::unordered().partition([0], [1]);
-                let system = System::new([Toy::new(), Toy::keeping_each_once()]).network(cut);
-                system.byzantine(Faults::at_most(1).among([0]), lies)
-            },
-            9,
-            12,
-        ),
-        // Neither, either or both of two idle processes, in both orders.
-        case("two that do not even lie", idle(2).byzantine(2, |_| Vec::new()), 4, 5),
         case("two, one at the same time", idle(2).byzantine(Faults::at_most(2).at_once(1), |_| Vec::new()), 3, 3),
     ]
 }

@@ -1,6 +1,6 @@
-//! Litmus tests of the checker: tiny systems, for every system feature and kind of property, whose counts and verdicts
-//! are derived independently. Each is checked with one, two and four threads and several shuffle seeds. Every report
-//! must match the expected results.
+//! Litmus tests of the checker: tiny systems, whose counts and verdicts are derived independently. Each is checked with
+//! one, two and four threads and several shuffle seeds. Every report must match the expected results. `system` has the
+//! basic case of each option.
 
 mod case;
 mod claims;

@@ -26,52 +26,7 @@ fn repeated(network: Network) -> System<Toy> {
 }
 
 pub fn cases() -> Vec<Case> {
-    [order(), loss(), duplication(), partitions(), one_way_partitions()].into_iter().flatten().collect()
-}
-
-fn order() -> Vec<Case> {
-    let two_senders = [Toy::sending([(2, 1), (2, 2)]), Toy::sending([(2, 3), (2, 4)]), Toy::keeping()];
-    vec![
-        // The receiver's state is a sequence without repetition: 1 + 3 + 6 + 6. Each but the first has one predecessor.
-        case(
-            "unordered",
-            sent(&[1, 2, 3], Network::unordered())
-                .sometimes("reversed")
-                .that(is_in(1, [3, 2, 1]))
-                .finally("all three")
-                .processes(|p| p.get(1.into()).state().is_some_and(|kept| kept.len() == 3)),
-            16,
-            16,
-        )
-        .reached("reversed", 3)
-        .holds("all three"),
-        case("FIFO", sent(&[1, 2, 3], Network::fifo()).finally("in order").that(is_in(1, [1, 2, 3])), 4, 4)
-            .holds("in order"),
-        // 1 before 2 and 3 before 4: 1, 2, 4 (12, 13, 31, 34), 6 and 6 sequences.
-        case(
-            "FIFO is for each pair of processes",
-            System::new(two_senders).network(Network::fifo()).sometimes("alternating").that(is_in(2, [1, 3, 2, 4])),
-            19,
-            19,
-        )
-        .reached("alternating", 4),
-        // Two, one or none in flight. Equal messages are indistinguishable.
-        case(
-            "equal messages are counted, not told apart",
-            sent(&[5, 5], Network::unordered()).finally("twice").that(is_in(1, [5, 5])),
-            3,
-            3,
-        )
-        .holds("twice"),
-        // The third copy is lost when it is sent.
-        case(
-            "a cap on copies",
-            sent(&[5, 5, 5], Network::unordered().copies(2)).finally("twice").that(is_in(1, [5, 5])),
-            3,
-            3,
-        )
-        .holds("twice"),
-    ]
+    [loss(), duplication(), partitions(), one_way_partitions()].into_iter().flatten().collect()
 }
 
 fn loss() -> Vec<Case> {
@@ -85,10 +40,6 @@ fn loss() -> Vec<Case> {
         // Both can be lost: 9 states, and 2 steps each with one lost. Then nothing is delivered.
         case("two losses", some(sent_as_a_set(&[1, 2], Network::unordered().loss(2))), 9, 13)
             .violated("one of them", 2),
-        // 12 in flight: [1] with 2, or [] with 2; then 1 2, 1, or 2.
-        case("FIFO, one loss: of the head", some(sent(&[1, 2], Network::fifo().loss(1))), 6, 6).holds("one of them"),
-        // Losses are not counted. In flight: 1 and 2; only 2 (1 delivered or not); none (4 ways).
-        case("FIFO, any number of losses", sent(&[1, 2], Network::fifo().loss(Limit::Unlimited)), 7, 7),
         // A lost message just stays in flight, so each of the two is delivered or not. With `finally`, the search ends
         // after the first level, because the initial state is quiescent.
         case("any number of losses", sent_as_a_set(&[1, 2], Network::unordered().loss(Limit::Unlimited)), 4, 5),
@@ -110,26 +61,8 @@ fn loss() -> Vec<Case> {
 fn duplication() -> Vec<Case> {
     let set = || Network::unordered().duplication(Limit::Unlimited);
     vec![
-        // In flight; delivered; delivered and still in flight; delivered twice.
-        case(
-            "one duplication",
-            sent(&[1], Network::unordered().duplication(1)).sometimes("twice").that(is_in(1, [1, 1])),
-            4,
-            4,
-        )
-        .reached("twice", 2),
         // Both stay in the network. A duplicate is ignored, which is not a step: 2 + 1 + 1.
         case("a set", sent_as_a_set(&[1, 2], set()).finally("both").that(is_in(1, [1, 2])), 4, 5).holds("both"),
-        // In the network or lost, and delivered or not. A lost message can no longer be delivered.
-        case(
-            "a loss from a set",
-            sent_as_a_set(&[1], set().loss(1))
-                .sometimes("come, then lost")
-                .everything(|view| view.spent.losses == 1 && view.processes.states().any(|(_, kept)| !kept.is_empty())),
-            4,
-            4,
-        )
-        .reached("come, then lost", 2),
         // The message is redelivered forever, so no state is quiescent.
         case(
             "a set of one that is kept by parity",
@@ -155,17 +88,10 @@ fn partitions() -> Vec<Case> {
     };
     let one = || Network::unordered().partition([0], [1]);
     vec![
-        // Before, during or after the partition; in flight or delivered. There is no delivery during the partition.
-        case("a partition heals", cut(one()).finally("arrives").that(is_in(1, [1])), 6, 7)
-            .reached("cut in time", 1)
-            .holds("arrives"),
         // The search ends after depth one: delivered, or partitioned; their successors are both, or healed.
         case("a partition that may last", cut(one().lasting()).finally("arrives").that(is_in(1, [1])), 5, 5)
             .reached("cut in time", 1)
             .violated("arrives", 1),
-        // In flight or delivered, each in 5 phases: before, during and after two partitions. Steps in flight: cut,
-        // heal, cut, heal, and a delivery in each of the 3 connected phases; delivered: 4.
-        case("two cuts", cut(one().max_partitions(2)), 10, 12).reached("cut in time", 1),
         // Before, healed, or in either partition: 4. The second does not block the message, so it can arrive in 3 of
         // them. Two cuts and two heals, with and without the message: 8.
         case(

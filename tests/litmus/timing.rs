@@ -3,7 +3,7 @@
 use super::case::{Case, case};
 use std::ops::Range;
 use std::time::Duration;
-use synod::system::{Faults, System, Timing};
+use synod::system::{System, Timing};
 use synod_tests::{Toy, is_in};
 
 const UNIT: Duration = Duration::from_secs(1);
@@ -25,41 +25,10 @@ pub fn cases() -> Vec<Case> {
     vec![
         // None, either, or both in either order. The search ends after depth one, whose successors are all the rest.
         case("asynchronous", timers([(1, 1..1), (2, 5..5)], Timing::Asynchronous), 5, 5).violated("1 first", 1),
-        // None, the first, both.
-        case("synchronous: the earlier fires first", timers([(1, 1..1), (2, 5..5)], synchronous), 3, 3)
-            .holds("1 first"),
         case("synchronous: overlapping ranges fire in either order", timers([(1, 1..3), (2, 2..4)], synchronous), 5, 5)
             .violated("1 first", 1),
         case("synchronous: the same moment is either order", timers([(1, 2..2), (2, 2..2)], synchronous), 5, 5)
             .violated("1 first", 1),
-        // In flight; arrived; and the timer has fired.
-        case(
-            "synchronous: a message comes before a timer",
-            {
-                let waiting = Toy::with_timers([(1, 1..1)]).on_message(|it, _, message| it.state.push(message));
-                let system = System::new([Toy::sending([(1, 7)]), waiting]).timing(synchronous);
-                system.finally("message, then timer").that(is_in(1, [7, 1]))
-            },
-            3,
-            3,
-        )
-        .holds("message, then timer"),
-        // In flight, arrived, and the timer has fired, while the sender is up, and when it has stopped: 6. Then the
-        // message need not arrive, but not later than the timer either: it is gone. Steps: 2 (not yet the timer), 2, 1;
-        // 2, 1.
-        case(
-            "synchronous: a message of the dead does not come late",
-            {
-                let waiting = Toy::with_timers([(1, 1..1)]).on_message(|it, _, message| it.state.push(message));
-                let system = System::new([Toy::sending([(1, 7)]), waiting]).timing(synchronous);
-                let system = system.crash_stop(Faults::at_most(1).among([0])).sometimes("gone").that(is_in(1, [1]));
-                system.always("not late").processes(|p| p.get(1.into()).state().is_some_and(|kept| *kept != [1, 7]))
-            },
-            7,
-            9,
-        )
-        .reached("gone", 2)
-        .holds("not late"),
         // The search ends after depth one: a timer has fired, or the system has stabilized. The time elapsed by then is
         // unknown, so either timer may still be first. 1 + 3 states, and 4 successors: both timers have fired, in
         // either order, or one has, after stabilization. 3 + 2 + 2 + 2 steps.
@@ -71,10 +40,6 @@ pub fn cases() -> Vec<Case> {
             10,
             14,
         ),
-        // The timeout changes nothing, so the only state is quiescent.
-        case("a timer that fires for ever", forever().finally("rest").everything(|_| true), 1, 2).holds("rest"),
-        // It has fired never, once, twice.
-        case("two firings", forever().firings(2).finally("rest").everything(|_| true), 3, 3).holds("rest"),
         case("no firing", forever().firings(0).finally("rest").everything(|_| true), 1, 1).holds("rest"),
         // Each timer has its own budget: 2 * 2.
         case(

@@ -2,8 +2,9 @@
 //! TLC's, read from the manifest in that directory.
 
 use std::collections::{BTreeMap, BTreeSet};
-use synod::check::{Options, Report, Verdict, check};
+use synod::check::{Verdict, check};
 use synod::system::{Fair, Fairness, Faults, Limit, Network, Predicate, Script, System};
+use synod_tests::found::in_every_order;
 use synod_tests::{Toy, is_in, processes};
 
 /// The result of a TLC run: whether it passes and, if so, its state count.
@@ -207,20 +208,7 @@ fn hold(name: &str, system: &System<Toy>, pinned: &Pinned) {
     if let Some(distinct) = pinned.distinct {
         assert_eq!(alone.unique, distinct, "{name}: {alone}");
     }
-    let found = |report: Report| {
-        (
-            report.unique,
-            report.generated,
-            report.properties.into_iter().map(|p| (p.name, p.verdict, p.steps, p.trace)).collect::<Vec<_>>(),
-        )
-    };
-    let alone = found(alone);
-    for threads in [2, 4] {
-        for shuffle in [1, 2, 3] {
-            let options = Options { threads: threads.try_into().ok(), shuffle: Some(shuffle), ..Options::default() };
-            assert_eq!(found(check(system).options(options).run()), alone, "{name}: {threads} threads, seed {shuffle}");
-        }
-    }
+    in_every_order(name, system.properties()[0].name, |options| check(system).options(options).run());
 }
 
 #[test]

@@ -14,6 +14,7 @@ use stateright::actor::Id;
 use synod::check::{Report, Verdict, check};
 use synod::event::Data;
 use synod::system::{Predicate, System};
+use synod_tests::found::in_every_order;
 use synod_tests::{Toy, processes, with_stateright};
 
 /// Checks a system with one, two and four threads. The results must be equal, including every lasso, and the counts
@@ -22,17 +23,8 @@ use synod_tests::{Toy, processes, with_stateright};
 fn judged<H: Data>(system: &System<Toy, H>) -> Report {
     let alone = check(system).threads(1).run();
     assert_eq!((alone.unique, alone.generated), with_stateright(system), "{alone}");
-    for threads in [2, 4] {
-        for property in system.properties() {
-            let [alone, report] = [1, threads].map(|threads| check(system).threads(threads).trace(property.name).run());
-            assert_eq!(
-                (alone.unique, alone.generated, alone.verdict),
-                (report.unique, report.generated, report.verdict)
-            );
-            for (one, other) in alone.properties.iter().zip(&report.properties) {
-                assert_eq!((one.verdict, one.steps, &one.trace), (other.verdict, other.steps, &other.trace));
-            }
-        }
+    for property in system.properties() {
+        in_every_order(property.name, property.name, |options| check(system).options(options).run());
     }
     alone
 }

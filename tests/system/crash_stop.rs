@@ -105,6 +105,7 @@ fn only_the_listed_processes_stop() {
 fn at_once_limits_the_number_of_stopped_processes() {
     // A stop is permanent, so one at a time means one in total.
     counted(&three().crash_stop(Faults::unlimited().at_once(1)).sometimes("one").that(are_down(1)), 4, 4);
+    counted(&three().crash_stop(Faults::at_most(2).at_once(1)), 4, 4);
 }
 
 /// On its request, process 0 saves, sends 7 to process 1, and indicates 1 and then 2. It may stop. The history lists

@@ -169,6 +169,8 @@ fn the_messages_of_a_crashed_process_do_not_arrive_later() {
         .crash_stop(Faults::at_most(1).among([0]))
         .sometimes("lost")
         .everything(|view| view.messages.count() == 0 && view.processes.get(Id::from(1)).state() == Some(&vec![1]))
+        .always("not late")
+        .processes(|p| p.get(Id::from(1)).state() != Some(&vec![1, 7]))
         .always("a timeout without a message tells of the crash")
         .everything(|view| view.spent.stops == 1 || view.processes.get(Id::from(1)).state() != Some(&vec![1]));
     counted(&system, 7, 9);
