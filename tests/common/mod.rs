@@ -12,7 +12,7 @@ use std::ops::Range;
 use std::time::Duration;
 use synod::check::{Report, check};
 use synod::event::{Data, Emit, Event, Module};
-use synod::system::{self, Kind, Messages, NO_PANIC, Predicate, Processes, System, View};
+use synod::system::{self, Kind, Messages, NO_PANIC, Observation, Predicate, Processes, System, View};
 
 type Handler<T> = Box<dyn Fn(&mut Turn<'_>, T) + Send + Sync>;
 
@@ -76,6 +76,29 @@ impl Toy {
         Toy::new()
             .on_start(move |it, _| timers.iter().for_each(|(timer, seconds)| it.arm(*timer, seconds.clone())))
             .on_timeout(|it, timer| it.state.push(timer))
+    }
+
+    /// A process whose timer 1 fires forever, and calls `tick` each time.
+    pub fn periodic(tick: impl Fn(&mut Turn<'_>) + Send + Sync + 'static) -> Self {
+        Toy::with_timers([(1, 1..1)]).on_timeout(move |it, timer| {
+            tick(it);
+            it.arm(timer, 1..1);
+        })
+    }
+
+    /// A periodic process whose state alternates between `[]` and `[1]`.
+    pub fn toggling() -> Self {
+        Toy::periodic(|it| *it.state = if it.state.is_empty() { vec![1] } else { vec![] })
+    }
+
+    /// A process whose timer 1 fires `times` times, and appends a 1 each time.
+    pub fn counting_to(times: usize) -> Self {
+        Toy::with_timers([(1, 1..1)]).on_timeout(move |it, timer| {
+            it.state.push(timer);
+            if it.state.len() < times {
+                it.arm(timer, 1..1);
+            }
+        })
     }
 
     /// Sets the start handler, which gets an empty state and, on restart, the saved storage.
@@ -184,6 +207,18 @@ pub fn everything<H>(test: impl Fn(View<'_, Toy, H>) -> bool + Send + Sync + 'st
 pub fn is_in<H>(id: usize, state: impl Into<Vec<u8>>) -> Predicate<Toy, H> {
     let state = state.into();
     processes(move |p| p.get(Id::from(id)).state() == Some(&state))
+}
+
+/// Process `id` is up, and has recorded `number`.
+pub fn keeps<H>(id: usize, number: u8) -> Predicate<Toy, H> {
+    processes(move |p| p.get(Id::from(id)).state().is_some_and(|kept| kept.contains(&number)))
+}
+
+/// An observer that adds every indication to a collection.
+pub fn collect_indications<R, I: Clone>(history: &mut impl Extend<I>, seen: &Observation<R, I>) {
+    if let Observation::Indication { indication, .. } = seen {
+        history.extend([indication.clone()]);
+    }
 }
 
 /// Verifies a system in every search order, and asserts its counts. stateright's breadth-first checker must find the

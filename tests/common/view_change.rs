@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
 use synod::event::{Emit, Event, others};
-use synod::system::{Limit, Network, Observation, Script, System};
+use synod::system::{Limit, Network, Script, System};
 
 /// The property that [`Adopt::Longest`] violates.
 pub const DURABLE: &str = "a new view has every committed operation";
@@ -180,11 +180,7 @@ pub fn system(replicas: usize, adopt: Adopt) -> System<Replica, BTreeSet<Committ
         .network(Network::unordered().loss(Limit::Unlimited))
         .script(0, Script::at_any_time(['a']))
         .script(1, Script::at_any_time(['b']))
-        .observing(BTreeSet::new(), |committed: &mut BTreeSet<Committed>, seen| {
-            if let Observation::Indication { indication, .. } = seen {
-                committed.insert(indication.clone());
-            }
-        })
+        .observing(BTreeSet::new(), crate::collect_indications)
         .always(DURABLE)
         .everything(|view| {
             let has = |state: &State, committed: &Committed| {

@@ -8,19 +8,9 @@ use synod::check::{Limit, Options, Progress, Report, Verdict, check};
 use synod::system::System;
 use synod_tests::{Toy, is_in};
 
-/// Counts its timeouts up to `most`.
-fn counter(most: usize) -> Toy {
-    Toy::with_timers([(1, 1..1)]).on_timeout(move |it, timer| {
-        it.state.push(timer);
-        if it.state.len() < most {
-            it.arm(timer, 1..1);
-        }
-    })
-}
-
 /// 10^6 states: six processes count to nine. Every property holds.
 fn large() -> System<Toy> {
-    System::new((0..6).map(|_| counter(9)))
+    System::new((0..6).map(|_| Toy::counting_to(9)))
         .always("at most nine")
         .processes(|p| p.states().all(|(_, fired)| fired.len() <= 9))
         .sometimes("one")
@@ -64,7 +54,7 @@ fn the_state_limit_stops_the_search() {
 
 #[test]
 fn a_state_limit_equal_to_the_state_count_suffices() {
-    let six = System::new([counter(5)]).finally("five").that(is_in(0, [1; 5]));
+    let six = System::new([Toy::counting_to(5)]).finally("five").that(is_in(0, [1; 5]));
     for count in 1..=3 {
         check(&six).threads(count).max_states(6).unique_states(6).verified();
         ends_at(Limit::States, &six, &Options { max_states: Some(5), ..threads(count) });
@@ -73,7 +63,7 @@ fn a_state_limit_equal_to_the_state_count_suffices() {
 
 #[test]
 fn the_step_limit_stops_the_search() {
-    let six = || System::new([counter(5)]).sometimes("five").that(is_in(0, [1; 5]));
+    let six = || System::new([Toy::counting_to(5)]).sometimes("five").that(is_in(0, [1; 5]));
     for count in 1..=3 {
         check(&six()).threads(count).max_steps(5).unique_states(6).verified();
         for (steps, within) in [(4, "4 steps"), (1, "1 step"), (0, "0 steps")] {
@@ -97,7 +87,7 @@ fn the_step_limit_stops_the_search() {
 fn the_time_limit_stops_the_search() {
     let report = ends_at(Limit::Time, &large(), &Options { max_time: Some(Duration::ZERO), ..Options::default() });
     assert!(report.unique < 1_000_000);
-    check(&System::new([counter(5)]))
+    check(&System::new([Toy::counting_to(5)]))
         .options(Options { max_time: Some(Duration::MAX), ..Options::default() })
         .verified();
 }
@@ -107,7 +97,7 @@ fn an_interrupt_stops_the_search() {
     let set = Options { interrupt: Some(Arc::new(AtomicBool::new(true))), ..Options::default() };
     ends_at(Limit::Interrupt, &large(), &set);
     let unset = Options { interrupt: Some(Arc::new(AtomicBool::new(false))), ..Options::default() };
-    check(&System::new([counter(5)])).options(unset).verified();
+    check(&System::new([Toy::counting_to(5)])).options(unset).verified();
 }
 
 #[test]
@@ -154,7 +144,7 @@ fn a_violation_before_a_limit_is_a_violation() {
 fn progress_is_reported() {
     let progress = Arc::new(Progress::default());
     let options = Options { progress: Some(progress.clone()), ..threads(1) };
-    let report = check(&System::new([counter(200)])).options(options).verified();
+    let report = check(&System::new([Toy::counting_to(200)])).options(options).verified();
     assert_eq!((progress.states(), progress.generated()), (201, 201));
     assert_eq!(report.unique, 201);
     assert!(progress.depth() >= 201 && progress.bytes() > 0);

@@ -2,7 +2,7 @@
 
 use super::case::{Case, case};
 use synod::system::{NO_PANIC, Script, System};
-use synod_tests::{Toy, is_in};
+use synod_tests::{Toy, collect_indications, is_in};
 
 /// A process that counts `most` requests. Its states form a chain.
 fn counting(most: usize) -> System<Toy> {
@@ -12,17 +12,6 @@ fn counting(most: usize) -> System<Toy> {
 
 fn at(count: usize) -> impl Fn(synod::system::Processes<'_, Toy>) -> bool + Send + Sync {
     move |p| p.get(0.into()).state().is_some_and(|counted| counted.len() == count)
-}
-
-/// A process that changes between two states for ever.
-fn restless() -> System<Toy> {
-    System::new([Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
-        match it.state.pop() {
-            Some(_) => {}
-            None => it.state.push(1),
-        }
-        it.arm(timer, 1..1);
-    })])
 }
 
 pub fn cases() -> Vec<Case> {
@@ -47,7 +36,8 @@ fn kinds() -> Vec<Case> {
         case("finally, violated at the end", counting(2).finally("one").processes(at(1)), 3, 3).violated("one", 2),
         case("finally, violated at once", System::new([Toy::new()]).finally("false").everything(|_| false), 1, 1)
             .violated("false", 0),
-        case("finally, without rest", restless().finally("true").everything(|_| true), 2, 3).nowhere("true"),
+        case("finally, without rest", System::new([Toy::toggling()]).finally("true").everything(|_| true), 2, 3)
+            .nowhere("true"),
         // Two quiescent states, one of which violates the property.
         case(
             "finally, in one of two ends",
@@ -128,11 +118,7 @@ fn readings() -> Vec<Case> {
             it.state.push(message);
             it.indicate(message);
         });
-        System::new([Toy::sending([(1, 1), (1, 2)]), telling]).observing(Vec::new(), |told: &mut Vec<u8>, seen| {
-            if let synod::system::Observation::Indication { indication, .. } = seen {
-                told.push(*indication);
-            }
-        })
+        System::new([Toy::sending([(1, 1), (1, 2)]), telling]).observing(Vec::new(), collect_indications)
     };
     // Neither, either, or both in either order. The violation is at depth one, so all are found.
     vec![

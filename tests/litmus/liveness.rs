@@ -13,10 +13,7 @@ fn asked(requests: &'static [u8]) -> System<Toy> {
 
 /// A process that changes between nothing and 1 for ever.
 fn restless() -> System<Toy> {
-    System::new([Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
-        *it.state = if it.state.is_empty() { vec![1] } else { vec![] };
-        it.arm(timer, 1..1);
-    })])
+    System::new([Toy::toggling()])
 }
 
 fn nothing() -> Predicate<Toy, ()> {

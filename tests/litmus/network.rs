@@ -18,10 +18,7 @@ fn sent_as_a_set(messages: &'static [u8], network: Network) -> System<Toy> {
 
 /// Process 0 sends a 7 whenever its timer fires, for ever; at most one is in flight.
 fn repeated(network: Network) -> System<Toy> {
-    let sender = Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
-        it.send(1, 7);
-        it.arm(timer, 1..1);
-    });
+    let sender = Toy::periodic(|it| it.send(1, 7));
     System::new([sender, Toy::keeping_each_once()]).network(network.copies(1)).finally("arrives").that(is_in(1, [7]))
 }
 

@@ -40,10 +40,9 @@ pub fn cases() -> Vec<Case> {
         case(
             "a normal form",
             {
-                let runner = Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
+                let runner = Toy::periodic(|it| {
                     let count = it.state.first().map_or(1, |count| count.wrapping_add(1));
                     *it.state = vec![count];
-                    it.arm(timer, 1..1);
                 });
                 System::new([runner])
                     .normalize("any count is 1", |parts| {

@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use synod::check::{Verdict, check};
-use synod::system::{Fair, Fairness, Faults, Limit, Network, Predicate, Script, System};
+use synod::system::{Fair, Fairness, Faults, Limit, Network, Script, System};
 use synod_tests::found::in_every_order;
-use synod_tests::{Toy, is_in, processes};
+use synod_tests::{Toy, is_in, keeps, processes};
 
 /// The result of a TLC run: whether it passes and, if so, its state count.
 struct Pinned {
@@ -25,13 +25,8 @@ fn pinned() -> BTreeMap<String, Pinned> {
     named.collect()
 }
 
-/// Process 1 has recorded message `number`.
-fn arrived(number: u8) -> Predicate<Toy, ()> {
-    processes(move |p| p.get(1.into()).state().is_some_and(|kept| kept.contains(&number)))
-}
-
 fn arrives(system: System<Toy>) -> System<Toy> {
-    system.eventually("Arrives").that(arrived(7))
+    system.eventually("Arrives").that(keeps(1, 7))
 }
 
 /// A process that sends `messages` to process 1 and arms `timers` on start. The caller adds the timeout handler.
@@ -99,10 +94,7 @@ fn never_repeats() -> System<Toy> {
 }
 
 fn repeats() -> System<Toy> {
-    let process = starting(&[], &[1]).on_timeout(|it, timer| {
-        it.send(1, 7);
-        it.arm(timer, 1..1);
-    });
+    let process = Toy::periodic(|it| it.send(1, 7));
     let network = Network::unordered().fair_loss().copies(1);
     arrives(System::new([process, Toy::keeping_each_once()]).network(network))
 }
@@ -126,10 +118,9 @@ fn fifo_head() -> System<Toy> {
 }
 
 fn alternating(network: Network) -> System<Toy> {
-    let process = starting(&[], &[1]).on_timeout(|it, timer| {
+    let process = Toy::periodic(|it| {
         it.send(1, if it.state.is_empty() { 1 } else { 2 });
         flip(it.state);
-        it.arm(timer, 1..1);
     });
     let receiver = Toy::new().on_message(|it, _, message| {
         if !it.state.contains(&message) {
@@ -186,8 +177,8 @@ fn systems() -> Vec<(&'static str, System<Toy>)> {
                 .eventually("SomeArrive")
                 .processes(|p| p.get(1.into()).state().is_some_and(|kept| !kept.is_empty()))
         }),
-        ("FifoHeadTwo", fifo_head().eventually("TwoArrives").that(arrived(2))),
-        ("FifoFairLoss", alternating(Network::fifo().fair_loss()).eventually("TwoArrives").that(arrived(2))),
+        ("FifoHeadTwo", fifo_head().eventually("TwoArrives").that(keeps(1, 2))),
+        ("FifoFairLoss", alternating(Network::fifo().fair_loss()).eventually("TwoArrives").that(keeps(1, 2))),
         ("CrashedSender", {
             crashed_sender().eventually("ArrivesOrCrashed").everything(move |view| has(view) || !first_is_up(view))
         }),

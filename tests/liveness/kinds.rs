@@ -9,11 +9,7 @@ use synod_tests::{Toy, is_in, processes};
 
 /// A timer sets the state to [1], and back to [], for ever.
 fn flips() -> System<Toy> {
-    let process = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| {
-        *it.state = if it.state.is_empty() { vec![1] } else { vec![] };
-        it.arm(timer, 1..1);
-    });
-    System::new([process])
+    System::new([Toy::toggling()])
 }
 
 #[test]
@@ -48,15 +44,7 @@ fn toggling_may_stop_without_fairness() {
 #[test]
 fn eventually_always_depends_on_the_final_state() {
     // Counts to three and stops. The count ends at 3, and is 1 only temporarily.
-    let counting = || {
-        let process = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| {
-            it.state.push(1);
-            if it.state.len() < 3 {
-                it.arm(timer, 1..1);
-            }
-        });
-        System::new([process])
-    };
+    let counting = || System::new([Toy::counting_to(3)]);
     holds(counting().eventually_always("three").that(is_in(0, [1; 3])));
     let all = ["p0 times out: 1"; 3];
     fails(counting().eventually_always("one").that(is_in(0, [1])), "one", &all, AT_REST);
@@ -65,16 +53,10 @@ fn eventually_always_depends_on_the_final_state() {
 
 /// Toggles until request 9 stops it.
 fn trap() -> System<Toy> {
-    let process = Toy::new()
-        .on_start(|it, _| it.arm(1, 1..1))
-        .on_timeout(|it, timer| {
-            *it.state = if it.state.is_empty() { vec![1] } else { vec![] };
-            it.arm(timer, 1..1);
-        })
-        .on_request(|it, request| {
-            *it.state = vec![request];
-            it.out.cancel_timer(1);
-        });
+    let process = Toy::toggling().on_request(|it, request| {
+        *it.state = vec![request];
+        it.out.cancel_timer(1);
+    });
     System::new([process]).script(0, Script::at_any_time([9]))
 }
 

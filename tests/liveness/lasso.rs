@@ -6,12 +6,9 @@ use synod_tests::{Toy, is_in};
 
 /// The timer counts to three and then alternates between two and three.
 fn system() -> System<Toy> {
-    let process = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| {
-        match it.state.len() {
-            3 => it.state.truncate(2),
-            _ => it.state.push(1),
-        }
-        it.arm(timer, 1..1);
+    let process = Toy::periodic(|it| match it.state.len() {
+        3 => it.state.truncate(2),
+        _ => it.state.push(1),
     });
     System::new([process])
 }

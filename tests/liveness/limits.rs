@@ -8,10 +8,7 @@ use synod_tests::{Toy, is_in, processes};
 
 /// A timer counts, without end.
 fn counting() -> System<Toy> {
-    let process = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| {
-        it.state.push(1);
-        it.arm(timer, 1..1);
-    });
+    let process = Toy::periodic(|it| it.state.push(1));
     System::new([process])
 }
 
@@ -72,15 +69,7 @@ fn an_incomplete_search_leaves_liveness_undecided() {
 #[test]
 fn an_interrupt_stops_the_liveness_check() {
     // The search evaluates the property once in each of its 1000 states; the second time is when the graph is built.
-    let process = || {
-        let start = Toy::new().on_start(|it, _| it.arm(1, 1..1));
-        start.on_timeout(|it, timer| {
-            it.state.push(1);
-            if it.state.len() < 9 {
-                it.arm(timer, 1..1);
-            }
-        })
-    };
+    let process = || Toy::counting_to(9);
     let interrupted_by = |flag: Arc<AtomicBool>| {
         let evaluations = AtomicUsize::new(0);
         System::new([process(), process(), process()])

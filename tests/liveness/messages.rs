@@ -12,10 +12,7 @@ fn once(network: Network) -> System<Toy> {
 
 /// Process 0 sends 7 whenever its timer fires. Process 1 records what it receives.
 fn again_and_again(network: Network) -> System<Toy> {
-    let sender = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, timer| {
-        it.send(1, 7);
-        it.arm(timer, 1..1);
-    });
+    let sender = Toy::periodic(|it| it.send(1, 7));
     System::new([sender, Toy::keeping_each_once()]).network(network)
 }
 

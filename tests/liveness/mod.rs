@@ -10,12 +10,11 @@ mod normal;
 mod odds;
 mod traps;
 
-use stateright::actor::Id;
 use synod::check::{Report, Verdict, check};
 use synod::event::Data;
-use synod::system::{Predicate, System};
+use synod::system::System;
 use synod_tests::found::in_every_order;
-use synod_tests::{Toy, processes, with_stateright};
+use synod_tests::{Toy, keeps, with_stateright};
 
 /// Checks a system with one, two and four threads. The results must be equal, including every lasso, and the counts
 /// must match stateright's breadth-first checker.
@@ -49,8 +48,3 @@ fn fails<H: Data>(system: System<Toy, H>, property: &str, steps: &[&str], contin
 }
 
 const AT_REST: &str = "the run can stay in this state forever";
-
-/// Process `id` is up and has recorded `number`.
-fn keeps<H>(id: usize, number: u8) -> Predicate<Toy, H> {
-    processes(move |p| p.get(Id::from(id)).state().is_some_and(|kept| kept.contains(&number)))
-}

@@ -6,10 +6,7 @@ use synod_tests::{Toy, is_in, processes};
 
 /// A process whose periodic timer applies `next` to its state.
 fn clock(next: impl Fn(&[u8]) -> Vec<u8> + Send + Sync + 'static) -> Toy {
-    Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(move |it, timer| {
-        *it.state = next(it.state);
-        it.arm(timer, 1..1);
-    })
+    Toy::periodic(move |it| *it.state = next(it.state))
 }
 
 /// A run reaches 9 through 7 or through 8, and then alternates between 9 and 10.
@@ -50,9 +47,8 @@ fn a_run_that_misses_the_goal_is_found_although_it_joins_another() {
 
 /// Process 0 toggles forever. Process 1 may get request 5.
 fn starved() -> System<Toy> {
-    let restless = clock(|state| if state.is_empty() { vec![1] } else { vec![] });
     let asked = Toy::new().on_request(|it, request| it.state.push(request));
-    System::new([restless, asked]).script(1, Script::at_any_time([5])).eventually("asked").that(is_in(1, [5]))
+    System::new([Toy::toggling(), asked]).script(1, Script::at_any_time([5])).eventually("asked").that(is_in(1, [5]))
 }
 
 #[test]

@@ -8,7 +8,8 @@ use synod::event::{Data, Event, Module};
 use synod::runtime::simulation::{Conditions, Disk, Incident, Partitions, Point, Record, Schedule, Simulation};
 use synod::stateright::Model;
 use synod::stateright::actor::{Actor, Id, Out};
-use synod::system::{Action, Death, Faults, Limit, Local, Network, Observation, Script, Step, System, Timing};
+use synod::system::{Action, Death, Faults, Limit, Local, Network, Script, Step, System, Timing};
+use synod_tests::collect_indications;
 
 /// Checks that a run conforms to its system. The error names the first step that the system does not allow.
 pub fn hold_against_system<A: Module, H: Data>(record: &Record<A, H>) -> Result<(), String> {
@@ -215,11 +216,7 @@ impl Actor for Gambler {
 }
 
 fn gamblers() -> System<Gambler, Vec<u8>> {
-    let system = System::new([Gambler, Gambler]).observing(Vec::new(), |heard, seen| {
-        if let Observation::Indication { indication, .. } = seen {
-            heard.push(*indication);
-        }
-    });
+    let system = System::new([Gambler, Gambler]).observing(Vec::new(), collect_indications);
     system.script(0, Script::in_turn([(), ()], |(), told| *told > 1)).script(1, Script::at_any_time([()]))
 }
 

@@ -10,7 +10,8 @@ use synod::quorum::Majority;
 use synod::runtime::simulation::{Conditions, Disk, End, Failure, Simulation};
 use synod::stateright::Model;
 use synod::stateright::actor::{Actor, Command, Id, Out};
-use synod::system::{Faults, NO_PANIC, Network, Observation, Script, System};
+use synod::system::{Faults, NO_PANIC, Network, Script, System};
+use synod_tests::{Toy, collect_indications};
 
 /// A Paxos mutant that saves its votes but not its promises.
 #[derive(Clone)]
@@ -150,42 +151,16 @@ fn generated_requests_appear_in_the_shrunk_run() {
     assert!(trace.steps.len() < failure.steps.len());
 }
 
-/// Sends each request to process 1, which panics on 3.
-#[derive(Clone)]
-struct Touchy;
-
-impl Actor for Touchy {
-    type Msg = Event<u8, u8, u8>;
-    type State = u8;
-    type Storage = ();
-    type Timer = ();
-    type Random = ();
-
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> u8 {
-        0
-    }
-
-    fn on_msg(&self, id: Id, state: &mut Cow<u8>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
-        match event {
-            Event::Request(number) => out.send(Id::from(1), Event::Wire(number)),
-            Event::Wire(number) => {
-                assert_ne!(number, 3, "three is too much");
-                *state.to_mut() = number;
-                out.send(id, Event::Indication(number));
-            }
-            Event::Indication(_) => {}
-        }
-    }
-}
-
-fn touchy(numbers: impl IntoIterator<Item = u8>) -> System<Touchy, Vec<u8>> {
-    System::new([Touchy, Touchy])
+/// Process 0 sends each of `numbers` to process 1, which panics on 3.
+fn touchy(numbers: impl IntoIterator<Item = u8>) -> System<Toy, Vec<u8>> {
+    let receiver = Toy::new().on_message(|it, _, number| {
+        assert_ne!(number, 3, "three is too much");
+        *it.state = vec![number];
+        it.indicate(number);
+    });
+    System::new([Toy::new().on_request(|it, number| it.send(1, number)), receiver])
         .script(0, Script::at_any_time(numbers))
-        .observing(Vec::new(), |heard, seen| {
-            if let Observation::Indication { indication, .. } = seen {
-                heard.push(*indication);
-            }
-        })
+        .observing(Vec::new(), collect_indications)
         .finally("everything is heard")
         .history(|heard: &Vec<u8>| heard.len() == 3)
 }

@@ -3,7 +3,7 @@
 use stateright::actor::Id;
 use synod::check::check;
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Predicate, Script, System, View};
-use synod_tests::{Toy, counted, everything, processes};
+use synod_tests::{Toy, collect_indications, counted, everything, processes};
 
 fn is_down<H>(id: usize) -> Predicate<Toy, H> {
     processes(move |p| !p.get(Id::from(id)).is_up())
@@ -120,11 +120,7 @@ fn dying_sender() -> System<Toy, Vec<u8>> {
     System::new([busy, Toy::keeping()])
         .script(0, Script::at_any_time([5]))
         .crash_stop(Faults::at_most(1).among([0]))
-        .observing(Vec::new(), |told: &mut Vec<u8>, seen: &ObservationOf<Toy>| {
-            if let Observation::Indication { indication, .. } = seen {
-                told.push(*indication);
-            }
-        })
+        .observing(Vec::new(), collect_indications)
 }
 
 #[test]

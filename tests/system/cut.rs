@@ -6,10 +6,7 @@ use synod_tests::{Toy, counted, is_in, processes};
 
 /// Its timer fires for ever, and it counts.
 fn counter() -> System<Toy> {
-    System::new([Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
-        it.state.push(timer);
-        it.arm(timer, 1..1);
-    })])
+    System::new([Toy::periodic(|it| it.state.push(1))])
 }
 
 fn at_most(count: usize) -> Predicate<Toy, ()> {
@@ -54,12 +51,7 @@ fn skipping_the_excluded_states_changes_only_their_description() {
 #[test]
 fn a_state_outside_counts_once_however_many_steps_lead_to_it() {
     // Four steps leave (1, 0) and (0, 1), and two of them lead to (1, 1).
-    let toy = || {
-        Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
-            it.state.push(timer);
-            it.arm(timer, 1..1);
-        })
-    };
+    let toy = || Toy::periodic(|it| it.state.push(1));
     let at_most_one = || processes(|p| p.states().map(|(_, fired): (_, &Vec<_>)| fired.len()).sum::<usize>() <= 1);
     let system = System::new([toy(), toy()]).explore_while("one").that(at_most_one()).always("one").that(at_most_one());
     for threads in [1, 3] {

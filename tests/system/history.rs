@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use synod::system::{Limit, Network, Observation, ObservationOf, Predicate, Script, System, history};
-use synod_tests::{Toy, counted};
+use synod_tests::{Toy, collect_indications, counted};
 
 type Seen = Vec<ObservationOf<Toy>>;
 
@@ -63,17 +63,9 @@ fn two_tell() -> System<Toy> {
 fn the_state_count_depends_on_what_the_observer_records() {
     // No history: each is requested or not. A list: none, either, or both in two orders. A set: as without history.
     counted(&two_tell(), 4, 5);
-    let order = two_tell().observing(Vec::new(), |order: &mut Vec<u8>, seen: &ObservationOf<Toy>| {
-        if let Observation::Indication { indication, .. } = seen {
-            order.push(*indication);
-        }
-    });
+    let order = two_tell().observing(Vec::new(), collect_indications);
     counted(&order.sometimes("the second first").history(|order: &Vec<u8>| *order == [2, 1]), 5, 5);
-    let which = two_tell().observing(BTreeSet::new(), |which: &mut BTreeSet<u8>, seen: &ObservationOf<Toy>| {
-        if let Observation::Indication { indication, .. } = seen {
-            which.insert(*indication);
-        }
-    });
+    let which = two_tell().observing(BTreeSet::new(), collect_indications);
     counted(&which.finally("both").history(|which: &BTreeSet<u8>| which.len() == 2), 4, 5);
 }
 

@@ -82,10 +82,7 @@ fn a_cap_on_copies_keeps_retransmission_finite() {
     // Process 0 retransmits whenever its timer fires, forever. The message is in flight or not, and received or not.
     // Not received: the timer (1 step); while in flight, the delivery and a no-op timeout (2).
     // Received: the timer (1); while in flight, only a no-op timeout, because the message is ignored (1).
-    let sender = Toy::new().on_start(|it, _| it.arm(0, 1..1)).on_timeout(|it, _| {
-        it.send(1, 7);
-        it.arm(0, 1..1);
-    });
+    let sender = Toy::periodic(|it| it.send(1, 7));
     let system = System::new([sender, Toy::keeping_each_once()])
         .network(Network::unordered().copies(1))
         .always("one copy")

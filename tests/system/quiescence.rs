@@ -11,11 +11,7 @@ fn anything() -> Predicate<Toy, ()> {
 #[test]
 fn finally_is_violated_if_no_state_is_quiescent() {
     // Its timer toggles it forever: two states, neither quiescent. Any `finally` is violated.
-    let restless = Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
-        *it.state = if it.state.is_empty() { vec![1] } else { vec![] };
-        it.arm(timer, 1..1);
-    });
-    let system = System::new([restless]);
+    let system = System::new([Toy::toggling()]);
     counted(&system, 2, 3);
     let report = check(&system.finally("anything").that(anything())).run();
     assert_eq!((report.verdict, report.unique, report.quiescent), (Verdict::Violated, 2, false));

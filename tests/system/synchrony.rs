@@ -87,13 +87,7 @@ fn time_passes_for_all_timers_alike() {
     // Process 0 ticks every second, four times; process 1's timer is due after three: at the third tick, before or
     // after it. Ticks 0, 1, 2, 3 with process 1 waiting, and 2, 3, 4 with it fired; at the second tick either may come
     // first: 1 + 1 + 2 + 1 + 1 + 1 + 0 steps.
-    let clock = Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
-        it.state.push(timer);
-        if it.state.len() < 4 {
-            it.arm(timer, 1..1);
-        }
-    });
-    let system = System::new([clock, Toy::with_timers([(1, 3..3)])])
+    let system = System::new([Toy::counting_to(4), Toy::with_timers([(1, 3..3)])])
         .timing(SECOND)
         .always("not before the second tick, not after the third")
         .processes(|p| {

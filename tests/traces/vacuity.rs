@@ -6,9 +6,8 @@ use synod_tests::{Toy, is_in};
 
 /// A process whose timer fires forever. Its state is the number of firings modulo 5, as a list of that length.
 fn cycling() -> System<Toy> {
-    System::new([Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
+    System::new([Toy::periodic(|it| {
         *it.state = vec![1; (it.state.len() + 1) % 5];
-        it.arm(timer, 1..1);
     })])
 }
 
