@@ -4,10 +4,11 @@ mod model_check;
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{TcpListener, TcpStream, UdpSocket};
+use std::net::{TcpStream, UdpSocket};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
+use synod_test_support::{blocking::until, ports::free_address};
 
 /// Runs a program and returns its standard output.
 fn run(program: &str) -> String {
@@ -111,17 +112,12 @@ fn register(arguments: &[&str], directory: &Path, lines: usize) -> (Running, Vec
     (server, lines)
 }
 
-/// stateright does not report when it has bound its ports.
-fn retry<T>(attempt: impl Fn() -> Option<T>) -> T {
-    let mut attempts = (0..600).inspect(|_| std::thread::sleep(Duration::from_millis(100)));
-    attempts.find_map(|_| attempt()).expect("the server responds")
-}
-
 #[test]
 fn stateright_checks_and_explores_the_register() {
     assert!(run_with(env!("CARGO_BIN_EXE_register"), &["check"]).starts_with("linearizable in all "));
     let (_server, lines) = register(&["explore", "0"], Path::new("."), 1);
-    let mut stream = retry(|| TcpStream::connect(lines[0].strip_prefix("open http://")?).ok());
+    // stateright does not report when it has bound its ports.
+    let mut stream = until("it listens", || TcpStream::connect(lines[0].strip_prefix("open http://")?).ok());
     let mut response = String::new();
     write!(stream, "GET /.states/0 HTTP/1.0\r\n\r\n").unwrap();
     stream.read_to_string(&mut response).unwrap();
@@ -133,7 +129,7 @@ fn the_spawned_register_responds_to_the_commands_that_it_prints() {
     let directory = tempfile::tempdir().unwrap();
     let (_servers, lines) = register(&["spawn", "0", "0", "0"], directory.path(), 3);
     // Each server saves after it has bound its port.
-    retry(|| (fs::read_dir(&directory).ok()?.count() == 3).then_some(()));
+    until("all have saved", || (fs::read_dir(&directory).ok()?.count() == 3).then_some(()));
     let responses = [r#"{"Written":{"number":1}}"#, r#"{"Value":{"number":2,"value":"tea"}}"#];
     for (line, response) in lines[1..].iter().zip(responses) {
         let (request, port) = (line.split('\'').nth(1).unwrap(), line.rsplit(' ').next().unwrap());
@@ -148,8 +144,7 @@ fn the_spawned_register_responds_to_the_commands_that_it_prints() {
 #[test]
 fn the_counter_survives_the_death_of_all_replicas() {
     let directory = tempfile::tempdir().expect("a directory");
-    let ports = [(); 3].map(|()| TcpListener::bind("127.0.0.1:0").expect("a free port"));
-    let addresses = ports.map(|port| port.local_addr().expect("an address").to_string());
+    let addresses = [(); 3].map(|()| free_address());
     let start = |id: &&str| {
         let mut counter = Command::new(env!("CARGO_BIN_EXE_counter"));
         counter.arg(id).args(&addresses).current_dir(&directory).stdout(Stdio::piped());
@@ -167,10 +162,10 @@ fn the_counter_survives_the_death_of_all_replicas() {
 #[test]
 fn a_killed_leader_leads_again_with_a_larger_token() {
     let directory = tempfile::tempdir().expect("a directory");
-    let address = TcpListener::bind("127.0.0.1:0").and_then(|port| port.local_addr()).expect("a free port");
+    let address = free_address();
     let tokens = [(); 2].map(|()| -> u64 {
         let mut command = Command::new(env!("CARGO_BIN_EXE_campaign"));
-        command.args(["0", &address.to_string()]).current_dir(&directory).stdout(Stdio::piped());
+        command.args(["0", &address]).current_dir(&directory).stdout(Stdio::piped());
         let mut scheduler = Running(command.spawn().expect("it starts"));
         let line = BufReader::new(scheduler.0.stdout.as_mut().expect("a pipe")).lines().next().expect("a line");
         line.expect("text").trim_start_matches("leading with token ").parse().expect("a number")

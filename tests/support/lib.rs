@@ -1,5 +1,6 @@
 //! Test helpers. The unit tests of `synod` use them too, so this package must not depend on it.
 
+pub mod blocking;
 pub mod od;
 pub mod ports;
 pub mod wait;

@@ -9,25 +9,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::sync::mpsc::{self, Receiver};
 use std::thread;
-use std::time::{Duration, Instant};
+pub use synod_test_support::blocking::{WAIT_TIMEOUT, until};
 pub use synod_test_support::ports::free_port;
 use tempfile::TempDir;
-
-/// The timeout for any expected event.
-pub const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
-
-/// Polls until `look` returns `Some`, and panics after [`WAIT_TIMEOUT`].
-#[track_caller]
-pub fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + WAIT_TIMEOUT;
-    loop {
-        if let Some(found) = look() {
-            return found;
-        }
-        assert!(Instant::now() < deadline, "{what}: not within {WAIT_TIMEOUT:?}");
-        std::thread::sleep(Duration::from_millis(5));
-    }
-}
 
 /// The program with these arguments.
 pub fn synod<I: IntoIterator<Item = S>, S: AsRef<std::ffi::OsStr>>(arguments: I) -> Command {
