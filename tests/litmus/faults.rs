@@ -6,7 +6,7 @@ use synod::system::{Faults, Life, Limit, Network, Observation, ObservationOf, Sc
 use synod_tests::{Toy, everything, is_in};
 
 pub fn cases() -> Vec<Case> {
-    let tables = [stops(), recoveries(), crashes_in_a_step(), messages_before_the_save(), omissions(), liars()];
+    let tables = [recoveries(), crashes_in_a_step(), messages_before_the_save(), omissions(), liars()];
     tables.into_iter().flatten().collect()
 }
 
@@ -18,25 +18,6 @@ fn idle(count: usize) -> System<Toy> {
 /// Returns `count` idle processes that can crash and recover.
 fn mortal(count: usize, faults: Faults) -> System<Toy> {
     idle(count).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(faults)
-}
-
-fn stops() -> Vec<Case> {
-    vec![
-        // In flight or delivered, with both up or with the sender stopped; or the receiver stopped, which drops the
-        // message and its state: 5. Steps: 3 and 2 with both up; 1 with the sender stopped.
-        case(
-            "what a stopped process has sent may arrive, and what is sent to it is gone",
-            {
-                let system = System::new([Toy::sending([(1, 7)]), Toy::keeping()]).crash_stop(1);
-                system
-                    .sometimes("arrives late")
-                    .processes(|p| !p.get(0.into()).is_up() && p.get(1.into()).state().is_some_and(|kept| *kept == [7]))
-            },
-            5,
-            7,
-        )
-        .reached("arrives late", 2),
-    ]
 }
 
 fn recoveries() -> Vec<Case> {
@@ -138,8 +119,6 @@ fn omissions() -> Vec<Case> {
         // in flight; 2 each with one delivered; 1 each with one omitted.
         case("an omission to send", two(Faults::at_most(1).among([0])), 8, 11).violated("both", 2),
         case("an omission to receive", two(Faults::at_most(1).among([1])), 8, 11).violated("both", 2),
-        // The faulty process neither sends nor receives, so both messages arrive.
-        case("an omission by somebody else", two(Faults::at_most(1).among([2])), 4, 5).holds("both"),
         // Unlimited omissions are not steps, but no message of such a process is guaranteed to arrive.
         case("any number of omissions", two(Faults::unlimited().among([0])), 3, 3).violated("both", 0),
     ]

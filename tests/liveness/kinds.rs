@@ -64,7 +64,8 @@ fn trap() -> System<Toy> {
 fn always_possibly_needs_no_fairness_but_fails_in_a_trap() {
     let unfair = || flips().fairness(Fair::Timers, Fairness::None);
     holds(unfair().always_possibly("1").that(is_in(0, [1])).always_possibly("nothing").that(is_in(0, [])));
-    let report = check(&trap().always_possibly("1").that(is_in(0, [1]))).unique_states(3).violates("1", 1);
+    let report = judged(&trap().always_possibly("1").that(is_in(0, [1])));
+    assert!(report.unique == 3 && report.violates("1", 1), "{report}");
     let trace = report.property("1").trace.as_ref().expect("the run into the trap");
     assert_eq!((trace.steps[0].text.as_str(), trace.continuation()), ("p0 is asked to 9", None));
     // The trap is always reachable, and fairness forces it. An impossible goal fails in the initial state.
