@@ -19,6 +19,7 @@ pub fn cases() -> Vec<Case> {
 }
 
 fn kinds() -> Vec<Case> {
+    let cut = counting(5).explore_while("at most three").processes(|p| !at(4)(p));
     vec![
         case("nothing is claimed", counting(2), 3, 3),
         case("nothing happens", System::new([Toy::new()]).always("true").everything(|_| true), 1, 1).holds("true"),
@@ -38,6 +39,8 @@ fn kinds() -> Vec<Case> {
             .violated("false", 0),
         case("finally, without rest", System::new([Toy::toggling()]).finally("true").everything(|_| true), 2, 3)
             .nowhere("true"),
+        // A state whose steps are cut off is not quiescent.
+        case("a cut is no rest", cut.finally("rest").everything(|_| true), 4, 4).nowhere("rest"),
         // Two quiescent states, one of which violates the property.
         case(
             "finally, in one of two ends",

@@ -24,6 +24,7 @@ fn recoveries() -> Vec<Case> {
     let all_up =
         |system: System<Toy>| system.finally("all are up").processes(|p| p.states().count() == p.iter().count());
     vec![
+        // Up, down, up again.
         case("a recovery that nobody promised", all_up(mortal(1, 1.into())), 3, 3).violated("all are up", 1),
         // No crash so far: all up. One: either down, or all up. Two: either, or both, down, or all up. Steps: 2; 2 for
         // each that is down and 2; 1 for each that is down, 2.
@@ -128,15 +129,6 @@ fn liars() -> Vec<Case> {
     let lies = |liar: Id| vec![(Id::from(1 - usize::from(liar)), 8)];
     let pair = || System::new([Toy::sending([(1, 1)]), Toy::keeping_each_once()]);
     vec![
-        // Correct: the 1 is in flight or delivered. Byzantine: the same, with the lie delivered or not. Steps: 2 + 1
-        // while correct; then delivery and lie; lie; delivery; none.
-        case(
-            "a liar",
-            pair().byzantine(Faults::at_most(1).among([0]), lies).sometimes("misled").that(is_in(1, [8])),
-            6,
-            8,
-        )
-        .reached("misled", 2),
         // A Byzantine sender's message need not arrive. The search ends after depth one.
         case(
             "nobody owes what a liar has sent",

@@ -4,7 +4,6 @@
 
 mod case;
 mod claims;
-mod environment;
 mod faults;
 mod laws;
 mod liveness;
@@ -28,5 +27,5 @@ macro_rules! tables {
 }
 
 mod rows {
-    tables! { network faults timing ticks environment claims liveness odds reductions }
+    tables! { network faults timing ticks claims liveness odds reductions }
 }

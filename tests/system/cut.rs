@@ -64,6 +64,7 @@ fn a_state_outside_counts_once_however_many_steps_lead_to_it() {
 #[test]
 fn constraints_are_conjoined() {
     counted(&counter().explore_while("five").that(at_most(5)).explore_while("two").that(at_most(2)), 3, 3);
+    counted(&counter().explore_while("two").that(at_most(2)).explore_while("five").that(at_most(5)), 3, 3);
 }
 
 #[test]

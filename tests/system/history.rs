@@ -53,6 +53,18 @@ fn the_observer_sees_all_application_events_in_order() {
     counted(&system, 13, 13);
 }
 
+#[test]
+fn a_corruption_is_observed_in_order() {
+    // Nothing; corruption; request and indication; and then corruption.
+    let system = System::new([Toy::new().on_request(|it, request| it.indicate(request))])
+        .script(0, Script::at_any_time([1]))
+        .byzantine(1, |_| Vec::new())
+        .observing(Vec::new(), |all: &mut Seen, seen: &ObservationOf<Toy>| all.push(seen.clone()))
+        .sometimes("in order")
+        .that(is([request(), told(1), Observation::Corruption { process: 0.into() }]));
+    counted(&system, 4, 4);
+}
+
 /// Each of two processes indicates its request.
 fn two_tell() -> System<Toy> {
     let telling = || Toy::new().on_request(|it, request| it.indicate(request));

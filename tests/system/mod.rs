@@ -26,3 +26,11 @@ mod refused;
 mod script;
 mod synchrony;
 mod timers;
+
+/// On start, sends 7 to process 1, and arms a timer that has no effect.
+fn sender_with_timer(seconds: u64) -> synod_tests::Toy {
+    synod_tests::Toy::new().on_start(move |it, _| {
+        it.send(1, 7);
+        it.arm(1, seconds..seconds);
+    })
+}

@@ -1,5 +1,6 @@
 //! Synchrony: timers wait for messages and for earlier timers. Under partial synchrony, they eventually do.
 
+use super::sender_with_timer;
 use stateright::actor::Id;
 use std::ops::Range;
 use std::time::Duration;
@@ -55,13 +56,7 @@ fn durations_are_rounded_outwards() {
 #[test]
 fn no_timer_fires_while_a_message_can_arrive() {
     // {7}, armed; received, armed; received, fired. (Without the clock there would be a fourth: fired, {7}.)
-    let sender = || {
-        Toy::new().on_start(|it, _| {
-            it.send(1, 7);
-            it.arm(1, 0..0);
-        })
-    };
-    let system = System::new([sender(), Toy::keeping()]).finally("received").that(is_in(1, [7]));
+    let system = System::new([sender_with_timer(0), Toy::keeping()]).finally("received").that(is_in(1, [7]));
     counted(&system.clone().timing(SECOND), 3, 3);
     counted(&system, 4, 5);
 }
@@ -193,11 +188,7 @@ fn messages_to_a_process_that_is_down_do_not_arrive_later() {
     // Down:      armed {7} (lost, timer drops it, recovery); armed (timer, recovery); fired (recovery)
     // Recovered: armed {7} (arrives, lost); armed [7] and [] (timer); fired [7] and []
     // So 5 + 3 + 5 states, and (3 + 2x2 + 2x1) + (3 + 2 + 1) + (2 + 2x1) steps.
-    let sender = Toy::new().on_start(|it, _| {
-        it.send(1, 7);
-        it.arm(1, 1..1);
-    });
-    let system = System::new([sender, Toy::keeping()])
+    let system = System::new([sender_with_timer(1), Toy::keeping()])
         .network(Network::unordered().loss(Limit::Unlimited))
         .timing(SECOND)
         .crash_recovery(Faults::at_most(1).among([1]))
@@ -228,11 +219,7 @@ fn is_stable(stable: bool) -> Predicate<Toy, ()> {
 fn in_partial_synchrony_timers_wait_after_stabilization() {
     // The 7 in flight or received, the timer armed or fired, not yet synchronous or so: 8 states.
     // Not yet: 3 + 2 + 2 + 1 steps; synchronous: the timer waits for the message: 1 + 1 + 1 + 0.
-    let sender = Toy::new().on_start(|it, _| {
-        it.send(1, 7);
-        it.arm(1, 5..5);
-    });
-    let system = System::new([sender, Toy::keeping()])
+    let system = System::new([sender_with_timer(5), Toy::keeping()])
         .timing(IN_THE_END)
         .sometimes("fired while the message was under way")
         .everything(|view| view.processes.get(Id::from(0)).timers.is_empty() && view.messages.count() == 1)

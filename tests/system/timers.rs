@@ -1,5 +1,6 @@
 //! Timers in asynchronous timing: they may fire at any time.
 
+use super::sender_with_timer;
 use stateright::actor::Id;
 use synod::check::check;
 use synod::system::{Limit, Network, Predicate, System};
@@ -19,13 +20,7 @@ fn timers_fire_in_any_order_whatever_their_durations() {
 #[test]
 fn a_timer_fires_before_or_after_a_message_arrives() {
     // The message is in flight or received, the timer armed or fired.
-    let system = System::new([
-        Toy::new().on_start(|it, _| {
-            it.send(1, 7);
-            it.arm(1, 1..1);
-        }),
-        Toy::keeping(),
-    ]);
+    let system = System::new([sender_with_timer(1), Toy::keeping()]);
     counted(&system.finally("received").that(is_in(1, [7])), 4, 5);
 }
 
