@@ -13,7 +13,7 @@
 //! Most messages in flight are ignored in most states, which one bit per process and message records
 //! ([`Pairs`](super::memo::Pairs)). Steps that change nothing are dropped before the lookup. Where steps are local,
 //! successors are written straight into the buffer of rows to insert, and the state is decoded only if a property needs
-//! it ([`direct`](super::direct)). Of two steps that commute, only one order is performed ([`origins`](super::origins)).
+//! it ([`direct`](super::direct)). Commuting steps are performed in only one order ([`origins`](super::origins)).
 //!
 //! A constraint that reads whole states is evaluated when a state is inserted, which for a stateright model requires
 //! building that state. The properties are then evaluated too. Only a level in which some state decides a property is
