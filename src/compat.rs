@@ -251,7 +251,22 @@ impl<P: Clone + Hash> Transfer<P> {
 
 #[cfg(feature = "nodes")]
 mod node {
-    use crate::runtime::node::{Error, Handle};
+    use crate::event::Module;
+    use crate::runtime::node::{Builder, Error, Handle};
+
+    impl<A: Module, T, S> Builder<A, T, S> {
+        /// The former name of [`Self::reserve_ids`].
+        #[deprecated(note = "renamed to `reserve_ids`")]
+        pub fn expecting(self, processes: usize) -> Self {
+            self.reserve_ids(processes)
+        }
+
+        /// The former name of [`Self::observe_state`].
+        #[deprecated(note = "renamed to `observe_state`")]
+        pub fn watched_by(self, watcher: impl FnMut(&A::State) + Send + 'static) -> Self {
+            self.observe_state(watcher)
+        }
+    }
 
     impl<R, I> Handle<R, I> {
         /// The former name of [`Self::call_with_retry`].

@@ -156,12 +156,6 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self
     }
 
-    /// The former name of [`Self::reserve_ids`].
-    #[deprecated(note = "renamed to `reserve_ids`")]
-    pub fn expecting(self, processes: usize) -> Self {
-        self.reserve_ids(processes)
-    }
-
     /// Allows the node to restart even if its actor contains a [crash-stop](crate::crash_stop) algorithm.
     ///
     /// This is safe only if all nodes restart together, or if you have model-checked the composition with
@@ -249,12 +243,6 @@ impl<A: Module, T, S> Builder<A, T, S> {
     pub fn observe_state(mut self, watcher: impl FnMut(&A::State) + Send + 'static) -> Self {
         self.parts.watcher = Some(Box::new(watcher));
         self
-    }
-
-    /// The former name of [`Self::observe_state`].
-    #[deprecated(note = "renamed to `observe_state`")]
-    pub fn watched_by(self, watcher: impl FnMut(&A::State) + Send + 'static) -> Self {
-        self.observe_state(watcher)
     }
 
     /// Sends messages while their step is still being written to disk, where the algorithm declares that they [may
