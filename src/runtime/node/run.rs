@@ -17,7 +17,7 @@ use super::timers;
 use crate::event::Module;
 use crate::runtime::host::Supervisor;
 use crate::runtime::transport::{Counters, Inbound, Outbox};
-use crate::runtime::{Batch, Departure};
+use crate::runtime::{Batch, Departure, burst};
 use crate::step::{Input, Misuse};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -39,6 +39,12 @@ const BATCH_BYTES: u64 = 4 << 20;
 
 /// The interval at which a node with waiting requests polls a congested transport.
 const CONGESTED: Duration = Duration::from_millis(1);
+
+/// The number of steps in a save that indicates concurrent clients. A single client can cause two.
+const BUSY_STEPS: usize = 3;
+
+/// The number of batches after such a save that [gather](burst::gather) their events. That would delay a lone client.
+const BUSY_BATCHES: u8 = 8;
 
 /// A request, and the reply that its caller waits for.
 pub(super) struct Ask<R, I> {
@@ -174,10 +180,15 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
     async fn go_on(&mut self) -> Result<(), Error> {
         // The start of the process was its first step.
         self.commit().await?;
+        let mut busy_batches = 0;
         loop {
             let woken = self.wait().await?;
             if matches!(woken, Woken::Stop) {
                 return Ok(());
+            }
+            if busy_batches > 0 {
+                busy_batches -= 1;
+                burst::gather(|| self.requests.len() + self.inbox.len()).await;
             }
             let started = Instant::now();
             // After a panic, too, the store and the port must be released before the node is reported as stopped.
@@ -186,6 +197,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             let steps = self.process.batch.steps();
             if steps > 0 {
                 self.meters.step.record(started.elapsed().as_secs_f64() / steps as f64);
+            }
+            if steps >= BUSY_STEPS && self.process.batch.saved().is_some() {
+                busy_batches = BUSY_BATCHES;
             }
             self.commit().await?;
         }

@@ -26,6 +26,12 @@ pub(super) enum Input<O> {
     Stop(Error),
 }
 
+impl<O> Input<O> {
+    pub fn is_proposal(&self) -> bool {
+        matches!(self, Input::Call(call) if !call.action.is_read())
+    }
+}
+
 pub(super) enum Action {
     Propose(Command),
     ProposeOnce {

@@ -19,7 +19,7 @@ use super::{Engine, Error};
 use crate::consensus::raft::{self, Refusal};
 use crate::consensus::replicated_log::WINDOW;
 use crate::runtime::host::{Reconciler, lock};
-use crate::runtime::{Encoding, Handle, env, node};
+use crate::runtime::{Encoding, Handle, burst, env, node};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
 use std::future::pending;
@@ -37,6 +37,9 @@ const ROUND: Duration = Duration::from_secs(1);
 
 /// The longest time for which a leader that shuts down tries to transfer leadership.
 const HANDOVER: Duration = Duration::from_secs(1);
+
+/// The number of inputs that are taken at once.
+const INPUTS: usize = 4096;
 
 pub(super) struct Driver<O> {
     node: Handle<Request, Indication>,
@@ -178,9 +181,13 @@ impl<O: Send + 'static> Driver<O> {
                         Err(error) => return error.into(),
                     }
                 }
-                count = inputs.recv_many(&mut batch, 4096) => {
+                count = inputs.recv_many(&mut batch, INPUTS) => {
                     if count == 0 {
                         return node::Error::ShutDown.into();
+                    }
+                    if submission.is_none() && batch.iter().any(Input::is_proposal) {
+                        burst::gather(|| inputs.len()).await;
+                        batch.extend((count..INPUTS).map_while(|_| inputs.try_recv().ok()));
                     }
                     if let Some(reason) = batch.drain(..).find_map(|input| self.on_input(input)) {
                         return reason;
