@@ -1,6 +1,7 @@
 //! The storage's database, wrapped so that a corrupt file cannot crash the program.
 
-use super::medium::{Body, Medium, Rehearsal};
+use super::body::Body;
+use super::medium::{Medium, Rehearsal};
 use super::{Fault, head};
 use redb::{Builder, Database, StorageBackend};
 use std::ops::{Deref, DerefMut};
@@ -32,7 +33,7 @@ pub(super) struct Contained(Option<Database>);
 impl Contained {
     /// Opens the database behind the [head](super::head) of a medium, or creates one if the medium ends there.
     pub fn open(medium: Medium) -> Result<Self, Fault> {
-        let body = Body(medium);
+        let body = Body::new(medium);
         let database = guarded(|| Ok(Builder::new().set_cache_size(CACHE).create_with_backend(body)?))?;
         Ok(Contained(Some(database)))
     }
@@ -52,7 +53,7 @@ impl Contained {
             let (primary, mut slot) = (usize::from(flags[0] & PRIMARY_SLOT), [0; SLOT_BYTES]);
             unclosed.read(SLOTS_AT[primary], &mut slot)?;
             unclosed.write(SLOTS_AT[1 - primary], &slot)?;
-            let body = Body(Arc::new(unclosed));
+            let body = Body::new(Arc::new(unclosed));
             let mut builder = Builder::new();
             // redb has found the last commit incomplete. Only a crash justifies a rollback, and there was none.
             builder.set_repair_callback(|repair| {

@@ -84,32 +84,6 @@ impl Ground for InDirectory {
     }
 }
 
-/// The part of a medium that belongs to the database: everything behind the head.
-#[derive(Debug)]
-pub(super) struct Body(pub Medium);
-
-impl StorageBackend for Body {
-    fn len(&self) -> io::Result<u64> {
-        Ok(self.0.len()?.saturating_sub(head::LENGTH))
-    }
-
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        self.0.read(behind_head(offset)?, out)
-    }
-
-    fn set_len(&self, len: u64) -> io::Result<()> {
-        self.0.set_len(behind_head(len)?)
-    }
-
-    fn sync_data(&self) -> io::Result<()> {
-        sync(&self.0, &self.0)
-    }
-
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
-        self.0.write(behind_head(offset)?, data)
-    }
-}
-
 /// Waits until all writes to a medium are on the disk. A failure is noted in the head of the store.
 pub(super) fn sync(medium: &Medium, store: &Medium) -> io::Result<()> {
     // This includes a sync that failed because the disk is full: the lost content may still be readable, so a later
@@ -151,10 +125,6 @@ pub(super) fn write_again(medium: &Medium) -> io::Result<()> {
         medium.write(offset, piece)?;
     }
     Ok(())
-}
-
-fn behind_head(offset: u64) -> io::Result<u64> {
-    offset.checked_add(head::LENGTH).ok_or_else(|| io::ErrorKind::InvalidInput.into())
 }
 
 /// A copy-on-write overlay: writes stay in memory, and the underlying medium is only read.

@@ -51,6 +51,7 @@
 //! order of its writes.) An entry that is too large for the log goes directly to the database. Opening and closing take
 //! a few more `fsync`s.
 
+mod body;
 mod creation;
 mod database;
 // Public for the benchmarks alone.

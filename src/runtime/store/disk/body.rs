@@ -1,0 +1,111 @@
+//! The part of a medium that belongs to the database: everything behind the [head](super::head).
+//!
+//! redb writes the pages of a commit one by one, in the order of a hash table, although most of them adjoin. They are
+//! held back here and joined, because a file system takes much longer for many short writes. Writes between two syncs
+//! may reach the disk in any order anyway.
+
+use super::head;
+use super::medium::{self, Medium};
+use crate::runtime::env::lock;
+use redb::StorageBackend;
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::Mutex;
+
+/// Longer writes are not held back.
+const MAX_BYTES: usize = 32 << 10;
+
+/// The number of writes that may be held back.
+const MAX_WRITES: usize = 256;
+
+#[derive(Debug)]
+pub(super) struct Body {
+    medium: Medium,
+    /// Writes that do not overlap, by their position in the medium.
+    held: Mutex<BTreeMap<u64, Vec<u8>>>,
+}
+
+impl Body {
+    pub fn new(medium: Medium) -> Self {
+        Body { medium, held: Mutex::default() }
+    }
+
+    /// Returns the medium, once it has all writes.
+    fn flushed(&self) -> io::Result<&Medium> {
+        let mut writes = std::mem::take(&mut *lock(&self.held)).into_iter().peekable();
+        while let Some((start, mut bytes)) = writes.next() {
+            while let Some((_, more)) = writes.next_if(|(next, _)| next - start == bytes.len() as u64) {
+                bytes.extend_from_slice(&more);
+            }
+            self.medium.write(start, &bytes)?;
+        }
+        Ok(&self.medium)
+    }
+}
+
+impl StorageBackend for Body {
+    fn len(&self) -> io::Result<u64> {
+        Ok(self.flushed()?.len()?.saturating_sub(head::LENGTH))
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        self.flushed()?.read(behind_head(offset)?, out)
+    }
+
+    fn set_len(&self, len: u64) -> io::Result<()> {
+        self.flushed()?.set_len(behind_head(len)?)
+    }
+
+    fn sync_data(&self) -> io::Result<()> {
+        medium::sync(self.flushed()?, &self.medium)
+    }
+
+    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+        let (start, mut held) = (behind_head(offset)?, lock(&self.held));
+        let before = held.range(..start.saturating_add(data.len() as u64)).next_back();
+        let overlaps = before.is_some_and(|(other, bytes)| start.saturating_sub(*other) < bytes.len() as u64);
+        if overlaps || held.len() == MAX_WRITES || !(1..=MAX_BYTES).contains(&data.len()) {
+            drop(held);
+            return self.flushed()?.write(start, data);
+        }
+        held.insert(start, data.to_vec());
+        Ok(())
+    }
+
+    fn close(&self) -> io::Result<()> {
+        self.flushed().map(drop)
+    }
+}
+
+fn behind_head(offset: u64) -> io::Result<u64> {
+    offset.checked_add(head::LENGTH).ok_or_else(|| io::ErrorKind::InvalidInput.into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::{collection::vec, prelude::*};
+    use redb::backends::InMemoryBackend;
+    use std::sync::Arc;
+
+    proptest! {
+        #[test]
+        fn a_read_a_sync_and_a_close_see_the_latest_writes(
+            writes in vec((0..40_usize, vec(any::<u8>(), 0..5)), 0..30),
+            ending in 0..3,
+        ) {
+            let (body, mut expected, mut found) = (Body::new(Arc::new(InMemoryBackend::new())), [0; 44], [0; 44]);
+            body.set_len(44)?;
+            for (offset, bytes) in writes {
+                body.write(offset as u64, &bytes)?;
+                expected[offset..][..bytes.len()].copy_from_slice(&bytes);
+            }
+            match ending {
+                0 => body.read(0, &mut found)?,
+                1 => body.sync_data().and(body.medium.read(head::LENGTH, &mut found))?,
+                _ => body.close().and(body.medium.read(head::LENGTH, &mut found))?,
+            }
+            prop_assert_eq!(found, expected);
+        }
+    }
+}
