@@ -25,6 +25,9 @@ const PREFIX: usize = size_of::<u32>();
 /// A snapshot, as it is sent and stored.
 pub(super) type Chunks<'c> = Box<dyn Iterator<Item = Result<Blob, MachineError>> + 'c>;
 
+/// The snapshot of a machine in memory.
+pub(super) type OwnedChunks = Box<dyn Iterator<Item = Result<Blob, MachineError>> + Send>;
+
 /// A snapshot, as the encoding of each part.
 pub(super) type Parts<'p> = &'p mut dyn Iterator<Item = Result<Vec<u8>, MachineError>>;
 
@@ -209,7 +212,7 @@ pub(super) fn chunks_of_one<P: Serialize + DeserializeOwned>(
     part: &P,
     size: usize,
     encoding: Encoding,
-) -> Result<Chunks<'static>, MachineError> {
+) -> Result<OwnedChunks, MachineError> {
     let failed = |error| Unencodable(type_name::<P>(), error);
     let blocks = encoding.encode_large(part).map_err(failed)?;
     let length = u32::try_from(blocks.iter().map(Vec::len).sum::<usize>());

@@ -3,12 +3,15 @@
 //! A flush appends to it, and replaces it with a new snapshot once it has doubled. The cost of snapshots is therefore
 //! proportional to that of the commands. While the previous program may return, the journal is *pinned*: it keeps that
 //! program's snapshot and version, and only grows.
+//!
+//! Commands wait for a flush, so each flush writes only a share of a large snapshot. Until the new file is complete,
+//! commands go to both files.
 
 use super::MachineError;
 use super::application::NoSpace;
-use super::encoding::{self, Blob, Chunks, Unencodable, Values};
+use super::encoding::{self, Blob, OwnedChunks, Unencodable, Values};
 use super::format::{Upgrades, tag, untag};
-use super::state_file::{Header, Medium, Reader, SECTOR};
+use super::state_file::{Header, Medium, Reader, Rewrite, SECTOR};
 use crate::runtime::Encoding;
 use std::io::{self, ErrorKind};
 use std::iter;
@@ -19,8 +22,11 @@ pub(super) const CHUNK: usize = 1 << 20;
 /// The length of a snapshot up to which writing it costs little more than appending to the file.
 const SMALL: u64 = 64 << 10;
 
+/// The bytes of a new file that a flush writes for each byte of commands.
+const PACE: u64 = 8;
+
 /// Takes a snapshot of the machine.
-pub(super) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<Chunks<'static>, MachineError>;
+pub(super) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<OwnedChunks, MachineError>;
 
 pub(super) struct Journal {
     pub file: Medium,
@@ -42,6 +48,8 @@ pub(super) struct Journal {
     retry_length: u64,
     /// The commands since the last flush.
     pending: Vec<u8>,
+    /// The next file, which has all flushed commands. It is void if `lengths` is `None`.
+    rewrite: Option<Rewrite>,
 }
 
 impl Journal {
@@ -59,11 +67,17 @@ impl Journal {
             min_growth,
             retry_length: 0,
             pending: Vec::new(),
+            rewrite: None,
         }
     }
 
     pub fn is_pinned(&self) -> bool {
         self.is_held || self.version < self.upgrades.version()
+    }
+
+    /// Returns whether a flush has work to do even without new commands.
+    pub fn is_rewriting(&self) -> bool {
+        self.rewrite.is_some()
     }
 
     pub fn is_small(&self) -> bool {
@@ -128,24 +142,30 @@ impl Journal {
         match self.lengths {
             None if self.index == 0 => Ok(()),
             None if self.is_pinned() => self.rebase(self.base, self.version, &mut self.parts()?),
-            Some(_) if added == 0 => Ok(()),
-            Some((length, first)) if self.is_pinned() || length + added < self.length_limit(first) => {
-                let length = match self.file.append(length, &self.pending) {
-                    Err(error) if error.kind() == ErrorKind::NotFound && !self.is_pinned() => {
-                        return self.write_snapshot(snapshot);
+            None => self.write_snapshot(snapshot),
+            Some((length, first)) => {
+                if self.is_rewriting() || added > 0 && !self.is_pinned() && length + added >= self.length_limit(first) {
+                    match self.advance_rewrite(snapshot, (PACE * added).max(self.min_growth / 16)) {
+                        Err(error) if self.lengths.is_some() => tracing::error!("{error}; the journal grows instead"),
+                        result => result?,
                     }
-                    appended => appended.map_err(|error| self.failed(error))?,
-                };
-                self.on_written(length, first);
+                }
+                if self.pending.is_empty() {
+                    return Ok(());
+                }
+                match self.file.append(length, &self.pending) {
+                    Ok(length) => self.on_written(length, first),
+                    Err(error) if error.kind() == ErrorKind::NotFound && !self.is_pinned() => {
+                        self.write_snapshot(snapshot)?
+                    }
+                    Err(error) => {
+                        // A rewrite would get the pending commands twice.
+                        self.lengths.take_if(|_| self.rewrite.is_some());
+                        return Err(self.failed(error));
+                    }
+                }
                 Ok(())
             }
-            _ => match (self.write_snapshot(snapshot), self.lengths) {
-                (Err(error), Some(_)) => {
-                    tracing::error!("{error}; the journal grows instead");
-                    self.flush(snapshot)
-                }
-                (result, _) => result,
-            },
         }
     }
 
@@ -155,6 +175,7 @@ impl Journal {
 
     /// Replaces the snapshot with one that is no earlier, and keeps the commands after it.
     pub fn rebase(&mut self, index: u64, version: u32, parts: encoding::Parts<'_>) -> Result<(), MachineError> {
+        self.rewrite = None;
         let (header, encoding) = (Header::new(tag(version, self.encoding), index, None), self.encoding);
         let mut commands = self.commands_after(index)?;
         let mut frames = encoding::frames(&mut commands, CHUNK, encoding);
@@ -219,12 +240,23 @@ impl Journal {
         snapshot.saturating_add(snapshot.max(self.min_growth)).max(self.retry_length)
     }
 
-    /// If the state is [`Unencodable`], the file stays usable.
     fn write_snapshot(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
-        self.retry_length = self.lengths.map_or(0, |(length, _)| 2 * (length + self.pending.len() as u64));
-        let header = Header::new(tag(self.version, self.encoding), self.index, None);
-        let written = self.file.replace(&header, &mut snapshot(self.encoding)?);
-        let length = written.map_err(|error| match error.downcast::<Unencodable>() {
+        self.rewrite = None;
+        self.advance_rewrite(snapshot, u64::MAX)
+    }
+
+    /// Writes about `bytes` of the next file. If the state is [`Unencodable`], the present file stays usable.
+    fn advance_rewrite(&mut self, snapshot: Snapshot<'_>, bytes: u64) -> Result<(), MachineError> {
+        let rewrite = if let Some(mut rewrite) = self.rewrite.take() {
+            rewrite.frames.push_back(self.pending[..].into());
+            Ok(rewrite)
+        } else {
+            self.retry_length = self.lengths.map_or(0, |(length, _)| 2 * (length + self.pending.len() as u64));
+            let header = Header::new(tag(self.version, self.encoding), self.index, None);
+            Rewrite::begin(&self.file, header, snapshot(self.encoding)?)
+        };
+        let written = rewrite.and_then(|mut rewrite| Ok((rewrite.advance(bytes)?, rewrite)));
+        let (is_complete, rewrite) = written.map_err(|error| match error.downcast::<Unencodable>() {
             Ok(error) => error.into(),
             Err(error) => {
                 // It is unknown which file has the name.
@@ -232,8 +264,12 @@ impl Journal {
                 self.failed(error)
             }
         })?;
-        (self.base, self.retry_length) = (self.index, 0);
-        self.on_written(length, length);
+        if is_complete {
+            (self.base, self.retry_length) = (rewrite.header.index, 0);
+            self.on_written(rewrite.length, rewrite.snapshot_length.next_multiple_of(SECTOR));
+        } else {
+            self.rewrite = Some(rewrite);
+        }
         Ok(())
     }
 
@@ -254,4 +290,53 @@ impl Journal {
 
 fn split(frame: &[u8]) -> impl Iterator<Item = Result<Vec<u8>, MachineError>> + use<> {
     encoding::parts(iter::once(Ok(Blob::from(frame))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fs;
+
+    /// The state is the list of all commands, and the snapshot has one part for each.
+    fn put(journal: &mut Journal) -> Result<(), MachineError> {
+        let snapshot_at = |index| {
+            move |encoding| Ok(Box::new(encoding::chunks((1..=index).map(Ok::<u64, _>), 8, encoding)) as OwnedChunks)
+        };
+        journal.push(&encoding::encode(&(journal.index + 1), Encoding::Cbor)?, &snapshot_at(journal.index))?;
+        journal.flush(&snapshot_at(journal.index))?;
+        let (header, mut reader) = journal.file.open()?.expect("it was flushed");
+        let mut stored = encoding::parts(reader.chunks()).collect::<Result<Vec<_>, _>>()?;
+        Journal::new(Medium::default(), Upgrades::default(), 0).replay(&header, reader, &mut |_, _, command| {
+            stored.push(command.into());
+            Ok(())
+        })?;
+        assert!(stored.iter().map(|it| encoding::decode::<u64>(it).unwrap()).eq(1..=journal.index));
+        assert_eq!(header.index, journal.base);
+        Ok(())
+    }
+
+    #[test]
+    fn the_file_has_each_command_once_however_a_rewrite_ends() {
+        let interruptions: [fn(&mut Journal); 5] = [
+            |_| {},
+            |journal| journal.restart(journal.index, 0),
+            |journal| journal.rebase(journal.base, 0, &mut journal.parts().unwrap()).unwrap(),
+            |journal| journal.file.remove().unwrap(),
+            |journal| {
+                journal.file.remove().and(fs::create_dir(&journal.file.0)).unwrap();
+                put(journal).expect_err("the append fails");
+                fs::remove_dir(&journal.file.0).unwrap();
+            },
+        ];
+        for interrupt in interruptions {
+            let directory = tempfile::tempdir().unwrap();
+            let mut journal = Journal::new(Medium(directory.path().join("state")), Upgrades::default(), 0);
+            journal.restart(30, 0);
+            (0..4).for_each(|_| put(&mut journal).unwrap());
+            assert!(journal.is_rewriting() && journal.base == 31);
+            interrupt(&mut journal);
+            (0..20).for_each(|_| put(&mut journal).unwrap());
+            assert!(journal.base > 31);
+        }
+    }
 }

@@ -2,7 +2,7 @@
 
 use super::MachineError;
 use super::application::{Application, Invocation};
-use super::encoding::{self, Chunks, Parts};
+use super::encoding::{self, Chunks, OwnedChunks, Parts};
 use super::format::{Format, Upgrades, tag};
 use super::journal::{CHUNK, Journal};
 use super::state_file::{Header, Medium, Reader};
@@ -21,7 +21,7 @@ pub(super) trait State: Sized + Send + 'static {
 
     fn read(&self, query: &[u8]) -> Result<Option<Self::Output>, MachineError>;
     fn value(&self) -> &dyn Any;
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError>;
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<OwnedChunks, MachineError>;
     /// Returns a machine with the state of a snapshot.
     fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError>;
     fn digest(&self) -> Result<Digest, MachineError>;
@@ -166,7 +166,7 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
-        self.state.snapshot(size, encoding)
+        Ok(self.state.snapshot(size, encoding)?)
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {

@@ -1,7 +1,7 @@
 //! The two kinds of state machine in memory: ordinary values, and those that the model checker can run too.
 
 use super::MachineError;
-use super::encoding::{self, Chunks, Parts};
+use super::encoding::{self, OwnedChunks, Parts};
 use super::format::Format;
 use super::journaled::State;
 use crate::consensus::replicated_log::StateMachine;
@@ -14,7 +14,7 @@ use std::any::Any;
 /// A deterministic state machine in memory, for [`Replicated::open`](super::Replicated::open).
 ///
 /// It runs on a dedicated thread, so a slow command, query or snapshot does not stall consensus. A snapshot is the
-/// serialized machine, which must be smaller than 4 GiB. Commands and queries wait while it is taken.
+/// serialized machine, which must be smaller than 4 GiB. Commands and queries wait while it is encoded.
 ///
 /// [`apply`](Self::apply) must have the same effect on every replica. It must not depend on the time, on randomness, or
 /// on the order in which a `HashMap` iterates. It must not panic: every replica would stop at that command.
@@ -81,7 +81,7 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
         &self.0
     }
 
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<OwnedChunks, MachineError> {
         encoding::chunks_of_one(&self.0, size, encoding)
     }
 
@@ -147,7 +147,7 @@ where
         &self.current
     }
 
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<OwnedChunks, MachineError> {
         Ok(Box::new(encoding::chunks(self.current.parts().map(Ok), size, encoding)))
     }
 

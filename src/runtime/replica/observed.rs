@@ -2,7 +2,7 @@
 
 use super::application::{Application, Invocation, restore};
 use super::disk::OnDisk;
-use super::encoding::{self, Chunks, Parts};
+use super::encoding::{self, Chunks, OwnedChunks, Parts};
 use super::format::{Format, Upgrades, tag};
 use super::journal::Journal;
 use super::journaled::{Journaled, State};
@@ -222,7 +222,7 @@ impl<S: State> State for Numbered<S> {
         self.0.value()
     }
 
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<OwnedChunks, MachineError> {
         self.0.snapshot(size, encoding)
     }
 

@@ -8,12 +8,13 @@
 //! write to a journal, so that the next write touches no sector with durable data.
 
 use super::MachineError;
-use super::encoding::Blob;
+use super::encoding::{Blob, OwnedChunks};
 use super::format::{Format, untag};
 use crate::runtime::Encoding;
 use crate::runtime::env::fs::{self, File, Mode};
-use crate::runtime::store::disk::{replace_file, sync_parent};
+use crate::runtime::store::disk::{Draft, replace_file, sync_parent};
 use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::iter;
 use std::path::{Path, PathBuf};
@@ -63,8 +64,7 @@ fn write(
     commands: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
 ) -> io::Result<u64> {
     let mut to = BufWriter::new(to);
-    to.write_all(MAGIC)?;
-    let mut bytes = MAGIC.len() as u64 + write_frame(&mut to, &serde_json::to_vec(header)?)?;
+    let mut bytes = write_header(&mut to, header)?;
     for chunk in chunks.chain([Ok([][..].into())]).chain(commands) {
         bytes += write_frame(&mut to, chunk.map_err(io::Error::other)?.bytes())?;
     }
@@ -72,6 +72,54 @@ fn write(
         bytes = fill_sector(&mut to, bytes)?;
     }
     to.flush().map(|()| bytes)
+}
+
+fn write_header(to: &mut dyn Write, header: &Header) -> io::Result<u64> {
+    to.write_all(MAGIC)?;
+    Ok(MAGIC.len() as u64 + write_frame(to, &serde_json::to_vec(header)?)?)
+}
+
+/// The next file of a journal, which is written in steps.
+pub(super) struct Rewrite {
+    draft: Draft,
+    pub header: Header,
+    chunks: iter::Fuse<OwnedChunks>,
+    /// The unwritten frames that follow the chunks.
+    pub frames: VecDeque<Blob>,
+    pub length: u64,
+    pub snapshot_length: u64,
+}
+
+impl Rewrite {
+    pub fn begin(file: &Medium, header: Header, chunks: OwnedChunks) -> io::Result<Self> {
+        let (draft, frames) = (Draft::create(&file.0)?, [Blob::from(&[][..])].into());
+        Ok(Rewrite { draft, header, chunks: chunks.fuse(), frames, length: 0, snapshot_length: 0 })
+    }
+
+    /// Writes about `bytes` more. If that was all, replaces the journal's file and returns `true`.
+    pub fn advance(&mut self, bytes: u64) -> io::Result<bool> {
+        self.draft.write(&mut |file| {
+            let mut to = BufWriter::new(file);
+            if self.length == 0 {
+                self.length = write_header(&mut to, &self.header)?;
+                self.snapshot_length = self.length;
+            }
+            let end = self.length.saturating_add(bytes);
+            while self.length <= end && !self.frames.is_empty() {
+                if let Some(chunk) = self.chunks.next() {
+                    self.length += write_frame(&mut to, chunk.map_err(io::Error::other)?.bytes())?;
+                    self.snapshot_length = self.length;
+                } else if let Some(frame) = self.frames.pop_front() {
+                    self.length += write_frame(&mut to, frame.bytes())?;
+                }
+            }
+            if self.frames.is_empty() {
+                self.length = fill_sector(&mut to, self.length)?;
+            }
+            to.flush()
+        })?;
+        if self.frames.is_empty() { self.draft.commit().map(|()| true) } else { Ok(false) }
+    }
 }
 
 /// Writes empty frames from `position` to the end of its sector or just beyond, and returns the new position.

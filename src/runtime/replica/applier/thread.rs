@@ -89,7 +89,7 @@ impl<A: Application> Thread<A> {
             let version = self.machine.journal().map_or(self.shared.upgrades.version(), |journal| journal.version);
             self.shared.journal_version.store(version, Relaxed);
             self.shared.is_replacing.store(false, Relaxed);
-            let timeout = if self.is_upgrading() { POLL } else { IDLE };
+            let timeout = if self.is_upgrading() || self.is_rewriting() { POLL } else { IDLE };
             match self.mailbox.deferred.pop_front().map_or_else(|| self.mailbox.receive(timeout), Ok) {
                 Ok(Work::Committed(committed)) => self.on_committed(committed)?,
                 Ok(Work::Local(call)) => self.perform(call).map_err(Error::machine)?,
@@ -112,8 +112,10 @@ impl<A: Application> Thread<A> {
 
     fn poll(&mut self) -> Result<(), Error> {
         self.next_poll = Instant::now() + POLL;
-        if self.full_since.is_some() {
+        if self.full_since.is_some() || self.is_rewriting() {
             self.flush().map_err(Error::machine)?;
+            // On a slow disk, commands must get their turn too.
+            self.next_poll = Instant::now() + POLL;
         } else if self.unflushed > 0 && self.progress.1.elapsed() >= IDLE {
             let is_cheap = |journal: &Journal| journal.is_small() && !self.outputs.need_journal(journal.base);
             let takes_snapshot = self.machine.journal().is_some_and(is_cheap);
@@ -124,6 +126,10 @@ impl<A: Application> Thread<A> {
             self.mailbox.send(Input::Propose(marker));
         }
         self.poll_upgrade()
+    }
+
+    fn is_rewriting(&self) -> bool {
+        self.machine.journal().is_some_and(Journal::is_rewriting)
     }
 
     /// A snapshot spares the next start a replay, which a changed `apply` would give another result.

@@ -2,7 +2,7 @@
 
 use crate::runtime::env::fs::{self, File, Mode};
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Makes the names of the files in a directory durable. On systems other than Unix, the system does so itself.
 pub fn sync_directory(directory: &Path) -> io::Result<()> {
@@ -14,15 +14,35 @@ pub(in crate::runtime) fn replace_file(
     path: &Path,
     write: &mut dyn FnMut(&mut File) -> io::Result<()>,
 ) -> io::Result<()> {
-    let mut new = path.as_os_str().to_owned();
-    new.push(".new");
-    let new = Path::new(&new);
-    let mut file = File::open(new, Mode::Truncate)?;
-    if let Err(error) = write(&mut file).and_then(|()| file.sync_all()).and_then(|()| fs::rename(new, path)) {
-        let _ = fs::remove_file(new);
-        return Err(error);
+    let mut draft = Draft::create(path)?;
+    draft.write(write)?;
+    draft.commit()
+}
+
+/// A file that is to replace another. It is removed after an error, and the next draft overwrites an abandoned one.
+pub(in crate::runtime) struct Draft {
+    file: File,
+    path: PathBuf,
+    target: PathBuf,
+}
+
+impl Draft {
+    pub fn create(target: &Path) -> io::Result<Self> {
+        let mut path = target.to_owned();
+        path.as_mut_os_string().push(".new");
+        Ok(Draft { file: File::open(&path, Mode::Truncate)?, path, target: target.into() })
     }
-    sync_parent(path)
+
+    /// Appends durably what `write` writes.
+    pub fn write(&mut self, write: &mut dyn FnMut(&mut File) -> io::Result<()>) -> io::Result<()> {
+        write(&mut self.file).and_then(|()| self.file.sync_all()).inspect_err(|_| _ = fs::remove_file(&self.path))
+    }
+
+    /// Replaces the target atomically and durably.
+    pub fn commit(&self) -> io::Result<()> {
+        fs::rename(&self.path, &self.target).inspect_err(|_| _ = fs::remove_file(&self.path))?;
+        sync_parent(&self.target)
+    }
 }
 
 /// Makes the name of a file or directory durable.

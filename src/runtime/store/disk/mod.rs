@@ -73,7 +73,7 @@ mod saving;
 mod tests;
 mod writing;
 
-pub(in crate::runtime) use directory::{replace_file, sync_parent};
+pub(in crate::runtime) use directory::{Draft, replace_file, sync_parent};
 // Public for the key-value server alone.
 #[doc(hidden)]
 pub use directory::sync_directory;
