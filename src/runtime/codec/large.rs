@@ -25,6 +25,12 @@ impl Encoding {
     }
 }
 
+/// Returns the length of a value in CBOR.
+pub(in crate::runtime) fn cbor_length<T: Serialize>(value: &T) -> Result<usize, Error> {
+    let mut length = 0;
+    stream(value, &mut |block| length += block.len()).map(|()| length)
+}
+
 /// Compares the frequency of each byte, because the copy of a hash map has another order.
 fn verify<T: Serialize + DeserializeOwned>(value: &T) -> Result<(), Error> {
     let (blocks, mut surplus) = (blocks(value)?, [0; 256]);

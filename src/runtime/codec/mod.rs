@@ -28,6 +28,7 @@ mod tests;
 
 pub(super) use bounded::decode_bounded;
 pub(super) use digest::Digest;
+pub(super) use large::cbor_length;
 pub(super) use shape::{Format, Shape};
 
 use super::env::stack::{self, StackLimit};

@@ -6,7 +6,7 @@
 //! The first entry holds a whole value, or states that there is none yet. Starts and changes follow without gaps. When
 //! the changes would outweigh the value, a save compacts them: it writes a whole value and removes the earlier entries.
 //! Reading the journal therefore costs at most about twice as much as reading the value, and the amortized cost of a
-//! save is about twice the size of its change.
+//! save is about twice the size of its change. The forms with CBOR do not compact a large value that has mostly grown.
 //!
 //! A value in [pieces](super::pieces) supersedes all entries up to a sequence number. A second table holds that number
 //! and the locations of the pieces. Superseded entries are no longer read, and are removed incrementally.

@@ -1,6 +1,6 @@
 //! Saves the values of a [`Disk`]: as changes or whole, in the log, in the database or in pieces.
 
-use super::entry::{CBOR, Entry, unwritable};
+use super::entry::{CBOR, Entry, Extent, encode, unwritable};
 use super::form::Form;
 use super::log::Log;
 use super::pieces::{Pieces, Place};
@@ -8,7 +8,7 @@ use super::record::{Kind, Sealed};
 use super::writing::{self, Writing};
 use super::{Disk, Fault, delta, head, journal, medium, read};
 use crate::runtime::env;
-use crate::runtime::{Encoding, round_trip};
+use crate::runtime::{Encoding, codec, round_trip};
 use redb::Database;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -22,6 +22,9 @@ const PACE: usize = 16;
 
 /// The largest number of bytes of announced pieces that are written between two saves, however large the changes are.
 const MOST: usize = 32 * UNIT;
+
+/// The weight below which a value is compacted without a check of how much that would remove.
+const SMALL: usize = 1 << 20;
 
 impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Writes an entry durably: to the log if it qualifies, and otherwise to the database.
@@ -108,7 +111,9 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         head::note_beginnings(&*self.medium, &self.history.begin(incarnation))?;
         let converts = self.converts && std::mem::replace(&mut self.encoding, Encoding::Cbor) != Encoding::Cbor;
         let entry = match &value {
-            Some(_) if !converts && (self.extent.settled > 0 || !self.extent.is_long()) => {
+            Some(_)
+                if !converts && (self.extent.settled > 0 || self.may_skip_compaction() || !self.extent.is_long()) =>
+            {
                 self.extent.next(Kind::Start, incarnation, ())?
             }
             _ => self.entry(Kind::Whole, incarnation, &value)?,
@@ -149,7 +154,30 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             self.note_format(head::FORMAT)?;
         }
         let entry = self.entry(Kind::Change, self.extent.incarnation, &change)?;
-        Ok((!self.extent.with(&entry).is_long()).then_some((entry, change)))
+        Ok((!self.must_compact(self.extent.with(&entry), value)).then_some((entry, change)))
+    }
+
+    /// If so, a long journal is normal, and a start must not need the space to compact it.
+    fn may_skip_compaction(&self) -> bool {
+        F::SUPPORTS_CBOR && self.extent.settled == 0 && self.extent.weights.0 >= SMALL
+    }
+
+    /// Returns whether a journal of this extent must be replaced by its value. If the changes have mostly added to the
+    /// value, that would gain little, and their weight counts as the value's from now on.
+    fn must_compact(&mut self, extent: Extent, value: &S) -> bool {
+        let (whole, changes) = extent.weights;
+        // Other forms must not compile the code of CBOR.
+        if !F::SUPPORTS_CBOR || !extent.is_long() || !self.may_skip_compaction() {
+            return extent.is_long();
+        }
+        let length = match self.encoding {
+            Encoding::Cbor => codec::cbor_length(value).ok(),
+            Encoding::Postcard => encode(value).ok().map(|bytes| bytes.len()),
+        };
+        let growth = length.unwrap_or(0).saturating_sub(whole).min(self.extent.weights.1);
+        self.extent.weights = (whole + growth, self.extent.weights.1 - growth);
+        // The margin keeps the cost of these checks proportional to that of the changes.
+        changes - growth > (whole + growth) / 2
     }
 
     pub(super) fn save_value(&mut self, database: &Database, value: &S) -> Result<(), Fault> {

@@ -148,3 +148,25 @@ fn a_change_that_outweighs_the_value_is_written_once() {
         assert_eq!(store.extent.first, folded.first);
     }
 }
+
+#[test]
+fn a_large_value_is_compacted_after_overwrites_but_not_after_growth() {
+    for converts in [false, true] {
+        let (medium, mut map) = (new_medium(), BTreeMap::new());
+        let mut put = |keys: std::ops::Range<u8>, letter: &str| {
+            let opened = Disk::<_, CborChanges>::open_on(Arc::new(medium.clone()), Path::new("memory"), &owner());
+            let mut store: Disk<BTreeMap<u8, String>, _> = opened.expect("it opens");
+            store.converts = converts;
+            assert!(store.start().expect("nothing fails").1.unwrap_or_default() == map);
+            for key in keys {
+                map.insert(key, letter.repeat(400_000));
+                store.save(&map).expect("nothing fails");
+            }
+            store.extent.first
+        };
+        let first = put(0..6, "a");
+        assert_eq!([put(6..14, "a"), put(0..14, "a")], [first; 2]);
+        put(0..14, "b");
+        assert!(put(0..2, "c") > first);
+    }
+}
