@@ -9,14 +9,15 @@ pub type Copied = (String, String);
 
 /// Returns the file `module.rs`, and all Rust files below the directory `module`.
 pub fn files(module: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(module).into_iter().flatten().flatten().map(|entry| entry.path());
-    let (directories, mut paths): (Vec<_>, Vec<_>) = entries.partition(|path| path.is_dir());
-    paths.push(module.with_extension("rs"));
-    paths.retain(|path| path.is_file() && path.extension().is_some_and(|extension| extension == "rs"));
-    paths.extend(directories.iter().flat_map(|directory| files(directory)));
-    paths.sort();
-    paths.dedup();
-    paths
+    let (mut files, mut open) = (Vec::new(), vec![module.to_path_buf(), module.with_extension("rs")]);
+    while let Some(path) = open.pop() {
+        if let Ok(entries) = fs::read_dir(&path) {
+            open.extend(entries.filter_map(|entry| Some(entry.ok()?.path())));
+        } else if path.is_file() && path.extension() == Some("rs".as_ref()) {
+            files.push(path);
+        }
+    }
+    files
 }
 
 /// Returns the path of `file` within a copy of `module`. The root of a copy is always `mod.rs`, which `#[path]` needs.
