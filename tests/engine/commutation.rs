@@ -12,7 +12,7 @@ fn protocol(seed: u64) -> System<Toy, u8> {
         let mut random = Random::new(seed << 16 | (it.me as u64) << 8 | u64::from(it.state[0] << 4 | input));
         it.state[0] = random.below(3) as u8;
         for _ in 0..random.below(3) {
-            it.send((it.me + 1 + random.below(2) as usize) % 3, random.below(2) as u8);
+            it.send((it.me + 1 + random.below(2)) % 3, random.below(2) as u8);
         }
         match random.below(6) {
             0 => it.arm(2, 1..1),

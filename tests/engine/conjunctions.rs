@@ -99,7 +99,7 @@ fn each_ordered_pair_of_processes_is_tested() {
 
 #[test]
 fn properties_that_share_a_cache_have_their_own_verdicts() {
-    for violated in [0, 1, 63, 64, 69] {
+    for violated in [0, 1, 31, 32, 63, 64, 69] {
         let name = |index: usize| &*format!("p{index}").leak();
         let system = (0..70).fold(ring(), |system, index| {
             system.always(name(index)).each_process(move |_, process| index != violated || !is_in(process, Some(&[2])))
