@@ -29,8 +29,8 @@
 //! saved.
 //!
 //! **Checked by** systems of two to four processes, with crashes, losses, duplicates and partitions; conformance of its
-//! steps to `tla/broadcast/BestEffort.tla`; and mutation testing. `docs/learn/runs/best_effort.md` has counterexamples
-//! for the properties that it does not guarantee.
+//! steps to `tla/broadcast/BestEffort.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::best_effort) show what it does not guarantee.
 
 #![doc(alias("BEB", "basic broadcast"))]
 

@@ -39,7 +39,7 @@
 //!
 //! **Checked by** systems of four processes, with a Byzantine sender or receiver; conformance of its steps to
 //! `tla/broadcast/Bracha.tla`; the harness `proofs/broadcast/bracha.rs`; and mutation testing.
-//! `docs/learn/runs/bracha.md` has the counterexamples for n = 3f.
+//! [Counterexamples](crate::counterexamples::bracha) show what fails with n = 3f.
 
 #![doc(alias("Byzantine reliable broadcast", "BRB", "double echo"))]
 

@@ -43,7 +43,7 @@
 //!
 //! **Checked by** systems of two to four processes over other broadcasts, with crashes, losses and duplicates;
 //! conformance of its steps to `tla/broadcast/Causal.tla`; the harness `proofs/broadcast/causal.rs`; and mutation
-//! testing. `docs/learn/runs/causal.md` has counterexamples for the properties that it does not guarantee.
+//! testing. [Counterexamples](crate::counterexamples::causal) show what it does not guarantee.
 
 #![doc(alias("causal broadcast", "causal order"))]
 

@@ -43,7 +43,7 @@
 //!
 //! **Checked by** systems of two and three processes, on an arbiter and on Paxos, with crashes; conformance of its
 //! steps to `tla/broadcast/Rounds.tla`, and of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
-//! `docs/learn/runs/consensus_broadcast.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::consensus_broadcast) show what it does not guarantee.
 
 #![doc(alias("total order broadcast", "atomic broadcast"))]
 

@@ -32,8 +32,8 @@
 //! broadcast counts as the sender's first receipt.
 //!
 //! **Checked by** systems of two to six processes, with crashes, losses, duplicates and partitions; conformance of its
-//! steps to `tla/broadcast/Eager.tla`; and mutation testing. `docs/learn/runs/eager.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! steps to `tla/broadcast/Eager.tla`; and mutation testing. [Counterexamples](crate::counterexamples::eager) show what
+//! it does not guarantee.
 
 #![doc(alias("reliable broadcast", "flooding"))]
 

@@ -36,7 +36,7 @@
 //!
 //! **Checked by** systems of two and three processes over other broadcasts, with crashes, losses and duplicates;
 //! conformance of the deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation
-//! testing. `docs/learn/runs/fifo.md` has counterexamples for the properties that it does not guarantee.
+//! testing. [Counterexamples](crate::counterexamples::fifo) show what it does not guarantee.
 
 #![doc(alias = "FIFO broadcast")]
 

@@ -35,7 +35,7 @@
 //!
 //! **Checked by** systems of two and three processes over best-effort and eager broadcast, with crashes, losses and
 //! duplicates; conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
-//! `docs/learn/runs/full_history.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::full_history) show what it does not guarantee.
 
 #![doc(alias("no-waiting causal broadcast"))]
 

@@ -35,8 +35,8 @@
 //! has nothing to broadcast. Here every process acknowledges each message.
 //!
 //! **Checked by** systems of one to three processes, with losses and duplicates below the links; conformance of the
-//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/lamport_broadcast.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::lamport_broadcast) show what it does not guarantee.
 
 #![doc(alias("total order broadcast", "Lamport total order"))]
 

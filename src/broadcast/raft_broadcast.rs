@@ -41,8 +41,8 @@
 //! it has missed.
 //!
 //! **Checked by** systems of one to three processes, with crashes, recoveries, losses and duplicates; conformance of
-//! the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/raft_broadcast.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::raft_broadcast) show what it does not guarantee.
 
 #![doc(alias("total order broadcast", "atomic broadcast"))]
 

@@ -43,7 +43,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes, losses and duplicates; conformance of the
 //! deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation testing.
-//! `docs/learn/runs/sequencer.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::sequencer) show what it does not guarantee.
 
 #![doc(alias("total order broadcast", "fixed sequencer"))]
 

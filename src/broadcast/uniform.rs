@@ -39,8 +39,8 @@
 //! message is added to the set, as correctness requires.
 //!
 //! **Checked by** systems of two to five processes, with crashes, losses, duplicates and partitions; conformance of its
-//! steps to `tla/broadcast/Uniform.tla`; and mutation testing. `docs/learn/runs/uniform.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! steps to `tla/broadcast/Uniform.tla`; and mutation testing. [Counterexamples](crate::counterexamples::uniform) show
+//! what it does not guarantee.
 
 #![doc(alias("URB", "uniform reliable broadcast", "majority-ack"))]
 

@@ -42,8 +42,8 @@
 //! also crashes. They are kept as mutants.
 //!
 //! **Checked by** systems of two to four processes, with crashes and a false suspicion; conformance of its steps to
-//! `tla/commit/ThreePhase.tla`; and mutation testing. `docs/learn/runs/three_phase.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/commit/ThreePhase.tla`; and mutation testing. [Counterexamples](crate::counterexamples::three_phase) show what
+//! it does not guarantee.
 
 #![doc(alias("3PC", "three-phase commit"))]
 

@@ -26,7 +26,8 @@
 //! writes.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of their requests and indications to
-//! `tla/consensus/Consensus.tla`; and mutation testing. `docs/learn/runs/arbiter.md` shows what it does not guarantee.
+//! `tla/consensus/Consensus.tla`; and mutation testing. [Counterexamples](crate::counterexamples::arbiter) show what it
+//! does not guarantee.
 
 use crate::consensus::{Decide, Propose};
 use crate::crash_stop;

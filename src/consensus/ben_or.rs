@@ -39,7 +39,7 @@
 //!
 //! **Checked by** systems of one to five processes over a few rounds, with crashes, including the exact probability of
 //! a decision; conformance to `tla/consensus/BenOr.tla`; the harness `proofs/consensus/ben_or.rs`; and mutation
-//! testing. `docs/learn/runs/ben_or.md` shows what it does not guarantee.
+//! testing. [Counterexamples](crate::counterexamples::ben_or) show what it does not guarantee.
 
 #![doc(alias("randomized consensus"))]
 

@@ -27,7 +27,7 @@
 //!
 //! **Checked by** systems of two and three processes on two broadcast algorithms, with crashes; conformance of their
 //! requests and indications to `tla/consensus/Consensus.tla`; and mutation testing.
-//! `docs/learn/runs/first_delivered.md` shows what it does not guarantee.
+//! [Counterexamples](crate::counterexamples::first_delivered) show what it does not guarantee.
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::consensus::{Decide, Propose};

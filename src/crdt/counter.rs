@@ -28,8 +28,8 @@
 //! increments, or of its decrements, would exceed `u64::MAX`.
 //!
 //! **Checked by** systems of two and three processes, with losses and restarts; conformance of its steps to
-//! `tla/crdt/Counter.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/learn/runs/counter.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! `tla/crdt/Counter.tla`; the harness `proofs/crdt.rs`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::counter) show what it does not guarantee.
 
 #![doc(alias("G-Counter", "PN-Counter"))]
 

@@ -31,7 +31,7 @@
 //!
 //! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
 //! `tla/crdt/Convergence.tla`; the harnesses `proofs/crdt/last_writer.rs` and `proofs/crdt.rs`; and mutation testing.
-//! `docs/learn/runs/last_writer.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::last_writer) show what it does not guarantee.
 
 #![doc(alias("LWW", "LWW map", "LWW register", "last writer wins"))]
 

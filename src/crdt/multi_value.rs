@@ -28,8 +28,8 @@
 //! replica's version vector shows which writes were replaced. So a removed key leaves no tombstone.
 //!
 //! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
-//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/learn/runs/multi_value.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::multi_value) show what it does not guarantee.
 
 #![doc(alias("MV register", "multi-value register", "siblings"))]
 

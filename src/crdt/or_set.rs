@@ -29,8 +29,8 @@
 //! **Cost**: a present element carries at most one ID per process. A removed element leaves nothing.
 //!
 //! **Checked by** systems of two and three processes, with losses and restarts; conformance of its steps to
-//! `tla/crdt/OrSet.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/learn/runs/or_set.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! `tla/crdt/OrSet.tla`; the harness `proofs/crdt.rs`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::or_set) show what it does not guarantee.
 
 #![doc(alias("OR-Set", "add-wins set", "AWSet", "ORSWOT"))]
 

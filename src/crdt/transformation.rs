@@ -37,7 +37,7 @@
 //!
 //! **Checked by** systems of two and three processes; conformance of its steps to `tla/crdt/Transformation.tla`, and of
 //! the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; and mutation testing.
-//! `docs/learn/runs/transformation.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::transformation) show what it does not guarantee.
 
 #![doc(alias("OT", "operational transformation"))]
 

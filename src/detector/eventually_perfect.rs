@@ -36,8 +36,7 @@
 //!
 //! **Checked by** systems of two and three processes, with time in ticks and initially unbounded message delays;
 //! conformance of every step to `tla/detector/EventuallyPerfect.tla`, which refines `tla/detector/Detector.tla`; and
-//! mutation testing. `docs/learn/runs/eventually_perfect.md` has counterexamples for the properties that it does not
-//! guarantee.
+//! mutation testing. [Counterexamples](crate::counterexamples::eventually_perfect) show what it does not guarantee.
 
 #![doc(alias("eventually perfect failure detector", "diamond P", "increasing timeout"))]
 

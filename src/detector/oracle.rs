@@ -25,7 +25,7 @@
 //! There is no algorithm: the oracle forwards the system's notifications.
 //!
 //! **Checked by** systems of two and three processes; conformance of the indications to `tla/detector/Detector.tla`;
-//! and mutation testing. `docs/learn/runs/oracle.md` has counterexamples for the properties that it does not guarantee.
+//! and mutation testing. [Counterexamples](crate::counterexamples::oracle) show what it does not guarantee.
 
 use crate::crash_stop;
 use crate::detector::{Indication, Request};

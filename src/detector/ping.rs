@@ -36,8 +36,8 @@
 //! a reply takes two.
 //!
 //! **Checked by** systems of two and three processes, with time in ticks; conformance of the indications to
-//! `tla/detector/Detector.tla`; and mutation testing. `docs/learn/runs/ping.md` has counterexamples for the properties
-//! that it does not guarantee.
+//! `tla/detector/Detector.tla`; and mutation testing. [Counterexamples](crate::counterexamples::ping) show what it does
+//! not guarantee.
 
 #![doc(alias("perfect failure detector", "heartbeat", "exclude on timeout"))]
 

@@ -36,7 +36,7 @@
 //!
 //! **Checked by** systems of two to four processes, in discrete time; conformance of every step to
 //! `tla/election/Bully.tla`, which refines `tla/election/Election.tla`; and mutation testing.
-//! `docs/learn/runs/bully.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::bully) show what it does not guarantee.
 
 #![doc(alias("bully algorithm"))]
 

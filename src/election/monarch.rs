@@ -29,8 +29,8 @@
 //! **Cost**: none beyond that of the failure detector. Nothing is persisted.
 //!
 //! **Checked by** systems of two to four processes, on all three detectors; conformance of the indications to
-//! `tla/election/Election.tla`; and mutation testing. `docs/learn/runs/monarch.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/election/Election.tla`; and mutation testing. [Counterexamples](crate::counterexamples::monarch) show what it
+//! does not guarantee.
 
 #![doc(alias("monarchical leader election", "Omega"))]
 

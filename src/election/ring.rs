@@ -34,8 +34,8 @@
 //! election](super::monarch) needs only the detector, and sends no messages.
 //!
 //! **Checked by** systems of two to four processes; conformance of every step to `tla/election/Ring.tla`, which refines
-//! `tla/election/Election.tla`; and mutation testing. `docs/learn/runs/ring.md` has counterexamples for the properties
-//! that it does not guarantee.
+//! `tla/election/Election.tla`; and mutation testing. [Counterexamples](crate::counterexamples::ring) show what it does
+//! not guarantee.
 
 #![doc(alias("ring election"))]
 

@@ -36,7 +36,7 @@
 //! **Checked by** systems of three and four generals with one traitor; a test of seven with two traitors that
 //! send random orders; conformance of its steps to `tla/generals/OralMessages.tla`, and of the indications to
 //! `tla/generals/Generals.tla`; the harness `proofs/generals/oral_messages.rs`; and mutation testing.
-//! `docs/learn/runs/oral_messages.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::oral_messages) show what it does not guarantee.
 
 #![doc(alias("OM", "exponential information gathering"))]
 

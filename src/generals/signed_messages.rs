@@ -35,7 +35,7 @@
 //!
 //! **Checked by** systems of three generals with a traitor, and four with two; conformance of its steps to
 //! `tla/generals/SignedMessages.tla`, and of the indications to `tla/generals/Generals.tla`; and mutation testing.
-//! `docs/learn/runs/signed_messages.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::signed_messages) show what it does not guarantee.
 
 #![doc(alias("SM", "authenticated Byzantine agreement"))]
 

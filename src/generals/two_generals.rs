@@ -34,8 +34,8 @@
 //! **Deviations.** The source has two generals. With more, the messages travel around a ring.
 //!
 //! **Checked by** systems of two and three processes, with a lost message or a crash; conformance of the attacks to
-//! `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/two_generals.md` has the run in which one
-//! general attacks alone.
+//! `tla/broadcast/Delivery.tla`; and mutation testing. In its [counterexample](crate::counterexamples::two_generals),
+//! one general attacks alone.
 
 #![doc(alias("two generals problem", "coordinated attack"))]
 

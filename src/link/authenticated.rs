@@ -39,7 +39,7 @@
 //!
 //! **Checked by** systems of three processes, one of which eavesdrops and injects messages, with ideal MACs (nodes use
 //! [`hmac`](super::hmac)); conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
-//! `docs/learn/runs/authenticated.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::authenticated) show what it does not guarantee.
 
 #![doc(alias("authenticated links", "authenticated channels"))]
 

@@ -33,7 +33,7 @@
 //!
 //! **Checked by** systems of two and three processes over stubborn links, with losses, duplicates and a crash;
 //! conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
-//! `docs/learn/runs/deduplication.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::deduplication) show what it does not guarantee.
 
 #![doc(alias("eliminate duplicates"))]
 

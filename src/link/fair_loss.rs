@@ -29,8 +29,8 @@
 //! **Cost** of a message: one message and one message delay. There is no state, and nothing is saved.
 //!
 //! **Checked by** systems of two processes, with losses and duplicates; conformance of the deliveries to
-//! `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/fair_loss.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/broadcast/Delivery.tla`; and mutation testing. [Counterexamples](crate::counterexamples::fair_loss) show what
+//! it does not guarantee.
 
 #![doc(alias = "fair-loss links")]
 

@@ -42,7 +42,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
 //! the deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation testing.
-//! `docs/learn/runs/fifo_link.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::fifo_link) show what it does not guarantee.
 
 #![doc(alias("FIFO links", "FIFO channels"))]
 

@@ -43,7 +43,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
 //! the requested, opened and accepted connections to `tla/link/Handshake.tla`; and mutation testing.
-//! `docs/learn/runs/handshake.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::handshake) show what it does not guarantee.
 
 use crate::event::{Emit, Event};
 use serde::{Deserialize, Serialize};

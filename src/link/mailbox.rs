@@ -37,8 +37,8 @@
 //! one, and a message to the sender itself is delivered at once.
 //!
 //! **Checked by** systems of two and three processes on a single copy, with crashes; conformance of the deliveries to
-//! `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/mailbox.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/broadcast/Delivery.tla`; and mutation testing. [Counterexamples](crate::counterexamples::mailbox) show what it
+//! does not guarantee.
 
 #![doc(alias("links over shared memory", "network simulation"))]
 

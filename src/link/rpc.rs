@@ -53,7 +53,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
 //! its steps to `tla/link/Rpc.tla`, and of calls, executions and answers to `tla/link/Call.tla`; and mutation testing.
-//! `docs/learn/runs/rpc.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::rpc) show what it does not guarantee.
 
 #![doc(alias("RPC", "remote procedure call"))]
 

@@ -35,8 +35,8 @@
 //! flight.
 //!
 //! **Checked by** systems of two processes, with losses and a crash; conformance of each message's first delivery to
-//! `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/stubborn.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/broadcast/Delivery.tla`; and mutation testing. [Counterexamples](crate::counterexamples::stubborn) show what it
+//! does not guarantee.
 
 #![doc(alias = "retransmit forever")]
 

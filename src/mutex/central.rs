@@ -34,8 +34,8 @@
 //! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/mutex/Mutex.tla`; and mutation testing. `docs/learn/runs/central.md` has counterexamples for the properties
-//! that it does not guarantee.
+//! `tla/mutex/Mutex.tla`; and mutation testing. [Counterexamples](crate::counterexamples::central) show what it does
+//! not guarantee.
 
 #![doc(alias("lock server", "centralized mutual exclusion"))]
 

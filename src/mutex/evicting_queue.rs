@@ -41,7 +41,7 @@
 //!
 //! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes and
 //! false suspicions; conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing.
-//! `docs/learn/runs/evicting_queue.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::evicting_queue) show what it does not guarantee.
 
 #![doc(alias("fencing token"))]
 

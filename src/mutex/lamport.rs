@@ -40,7 +40,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of every step to
 //! `tla/mutex/LamportMutex.tla`, which refines `tla/mutex/Mutex.tla`; and mutation testing.
-//! `docs/learn/runs/lamport.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::lamport) show what it does not guarantee.
 
 #![doc(alias("Lamport mutual exclusion"))]
 

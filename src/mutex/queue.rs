@@ -35,8 +35,8 @@
 //! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes;
-//! conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing. `docs/learn/runs/queue.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::queue) show what it does not guarantee.
 
 #![doc(alias("lock queue"))]
 

@@ -39,8 +39,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of every step to
 //! `tla/mutex/RicartAgrawala.tla`, which refines `tla/mutex/Mutex.tla`; the harness `proofs/mutex/ricart_agrawala.rs`;
-//! and mutation testing. `docs/learn/runs/ricart_agrawala.md` has counterexamples for the properties that it does not
-//! guarantee.
+//! and mutation testing. [Counterexamples](crate::counterexamples::ricart_agrawala) show what it does not guarantee.
 
 #![doc(alias("Ricart-Agrawala"))]
 

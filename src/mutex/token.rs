@@ -38,8 +38,8 @@
 //! Invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/mutex/Mutex.tla`; and mutation testing. `docs/learn/runs/token.md` has counterexamples for the properties that
-//! it does not guarantee.
+//! `tla/mutex/Mutex.tla`; and mutation testing. [Counterexamples](crate::counterexamples::token) show what it does not
+//! guarantee.
 
 #![doc(alias("token ring"))]
 

@@ -27,8 +27,8 @@
 //! three, the reader and one replica that holds the version already form a majority.
 //!
 //! **Checked by** systems of two to four processes, with crashes and recoveries; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/abd_fast_reads.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::abd_fast_reads) show
+//! what it does not guarantee.
 
 #![doc(alias("fast reads"))]
 

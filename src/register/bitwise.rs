@@ -29,8 +29,8 @@
 //! written; by the usual definition it is safe.
 //!
 //! **Checked by** systems of a writer and a reader on a single copy, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/bitwise.md` has the run in which a read returns
-//! a value that was never written.
+//! `tla/register/Histories.tla`; and mutation testing. In its [counterexample](crate::counterexamples::bitwise), a read
+//! returns a value that was never written.
 
 #![doc(alias("multi-valued register", "binary register"))]
 

@@ -31,8 +31,8 @@
 //! that, a read can miss a completed write.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/invalidation.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::invalidation) show
+//! what it does not guarantee.
 
 #![doc(alias("write-invalidate", "cache coherence"))]
 

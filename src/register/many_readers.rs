@@ -34,8 +34,8 @@
 //! nothing.
 //!
 //! **Checked by** systems of three processes on a single copy, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/many_readers.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::many_readers) show
+//! what it does not guarantee.
 
 #![doc(alias("SWMR", "multi-reader register"))]
 

@@ -30,8 +30,8 @@
 //! **Cost** with w writers: every operation takes w parallel cell reads; a write then takes one cell write.
 //!
 //! **Checked by** systems of two and three writers on a single copy, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/many_writers.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::many_writers) show
+//! what it does not guarantee.
 
 #![doc(alias("MWMR", "multi-writer register"))]
 

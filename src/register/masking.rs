@@ -35,8 +35,8 @@
 //!
 //! **Checked by** systems of two to five processes, with restarts or a Byzantine process; conformance of its steps to
 //! `tla/register/Masking.tla`, and of the indications to `tla/register/Histories.tla`; the harness
-//! `proofs/register/masking.rs`; and mutation testing. `docs/learn/runs/masking.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `proofs/register/masking.rs`; and mutation testing. [Counterexamples](crate::counterexamples::masking) show what it
+//! does not guarantee.
 
 #![doc(alias("Byzantine masking quorum"))]
 

@@ -31,8 +31,8 @@
 //! cyclic ID order until they form a quorum. All locks are exclusive.
 //!
 //! **Checked by** systems of two and three processes over two quorum systems, with crashes; conformance of the
-//! indications to `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/quorum_locking.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! indications to `tla/register/Histories.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::quorum_locking) show what it does not guarantee.
 
 #![doc(alias("quorum locking"))]
 

@@ -29,8 +29,8 @@
 //! **Cost** with n processes: a write takes 2(n-1) messages in one round trip; a read takes none. Nothing is persisted.
 //!
 //! **Checked by** systems of two and three processes, with crashes and a false suspicion; conformance of the
-//! indications to `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/read_one.md` has counterexamples
-//! for the properties that it does not guarantee.
+//! indications to `tla/register/Histories.tla`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::read_one) show what it does not guarantee.
 
 #![doc(alias("ROWA", "read-one write-all"))]
 

@@ -40,8 +40,8 @@
 //! messages are ignored.
 //!
 //! **Checked by** systems of two to four processes, with restarts or a Byzantine process; conformance of the
-//! indications to `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/signed.md` has counterexamples
-//! for the properties that it does not guarantee.
+//! indications to `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::signed)
+//! show what it does not guarantee.
 
 #![doc(alias("Byzantine quorum register"))]
 

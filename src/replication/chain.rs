@@ -35,7 +35,7 @@
 //! it. Here each view starts with the head's state, which is sent down the chain, so no acknowledgments are needed.
 //!
 //! **Checked by** systems of up to three members and a client, with crashes, restarts and overlapping view changes;
-//! conformance to `tla/replication/Chain.tla`; mutation testing. `docs/learn/runs/chain.md` has counterexamples for
+//! conformance to `tla/replication/Chain.tla`; mutation testing. [Counterexamples](crate::counterexamples::chain) show
 //! what it does not guarantee.
 
 use crate::consensus::replicated_log::StateMachine;

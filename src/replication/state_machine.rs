@@ -34,8 +34,9 @@
 //! **Cost** of a command: one broadcast. Nothing is saved.
 //!
 //! **Checked by** systems of three processes over four broadcasts, in which one process may crash; conformance of the
-//! applied commands to `tla/broadcast/Delivery.tla`; mutation testing. `docs/learn/runs/state_machine.md` has
-//! counterexamples for state machines that need more than their broadcast guarantees.
+//! applied commands to `tla/broadcast/Delivery.tla`; mutation testing.
+//! [Counterexamples](crate::counterexamples::state_machine) show state machines that need more than their broadcast
+//! guarantees.
 
 #![doc(alias("state machine replication", "SMR"))]
 

@@ -29,8 +29,8 @@
 //! refused.
 //!
 //! **Checked by** systems of one process with three jobs and a restart; conformance of the indications to
-//! `tla/service/Jobs.tla`; and mutation testing. `docs/learn/runs/job_handler.md` has the run in which a confirmed job
-//! is lost.
+//! `tla/service/Jobs.tla`; and mutation testing. In its [counterexample](crate::counterexamples::job_handler), a
+//! confirmed job is lost.
 
 use crate::event::{Data, Emit, Event};
 use serde::{Deserialize, Serialize};

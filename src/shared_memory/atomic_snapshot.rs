@@ -39,8 +39,8 @@
 //!
 //! **Checked by** systems of two writers and a scanner, on a single copy and on ABD, with crashes, and of a scan during
 //! endless updates; conformance of its steps to `tla/shared_memory/AtomicSnapshot.tla`, and of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/atomic_snapshot.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::atomic_snapshot) show
+//! what it does not guarantee.
 
 #![doc(alias("wait-free snapshot"))]
 

@@ -38,7 +38,7 @@
 //!
 //! **Checked by** systems of two and three processes with a page of two variables; conformance of its steps to
 //! `tla/shared_memory/Ownership.tla`; the harness `proofs/shared_memory/dsm.rs`; and mutation testing.
-//! `docs/learn/runs/dsm.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::dsm) show what it does not guarantee.
 
 #![doc(alias("page-based DSM"))]
 

@@ -35,7 +35,7 @@
 //!
 //! **Checked by** systems of two and three processes, with a crash; conformance of its steps to
 //! `tla/shared_memory/Release.tla`; the harness `proofs/shared_memory/eager_release.rs`; and mutation testing.
-//! `docs/learn/runs/eager_release.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::eager_release) show what it does not guarantee.
 
 #![doc(alias("eager release consistency", "ERC"))]
 

@@ -27,8 +27,8 @@
 //! **Cost** of a request: two messages in one round trip, or none if the owner issues it. Nothing is persisted.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/single_copy.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/register/Histories.tla`; and mutation testing. [Counterexamples](crate::counterexamples::single_copy) show what
+//! it does not guarantee.
 
 #![doc(alias("central server"))]
 

@@ -32,8 +32,8 @@
 //! recorded state and the messages that arrive ahead of a marker. Nothing is persisted except what the actor persists.
 //!
 //! **Checked by** systems of two and three processes that transfer money to each other; conformance of their steps to
-//! `tla/snapshot/Snapshot.tla`; and mutation testing. `docs/learn/runs/chandy_lamport.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! `tla/snapshot/Snapshot.tla`; and mutation testing. [Counterexamples](crate::counterexamples::chandy_lamport) show
+//! what it does not guarantee.
 
 #![doc(alias("Chandy-Lamport"))]
 

@@ -43,8 +43,8 @@
 //!
 //! **Checked by** systems of two shards whose clocks differ, and up to four transactions; conformance of its steps to
 //! `tla/transaction/CommitWait.tla`, which refines `tla/transaction/Transactions.tla`; the harness
-//! `proofs/versions.rs`; and mutation testing. `docs/learn/runs/commit_wait.md` has counterexamples for the properties
-//! that it does not guarantee.
+//! `proofs/versions.rs`; and mutation testing. [Counterexamples](crate::counterexamples::commit_wait) show what it does
+//! not guarantee.
 
 #![doc(alias("Spanner", "external consistency"))]
 

@@ -39,7 +39,7 @@
 //!
 //! **Checked by** systems of two shards and up to five transactions, with crashes, recoveries and losses; conformance
 //! of its steps to `tla/transaction/Locking.tla`; the harness `proofs/transaction.rs`; and mutation testing.
-//! `docs/learn/runs/optimistic.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::optimistic) show what it does not guarantee.
 
 #![doc(alias("OCC", "optimistic concurrency control"))]
 

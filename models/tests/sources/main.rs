@@ -226,9 +226,9 @@ fn headers_say_what_checks_the_algorithm() {
         assert!(missing.is_empty(), "{}: \"Checked by\" names files that do not exist: {missing:?}", file.display());
         let harness = format!("proofs/{}/{}.rs", algorithm.family, algorithm.name);
         let has_harness = project().join(&harness).exists();
-        let page = format!("docs/learn/runs/{}.md", algorithm.name);
-        let wanted = [format!("/{}", algorithm.spec), page].into_iter().chain(has_harness.then_some(harness));
-        for wanted in wanted {
+        let link = format!("](crate::counterexamples::{})", algorithm.name);
+        assert!(paragraph.contains(&link), "{}: \"Checked by\" has to link [Counterexamples{link}", file.display());
+        for wanted in [format!("/{}", algorithm.spec)].into_iter().chain(has_harness.then_some(harness)) {
             let is_named = named.iter().any(|name| name.ends_with(&wanted));
             assert!(is_named, "{}: \"Checked by\" has to name {}", file.display(), wanted.trim_start_matches('/'));
         }

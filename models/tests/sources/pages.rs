@@ -22,12 +22,13 @@ fn generate_lines(file: &str, prefix: &str, lines: &[String]) {
 }
 
 #[test]
-fn the_summary_is_current() {
-    let prefix = "  - [Counterexamples of";
-    let mut lines =
-        Vec::from_iter(algorithms().iter().map(|it| format!("{prefix} `{0}`](learn/runs/{0}.md)", it.name)));
-    lines.sort();
+fn the_lists_of_counterexamples_are_current() {
+    let (prefix, mut names) = ("  - [Counterexamples of", Vec::from_iter(algorithms().iter().map(|it| it.name)));
+    names.sort();
+    let lines = Vec::from_iter(names.iter().map(|name| format!("{prefix} `{name}`](learn/runs/{name}.md)")));
     generate_lines("docs/SUMMARY.md", prefix, &lines);
+    let lines = Vec::from_iter(names.chunks(7).map(|names| format!("pages!({});", names.join(" "))));
+    generate_lines("src/counterexamples.rs", "pages!(", &lines);
 }
 
 /// Returns an algorithm's row. An existing row keeps its prose, and the cell on memory, which the test `flat` checks.

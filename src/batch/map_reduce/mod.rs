@@ -48,7 +48,7 @@
 //!
 //! **Checked by** systems of a coordinator and one or two workers, with up to two splits, partitions and jobs;
 //! conformance of its steps to `tla/batch/MapReduce.tla`; the harness `proofs/batch/map_reduce.rs`; and mutation
-//! testing. `docs/learn/runs/map_reduce.md` has counterexamples for the properties that it does not guarantee.
+//! testing. [Counterexamples](crate::counterexamples::map_reduce) show what it does not guarantee.
 
 #![doc(alias("MapReduce", "Hadoop", "backup tasks", "speculative execution"))]
 

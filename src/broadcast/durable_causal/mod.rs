@@ -50,8 +50,8 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses, duplicates and snapshots;
 //! conformance of its steps to `tla/broadcast/Logged.tla`; the harness `proofs/broadcast/durable_causal.rs`; random
-//! runs of four processes; and mutation testing. `docs/learn/runs/durable_causal.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! runs of four processes; and mutation testing. [Counterexamples](crate::counterexamples::durable_causal) show what it
+//! does not guarantee.
 
 #![doc(alias("anti-entropy", "durable causal broadcast", "CRDT sync"))]
 

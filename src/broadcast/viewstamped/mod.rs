@@ -48,7 +48,7 @@
 //!
 //! **Checked by** systems of one to three replicas, with view changes, restarts, losses and duplicates; conformance of
 //! its steps to `tla/broadcast/Viewstamped.tla`; the harness `proofs/broadcast/primary_log.rs`; and mutation testing.
-//! `docs/learn/runs/viewstamped.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::viewstamped) show what it does not guarantee.
 
 #![doc(alias("VR", "VSR", "Viewstamped Replication"))]
 

@@ -47,7 +47,7 @@
 //!
 //! **Checked by** systems of one to three processes, with leader changes, restarts, losses and duplicates; conformance
 //! of its steps to `tla/broadcast/Zab.tla`; the harness `proofs/broadcast/primary_log.rs`; and mutation testing.
-//! `docs/learn/runs/zab.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::zab) show what it does not guarantee.
 
 #![doc(alias("ZooKeeper", "primary order"))]
 

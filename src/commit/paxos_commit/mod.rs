@@ -43,7 +43,7 @@
 //!
 //! **Checked by** systems of two and three processes on an arbiter and on Paxos, with crashes, recoveries, losses and
 //! timeouts at any moment; conformance of its steps to `tla/commit/PaxosCommit.tla`; and mutation testing.
-//! `docs/learn/runs/paxos_commit.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::paxos_commit) show what it does not guarantee.
 
 #![doc(alias("non-blocking atomic commit"))]
 

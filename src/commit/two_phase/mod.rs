@@ -64,7 +64,7 @@
 //!
 //! **Checked by** systems of one to eight processes, with crashes, recoveries, losses, duplicates and partitions;
 //! conformance of its steps to `tla/commit/TwoPhase.tla`; the harness `proofs/commit/two_phase.rs`; and mutation
-//! testing. `docs/learn/runs/two_phase.md` has counterexamples for the properties that it does not guarantee.
+//! testing. [Counterexamples](crate::counterexamples::two_phase) show what it does not guarantee.
 
 #![doc(alias("2PC", "two-phase commit"))]
 

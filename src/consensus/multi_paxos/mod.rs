@@ -49,7 +49,7 @@
 //! **Checked by** systems of one to four servers over several quorum systems, with competing leaders, crashes,
 //! restarts, message loss, duplication and snapshots; conformance of its promises, votes, decisions and messages to
 //! `tla/consensus/MultiPaxos.tla`; the harness `proofs/consensus/multi_paxos.rs`; random runs of five servers; and
-//! mutation testing. `docs/learn/runs/multi_paxos.md` shows what it does not guarantee.
+//! mutation testing. [Counterexamples](crate::counterexamples::multi_paxos) show what it does not guarantee.
 
 #![doc(alias("Multi-Paxos"))]
 

@@ -40,7 +40,7 @@
 //!
 //! **Checked by** systems of one to seven processes, with crashes, restarts, message loss, duplication and partitions;
 //! conformance to `tla/consensus/Paxos.tla`; the harness `proofs/consensus/paxos.rs`; and mutation testing.
-//! `docs/learn/runs/paxos.md` shows what it does not guarantee.
+//! [Counterexamples](crate::counterexamples::paxos) show what it does not guarantee.
 
 mod acceptor;
 mod ballot;

@@ -58,8 +58,8 @@
 //!
 //! **Checked by** systems of four replicas with one Byzantine process, through a view change, under the restrictions
 //! that `docs/use/pbft.md` states; conformance of its steps to `tla/consensus/Pbft.tla`; the harness
-//! `proofs/consensus/pbft.rs`; and mutation testing. `docs/learn/runs/pbft.md` has counterexamples for the properties
-//! that it does not guarantee.
+//! `proofs/consensus/pbft.rs`; and mutation testing. [Counterexamples](crate::counterexamples::pbft) show what it does
+//! not guarantee.
 
 #![doc(alias("BFT", "Byzantine consensus"))]
 

@@ -131,8 +131,8 @@
 //! **Checked by** systems of one to four servers, with crashes, restarts, message loss and duplication; random runs of
 //! five servers with all faults at once; conformance to `tla/consensus/Raft.tla`, which does not model sessions or
 //! requested leadership transfers; the harness `proofs/consensus/raft.rs`; and mutation testing.
-//! `docs/assurance/guarantees.md` describes the limits of these checks, and `docs/learn/runs/raft.md` shows what Raft
-//! does not guarantee.
+//! `docs/assurance/guarantees.md` describes the limits of these checks, and
+//! [counterexamples](crate::counterexamples::raft) show what Raft does not guarantee.
 //!
 //! [`Replicated`]: crate::runtime::replica::Replicated
 //! [`Replica`]: crate::runtime::Replica

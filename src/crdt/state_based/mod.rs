@@ -37,7 +37,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
 //! the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing.
-//! `docs/learn/runs/state_based.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::state_based) show what it does not guarantee.
 
 #![doc(alias("state-based CRDT", "CvRDT"))]
 

@@ -41,8 +41,7 @@
 //!
 //! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of its steps to
 //! `tla/crdt/Text.tla`, and of the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random
-//! runs; and mutation testing. `docs/learn/runs/text.md` has counterexamples for the properties that it does not
-//! guarantee.
+//! runs; and mutation testing. [Counterexamples](crate::counterexamples::text) show what it does not guarantee.
 
 #![doc(alias("sequence CRDT", "text CRDT"))]
 

@@ -56,7 +56,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses, duplicates and partitions;
 //! conformance of its steps to `tla/link/Perfect.tla`; the harness `proofs/link/perfect.rs`; and mutation testing.
-//! `docs/learn/runs/perfect.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::perfect) show what it does not guarantee.
 
 #![doc(alias("reliable links", "reliable channels", "ARQ"))]
 

@@ -45,7 +45,7 @@
 //!
 //! **Checked by** systems of two and three processes, with restarts, losses and duplicates; conformance of its steps to
 //! `tla/link/Tcp.tla`, and of the requests and indications to `tla/link/Stream.tla`; the harness `proofs/link/tcp.rs`;
-//! and mutation testing. `docs/learn/runs/tcp.md` has counterexamples for the properties that it does not guarantee.
+//! and mutation testing. [Counterexamples](crate::counterexamples::tcp) show what it does not guarantee.
 
 #![doc(alias("Transmission Control Protocol", "FIN", "sliding window"))]
 

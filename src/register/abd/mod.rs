@@ -64,7 +64,7 @@
 //!
 //! **Checked by** systems of one to five processes, with crashes, recoveries, losses, duplicates and partitions;
 //! conformance of its steps to `tla/register/Abd.tla`; the harness `proofs/register/abd.rs`; and mutation testing.
-//! `docs/learn/runs/abd.md` has counterexamples for the properties that it does not guarantee.
+//! [Counterexamples](crate::counterexamples::abd) show what it does not guarantee.
 
 #![doc(alias("quorum register", "Attiya Bar-Noy Dolev", "read repair"))]
 

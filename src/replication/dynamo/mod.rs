@@ -60,8 +60,8 @@
 //!
 //! **Checked by** systems of two to four nodes, with crashes, recoveries, losses, duplicates, partitions, joins and
 //! leaves; conformance to `tla/replication/Dynamo.tla`; the harnesses `proofs/replication/dynamo.rs` and
-//! `proofs/merkle.rs`; and mutation testing. `docs/learn/runs/dynamo.md` has counterexamples for the properties that it
-//! does not guarantee.
+//! `proofs/merkle.rs`; and mutation testing. [Counterexamples](crate::counterexamples::dynamo) show what it does not
+//! guarantee.
 
 #![doc(alias("leaderless replication", "sloppy quorum", "hinted handoff", "dotted version vector"))]
 

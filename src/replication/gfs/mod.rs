@@ -53,8 +53,7 @@
 //!
 //! **Checked by** systems of one master process, up to four chunk servers and two clients; conformance of its steps to
 //! `tla/replication/Gfs.tla`; the harness `proofs/replication/gfs.rs`; and mutation testing. The system with a
-//! replicated master is only simulated. `docs/learn/runs/gfs.md` has counterexamples for the properties that it does
-//! not guarantee.
+//! replicated master is only simulated. [Counterexamples](crate::counterexamples::gfs) show what it does not guarantee.
 
 #![doc(alias("Google File System", "HDFS", "distributed file system", "record append"))]
 

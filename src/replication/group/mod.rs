@@ -44,7 +44,7 @@
 //! **Checked by** systems of one to three replicas, on the interface of a log and, with bounded delays, on Raft and
 //! Multi-Paxos; simulation with all faults at once; conformance to `tla/replication/Group.tla`; the harness
 //! `proofs/replication/group.rs`; and mutation testing. `docs/use/groups.md` says which check covers what, and
-//! `docs/learn/runs/group.md` shows what a group does not guarantee.
+//! [counterexamples](crate::counterexamples::group) show what a group does not guarantee.
 
 #![doc(alias("replicated state machine", "Paxos group", "Raft group", "replicated actor"))]
 

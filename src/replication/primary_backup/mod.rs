@@ -46,7 +46,7 @@
 //!
 //! **Checked by** systems of up to three members and a client, with crashes, restarts and overlapping view changes;
 //! conformance to `tla/replication/PrimaryBackup.tla`, which has no restarts; mutation testing.
-//! `docs/learn/runs/primary_backup.md` has counterexamples for what it does not guarantee.
+//! [Counterexamples](crate::counterexamples::primary_backup) show what it does not guarantee.
 
 #![doc(alias = "passive replication")]
 

@@ -43,8 +43,8 @@
 //! grants nothing. A repeated request has no effect.
 //!
 //! **Checked by** systems of two or three processes, with clocks that tick; conformance to `tla/time/Lease.tla`; the
-//! harness `proofs/time/lease.rs`; and mutation testing. `docs/learn/runs/lease.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! harness `proofs/time/lease.rs`; and mutation testing. [Counterexamples](crate::counterexamples::lease) show what it
+//! does not guarantee.
 
 #![doc(alias("fencing token"))]
 

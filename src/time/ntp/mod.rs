@@ -48,8 +48,8 @@
 //! incarnation or from the future. A local time below an earlier one is [refused](Unsynchronized::ClockWentBack).
 //!
 //! **Checked by** systems of one client and up to five servers, with clocks that tick; conformance to
-//! `tla/time/Ntp.tla`; the harness `proofs/time/ntp.rs`; and mutation testing. `docs/learn/runs/ntp.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! `tla/time/Ntp.tla`; the harness `proofs/time/ntp.rs`; and mutation testing.
+//! [Counterexamples](crate::counterexamples::ntp) show what it does not guarantee.
 
 #![doc(alias("clock synchronization", "Marzullo"))]
 

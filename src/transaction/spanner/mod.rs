@@ -64,8 +64,8 @@
 //!
 //! **Checked by** systems of up to three shards on an ideal log, with crashes, recoveries, losses, duplicates and rival
 //! leaders; simulation of the whole on Raft; conformance to `tla/transaction/Spanner.tla`; the harness
-//! `proofs/spanner.rs`; and mutation testing. `docs/learn/runs/spanner.md` has counterexamples for the properties that
-//! it does not guarantee.
+//! `proofs/spanner.rs`; and mutation testing. [Counterexamples](crate::counterexamples::spanner) show what it does not
+//! guarantee.
 
 #![doc(alias("wound-wait", "safe time", "leader lease", "snapshot read"))]
 

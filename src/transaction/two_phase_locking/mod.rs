@@ -39,8 +39,8 @@
 //!
 //! **Checked by** systems of two shards and up to six transactions, with crashes, recoveries, losses and timeouts;
 //! conformance of its steps to `tla/transaction/Locking.tla`, which refines `tla/transaction/Transactions.tla`; the
-//! harness `proofs/transaction.rs`; random runs; and mutation testing. `docs/learn/runs/two_phase_locking.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! harness `proofs/transaction.rs`; random runs; and mutation testing.
+//! [Counterexamples](crate::counterexamples::two_phase_locking) show what it does not guarantee.
 
 #![doc(alias("2PL", "two-phase locking"))]
 
