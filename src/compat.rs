@@ -191,6 +191,17 @@ pub mod transaction {
     renamed!(mod locking => transaction::two_phase_locking);
 }
 
+#[cfg(feature = "nodes")]
+pub mod transport {
+    renamed!(type Letter<W> => runtime::transport::Inbound);
+}
+
+#[cfg(feature = "nodes")]
+pub mod tcp {
+    #[doc(hidden)]
+    pub use crate::runtime::transport::tcp::PeerRegistry as Acquaintances;
+}
+
 impl<P> ConsensusBroadcast<P> {
     renamed!(batch_bytes => max_proposal_bytes(batch_bytes: u64));
 }

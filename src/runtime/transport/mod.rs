@@ -11,6 +11,7 @@ pub mod counters;
 pub mod memory;
 pub mod tcp;
 
+pub use crate::compat::transport::*;
 pub use counters::{Counters, Traffic};
 
 use stateright::actor::Id;
@@ -43,9 +44,6 @@ pub struct Inbound<W> {
     /// The message.
     pub message: W,
 }
-
-#[doc(hidden)]
-pub use self::Inbound as Letter;
 
 /// The peers' addresses, as `host:port` with a host name or an IPv4 or IPv6 address. Removed peers are omitted.
 pub type Addresses = BTreeMap<Id, String>;

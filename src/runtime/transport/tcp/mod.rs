@@ -94,14 +94,13 @@ mod settings;
 #[cfg(feature = "nodes-tls")]
 pub mod tls;
 
+pub use crate::compat::tcp::*;
 pub(in crate::runtime) use cbor::CborTcp;
 pub use error::Error;
 pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
 pub(in crate::runtime) use introduction::{Introductions, JoinHandler};
 pub use settings::{Settings, TlsFiles};
-#[doc(hidden)]
-pub use storage_ids::PeerRegistry as Acquaintances;
 pub(in crate::runtime) use storage_ids::START_TIMES;
 pub use storage_ids::{PeerRegistry, StoreNumber};
 
