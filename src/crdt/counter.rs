@@ -14,8 +14,8 @@
 //! # Ok::<(), synod::crdt::Refusal>(())
 //! ```
 //!
-//! **Guarantees** convergence, own edits and that nothing is lost: the value is the sum of the edits that a replica has
-//! seen. It cannot enforce a bound, such as a balance that must not become negative.
+//! **Guarantees** convergence, and that no edit is lost: the value is the sum of the edits that a replica has seen. It
+//! cannot enforce a bound, such as a balance that must not become negative.
 //!
 //! **Model**: a reliable broadcast in any order, or [whole states](super::state_based).
 //!

@@ -13,7 +13,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** convergence, own edits, and that nothing comes back. Of concurrent writes to a key all but one are
+//! **Guarantees** convergence, and that removed values stay removed. Of concurrent writes to a key all but one are
 //! lost.
 //!
 //! **Model**: a reliable broadcast in any order, or [whole states](super::state_based).

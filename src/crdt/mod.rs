@@ -4,12 +4,14 @@
 //! | property | meaning |
 //! | --- | --- |
 //! | convergence | processes that have seen the same edits have the same value |
-//! | own edits | an edit has its intended effect on its author's replica |
-//! | nothing comes back | a replica contains nothing that an edit it has seen removed or replaced |
-//! | nothing is lost | a replica contains all that the edits it has seen added, unless one removed or replaced it |
-//! | one order | for text: every replica, at all times, agrees with one total order of all characters ever typed |
+//! | an edit takes effect at its author | the author's replica shows the intended change at once |
+//! | removed values stay removed | a replica contains nothing that an edit it has seen removed or replaced |
+//! | no added element is lost | a replica keeps what the edits it has seen added, unless one removed or replaced it |
+//! | replicas agree on the order of elements | each text always follows one total order of all characters ever typed |
 //!
-//! | type | data | requires | nothing is lost | one order |
+//! Every type has the first two properties, and each that can remove has the third.
+//!
+//! | type | data | requires | no added element is lost | agreement on order |
 //! | --- | --- | --- | --- | --- |
 //! | [`counter`] | a number | reliable broadcast | yes | |
 //! | [`or_set`] | a set in which additions win | causal order | yes | |

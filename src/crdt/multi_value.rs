@@ -13,7 +13,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** convergence, own edits, that nothing comes back, and that nothing is lost. A write survives a
+//! **Guarantees** convergence, that removed values stay removed, and that no added element is lost. A write survives a
 //! concurrent removal.
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::state_based).

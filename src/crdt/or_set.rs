@@ -15,9 +15,9 @@
 //! # Ok::<(), synod::crdt::Refusal>(())
 //! ```
 //!
-//! **Guarantees** convergence, own edits, that nothing comes back, and that nothing is lost. An element is present
-//! exactly if the replica has seen an addition that no removal it has seen had observed. So an addition wins over a
-//! concurrent removal, and a removed element can be added again.
+//! **Guarantees** convergence, that removed values stay removed, and that no added element is lost. An element is
+//! present exactly if the replica has seen an addition that no removal it has seen had observed. So an addition wins
+//! over a concurrent removal, and a removed element can be added again.
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::state_based).
 //!

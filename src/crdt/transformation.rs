@@ -16,7 +16,7 @@
 //! assert!(matches!(cluster.told[0].last(), Some(Indication::Value(2, text)) if text.to_string() == "green teapot"));
 //! ```
 //!
-//! **Guarantees** convergence, own edits, and that nothing comes back or is lost. It does not guarantee one order:
+//! **Guarantees** convergence, and that no character is lost or reappears. It does not guarantee agreement on order:
 //! characters inserted on either side of a concurrently deleted character may swap places.
 //!
 //! **Model**: a broadcast in total and FIFO order, such as the [sequencer](crate::broadcast::sequencer); crash-stop

@@ -60,8 +60,8 @@ use std::time::Duration;
 /// let second = Duration::from_secs(1);
 /// let system = System::new(vec![EventuallyPerfect::new(2, second, 3 * second); 2])
 ///     .timing(Timing::Ticks { unit: second })
-///     .sometimes("a mistake").processes(|p| p.states().any(|(_, state)| !state.suspected.is_empty()))
-///     .eventually_always("no mistake").processes(|p| p.states().all(|(_, state)| state.suspected.is_empty()));
+///     .sometimes("false suspicion").processes(|p| p.states().any(|(_, state)| !state.suspected.is_empty()))
+///     .eventually_always("accuracy").processes(|p| p.states().all(|(_, state)| state.suspected.is_empty()));
 /// check(&system).verified();
 /// ```
 #[derive(Clone, Debug)]

@@ -6,9 +6,8 @@
 //! | --- | --- |
 //! | completeness | every crashed process is eventually and permanently suspected by every live process |
 //! | accuracy | no live process is suspected |
-//! | news | an indication always reports a change; it never repeats the previous one |
 //!
-//! All three detectors have completeness and news.
+//! All three detectors have completeness, and emit an indication only when a suspicion changes.
 //!
 //! | detector | accuracy | message delay | runs |
 //! | --- | --- | --- | --- |

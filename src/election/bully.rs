@@ -15,7 +15,7 @@
 //! assert_eq!(cluster.told[0], [Leads(2.into()), Leads(1.into())]);
 //! ```
 //!
-//! **Guarantees** eventual leadership, succession, and one leader at a time.
+//! **Guarantees** eventual leadership and at most one leader at a time. A leader is replaced only after it crashes.
 //!
 //! **Model**: synchronous crash-stop processes that start together, and links that do not lose messages. A message
 //! takes at most the configured delay, and clocks run at the same rate. If a message takes longer, there may be two

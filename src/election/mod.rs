@@ -4,10 +4,10 @@
 //! message delays.
 //!
 //! - *Eventual leadership*: eventually all live processes agree on the same live leader.
-//! - *Succession*: a process changes its leader only after the previous leader has crashed.
-//! - *One leader at a time*: no two live processes consider themselves the leader.
+//! - *A leader is replaced only after it crashes*: no process abandons a live leader.
+//! - *At most one leader at a time*: no two live processes consider themselves the leader.
 //!
-//! | algorithm | needs | eventual leadership | succession, one leader at a time |
+//! | algorithm | needs | eventual leadership | the other two properties |
 //! | --- | --- | --- | --- |
 //! | [`monarch`] | any failure detector | yes | on a perfect detector |
 //! | [`ring`] | a perfect detector, and links | yes | yes |

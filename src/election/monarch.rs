@@ -15,9 +15,9 @@
 //! assert_eq!(cluster.told[0], [Leads(2.into()), Leads(1.into())]);
 //! ```
 //!
-//! **Guarantees** eventual leadership. With a [perfect](crate::detector::ping) detector it also guarantees succession,
-//! and therefore one leader at a time. With an [eventually perfect](crate::detector::eventually_perfect) detector,
-//! those two do not hold.
+//! **Guarantees** eventual leadership. With a [perfect](crate::detector::ping) detector, a leader is replaced only
+//! after it crashes, so there is at most one at a time. Neither holds with an [eventually
+//! perfect](crate::detector::eventually_perfect) detector.
 //!
 //! **Model**: crash-stop processes, and the model of the underlying failure detector.
 //!

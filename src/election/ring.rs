@@ -17,7 +17,7 @@
 //! assert_eq!(cluster.told[0], [Leads(2.into()), Leads(1.into())]);
 //! ```
 //!
-//! **Guarantees** eventual leadership, succession, and one leader at a time.
+//! **Guarantees** eventual leadership and at most one leader at a time. A leader is replaced only after it crashes.
 //!
 //! **Model**: crash-stop processes, links that do not lose messages, and the model of the
 //! [detector](crate::detector::ping). The ring is in ID order: a process's successor is the next higher ID that is not

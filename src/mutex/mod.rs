@@ -5,7 +5,7 @@
 //!
 //! - *Mutual exclusion*: at most one process is in the critical section.
 //! - *Increasing fencing tokens*: each entry has a larger number than every earlier entry.
-//! - *Entry*: every request is eventually granted, if every holder eventually leaves.
+//! - *Starvation freedom*: every request is eventually granted, if every holder eventually leaves.
 //!
 //! All algorithms have these properties; [`evicting_queue`] has them only without false suspicions.
 //!

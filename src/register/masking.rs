@@ -54,28 +54,28 @@ use std::convert::identity;
 pub struct Masking<V> {
     register: Abd<V, Byzantine>,
     writer: Id,
-    liars: usize,
+    faulty: usize,
 }
 
 impl<V> Masking<V> {
-    /// Creates one process in a group of `processes`, of which up to `liars` may be Byzantine.
+    /// Creates one process in a group of `processes`, of which up to `faulty` may be Byzantine.
     ///
     /// # Errors
     ///
-    /// Returns an error unless `processes > 4 * liars`.
+    /// Returns an error unless `processes > 4 * faulty`.
     ///
     /// # Panics
     ///
     /// Panics if `writer` is not one of the processes.
-    pub fn new(processes: usize, liars: usize, writer: Id) -> Result<Self, QuorumError> {
-        Ok(Masking { register: Abd::regular(Byzantine::masking(processes, liars)?, writer), writer, liars })
+    pub fn new(processes: usize, faulty: usize, writer: Id) -> Result<Self, QuorumError> {
+        Ok(Masking { register: Abd::regular(Byzantine::masking(processes, faulty)?, writer), writer, faulty })
     }
 }
 
-/// Returns the greatest element that occurs more than `liars` times in `answers`, if any. With at most `liars`
+/// Returns the greatest element that occurs more than `faulty` times in `answers`, if any. With at most `faulty`
 /// Byzantine processes, at least one correct process reported it.
-pub fn vouched<T: Ord>(answers: &[T], liars: usize) -> Option<&T> {
-    answers.iter().filter(|answer| answers.iter().filter(|other| other == answer).count() > liars).max()
+pub fn vouched<T: Ord>(answers: &[T], faulty: usize) -> Option<&T> {
+    answers.iter().filter(|answer| answers.iter().filter(|other| other == answer).count() > faulty).max()
 }
 
 /// The state of a process.
@@ -142,7 +142,7 @@ impl<V: Data> Masking<V> {
         let commands = inner::handle(register, |register, out| self.register.handle(id, register, from, event, out));
         inner::forward(id, commands, out, identity, |indication| match indication {
             Indication::Value { number, .. } => {
-                Indication::Value { number, value: vouched(told, self.liars).map(|version| version.value.clone()) }
+                Indication::Value { number, value: vouched(told, self.faulty).map(|version| version.value.clone()) }
             }
             other => other,
         });

@@ -65,17 +65,17 @@ pub struct Signed<V, K: Signatures<Version<V>>> {
 }
 
 impl<V: Data, K: Signatures<Version<V>>> Signed<V, K> {
-    /// Creates one process in a group of `processes`, of which up to `liars` may be Byzantine.
+    /// Creates one process in a group of `processes`, of which up to `faulty` may be Byzantine.
     ///
     /// # Errors
     ///
-    /// Returns an error unless `processes > 3 * liars`.
+    /// Returns an error unless `processes > 3 * faulty`.
     ///
     /// # Panics
     ///
     /// Panics if `writer` is not one of the processes.
-    pub fn new(processes: usize, liars: usize, writer: Id, keys: K) -> Result<Self, QuorumError> {
-        Ok(Signed { register: Abd::regular(Byzantine::new(processes, liars)?, writer), writer, keys })
+    pub fn new(processes: usize, faulty: usize, writer: Id, keys: K) -> Result<Self, QuorumError> {
+        Ok(Signed { register: Abd::regular(Byzantine::new(processes, faulty)?, writer), writer, keys })
     }
 
     fn is_authentic(&self, message: &Message<(V, K::Signature)>) -> bool {

@@ -6,7 +6,7 @@
 //! - *Strict serializability*: each committed transaction appears to run alone, at one instant between its request and
 //!   its response. An aborted transaction has no effect.
 //! - *Termination*: every transaction ends.
-//! - *Progress*: without faults, a transaction commits if its expectations hold.
+//! - *No spurious abort*: without faults, a transaction commits if its expectations hold.
 //!
 //! | algorithm | on conflict | writes to | crash recovery |
 //! | --- | --- | --- | --- |

@@ -20,8 +20,7 @@
 //! assert_eq!(cluster.told[1][0].outcome, Err(Abort::Conflict)); // It aborts instead of waiting.
 //! ```
 //!
-//! **Guarantees** strict serializability in every execution. Progress is not guaranteed: two transactions can abort one
-//! another.
+//! **Guarantees** strict serializability in every execution. Two conflicting transactions can abort one another.
 //!
 //! **Model**: that of [locking](super::two_phase_locking), whose layer [`Sharded`](super::two_phase_locking::Sharded)
 //! it shares.

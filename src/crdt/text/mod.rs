@@ -16,8 +16,9 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! **Guarantees** convergence, own edits, that nothing comes back or is lost, and one order. The characters of one edit
-//! stay together. Words that are typed letter by letter at the same place may be interleaved: "ab" and "x" give "axb".
+//! **Guarantees** convergence, that no character is lost or reappears, and agreement on their order. The characters of
+//! one edit stay together. Words that are typed letter by letter at the same place may be interleaved: "ab" and "x"
+//! give "axb".
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::state_based). An index refers to the replica's text
 //! at the moment it handles the edit. An editor should therefore keep a [`Versioned`] text in its own thread, and pass
