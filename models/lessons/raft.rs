@@ -2,6 +2,34 @@
 
 use synod_testkit::Lesson;
 
+/// Prepends the steps of Figure 8 up to the commit rule.
+macro_rules! figure_8 {
+    ($($cue:expr,)*) => {
+        &[
+            ("deliver p1 → p0 * term: 1 * VoteGranted => Leader", ""),
+            (
+                "request p0",
+                "p0 leads term 1, and appends command 1 after its no-op. Neither entry reaches another server.",
+            ),
+            ("timeout p1 * Election", ""),
+            ("deliver p2 → p1 * PreVoteGranted", ""),
+            ("deliver p1 → p0 * term: 2 * RequestVote", ""),
+            ("deliver p2 → p1 * term: 2 * VoteGranted => Leader", ""),
+            ("request p1", "p1 leads term 2, and appends command 2 at the same index. That too stays local."),
+            ("timeout p0 * Election", ""),
+            ("deliver p2 → p0 * term: 2 * PreVoteGranted", ""),
+            ("deliver p0 → p1 * term: 3 * RequestVote", ""),
+            ("deliver p2 → p0 * term: 3 * VoteGranted => Leader", "p0 leads again, in term 3."),
+            ("deliver p1 → p2 * term: 3 * PreVote", ""),
+            (
+                "deliver p0 → p2 * term: 3 * previous: 0.0 => log",
+                "p0 copies command 1 to p2, so two of three servers store it.",
+            ),
+            $($cue),*
+        ]
+    };
+}
+
 pub const LESSONS: &[Lesson] = &[
     Lesson::new("raft-election", "Raft elects a leader", "raft/first_election")
         .about(
@@ -73,26 +101,7 @@ pub const LESSONS: &[Lesson] = &[
             "An entry of an earlier term can be replaced even if a majority stores it. Here, three servers show \
              it.",
         )
-        .cues(&[
-            ("deliver p1 → p0 * term: 1 * VoteGranted => Leader", ""),
-            (
-                "request p0",
-                "p0 leads term 1, and appends command 1 after its no-op. Neither entry reaches another server.",
-            ),
-            ("timeout p1 * Election", ""),
-            ("deliver p2 → p1 * PreVoteGranted", ""),
-            ("deliver p1 → p0 * term: 2 * RequestVote", ""),
-            ("deliver p2 → p1 * term: 2 * VoteGranted => Leader", ""),
-            ("request p1", "p1 leads term 2, and appends command 2 at the same index. That too stays local."),
-            ("timeout p0 * Election", ""),
-            ("deliver p2 → p0 * term: 2 * PreVoteGranted", ""),
-            ("deliver p0 → p1 * term: 3 * RequestVote", ""),
-            ("deliver p2 → p0 * term: 3 * VoteGranted => Leader", "p0 leads again, in term 3."),
-            ("deliver p1 → p2 * term: 3 * PreVote", ""),
-            (
-                "deliver p0 → p2 * term: 3 * previous: 0.0 => log",
-                "p0 copies command 1 to p2, so two of three servers store it.",
-            ),
+        .cues(figure_8![
             (
                 "deliver p2 → p0 * Appended { matched: 2 }",
                 "p0 knows that a majority stores the command. It must not commit it, because the entry is not of \
@@ -111,26 +120,7 @@ pub const LESSONS: &[Lesson] = &[
     Lesson::new("raft-figure-8-bug", "Bug: committing an old entry by counting", "raft/figure_8_with_commands")
         .about("Figure 8 without Raft's commit rule: two servers apply different commands at the same index.")
         .mutant("acknowledges_old_term_by_counting")
-        .cues(&[
-            ("deliver p1 → p0 * term: 1 * VoteGranted => Leader", ""),
-            (
-                "request p0",
-                "p0 leads term 1, and appends command 1 after its no-op. Neither entry reaches another server.",
-            ),
-            ("timeout p1 * Election", ""),
-            ("deliver p2 → p1 * PreVoteGranted", ""),
-            ("deliver p1 → p0 * term: 2 * RequestVote", ""),
-            ("deliver p2 → p1 * term: 2 * VoteGranted => Leader", ""),
-            ("request p1", "p1 leads term 2, and appends command 2 at the same index. That too stays local."),
-            ("timeout p0 * Election", ""),
-            ("deliver p2 → p0 * term: 2 * PreVoteGranted", ""),
-            ("deliver p0 → p1 * term: 3 * RequestVote", ""),
-            ("deliver p2 → p0 * term: 3 * VoteGranted => Leader", "p0 leads again, in term 3."),
-            ("deliver p1 → p2 * term: 3 * PreVote", ""),
-            (
-                "deliver p0 → p2 * term: 3 * previous: 0.0 => log",
-                "p0 copies command 1 to p2, so two of three servers store it.",
-            ),
+        .cues(figure_8![
             (
                 "deliver p2 → p0 * Appended { matched: 2 } => indicates Applied",
                 "The bug: p0 counts two replicas, commits command 1, and tells its client.",
