@@ -1,10 +1,10 @@
 //! Skipping commuting steps changes no result. A shuffled search performs every step, and is the reference.
 
-use synod::check::{Options, check};
+use synod::check::{Options, Verdict, check};
 use synod::random::Random;
 use synod::system::{Faults, Limit, Network, Observation, System};
 use synod_tests::found::Found;
-use synod_tests::{Toy, Turn};
+use synod_tests::{Toy, Turn, processes};
 
 /// Three processes whose reactions are drawn from `seed`. Only some indications commute in the history.
 fn protocol(seed: u64) -> System<Toy, u8> {
@@ -61,6 +61,33 @@ fn every_network_and_fault_has_the_same_states_at_the_same_depths() {
                 )
             });
             assert_eq!(skipping, reference, "seed {seed}, faults {index}, {network:?}");
+        }
+    }
+}
+
+/// Only the counters' steps, which are skipped, lead from the end of the last process's cycle to the next level. So the
+/// search finds thousands of dead ends, and stops skipping midway.
+#[test]
+fn a_search_that_stops_skipping_finds_all_states_and_the_livelock() {
+    // The last process cycles through two states. It has one more after it stops, and two more if it fails to.
+    for (has_trap, states, verdict, steps) in
+        [(false, 3, Verdict::Verified, None), (true, 5, Verdict::Violated, Some(2))]
+    {
+        let last = Toy::with_timers([(1, 1..1), (2, 1..1)]).on_timeout(move |it, timer| {
+            let was_set = it.state.pop().is_some();
+            if timer == 1 {
+                it.state.extend((!was_set).then_some(1));
+                it.arm(1, 1..1);
+            } else if !(has_trap && was_set) {
+                it.out.cancel_timer(1);
+            }
+        });
+        let system = System::new([Toy::counting_to(100), Toy::counting_to(100), last]);
+        let system = system.finally("done").that(processes(|_| true));
+        for threads in [1, 2] {
+            let report = check(&system).threads(threads).run();
+            let found = (report.unique, report.verdict, report.property("done").steps);
+            assert_eq!(found, (101 * 101 * states, verdict, steps), "{threads} threads: {report}");
         }
     }
 }
