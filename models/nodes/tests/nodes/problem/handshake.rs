@@ -1,15 +1,19 @@
 //! Handshakes.
 
 use super::{Checks, Workload};
-use crate::clients::Clients;
-use std::collections::BTreeSet;
+use crate::clients::{Clients, Status};
+use std::collections::{BTreeMap, BTreeSet};
 use synod::link::handshake::{Connection, Open, Opened};
 use synod::runtime::replay::Observed::{Indication, Request, Stop};
 use synod_nodes::value;
 use synod_replay::problem::{Entry, handshake, typed};
 
+/// An operation waits for both ends. Otherwise a run could end before the initiator's indication is in the history.
 #[derive(Default)]
-pub struct Handshakes;
+pub struct Handshakes {
+    /// The peer of each node's last request.
+    responders: BTreeMap<usize, usize>,
+}
 
 impl Workload for Handshakes {
     fn offer(&mut self, clients: &mut Clients, node: usize) -> bool {
@@ -17,16 +21,26 @@ impl Workload for Handshakes {
             return false;
         }
         let to = clients.peers(node)[0];
-        clients.begin(node, [to]);
+        self.responders.insert(node, to);
+        clients.begin(node, [node, to]);
         clients.request(node, Open { to: to.into() });
         true
     }
 
     fn on_indication(&mut self, clients: &mut Clients, node: usize, indication: &value::Indication) {
-        if let Opened::Accepted { from, .. } = indication.get()
-            && let Some(operation) = clients.open_at((*from).into())
-        {
+        let (initiator, responder) = match *indication.get() {
+            Opened::Asked { to, .. } => (node, to.into()),
+            Opened::Accepted { from, .. } => (from.into(), node),
+        };
+        if let Some(operation) = clients.open_at(initiator).filter(|_| self.responders[&initiator] == responder) {
             clients.reach(operation, node);
+        }
+    }
+
+    fn on_tick(&mut self, clients: &mut Clients) {
+        let stuck = self.responders.iter().filter(|(_, responder)| clients.status[**responder] == Status::Gone);
+        for operation in Vec::from_iter(stuck.filter_map(|(initiator, _)| clients.open_at(*initiator))) {
+            clients.refuse(operation);
         }
     }
 
@@ -45,7 +59,7 @@ fn check(history: &[Entry<Open, Opened>]) -> Result<(), String> {
             _ => {}
         }
     }
-    let (mut asked, mut accepted) = (std::collections::BTreeMap::<_, Vec<usize>>::new(), BTreeSet::new());
+    let (mut asked, mut accepted) = (BTreeMap::<_, Vec<usize>>::new(), BTreeSet::new());
     for entry @ Entry { at, node, event } in history {
         match event {
             Request(Open { to }) => asked.entry((*node, usize::from(*to))).or_default().push(*at),
