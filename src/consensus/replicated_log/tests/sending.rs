@@ -1,5 +1,5 @@
 use super::*;
-use crate::consensus::replicated_log::sending::Retry;
+use crate::consensus::replicated_log::sending::{Retry, STALLED};
 use crate::consensus::replicated_log::snapshot::{Arrival, Arrived};
 
 /// Three parts may be in flight, and one part is small.
@@ -88,8 +88,7 @@ fn a_probe_response_retransmits_a_part_once_and_only_without_progress() {
 fn switches_after(transfer: &mut Transfer<Vec<u8>>, base: u64, heartbeats: usize) -> Option<usize> {
     let (durable, before) = (compacted(base, 10), transfer.snapshot.clone());
     (1..=heartbeats).find(|_| {
-        #[expect(deprecated)]
-        transfer.on_heartbeat(&durable, &LIMITS);
+        transfer.count_heartbeat(&durable, &LIMITS, STALLED);
         transfer.snapshot.parts().len() != before.parts().len()
     })
 }
