@@ -42,7 +42,9 @@ fn a_lost_timeout_now_is_retransmitted() {
     let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.lose_all();
-    three.heartbeat(0);
+    three.timeout(0, Timer::Heartbeat);
+    assert!(three.in_flight.iter().any(|(_, _, message)| message.body == Body::TimeoutNow), "before any response");
+    three.deliver_all();
     assert!(leads(&three, 2, 2, &[0, 1]));
 }
 
