@@ -8,7 +8,7 @@ use serde::de::{self, Deserialize, DeserializeOwned, DeserializeSeed, Expected, 
 /// Also returns whether the type may have dropped a field. Tagged enums and flattened structs do that unobserved, after
 /// they have buffered it.
 pub(super) fn read<T: DeserializeOwned>(input: Input<'_>, limit: StackLimit) -> Result<(T, bool), Error> {
-    let mut reader = Reader { input, limit, may_have_dropped: false };
+    let mut reader = Reader { input, limit, reserved: None, may_have_dropped: false };
     let value = T::deserialize(&mut reader)?;
     if reader.input.is_finished() {
         Ok((value, reader.may_have_dropped))
@@ -20,6 +20,8 @@ pub(super) fn read<T: DeserializeOwned>(input: Input<'_>, limit: StackLimit) -> 
 struct Reader<'d> {
     input: Input<'d>,
     limit: StackLimit,
+    /// The stack address that the enclosing [buffered](Self::buffered) levels have reserved.
+    reserved: Option<usize>,
     may_have_dropped: bool,
 }
 
@@ -27,6 +29,16 @@ impl<'d> Reader<'d> {
     #[inline]
     fn nested(&mut self) -> Result<&mut Self, Error> {
         if self.limit.is_exceeded() { Err(Error::TooDeep) } else { Ok(self) }
+    }
+
+    /// Reads a level that the type may only be buffering. Tagged and untagged enums and flattened structs then decode
+    /// the buffer in a second recursion, which has larger frames and never calls this reader.
+    fn buffered<T>(&mut self, read: impl FnOnce(&mut Self) -> Result<T, Error>) -> Result<T, Error> {
+        let outer = self.reserved;
+        self.reserved = Some(self.limit.reserve_level(outer).ok_or(Error::TooDeep)?);
+        let value = read(self);
+        self.reserved = outer;
+        value
     }
 
     #[inline]
@@ -136,10 +148,11 @@ impl<'d> de::Deserializer<'d> for &mut Reader<'d> {
             Token::F32(_) => self.deserialize_f32(visitor),
             Token::F64(_) => self.deserialize_f64(visitor),
             Token::Text(_) | Token::Bytes(_) => self.deserialize_str(visitor),
-            Token::None | Token::Some => self.deserialize_option(visitor),
+            Token::None => self.deserialize_option(visitor),
+            Token::Some => self.buffered(|reader| reader.deserialize_option(visitor)),
             Token::Unit | Token::End => self.deserialize_unit(visitor),
-            Token::Array(_) => self.deserialize_seq(visitor),
-            Token::Map(_) => self.deserialize_map(visitor),
+            Token::Array(_) => self.buffered(|reader| reader.deserialize_seq(visitor)),
+            Token::Map(_) => self.buffered(|reader| reader.deserialize_map(visitor)),
         }
     }
 

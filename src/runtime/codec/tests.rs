@@ -175,6 +175,35 @@ fn deep_values_are_errors() {
 }
 
 #[test]
+fn deep_values_that_serde_buffers_are_errors() {
+    data! {
+        #[serde(tag = "kind")] enum Expression { Leaf, Not { next: Box<Expression> } }
+        #[serde(untagged)] enum Tree { Leaf(u8), Branch(Vec<Tree>) }
+        struct Wide { next: Option<Box<Wide>>, #[serde(default)] padding: [u64; 32] }
+    }
+    fn accepted<T: Serialize + DeserializeOwned>(level: &[u8], leaf: &[u8]) -> [usize; 2] {
+        // Without a limit, the stack overflows at a depth between 300 and 3,000, depending on the type and the build.
+        let values = (100..4000).step_by(20).map(|depth| decode::<T>(&[&level.repeat(depth), leaf].concat()));
+        let read = Vec::from_iter(values.filter(|value| !matches!(value, Err(Error::TooDeep))).map(Result::unwrap));
+        [read.len(), read.iter().filter(|value| Encoding::Cbor.encode(*value).is_ok()).count()]
+    }
+    // The depths from 100 to 160.
+    assert_eq!(accepted::<Expression>(b"\xa2dkindcNotdnext", b"\xa1dkinddLeaf"), [4, 4]);
+    assert_eq!(accepted::<Tree>(b"\x81", b"\x01"), [4, 4]);
+    assert_eq!(accepted::<Flat<Wide>>(b"\xa1dnext", b"\xf6"), [4, 4]);
+    let wide = |next| Wide { next, padding: [0; 32] };
+    let deep = (0..900).fold(wide(None), |next, _| wide(Some(next.into())));
+    assert!(matches!(Encoding::Cbor.encode(&Flat { inner: deep }), Err(Error::TooDeep)));
+}
+
+#[test]
+fn the_deepest_document_that_serde_json_parses_survives() {
+    let parse = |depth| serde_json::from_str::<serde_json::Value>(&["[", "]"].map(|it| it.repeat(depth)).concat());
+    assert!(parse(128).is_err());
+    survives(vec![Some(Tagged::Of(BTreeMap::from([("document".to_owned(), parse(127).unwrap())])))]);
+}
+
+#[test]
 fn a_large_value_has_the_same_bytes_in_small_blocks() {
     let value = Vec::from_iter((0..20).map(|size| ("é".repeat(1 << size), vec![7_u8; size])));
     let blocks = Encoding::Cbor.encode_large(&value).unwrap();

@@ -42,28 +42,40 @@ pub fn with_margin<T>(work: impl FnOnce() -> T) -> T {
     work()
 }
 
-/// The lowest address that the stack may reach. It grows downward on all supported targets.
+/// The stack grows downward on all supported targets.
 #[derive(Clone, Copy)]
-pub struct StackLimit(usize);
+pub struct StackLimit {
+    /// The lowest address that the stack may reach.
+    lowest: usize,
+    /// The bytes that [`reserve_level`](Self::reserve_level) sets aside. A default budget holds 170 levels, so it
+    /// admits whatever `serde_json` parses.
+    level: usize,
+}
 
 impl StackLimit {
     pub fn for_writing() -> Self {
-        StackLimit(position().saturating_sub(BUDGETS.get().0))
+        StackLimit { lowest: position().saturating_sub(BUDGETS.get().0), level: 3 << 10 }
     }
 
     pub fn for_reading() -> Self {
-        StackLimit(position().saturating_sub(BUDGETS.get().1))
+        StackLimit { lowest: position().saturating_sub(BUDGETS.get().1), level: 9 << 10 }
     }
 
     #[inline]
     pub fn is_exceeded(self) -> bool {
-        position() < self.0
+        position() < self.lowest
+    }
+
+    /// Sets aside stack for one level of a later recursion that cannot check this limit. Takes and returns the address
+    /// that the recursion would reach, which is `None` before its first level. Returns `None` past the limit.
+    pub fn reserve_level(self, reached: Option<usize>) -> Option<usize> {
+        reached.unwrap_or_else(position).checked_sub(self.level).filter(|address| *address >= self.lowest)
     }
 
     /// Returns whether an address is on the stack below `start`.
     #[inline]
     pub fn covers(self, start: usize, address: usize) -> bool {
-        (self.0..start).contains(&address)
+        (self.lowest..start).contains(&address)
     }
 }
 
