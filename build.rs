@@ -6,7 +6,7 @@ use std::env;
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    println!("cargo::rustc-check-cfg=cfg(checkers)");
+    println!("cargo::rustc-check-cfg=cfg(checkers, fuzzing)");
     // `default-features = false` alone has always included the checkers, so leaving them out takes a feature.
     // Making the features additive would break those manifests.
     let is_selected = |feature| env::var_os(format!("CARGO_FEATURE_{feature}")).is_some();

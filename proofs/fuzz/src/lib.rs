@@ -4,6 +4,7 @@
 //! | --- | --- |
 //! | [`frames`] | a stream of messages |
 //! | [`handshake`] | the handshake of a connection |
+//! | [`values`] | an application's values, in CBOR |
 //! | [`config`] | the configuration of a node |
 //! | [`record`] | node recordings, through replay and merge |
 //! | [`store`] | node storage |
@@ -23,6 +24,7 @@ pub mod memory;
 pub mod record;
 pub mod store;
 pub mod target;
+pub mod values;
 
 /// Asserts that an error message is one non-empty line without control characters.
 fn one_line(said: &str) {

@@ -110,6 +110,19 @@ impl Encoding {
     }
 }
 
+/// The entry points of the target `values` in `proofs/fuzz`.
+#[cfg(fuzzing)]
+#[doc(hidden)]
+impl Encoding {
+    pub fn fuzz_encode<T: Serialize + DeserializeOwned>(self, value: &T) -> Result<Vec<u8>, String> {
+        self.encode(value).map(|bytes| self.embed(bytes)).map_err(|error| error.to_string())
+    }
+
+    pub fn fuzz_decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
+        decode(bytes).map_err(|error| error.to_string())
+    }
+}
+
 /// Encodes many values with the same buffers.
 pub(super) struct Encoder {
     encoding: Encoding,
