@@ -55,7 +55,7 @@ pub fn read(input: &[u8]) {
     let [start, length, repetitions] = header.map(usize::from);
     let Some(range) = rest.get(start..start + length % 32) else { return };
     let bytes = [&rest[..start], &range.repeat(16 * repetitions), &rest[start..]].concat();
-    // Postcard has no limit on depth, so only the transport may read it from a peer; see the target `frames`.
+    // Embedded postcard has no limit on depth, except in the transport.
     if bytes.starts_with(&[0xff]) && bytes.len() > 1000 {
         return;
     }
