@@ -10,8 +10,8 @@
 //! cluster.request(0, Broadcast("tea"));
 //! cluster.crash(0);
 //! cluster.settle_but(|_, to| to == 2); // The crash interrupts the broadcast.
-//! assert_eq!(cluster.told[1], [Deliver { sender: 0.into(), payload: "tea" }]);
-//! assert_eq!(cluster.told[2], []);
+//! assert_eq!(cluster.indications(1), [Deliver { sender: 0.into(), payload: "tea" }]);
+//! assert_eq!(cluster.indications(2), []);
 //! ```
 //!
 //! **Guarantees** validity, no duplication and no creation. It does not guarantee agreement: a sender that crashes

@@ -10,7 +10,7 @@
 //! let mut cluster = Cluster::new(vec![Bracha::new(Byzantine::new(4, 1)?); 4]);
 //! cluster.request(0, Broadcast("attack"));
 //! cluster.settle_but(|from, _| from == 3);
-//! assert_eq!(cluster.told[1], [Deliver { sender: 0.into(), payload: "attack" }]);
+//! assert_eq!(cluster.indications(1), [Deliver { sender: 0.into(), payload: "attack" }]);
 //! # Ok::<(), synod::quorum::QuorumError>(())
 //! ```
 //!

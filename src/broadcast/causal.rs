@@ -13,7 +13,7 @@
 //! cluster.request(1, Broadcast("answer"));
 //! cluster.in_flight.make_contiguous().reverse(); // The answer overtakes it.
 //! cluster.settle();
-//! assert!(cluster.told[2].iter().map(|delivery| delivery.payload).eq(["question", "answer"]));
+//! assert!(cluster.indications(2).iter().map(|delivery| delivery.payload).eq(["question", "answer"]));
 //! ```
 //!
 //! A message happened before every later broadcast of its sender, and before every broadcast that a process makes after
@@ -83,8 +83,8 @@ use std::marker::PhantomData;
 /// let (waiting, early) = step(carol, &first(carol), Input::Wire { from: bob, message: reply });
 /// assert!(early.indications.is_empty());
 /// let (_, late) = step(carol, &waiting, Input::Wire { from: alice, message: question });
-/// let told = [Deliver { sender: alice, payload: "What time is it?" }, Deliver { sender: bob, payload: "Noon." }];
-/// assert_eq!(late.indications, told);
+/// let both = [Deliver { sender: alice, payload: "What time is it?" }, Deliver { sender: bob, payload: "Noon." }];
+/// assert_eq!(late.indications, both);
 /// ```
 #[derive(Clone, Debug)]
 pub struct Causal<P> {

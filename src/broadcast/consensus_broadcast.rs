@@ -13,8 +13,8 @@
 //! cluster.request(1, Broadcast("tea"));
 //! cluster.request(2, Broadcast("coffee"));
 //! cluster.settle();
-//! assert_eq!(cluster.told[1].len(), 2);
-//! assert_eq!(cluster.told[1], cluster.told[2]); // Both senders deliver in the same order.
+//! assert_eq!(cluster.indications(1).len(), 2);
+//! assert_eq!(cluster.indications(1), cluster.indications(2)); // Both senders deliver in the same order.
 //! ```
 //!
 //! **Guarantees** no duplication, no creation and total order. While the consensus below terminates, it also guarantees

@@ -10,7 +10,7 @@
 //! cluster.request(0, Broadcast("tea"));
 //! cluster.crash(0);
 //! cluster.settle_but(|from, to| (from, to) == (0, 2)); // The sender reaches only process 1, which relays.
-//! assert_eq!(cluster.told[2], [Deliver { sender: 0.into(), payload: "tea" }]);
+//! assert_eq!(cluster.indications(2), [Deliver { sender: 0.into(), payload: "tea" }]);
 //! ```
 //!
 //! **Guarantees** validity, no duplication, no creation, and agreement among correct processes. It does not guarantee

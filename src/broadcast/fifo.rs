@@ -12,7 +12,7 @@
 //! cluster.request(0, Broadcast("second"));
 //! cluster.in_flight.make_contiguous().reverse(); // The network reorders them.
 //! cluster.settle();
-//! assert!(cluster.told[2].iter().map(|delivery| delivery.payload).eq(["first", "second"]));
+//! assert!(cluster.indications(2).iter().map(|delivery| delivery.payload).eq(["first", "second"]));
 //! ```
 //!
 //! **Guarantees** FIFO order: a process delivers a message only after all earlier messages of the same sender. The

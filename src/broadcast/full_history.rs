@@ -12,7 +12,7 @@
 //! cluster.settle_but(|_, to| to == 2); // Process 2 misses the question, but the answer carries it.
 //! cluster.request(1, Broadcast("answer"));
 //! cluster.settle();
-//! assert!(cluster.told[2].iter().map(|delivery| delivery.payload).eq(["question", "answer"]));
+//! assert!(cluster.indications(2).iter().map(|delivery| delivery.payload).eq(["question", "answer"]));
 //! ```
 //!
 //! **Guarantees** causal order, no duplication and no creation. The layer preserves the validity, agreement and uniform

@@ -10,7 +10,7 @@
 //! let mut cluster = Cluster::new(vec![Gossip::new(20, 3); 20]); // Each process forwards to three peers.
 //! cluster.request(0, Broadcast("rumor"));
 //! cluster.run_for(Duration::from_secs(1));
-//! let reached = cluster.told.iter().filter(|deliveries| !deliveries.is_empty()).count();
+//! let reached = (0..20).filter(|id| !cluster.indications(*id).is_empty()).count();
 //! assert!(reached >= 15);
 //! ```
 //!

@@ -11,8 +11,8 @@
 //! cluster.request(1, Broadcast("tea"));
 //! cluster.request(2, Broadcast("coffee"));
 //! cluster.settle();
-//! assert_eq!(cluster.told[1].len(), 2);
-//! assert_eq!(cluster.told[1], cluster.told[2]); // Both senders deliver in the same order.
+//! assert_eq!(cluster.indications(1).len(), 2);
+//! assert_eq!(cluster.indications(1), cluster.indications(2)); // Both senders deliver in the same order.
 //! ```
 //!
 //! **Guarantees** validity, no duplication, no creation, uniform agreement, total order, FIFO order and causal order.
@@ -71,7 +71,7 @@ pub use crate::compat::lamport_broadcast::*;
 ///         }
 ///     })
 ///     .sometimes("coffee comes first").history(|heard| heard[0] == ["coffee", "tea"])
-///     .finally("the same for both").history(|heard| heard[0].len() == 2 && heard[0] == heard[1]);
+///     .finally("total order").history(|heard| heard[0].len() == 2 && heard[0] == heard[1]);
 /// check(&system).verified();
 /// ```
 #[derive(Clone, Debug)]

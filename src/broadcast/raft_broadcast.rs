@@ -13,8 +13,8 @@
 //! cluster.request(1, Broadcast("tea"));
 //! cluster.request(2, Broadcast("coffee"));
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[1].len(), 2);
-//! assert_eq!(cluster.told[1], cluster.told[2]);
+//! assert_eq!(cluster.indications(1).len(), 2);
+//! assert_eq!(cluster.indications(1), cluster.indications(2));
 //! ```
 //!
 //! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up, it

@@ -11,8 +11,8 @@
 //! cluster.request(1, Broadcast("tea"));
 //! cluster.request(2, Broadcast("coffee"));
 //! cluster.settle();
-//! assert_eq!(cluster.told[1].len(), 2);
-//! assert_eq!(cluster.told[1], cluster.told[2]); // Both senders deliver in the same order.
+//! assert_eq!(cluster.indications(1).len(), 2);
+//! assert_eq!(cluster.indications(1), cluster.indications(2)); // Both senders deliver in the same order.
 //! ```
 //!
 //! **Guarantees** no duplication, no creation and total order: of the sequences that any two processes deliver, one is
@@ -77,7 +77,7 @@ use std::marker::PhantomData;
 ///     })
 ///     .sometimes("tea comes first").history(|heard| heard[0] == ["tea", "coffee"])
 ///     .sometimes("coffee comes first").history(|heard| heard[0] == ["coffee", "tea"])
-///     .finally("for all or for none").history(|heard| heard[1] == heard[0] && heard[2] == heard[0]);
+///     .finally("total order").history(|heard| heard[1] == heard[0] && heard[2] == heard[0]);
 /// check(&system).verified();
 /// ```
 #[derive(Clone, Debug)]

@@ -10,9 +10,9 @@
 //! let mut cluster = Cluster::new(vec![Uniform::new(Majority::new(3)); 3]);
 //! cluster.crash(2);
 //! cluster.request(0, Broadcast("tea"));
-//! assert_eq!(cluster.told[0], []); // Even the sender waits for a majority.
+//! assert_eq!(cluster.indications(0), []); // Even the sender waits for a majority.
 //! cluster.settle();
-//! assert_eq!(cluster.told[0], [Deliver { sender: 0.into(), payload: "tea" }]);
+//! assert_eq!(cluster.indications(0), [Deliver { sender: 0.into(), payload: "tea" }]);
 //! ```
 //!
 //! **Guarantees** validity, no duplication, no creation and uniform agreement: if any process delivers a message, even

@@ -17,7 +17,7 @@
 //! (0..2).for_each(|id| cluster.request(id, Request::Vote { transaction, vote: Vote::Yes }));
 //! cluster.crash(2); // It has not voted, so the others vote no on its behalf.
 //! cluster.run_for(Duration::from_secs(1));
-//! assert!(cluster.told[1].contains(&Indication::Decided { transaction, decision: Decision::Abort }));
+//! assert!(cluster.indications(1).contains(&Indication::Decided { transaction, decision: Decision::Abort }));
 //! ```
 //!
 //! **Guarantees** atomicity, validity and stability, regardless of the detector's accuracy: a false suspicion may abort

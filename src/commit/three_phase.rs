@@ -18,7 +18,7 @@
 //! (0..3).for_each(|id| cluster.request(id, Request::Vote { transaction, vote: Vote::Yes }));
 //! cluster.crash(0); // The coordinator crashes before the votes arrive. Two-phase commit would block.
 //! cluster.run_for(Duration::from_secs(1));
-//! assert!(cluster.told[2].contains(&Indication::Decided { transaction, decision: Decision::Abort }));
+//! assert!(cluster.indications(2).contains(&Indication::Decided { transaction, decision: Decision::Abort }));
 //! ```
 //!
 //! When the leader crashes, the live participant with the lowest ID takes over. It first brings all participants to its

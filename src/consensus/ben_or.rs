@@ -12,8 +12,8 @@
 //! cluster.request(0, Propose(true));
 //! cluster.request(1, Propose(false));
 //! cluster.run_for(Duration::from_secs(1)); // Coin flips break the tie.
-//! assert_eq!(cluster.told[0].len(), 1);
-//! assert_eq!(cluster.told[0], cluster.told[1]);
+//! assert_eq!(cluster.indications(0).len(), 1);
+//! assert_eq!(cluster.indications(0), cluster.indications(1));
 //! ```
 //!
 //! Each round has two phases. In each phase a process broadcasts a vote and waits for a majority. In the first it

@@ -10,7 +10,7 @@
 //! cluster.request(1, Propose("tea"));
 //! cluster.request(2, Propose("coffee"));
 //! cluster.settle();
-//! assert_eq!(cluster.told, vec![[Decide("tea")]; 3]);
+//! assert!((0..3).all(|id| cluster.indications(id) == [Decide("tea")]));
 //! ```
 //!
 //! **Guarantees** agreement, validity, integrity and termination: once the underlying broadcast delivers a proposal,

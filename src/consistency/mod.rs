@@ -22,14 +22,14 @@
 //!
 //! let call = |process, number| Call { process: Id::from(process), number };
 //! let (write, read, later) = (call(0, 1), call(1, 1), call(2, 1));
-//! let mut judge = Linearizable::new(Register::<u8>::default());
-//! judge.call(write, Operation::Write(7));
-//! judge.call(read, Operation::Read);
-//! judge.answer(read, Answer::Value(Some(7))); // the pending write has taken effect
-//! assert!(judge.is_satisfied());
-//! judge.call(later, Operation::Read);
-//! judge.answer(later, Answer::Value(None)); // so a later read must not find it empty
-//! assert!(!judge.is_satisfied());
+//! let mut checker = Linearizable::new(Register::<u8>::default());
+//! checker.call(write, Operation::Write(7));
+//! checker.call(read, Operation::Read);
+//! checker.answer(read, Answer::Value(Some(7))); // the pending write has taken effect
+//! assert!(checker.is_satisfied());
+//! checker.call(later, Operation::Read);
+//! checker.answer(later, Answer::Value(None)); // so a later read must not find it empty
+//! assert!(!checker.is_satisfied());
 //! ```
 #![doc(alias = "linearizability", alias = "jepsen")]
 

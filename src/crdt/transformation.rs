@@ -13,7 +13,8 @@
 //! cluster.request(1, Request::Edit { number: 1, edit: Splice::insert(3, "pot") }); // Index 3 becomes 9.
 //! cluster.settle();
 //! cluster.request(0, Request::Read { number: 2 });
-//! assert!(matches!(cluster.told[0].last(), Some(Indication::Value(2, text)) if text.to_string() == "green teapot"));
+//! let Some(Indication::Value(2, text)) = cluster.indications(0).last() else { panic!("no value") };
+//! assert_eq!(text.to_string(), "green teapot");
 //! ```
 //!
 //! **Guarantees** convergence, and that no character is lost or reappears. It does not guarantee agreement on order:

@@ -14,7 +14,7 @@
 //! cluster.run_for(Duration::from_secs(1));
 //! cluster.restart(1);
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[0], [Indication::Suspect(1.into()), Indication::Restore(1.into())]);
+//! assert_eq!(cluster.indications(0), [Indication::Suspect(1.into()), Indication::Restore(1.into())]);
 //! ```
 //!
 //! **Guarantees** strong completeness and eventual strong accuracy: every crashed process is eventually suspected, and

@@ -10,7 +10,7 @@
 //! let mut cluster = Cluster::new(vec![Oracle::new(); 2]);
 //! cluster.crash(1);
 //! cluster.act(0, |process| process.receive(1, CrashNotification(1.into()))); // In a model, the system sends this.
-//! assert_eq!(cluster.told[0], [Indication::Suspect(1.into())]);
+//! assert_eq!(cluster.indications(0), [Indication::Suspect(1.into())]);
 //! ```
 //!
 //! **Guarantees** completeness and accuracy, by construction. An [erring](Oracle::erring) oracle also suspects the

@@ -11,7 +11,7 @@
 //! let mut cluster = Cluster::new(vec![Ping::new(3, Duration::from_millis(10)); 3]);
 //! cluster.crash(2);
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[0], [Indication::Suspect(2.into())]);
+//! assert_eq!(cluster.indications(0), [Indication::Suspect(2.into())]);
 //! ```
 //!
 //! **Guarantees** strong completeness and strong accuracy: every crashed process is eventually suspected, and no live

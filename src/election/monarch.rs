@@ -12,7 +12,7 @@
 //! cluster.run_for(Duration::from_secs(1));
 //! cluster.crash(2);
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[0], [Leads(2.into()), Leads(1.into())]);
+//! assert_eq!(cluster.indications(0), [Leads(2.into()), Leads(1.into())]);
 //! ```
 //!
 //! **Guarantees** eventual leadership. With a [perfect](crate::detector::ping) detector, a leader is replaced only

@@ -13,7 +13,7 @@
 //! cluster.crash(3); // One of four generals may be a traitor. This one is silent.
 //! cluster.request(0, Order("attack"));
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[1..3], [[Obey("attack")], [Obey("attack")]]);
+//! assert!((1..3).all(|id| cluster.indications(id) == [Obey("attack")]));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

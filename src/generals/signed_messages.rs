@@ -14,7 +14,7 @@
 //! cluster.crash(2); // A silent traitor among three generals, which is too many for oral messages.
 //! cluster.request(0, Order("attack"));
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[1], [Obey("attack")]);
+//! assert_eq!(cluster.indications(1), [Obey("attack")]);
 //! ```
 //!
 //! **Guarantees** agreement, validity and termination with f traitors among any number of generals, in the [synchronous

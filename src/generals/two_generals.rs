@@ -10,7 +10,7 @@
 //! let mut cluster = Cluster::new(vec![General::new(2, 2); 2]); // Two messages: a proposal and its acknowledgement.
 //! cluster.request(0, Broadcast("at dawn"));
 //! cluster.settle_but(|from, _| from == 1); // The acknowledgement is lost, so general 1 attacks alone.
-//! assert_eq!((cluster.told[0].len(), cluster.told[1].len()), (0, 1));
+//! assert_eq!((cluster.indications(0).len(), cluster.indications(1).len()), (0, 1));
 //! ```
 //!
 //! A general proposes a plan, and the two exchange a fixed number of messages: the proposal, its acknowledgement, the

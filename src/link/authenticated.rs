@@ -18,7 +18,7 @@
 //! let mut cluster = Cluster::new(vec![links(42), links(42), links(13)]); // Process 2 lacks the key.
 //! (1..3).for_each(|id| cluster.request(id, Send { to: 0.into(), message: 7 }));
 //! cluster.settle();
-//! assert_eq!(cluster.told[0], [Deliver { from: 1.into(), message: 7 }]);
+//! assert_eq!(cluster.indications(0), [Deliver { from: 1.into(), message: 7 }]);
 //! ```
 //!
 //! **Guarantees** no creation (authenticity): a message is delivered only if the claimed sender sent it to this

@@ -11,7 +11,7 @@
 //! let mut cluster = Cluster::new(vec![Stack::new(Deduplication::new(), StubbornLinks::new()); 2]);
 //! cluster.request(0, Send { to: 1.into(), message: "tea" });
 //! cluster.run_for(Duration::from_secs(1)); // Many copies arrive.
-//! assert_eq!(cluster.told[1], [Deliver { from: 0.into(), message: "tea" }]);
+//! assert_eq!(cluster.indications(1), [Deliver { from: 0.into(), message: "tea" }]);
 //! ```
 //!
 //! **Guarantees** no duplication: each message is delivered at most once. The layer preserves the reliable delivery and

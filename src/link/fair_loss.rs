@@ -14,7 +14,7 @@
 //! cluster.in_flight.clear(); // The message is lost, and is not retransmitted.
 //! cluster.request(0, Send { to: 1.into(), message: "coffee" });
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[1], [Deliver { from: 0.into(), message: "coffee" }]);
+//! assert_eq!(cluster.indications(1), [Deliver { from: 0.into(), message: "coffee" }]);
 //! ```
 //!
 //! **Guarantees** no creation. The other properties are those of the network: reliable delivery if it loses nothing, no

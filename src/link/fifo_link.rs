@@ -12,7 +12,7 @@
 //! cluster.request(0, Send { to: 1.into(), message: "second" });
 //! cluster.in_flight.pop_front(); // The first is lost, so the second waits for its retransmission.
 //! cluster.run_for(Duration::from_secs(1));
-//! assert!(cluster.told[1].iter().map(|delivery| delivery.message).eq(["first", "second"]));
+//! assert!(cluster.indications(1).iter().map(|delivery| delivery.message).eq(["first", "second"]));
 //! ```
 //!
 //! **Guarantees** those of [perfect links](super::perfect), and FIFO order: each incarnation of a receiver delivers

@@ -13,7 +13,7 @@
 //! assert_eq!(cluster.settle(), 3); // Three messages open the connection.
 //! cluster.in_flight.push_back(duplicate); // A late copy of the request opens no other.
 //! cluster.settle();
-//! assert!(matches!(cluster.told[1][..], [Opened::Accepted { .. }]));
+//! assert!(matches!(cluster.indications(1)[..], [Opened::Accepted { .. }]));
 //! ```
 //!
 //! **Guarantees.** A process accepts a connection only after the initiator has opened it, and accepts it at most once.

@@ -15,7 +15,7 @@
 //! cluster.settle();
 //! cluster.crash(0); // The message is in its cell, at process 2.
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[1], [Deliver { from: 0.into(), message: "tea" }]);
+//! assert_eq!(cluster.indications(1), [Deliver { from: 0.into(), message: "tea" }]);
 //! ```
 //!
 //! **Guarantees** reliable delivery, no duplication, no creation and FIFO order, as long as the cells respond. A

@@ -13,7 +13,7 @@
 //! cluster.request(0, Call { to: 1.into(), number: 1, command: 5 });
 //! cluster.settle_but(|from, _| from == 1); // The reply is lost. The retry does not deposit again.
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[0], [Answer::Returned { number: 1, output: 105 }]);
+//! assert_eq!(cluster.indications(0), [Answer::Returned { number: 1, output: 105 }]);
 //! ```
 //!
 //! **Guarantees** depend on the call semantics:

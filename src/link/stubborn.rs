@@ -11,7 +11,7 @@
 //! cluster.request(0, Send { to: 1.into(), message: "tea" });
 //! cluster.in_flight.clear(); // The first transmission is lost.
 //! cluster.run_for(Duration::from_secs(1));
-//! assert!(cluster.told[1].len() > 1);
+//! assert!(cluster.indications(1).len() > 1);
 //! ```
 //!
 //! **Guarantees** stubborn delivery: a message from a correct process to a correct process is delivered infinitely

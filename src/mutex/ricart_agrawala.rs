@@ -12,10 +12,10 @@
 //! cluster.request(1, Request::Enter);
 //! cluster.request(2, Request::Enter);
 //! cluster.settle();
-//! assert_eq!(cluster.told[2], []); // Process 1 holds the lock.
+//! assert_eq!(cluster.indications(2), []); // Process 1 holds the lock.
 //! cluster.request(1, Request::Leave);
 //! cluster.settle();
-//! assert!(matches!(cluster.told[2][..], [Indication::Entered { .. }]));
+//! assert!(matches!(cluster.indications(2)[..], [Indication::Entered { .. }]));
 //! ```
 //!
 //! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,

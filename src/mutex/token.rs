@@ -11,8 +11,8 @@
 //! cluster.request(2, Request::Enter);
 //! cluster.request(1, Request::Enter); // It asks later, but the token reaches it first.
 //! cluster.run_for(Duration::from_secs(1));
-//! assert!(matches!(cluster.told[1][..], [Indication::Entered { .. }]));
-//! assert_eq!(cluster.told[2], []);
+//! assert!(matches!(cluster.indications(1)[..], [Indication::Entered { .. }]));
+//! assert_eq!(cluster.indications(2), []);
 //! ```
 //!
 //! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,

@@ -12,7 +12,7 @@
 //! cluster.settle_but(|_, to| to == 1 || to == 2); // Two replicas miss the write.
 //! cluster.request(4, Request::Read { number: 2 });
 //! assert_eq!(cluster.settle(), 8); // Four queries and four replies, but no write-back.
-//! assert_eq!(cluster.told[4], [Indication::Value { number: 2, value: Some("tea") }]);
+//! assert_eq!(cluster.indications(4), [Indication::Value { number: 2, value: Some("tea") }]);
 //! ```
 //!
 //! **Guarantees** and **model**: as for atomic ABD. If an announcement is lost in the network or in a crash, a read may

@@ -10,7 +10,7 @@
 //! cluster.request(0, Request::Write { number: 1, value: 42 });
 //! cluster.request(1, Request::Read { number: 2 });
 //! assert_eq!(cluster.settle(), 16); // One round trip for each bit.
-//! assert_eq!(cluster.told[1], [Indication::Value { number: 2, value: Some(42) }]);
+//! assert_eq!(cluster.indications(1), [Indication::Value { number: 2, value: Some(42) }]);
 //! ```
 //!
 //! **Guarantees** a safe register with one writer: a read that overlaps no write returns the last value written.

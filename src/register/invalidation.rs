@@ -12,7 +12,7 @@
 //! cluster.request(1, Request::Read { number: 2 });
 //! cluster.settle();
 //! cluster.request(1, Request::Read { number: 3 }); // The cache answers, without a message.
-//! assert_eq!(cluster.told[1][1], Indication::Value { number: 3, value: Some("tea") });
+//! assert_eq!(cluster.indications(1)[1], Indication::Value { number: 3, value: Some("tea") });
 //! ```
 //!
 //! **Guarantees** an atomic register that every process may write. Operations complete as long as no process crashes.

@@ -12,7 +12,7 @@
 //! for reader in [1, 2] {
 //!     cluster.request(reader, Request::Read { number: 2 });
 //!     cluster.settle();
-//!     assert_eq!(cluster.told[reader], [Indication::Value { number: 2, value: Some("tea") }]);
+//!     assert_eq!(cluster.indications(reader), [Indication::Value { number: 2, value: Some("tea") }]);
 //! }
 //! ```
 //!

@@ -13,7 +13,7 @@
 //! }
 //! cluster.request(2, Request::Read { number: 2 });
 //! cluster.settle();
-//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some("coffee") }]);
+//! assert_eq!(cluster.indications(2), [Indication::Value { number: 2, value: Some("coffee") }]);
 //! ```
 //!
 //! Every operation reads the cells of all writers. A read returns the latest version; a write stores a newer version in

@@ -14,7 +14,7 @@
 //! cluster.settle();
 //! cluster.request(1, Request::Read { number: 2 });
 //! cluster.settle();
-//! assert_eq!(cluster.told[1], [Indication::Value { number: 2, value: Some("tea") }]);
+//! assert_eq!(cluster.indications(1), [Indication::Value { number: 2, value: Some("tea") }]);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

@@ -11,7 +11,7 @@
 //! cluster.request(0, Request::Write { number: 1, value: "tea" });
 //! cluster.request(2, Request::Read { number: 2 }); // It waits for the writer's locks.
 //! cluster.settle();
-//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some("tea") }]);
+//! assert_eq!(cluster.indications(2), [Indication::Value { number: 2, value: Some("tea") }]);
 //! ```
 //!
 //! **Guarantees** an atomic register that every process may write. Operations complete as long as no process crashes:

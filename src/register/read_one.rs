@@ -14,7 +14,7 @@
 //! cluster.request(0, Request::Write { number: 1, value: "tea" });
 //! cluster.settle();
 //! cluster.request(2, Request::Read { number: 2 }); // The read needs no message.
-//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some("tea") }]);
+//! assert_eq!(cluster.indications(2), [Indication::Value { number: 2, value: Some("tea") }]);
 //! ```
 //!
 //! **Guarantees** a single-writer regular register whose operations complete regardless of how many processes crash.

@@ -14,7 +14,7 @@
 //! cluster.request(0, Request::Apply { number: 1, command });
 //! cluster.settle();
 //! cluster.request(2, Request::Read { number: 2, query: Command::Get { key: "x".into() } }); // Local at the tail.
-//! assert!(matches!(cluster.told[2].last(), Some(Indication::Answered(2, Output::Holds(Some(_))))));
+//! assert!(matches!(cluster.indications(2).last(), Some(Indication::Answered(2, Output::Holds(Some(_))))));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

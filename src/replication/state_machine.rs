@@ -16,7 +16,7 @@
 //! cluster.request(1, Broadcast('a'));
 //! cluster.request(2, Broadcast('b'));
 //! cluster.settle();
-//! assert!(cluster.told.iter().all(|outputs| outputs[1].payload == "ab"));
+//! assert!((0..3).all(|id| cluster.indications(id)[1].payload == "ab"));
 //! ```
 //!
 //! **Guarantees** that each delivered command is applied exactly once, in delivery order. Over total order broadcast,

@@ -11,7 +11,7 @@
 //! cluster.request(0, Handle { number: 1, job: "tea" });
 //! cluster.request(0, Handle { number: 2, job: "coffee" });
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[0], [Indication::Confirmed(1), Indication::Refused(2), Indication::Processed(1, 3)]);
+//! assert_eq!(cluster.indications(0), [Indication::Confirmed(1), Indication::Refused(2), Indication::Processed(1, 3)]);
 //! ```
 //!
 //! **Guarantees** that each job is confirmed or refused at once, and that a confirmed job is processed exactly once

@@ -14,7 +14,8 @@
 //! cluster.settle();
 //! cluster.request(2, Request::Read { number: 2 });
 //! cluster.settle();
-//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some(vec![Some("tea"), Some("coffee")]) }]);
+//! let value = Some(vec![Some("tea"), Some("coffee")]);
+//! assert_eq!(cluster.indications(2), [Indication::Value { number: 2, value }]);
 //! ```
 //!
 //! A scan repeatedly reads all cells (a *collect*) until two successive collects are equal. To keep updates from

@@ -16,7 +16,7 @@
 //! assert_eq!(cluster.settle(), 0); // Its further accesses are local.
 //! cluster.request(2, Keyed::new("y", Request::Read { number: 3 }));
 //! cluster.settle();
-//! assert_eq!(cluster.told[2][0].what, Indication::Value { number: 3, value: Some(8) });
+//! assert_eq!(cluster.indications(2)[0].what, Indication::Value { number: 3, value: Some(8) });
 //! ```
 //!
 //! **Guarantees** that the variables of the page are atomic registers. Accesses complete as long as no process crashes;

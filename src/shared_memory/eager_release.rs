@@ -12,7 +12,7 @@
 //!     cluster.request(id, Request { number, operation });
 //!     cluster.settle();
 //! }
-//! assert_eq!(cluster.told[1][0].result, Ok(Some("tea"))); // The release has sent the write.
+//! assert_eq!(cluster.indications(1)[0].result, Ok(Some("tea"))); // The release has sent the write.
 //! ```
 //!
 //! **Guarantees** the [properties of release consistency](super::release), so programs without data races are

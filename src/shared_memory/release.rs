@@ -24,7 +24,7 @@
 //! let mut run = |process, operation| {
 //!     cluster.request(process, Request { number: 0, operation });
 //!     cluster.settle();
-//!     cluster.told[process].pop().unwrap().result
+//!     cluster.pop_indication(process).unwrap().result
 //! };
 //! for operation in [Acquire(0), Write(40, 'a'), Release(0)] {
 //!     run(0, operation)?;

@@ -11,7 +11,7 @@
 //! cluster.request(1, ());
 //! cluster.request(2, ());
 //! cluster.settle();
-//! assert_eq!(cluster.told[1..], [[false], [true]]); // Only one process finds the flag clear.
+//! assert_eq!([cluster.indications(1), cluster.indications(2)], [[false], [true]]); // Only one finds the flag clear.
 //! ```
 //!
 //! **Guarantees** that the object is linearizable: a request takes effect when the owner receives it. Requests get a

@@ -13,7 +13,8 @@
 //! cluster.request(1, Request::Actor(Broadcast("tea")));
 //! cluster.request(0, Request::Record); // The snapshot includes the message that is in flight.
 //! cluster.settle();
-//! assert!(matches!(cluster.told[0].last(), Some(Indication::Recorded { under_way, .. }) if under_way.len() == 1));
+//! let Some(Indication::Recorded { under_way, .. }) = cluster.indications(0).last() else { panic!("no snapshot") };
+//! assert_eq!(under_way.len(), 1);
 //! ```
 //!
 //! **Guarantees** consistency and completeness. Snapshots are transparent to the wrapped actor, whose behavior does not

@@ -14,9 +14,9 @@
 //! cluster.request(0, time(10));
 //! cluster.request(0, Either::First(Submit { number: 1, transaction: Transaction::default().write("x", Some(7)) }));
 //! let committed = Either::First(Ended { number: 1, outcome: Ok([].into()) });
-//! assert!(!cluster.told[0].contains(&committed)); // The timestamp may still be in the future.
+//! assert!(!cluster.indications(0).contains(&committed)); // The timestamp may still be in the future.
 //! cluster.request(0, time(13));
-//! assert!(cluster.told[0].contains(&committed));
+//! assert!(cluster.indications(0).contains(&committed));
 //! ```
 //!
 //! **Guarantees** strict serializability; and that a transaction that starts after a writing transaction has ended gets

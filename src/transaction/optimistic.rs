@@ -17,7 +17,7 @@
 //!     cluster.request(id, Submit { number: 1, transaction });
 //! }
 //! cluster.settle();
-//! assert_eq!(cluster.told[1][0].outcome, Err(Abort::Conflict)); // It aborts instead of waiting.
+//! assert_eq!(cluster.indications(1)[0].outcome, Err(Abort::Conflict)); // It aborts instead of waiting.
 //! ```
 //!
 //! **Guarantees** strict serializability in every execution. Two conflicting transactions can abort one another.

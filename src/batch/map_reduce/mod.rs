@@ -16,12 +16,13 @@
 //! let job = Job { program: "sum", splits: [3, 4].into(), partitions: 1 };
 //! cluster.request(0, Either::First(coordinator::Request::Submit(job)));
 //! cluster.settle();
-//! while let Some(Either::Second(worker::Indication::Run(assignment))) = cluster.told[1].pop() {
+//! while let Some(Either::Second(worker::Indication::Run(assignment))) = cluster.pop_indication(1) {
 //!     let outcome = Outcome::Done(assignment.inputs.iter().sum::<u32>());
 //!     cluster.request(1, Either::Second(worker::Finish { attempt: assignment.attempt, outcome }));
 //!     cluster.settle();
 //! }
-//! assert!(cluster.told[0].contains(&Either::First(coordinator::Indication::Commit { partition: 0, output: 7 })));
+//! let commit = coordinator::Indication::Commit { partition: 0, output: 7 };
+//! assert!(cluster.indications(0).contains(&Either::First(commit)));
 //! ```
 //!
 //! **Guarantees**, if map and reduce are deterministic: the output equals that of a sequential run, although a task may

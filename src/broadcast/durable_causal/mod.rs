@@ -16,7 +16,7 @@
 //! cluster.settle();
 //! cluster.restart(1); // It fetches the update that it has missed.
 //! cluster.run_for(Duration::from_secs(1));
-//! assert!(cluster.told[1].contains(&Indication::Deliver(vec![Deliver { sender: 0.into(), payload: "tea" }])));
+//! assert!(cluster.indications(1).contains(&Indication::Deliver(vec![Deliver { sender: 0.into(), payload: "tea" }])));
 //! ```
 //!
 //! **Guarantees** causal order, no creation, and no duplication within an incarnation. A process redelivers its updates

@@ -10,7 +10,7 @@
 //! let mut cluster = Cluster::new(vec![Viewstamped::new(3); 3]);
 //! cluster.request(1, Broadcast("tea"));
 //! cluster.settle();
-//! assert_eq!(cluster.told[0], [Deliver { sender: 1.into(), payload: "tea" }]);
+//! assert_eq!(cluster.indications(0), [Deliver { sender: 1.into(), payload: "tea" }]);
 //! ```
 //!
 //! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up and has

@@ -12,7 +12,7 @@
 //! cluster.request(1, Broadcast("tea"));
 //! cluster.timeout(0, Timer::Election);
 //! cluster.settle();
-//! assert_eq!(cluster.told[2], [Deliver { sender: 1.into(), payload: "tea" }]);
+//! assert_eq!(cluster.indications(2), [Deliver { sender: 1.into(), payload: "tea" }]);
 //! ```
 //!
 //! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up, it

@@ -17,7 +17,7 @@
 //! (0..2).for_each(|id| cluster.request(id, Request::Vote { transaction, vote: Vote::Yes }));
 //! cluster.crash(0); // The coordinator crashes, and process 2 never votes.
 //! cluster.run_for(Duration::from_secs(60));
-//! assert!(cluster.told[1].contains(&Indication::Decided { transaction, decision: Decision::Abort }));
+//! assert!(cluster.indications(1).contains(&Indication::Decided { transaction, decision: Decision::Abort }));
 //! ```
 //!
 //! **Guarantees** atomicity, validity and stability in every execution; a timeout that is too short may abort a

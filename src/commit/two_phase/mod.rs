@@ -13,11 +13,11 @@
 //! cluster.request(0, Request::Commit { number: 1, participants: ProcessSet::all(3) });
 //! cluster.settle();
 //! for id in 0..3 {
-//!     assert_eq!(cluster.told[id], [Indication::Prepare { transaction }]); // Nothing commits before the last vote.
+//!     assert_eq!(cluster.indications(id), [Indication::Prepare { transaction }]); // No decision precedes the votes.
 //!     cluster.request(id, Request::Vote { transaction, vote: Vote::Yes });
 //!     cluster.settle();
 //! }
-//! assert_eq!(cluster.told[2][1], Indication::Decided { transaction, decision: Decision::Commit });
+//! assert_eq!(cluster.indications(2)[1], Indication::Decided { transaction, decision: Decision::Commit });
 //! ```
 //!
 //! **Guarantees** atomicity, validity and stability in every execution; non-triviality; and that every process decides

@@ -18,7 +18,7 @@
 //! let command = Command::Put { key: "x".into(), value: "tea".into(), condition: Condition::Always };
 //! cluster.request(0, Request::Propose { number: 1, command });
 //! cluster.settle();
-//! assert!(matches!(cluster.told[0][..], [Indication::Applied { output: Output::Done { .. }, .. }]));
+//! assert!(matches!(cluster.indications(0)[..], [Indication::Applied { output: Output::Done { .. }, .. }]));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

@@ -13,7 +13,7 @@
 //! cluster.crash(0);
 //! cluster.request(2, Propose("coffee"));
 //! cluster.settle();
-//! assert_eq!(cluster.told[2], [Decide("tea")]);
+//! assert_eq!(cluster.indications(2), [Decide("tea")]);
 //! ```
 //!
 //! **Guarantees** agreement, validity and integrity in every execution. It terminates once a single process starts

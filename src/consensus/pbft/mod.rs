@@ -17,7 +17,7 @@
 //! let command = Command::Put { key: "x".into(), value: "tea".into(), condition: Condition::Always };
 //! cluster.request(1, Request::Propose { number: 1, command });
 //! cluster.run_for(Duration::from_secs(10));
-//! assert!(matches!(cluster.told[1][..], [Indication::Applied { output: Output::Done { .. }, .. }]));
+//! assert!(matches!(cluster.indications(1)[..], [Indication::Applied { output: Output::Done { .. }, .. }]));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

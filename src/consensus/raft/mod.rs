@@ -21,7 +21,7 @@
 //! cluster.crash(0); // The write survives its leader.
 //! cluster.request(1, Request::Read { number: 2, query: Command::Get { key: "x".into() } });
 //! cluster.run_for(Duration::from_secs(1));
-//! assert!(matches!(cluster.told[1][..], [Indication::Answered { output: Output::Holds(Some(_)), .. }]));
+//! assert!(matches!(cluster.indications(1)[..], [Indication::Answered { output: Output::Holds(Some(_)), .. }]));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

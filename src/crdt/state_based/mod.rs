@@ -13,7 +13,7 @@
 //! cluster.request(1, Request::Edit { number: 1, edit: -7 });
 //! cluster.run_for(Duration::from_secs(1));
 //! cluster.request(0, Request::Read { number: 2 });
-//! assert!(matches!(cluster.told[0].last(), Some(Indication::Value(2, counter)) if counter.get() == -2));
+//! assert!(matches!(cluster.indications(0).last(), Some(Indication::Value(2, counter)) if counter.get() == -2));
 //! ```
 //!
 //! **Guarantees** those of the type. An acknowledged edit survives crashes, and reaches every process that is reachable

@@ -13,7 +13,7 @@
 //! cluster.request(0, Send { to: 1.into(), message: "tea" });
 //! cluster.in_flight.clear(); // The first transmission is lost.
 //! cluster.run_for(Duration::from_secs(1));
-//! assert_eq!(cluster.told[1], [Deliver { from: 0.into(), message: "tea" }]);
+//! assert_eq!(cluster.indications(1), [Deliver { from: 0.into(), message: "tea" }]);
 //! ```
 //!
 //! **Guarantees** reliable delivery: a message from a correct process to a correct process is eventually delivered. No

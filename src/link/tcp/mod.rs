@@ -11,11 +11,11 @@
 //! let mut cluster = Cluster::new(vec![Tcp::new(); 2]);
 //! cluster.request(0, Request::Connect(1.into()));
 //! cluster.settle();
-//! let Indication::Opened(socket) = cluster.told[0][0] else { panic!("not connected") };
+//! let Indication::Opened(socket) = cluster.indications(0)[0] else { panic!("not connected") };
 //! cluster.request(0, Request::Send(socket, "tea"));
 //! cluster.request(0, Request::Close(socket));
 //! cluster.settle();
-//! assert!(matches!(cluster.told[1][1..], [Indication::Received(_, "tea"), Indication::PeerClosed(_)]));
+//! assert!(matches!(cluster.indications(1)[1..], [Indication::Received(_, "tea"), Indication::PeerClosed(_)]));
 //! ```
 //!
 //! **Guarantees.** Each end receives a prefix of the messages that the other has sent, in order and once. It learns

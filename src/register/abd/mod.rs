@@ -12,7 +12,7 @@
 //! cluster.crash(0);
 //! cluster.request(2, Request::Read { number: 2 });
 //! cluster.settle();
-//! assert_eq!(cluster.told[2], [Indication::Value { number: 2, value: Some("tea") }]);
+//! assert_eq!(cluster.indications(2), [Indication::Value { number: 2, value: Some("tea") }]);
 //! ```
 //!
 //! **Guarantees** that reads and writes are always atomic ([`Abd::one_writer`], [`Abd::many_writers`]) or regular

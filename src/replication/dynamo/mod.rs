@@ -11,7 +11,7 @@
 //! cluster.settle();
 //! cluster.request(2, Request::Get { number: 2, key: "cart" });
 //! cluster.settle();
-//! assert!(matches!(&cluster.told[2][0], Indication::Values(2, values, _) if values == &["milk", "tea"]));
+//! assert!(matches!(&cluster.indications(2)[0], Indication::Values(2, values, _) if values == &["milk", "tea"]));
 //! # Ok::<(), synod::replication::dynamo::ConfigError>(())
 //! ```
 //!

@@ -20,7 +20,7 @@
 //!     cluster.request(1, Either::Second(Request::Start(number, create)));
 //!     cluster.settle();
 //! }
-//! assert_eq!(cluster.told[1][1], Either::Second(Indication::Ended(2, Err(Error::Exists))));
+//! assert_eq!(cluster.indications(1)[1], Either::Second(Indication::Ended(2, Err(Error::Exists))));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

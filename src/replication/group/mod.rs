@@ -16,7 +16,7 @@
 //! cluster.crash(0);
 //! cluster.request(3, Request::Enter);
 //! cluster.run_for(Duration::from_secs(2));
-//! assert!(matches!(cluster.told[3][0].inner(), Some(Indication::Entered { .. })));
+//! assert!(matches!(cluster.indications(3)[0].inner(), Some(Indication::Entered { .. })));
 //! ```
 //!
 //! **Guarantees** that a group behaves as the actor does in one process that never crashes, on fair-loss links:

@@ -18,7 +18,7 @@
 //! cluster.crash(0);
 //! cluster.request(1, Request::View(View::new(1, [1]))); // The backup takes over.
 //! cluster.request(1, Request::Read { number: 2, query: Command::Get { key: "x".into() } });
-//! assert!(matches!(cluster.told[1].last(), Some(Indication::Answered(2, Output::Holds(Some(_))))));
+//! assert!(matches!(cluster.indications(1).last(), Some(Indication::Answered(2, Output::Holds(Some(_))))));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

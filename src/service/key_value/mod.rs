@@ -74,11 +74,11 @@ pub type Indication = Keyed<Key, crate::register::Indication<Entry>>;
 /// // A cluster of one, driven by hand.
 /// let process = replica(Majority::new(1));
 /// let (state, _) = start(&process, Id::from(0), 1, &None)?;
-/// let mut desk = RequestQueue::new(Id::from(0), 1);
-/// let (_, request) = desk.submit("milk".into(), Operation::Write(Some(Bytes::from("2 pints"))), "Ann");
+/// let mut queue = RequestQueue::new(Id::from(0), 1);
+/// let (_, request) = queue.submit("milk".into(), Operation::Write(Some(Bytes::from("2 pints"))), "Ann");
 /// let input = Input::Request(request.expect("no other request is queued"));
 /// let (_, effects) = react(&process, Id::from(0), 1, &state, input)?;
-/// let (answers, _) = desk.take(effects.indications.into_iter().next().expect("a majority of one is up"));
+/// let (answers, _) = queue.take(effects.indications.into_iter().next().expect("a majority of one is up"));
 /// assert_eq!(answers[0].caller, "Ann");
 /// assert!(matches!(answers[0].outcome, Outcome::Written(_)));
 /// # Ok(())

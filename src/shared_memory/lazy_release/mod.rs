@@ -14,8 +14,8 @@
 //!     cluster.request(id, Request { number, operation });
 //!     cluster.settle();
 //! }
-//! assert_eq!(cluster.told[1][0].result, Ok(None)); // The release has sent nothing.
-//! assert_eq!(cluster.told[1][2].result, Ok(Some("tea"))); // The acquire has fetched the write.
+//! assert_eq!(cluster.indications(1)[0].result, Ok(None)); // The release has sent nothing.
+//! assert_eq!(cluster.indications(1)[2].result, Ok(Some("tea"))); // The acquire has fetched the write.
 //! ```
 //!
 //! **Guarantees** the [properties of release consistency](super::release), so programs without data races are

@@ -12,7 +12,7 @@
 //!         (0..3).for_each(|id| cluster.request(id, Request::Time(now)));
 //!         cluster.settle();
 //!     }
-//!     assert!(matches!(cluster.told[holder][0], Indication::Held(grant) if grant.token == token));
+//!     assert!(matches!(cluster.indications(holder)[0], Indication::Held(grant) if grant.token == token));
 //!     cluster.crash(holder); // Its lease expires, and the next holder gets a larger fencing token.
 //! }
 //! ```

@@ -12,12 +12,12 @@
 //! let mut cluster = Cluster::new(vec![Role::First(Client::new([1.into()])), Role::Second(Server)]);
 //! cluster.request(0, First(Request::Read(Duration::from_secs(100)))); // The local clock is a minute behind.
 //! cluster.settle();
-//! let Some(Second(query)) = cluster.told[1].pop() else { panic!("no query") };
+//! let Some(Second(query)) = cluster.pop_indication(1) else { panic!("no query") };
 //! cluster.request(1, Second((query, ServerTime::new(Duration::from_millis(160_010), 1))));
 //! cluster.settle();
-//! let Some(First(Indication::Arrived(response))) = cluster.told[0].pop() else { panic!("no response") };
+//! let Some(First(Indication::Arrived(response))) = cluster.pop_indication(0) else { panic!("no response") };
 //! cluster.request(0, First(Request::Timestamp(response, Duration::from_millis(100_020))));
-//! let Some(First(Indication::Time(Ok(time)))) = cluster.told[0].pop() else { panic!("not synchronized") };
+//! let Some(First(Indication::Time(Ok(time)))) = cluster.pop_indication(0) else { panic!("not synchronized") };
 //! assert!(time.reading.contains(Duration::from_millis(160_020)));
 //! ```
 //!

@@ -19,7 +19,7 @@
 //!     cluster.run_for(Duration::from_secs(1));
 //! }
 //! cluster.request(2, Either::Second(Request::Time(time(5000)))); // Commit wait ends once the timestamp has passed.
-//! assert!(matches!(cluster.told[2].last(), Some(Either::Second(Indication::Committed(1, _)))));
+//! assert!(matches!(cluster.indications(2).last(), Some(Either::Second(Indication::Committed(1, _)))));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!

@@ -15,7 +15,7 @@
 //! cluster.request(0, Submit { number: 1, transaction: write });
 //! cluster.request(1, Submit { number: 1, transaction: Transaction::default().read(0).read(1) });
 //! cluster.settle(); // The reader waits for the writer's locks, and sees both writes.
-//! assert_eq!(cluster.told[1][0].outcome, Ok([(0, Some("tea")), (1, Some("milk"))].into()));
+//! assert_eq!(cluster.indications(1)[0].outcome, Ok([(0, Some("tea")), (1, Some("milk"))].into()));
 //! ```
 //!
 //! **Guarantees** strict serializability in every execution; no deadlock; and that conflicting transactions get a

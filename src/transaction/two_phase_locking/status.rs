@@ -54,7 +54,7 @@ impl<K: Data, V: Data, C: Control> Sharded<K, V, C> {
     /// cluster.settle();
     /// cluster.restart(0);
     /// cluster.request(0, Request::Status { number: 7 });
-    /// assert_eq!(cluster.told[0].pop(), Some(Indication::Status { number: 7, status: Status::Committed }));
+    /// assert_eq!(cluster.pop_indication(0), Some(Indication::Status { number: 7, status: Status::Committed }));
     /// ```
     pub fn with_status<L>(self, links: L, commit: TwoPhase, retention: usize) -> WithStatus<K, V, C, L>
     where

@@ -1,7 +1,7 @@
 //! An in-memory test cluster, driven manually: the test makes each request and decides which messages are delivered.
 //!
 //! Use it to try an algorithm, or for a single run that is too long for model checking. [`Cluster::settle`] delivers
-//! messages, [`Cluster::run_for`] also lets time pass, and [`Cluster::told`] has each process's indications.
+//! messages, [`Cluster::run_for`] also lets time pass, and [`Cluster::indications`] returns a process's outputs.
 //!
 //! ```
 //! use synod::broadcast::{Broadcast, eager::Eager};
@@ -10,7 +10,7 @@
 //! let mut cluster = Cluster::new(vec![Eager::new(3); 3]);
 //! cluster.request(0, Broadcast("tea"));
 //! cluster.settle_but(|from, to| (from, to) == (0, 2)); // this link loses everything
-//! assert_eq!(cluster.told[2][0].payload, "tea");
+//! assert_eq!(cluster.indications(2)[0].payload, "tea");
 //! ```
 
 #![doc(alias("test cluster"))]
@@ -95,7 +95,7 @@ pub struct Cluster<A: Module> {
     pub processes: Vec<Process<A>>,
     /// The messages in flight, the oldest first: sender, receiver and content.
     pub in_flight: VecDeque<(usize, usize, A::Wire)>,
-    /// The indications of each process.
+    /// The [indications](Self::indications) of each process.
     pub told: Vec<Vec<A::Indication>>,
 }
 
@@ -114,6 +114,16 @@ impl<A: Module> Cluster<A> {
     /// Lets a process handle a request.
     pub fn request(&mut self, id: usize, request: A::Request) {
         self.act(id, |process| process.request(request));
+    }
+
+    /// Returns what a process has reported to its application, the oldest indication first.
+    pub fn indications(&self, id: usize) -> &[A::Indication] {
+        &self.told[id]
+    }
+
+    /// Removes the latest indication of a process, and returns it.
+    pub fn pop_indication(&mut self, id: usize) -> Option<A::Indication> {
+        self.told[id].pop()
     }
 
     /// Fires a timer of a process, whether or not it is set.
@@ -174,10 +184,10 @@ impl<A: Module> Cluster<A> {
     /// cluster.request(0, Send { to: 1.into(), message: "every second" });
     /// cluster.request(1, Send { to: 0.into(), message: "every 1.5 seconds" });
     /// cluster.run_for(3 * second);
-    /// assert_eq!([cluster.told[1].len(), cluster.told[0].len()], [4, 3]);
+    /// assert_eq!([cluster.indications(1).len(), cluster.indications(0).len()], [4, 3]);
     /// cluster.crash(0); // It neither sends nor receives.
     /// cluster.run_for(3 * second);
-    /// assert_eq!([cluster.told[1].len(), cluster.told[0].len()], [4, 3]);
+    /// assert_eq!([cluster.indications(1).len(), cluster.indications(0).len()], [4, 3]);
     /// ```
     pub fn run_for(&mut self, mut duration: Duration) {
         loop {
