@@ -33,13 +33,14 @@ pub fn locate(path: impl AsRef<Path>) -> PathBuf {
     candidates.find(|candidate| candidate.exists()).unwrap_or_else(|| start.join(&path))
 }
 
-#[cfg(feature = "checkout")]
+// The unit tests also read the checkout's specifications, and `locate` would find the package `crates/tla` instead.
+#[cfg(any(test, feature = "checkout"))]
 fn default_directory() -> PathBuf {
     let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
     checkout.expect("the package is in crates/").join("tla")
 }
 
-#[cfg(not(feature = "checkout"))]
+#[cfg(not(any(test, feature = "checkout")))]
 fn default_directory() -> PathBuf {
     locate("tla")
 }
