@@ -53,7 +53,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [workspace, models, stateright, systems, soaks, coverage, nodes, scenarios, storage, specs, proofs,
-               packages, tool, site, minimum-rust, platforms, fuzz, mutants paxos, load paxos]
+               packages, alone, tool, site, minimum-rust, platforms, fuzz, mutants paxos, load paxos]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
