@@ -7,6 +7,7 @@ mod late;
 mod normal;
 mod pointers;
 mod refused;
+mod sampled;
 
 use stateright::Model;
 use stateright::actor::Id;

@@ -56,8 +56,8 @@ pub(in crate::check) struct Ground<'g, 's> {
 pub(super) struct Guard {
     conditions: Conditions,
     random: Random,
-    /// All permutations, where there are few; computed when they are first needed.
-    all: Vec<Permutation>,
+    /// All permutations where there are few, and otherwise the rotations; computed when they are first needed.
+    fixed: Vec<Permutation>,
     /// The number of states that were compared with their images, up to [`COMPARED_FIRST`].
     compared: u32,
     /// For each process and for the history: the values that those states contained, by number.
@@ -71,7 +71,7 @@ impl Guard {
         Guard {
             conditions: source.conditions(),
             random: Random::new(0),
-            all: Vec::new(),
+            fixed: Vec::new(),
             compared: 0,
             met: vec![Vec::new(); source.rules().processes + 1],
             futures: Map::default(),
@@ -81,8 +81,10 @@ impl Guard {
     /// Compares a state with its images under permutations of interchangeable processes, and refuses the system when
     /// they differ.
     ///
-    /// With few permutations, the conditions are evaluated on every image of every state. Whole successors are compared
-    /// on a sample only, for the settings of faults: [`equivariance`](super::equivariance) covers every handler.
+    /// With few permutations, the conditions are evaluated on every image of every state. Otherwise they are evaluated
+    /// on a sample of the states, under one random permutation and under the rotations, which expose a condition that
+    /// names one process. Whole successors are compared on a sample only, for the settings of faults:
+    /// [`equivariance`](super::equivariance) covers every handler.
     pub fn images(&mut self, classes: &mut Classes<'_>, ground: &mut Ground<'_, '_>, state: &Numbers, quiescent: bool) {
         let (few, is_sampled) = (classes.members.permutations() <= PERMUTATIONS_MAX, self.is_due(state));
         if !few && !is_sampled {
@@ -90,10 +92,10 @@ impl Guard {
         }
         let verdicts = self.verdicts(ground, state, quiescent);
         let drawn = classes.members.draw(&mut self.random);
-        if few && self.all.is_empty() {
-            self.all = classes.members.all();
+        if self.fixed.is_empty() {
+            self.fixed = if few { classes.members.all() } else { classes.members.rotations() };
         }
-        for to in if few { &self.all[..] } else { std::slice::from_ref(&drawn) } {
+        for to in self.fixed.iter().chain((!few).then_some(&drawn)) {
             let image = classes.image(ground.cells, state, to);
             if image != *state
                 && let Some(difference) = self.judged_differently(ground, &verdicts, &image, quiescent)

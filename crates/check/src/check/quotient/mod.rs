@@ -7,6 +7,8 @@
 //!
 //! States that differ only in dead messages are a class too. `check::dead` drops those messages, `audit` validates
 //! the declaration, and `unsound` explains why it is false.
+//!
+//! `replay` confirms each reported run on the states themselves.
 
 mod audit;
 mod classes;
@@ -16,11 +18,12 @@ mod images;
 mod normal;
 mod parts;
 mod permutation;
+mod replay;
 mod unsound;
 mod values;
 
 pub(super) use guard::Ground;
-pub(super) use unsound::confirm;
+pub(super) use replay::confirm;
 
 use super::interned::Interned;
 use super::source::{Numbers, Reduction, Source};

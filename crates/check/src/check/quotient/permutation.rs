@@ -74,7 +74,17 @@ impl Members {
         all
     }
 
-    /// Draws one of these permutations, other than the identity.
+    /// Returns rotations of the groups that together move every member to every other place in its group.
+    pub fn rotations(&self) -> Vec<Permutation> {
+        let rotation = |shift: usize| {
+            let mut rotation = Permutation::identity(self.count());
+            self.ranges().for_each(|group| rotation.to[group.clone()].rotate_left(shift % group.len()));
+            rotation
+        };
+        (1..self.ranges().map(|group| group.len()).max().unwrap_or(0)).map(rotation).collect()
+    }
+
+    /// Draws a permutation that leaves every member in its group, other than the identity.
     pub fn draw(&self, random: &mut Random) -> Permutation {
         loop {
             let mut drawn = Permutation::identity(self.count());
@@ -178,6 +188,13 @@ mod tests {
             }
             assert_eq!(now, permutation.to);
         }
+    }
+
+    #[test]
+    fn rotations_move_every_member_to_every_other_place_in_its_group() {
+        let rotations = Members::new(6, &[vec![0, 1, 2, 3], vec![4, 5]]).rotations();
+        let images: Vec<_> = rotations.into_iter().map(|rotation| rotation.to).collect();
+        assert_eq!(images, [[1, 2, 3, 0, 5, 4], [2, 3, 0, 1, 4, 5], [3, 0, 1, 2, 5, 4]]);
     }
 
     #[test]

@@ -12,7 +12,7 @@ use crate::check::ledger::Breach;
 use crate::check::refused::{refuse, refuse_after};
 use crate::check::source::{Drops, Item, NumberedStep, Numbers, Part, Reduction, Source};
 use crate::sort::sort_by;
-use crate::system::{Cells, DeadMessages, Kind, Standing, Step};
+use crate::system::{Cells, Standing, Step};
 use std::collections::VecDeque;
 
 /// The second search runs on one thread and stores whole states, so it gives up after this many.
@@ -61,23 +61,6 @@ pub(super) fn explain(source: &dyn Source, breach: Breach) -> ! {
         ),
     };
     refuse_after(format!("`dead_messages` is unsound: {dead}, but {what}"), &format!("{last}:"), source.trace(&run));
-}
-
-/// Refuses the system if the run that decides a property does so only because dead messages were hidden from it.
-pub(in crate::check) fn confirm(source: &dyn Source, property: usize, run: &[NumberedStep]) {
-    let (rules, conditions) = (source.rules(), source.conditions());
-    let (Some(DeadMessages { is_hidden: true, .. }), Some(kind)) = (&rules.dead, conditions.properties.get(property))
-    else {
-        return;
-    };
-    let mut cells = Interned::new(source);
-    let mut state = rules.initial(&mut cells);
-    run.iter().for_each(|step| rules.perform(&mut cells, &mut state, step));
-    if source.holds(property, &state) != Ok(*kind == Kind::Sometimes) {
-        let name = conditions.name(property);
-        let why = format!("{name} gives a different result without the dead messages: remove .dead_messages");
-        refuse_after(why, "after this run:", source.trace(run));
-    }
 }
 
 /// A breadth-first search through states themselves, of which it visits one per class.
