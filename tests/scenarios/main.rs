@@ -37,6 +37,15 @@ async fn fixed_seeds_pass() {
     }
 }
 
+/// The plan of this seed gives all three founders the wrong engine before any of them is admitted.
+#[tokio::test(start_paused = true)]
+async fn the_operator_does_not_found_a_cluster_with_the_wrong_engine() {
+    let seed = 1_799_061_930_957;
+    let report = scenario(seed).run(seed).await;
+    assert_eq!(report.failure(), None, "{report}");
+    assert!(report.to_string().contains("mistake Engine"), "{report}");
+}
+
 #[tokio::test(start_paused = true)]
 async fn one_seed_gives_one_run() {
     assert_eq!(check(0..6).await, check(0..6).await);

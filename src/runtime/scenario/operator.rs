@@ -292,7 +292,9 @@ impl<S: Service> Target<S> {
         let is_new = !cluster.member(id, |member| member.has_served && !member.is_damaged);
         // A node that is admitted without its peers would permanently found a cluster with those options.
         let is_alone = cluster.service.founders() == 1 && id == 0 || S::ADDRESSES.is_some();
-        if is_new && is_alone && !matches!(mistake, Mistake::Address(..)) {
+        // So would founders that all have the wrong engine. The first one keeps the right engine to prevent that.
+        let is_witness = id == 0 && mistake == Mistake::Engine;
+        if is_new && (is_alone || is_witness) && !matches!(mistake, Mistake::Address(..)) {
             return;
         }
         restart_with(Some(mistake.clone()));
