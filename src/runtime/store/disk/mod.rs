@@ -14,7 +14,7 @@
 //!
 //! **Integrity.** Every entry and every database page has a checksum. Storage that was modified externally is rejected
 //! and left unchanged, byte for byte: it is first opened with all writes kept in memory, and verified in full. Opening,
-//! which happens once per node start, therefore reads the database about five times. It reads the other files, which
+//! which happens once per node start, therefore reads the database several times. It reads the other files, which
 //! hold most of a large value, once.
 //!
 //! redb rolls back an incomplete commit as if a crash had interrupted it, and the end of the log may be truncated too.
@@ -48,8 +48,8 @@
 //! **Cost.** A save appends its entry to the log and waits for one `fsync`. Many entries at once are checkpointed into
 //! the database, usually [between saves](Store::catch_up), with redb's one-phase commit. (Its two-phase commit needs
 //! two `fsync`s, and only protects against an attacker who chooses the values, crashes the machine and controls the
-//! order of its writes.) An entry that is too large for the log goes directly to the database. Opening and closing take
-//! a few more `fsync`s.
+//! order of its writes.) An entry that is too large for the log goes directly to the database. A commit that doubles
+//! the database's file takes one more `fsync`, and opening and closing take a few.
 
 mod body;
 mod creation;
@@ -88,7 +88,7 @@ use database::Contained;
 use entry::Extent;
 use head::Boot;
 use log::Log;
-use medium::{InDirectory, Medium, Rehearsal};
+use medium::{InDirectory, Medium};
 use pieces::{Pieces, Place};
 use reader::Read;
 use redb::Database;
@@ -434,8 +434,7 @@ fn rehearse<S: Serialize + DeserializeOwned, F: Form<S>>(medium: &Medium, witnes
     if medium.len()? <= head::LENGTH {
         return Err(Fault::torn("the file is truncated after its header"));
     }
-    Contained::verify(medium)?;
-    let database = Contained::open(Arc::new(Rehearsal::new(medium.clone())?))?;
+    let database = Contained::verified(medium)?;
     let read = read::<S, F>(&database, medium)?;
     if read.extent.last < witnessed {
         return Err(Fault::torn(format!(

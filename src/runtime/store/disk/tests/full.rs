@@ -140,17 +140,20 @@ fn without_boot_ids_a_failed_sync_is_repaired_by_rewriting() {
 }
 
 #[test]
-fn a_save_syncs_once() {
-    fn syncs<F: Form<Map>>() -> Vec<usize> {
+fn a_save_syncs_once_and_again_if_the_database_grows() {
+    fn check<F: Form<Map>>() {
         let (medium, mut store) = started::<F>();
-        let mut syncs = vec![];
+        let mut growths = 0;
         for step in 0..10 {
+            let length = medium.content().len();
             medium.fail(Faults::default());
             store.save(&value(step)).expect("nothing fails");
-            syncs.push(medium.syncs());
+            let growth = usize::from(medium.content().len() > length);
+            assert_eq!(medium.syncs(), 1 + growth, "step {step}");
+            growths += growth;
         }
-        syncs
+        assert!(growths <= 2, "redb doubles the file, so most saves must fit; {growths} did not");
     }
-    assert_eq!(syncs::<Whole>(), [1; 10]);
-    assert_eq!(syncs::<Changes>(), [1; 10]);
+    check::<Whole>();
+    check::<Changes>();
 }
