@@ -7,12 +7,13 @@ use std::env;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
+use synod::runtime::transport::tcp::tls::crypto_provider;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
-use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto::ring};
+use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 /// The environment variables that hold the token, and the path of the CA certificates.
 const TOKEN: &str = "SYNOD_TOKEN";
@@ -67,7 +68,7 @@ impl<'a> Endpoint<'a> {
 fn connector(authorities: &Path) -> Result<TlsConnector, String> {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(certificates(authorities)?);
-    let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()));
+    let config = ClientConfig::builder_with_provider(crypto_provider());
     let config = config.with_safe_default_protocol_versions().map_err(|error| error.to_string())?;
     Ok(TlsConnector::from(Arc::new(config.with_root_certificates(roots).with_no_client_auth())))
 }

@@ -6,7 +6,7 @@ use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair}
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 use synod::runtime::transport::counters::Refusal;
-use synod::runtime::transport::tcp::tls::{Tls, certificate_name};
+use synod::runtime::transport::tcp::tls::{Tls, certificate_name, crypto_provider};
 use synod::runtime::transport::tcp::{Settings, Tcp, TlsFiles};
 use synod::runtime::transport::{Identity, Transport};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -15,7 +15,7 @@ use tokio::sync::{mpsc, watch};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
-use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto::ring};
+use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 /// The certificate authority of a cluster.
 struct Authority(CertifiedIssuer<'static, KeyPair>);
@@ -76,7 +76,7 @@ async fn unharmed(mut zero: Node, mut one: Node) {
 async fn intrude(target: SocketAddr, trusts: &Authority, with: Option<Signed>) -> Vec<u8> {
     let mut authorities = RootCertStore::empty();
     authorities.add(CertificateDer::from_pem_slice(trusts.pem().as_bytes()).expect("PEM")).expect("an authority");
-    let client = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    let client = ClientConfig::builder_with_provider(crypto_provider())
         .with_safe_default_protocol_versions()
         .expect("versions of TLS")
         .with_root_certificates(authorities);

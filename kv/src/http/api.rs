@@ -11,13 +11,13 @@ use std::path::Path;
 use std::sync::Arc;
 use synod::consensus::raft::StateMachine;
 use synod::runtime::Config;
-use synod::runtime::transport::tcp::tls::{Reloading, export_expiry};
+use synod::runtime::transport::tcp::tls::{Reloading, crypto_provider, export_expiry};
 use synod::stateright::actor::Actor;
 use synod_platform::text;
 use tokio_rustls::TlsAcceptor;
+use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::{ServerConfig, crypto::ring};
 
 /// The state of the HTTP API that exists before the node starts.
 pub struct Api {
@@ -102,7 +102,7 @@ fn acceptor(tls: &ClientTls, cluster: &str, node: usize) -> Result<TlsAcceptor, 
     let chain = certificates(&tls.certificate)?;
     let key = PrivateKeyDer::from_pem_slice(read_pem(&tls.key)?.as_bytes())
         .map_err(|error| format!("{}: {error}", tls.key.display()))?;
-    let config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    let config = ServerConfig::builder_with_provider(crypto_provider())
         .with_safe_default_protocol_versions()
         .and_then(|config| config.with_no_client_auth().with_single_cert(chain.clone(), key))
         .map_err(|error| format!("{} with {}: {error}", tls.certificate.display(), tls.key.display()))?;

@@ -1,11 +1,12 @@
 //! Exports the time at which certificates expire.
 
+use super::tls::crypto_provider;
 use metrics::{describe_gauge, gauge};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
-use tokio_rustls::rustls::{CertificateError, Error, RootCertStore, crypto::ring};
+use tokio_rustls::rustls::{CertificateError, Error, RootCertStore};
 
 const METRIC: &str = "synod_certificate_expiry_timestamp_seconds";
 
@@ -29,7 +30,7 @@ pub(super) fn export(cluster: &str, node: usize, usage: &'static str, expiry: Op
 pub(super) fn expiry(certificate: &CertificateDer<'_>) -> Option<u64> {
     let mut roots = RootCertStore::empty();
     roots.add(certificate.clone()).ok()?;
-    let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), Arc::new(ring::default_provider()));
+    let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), crypto_provider());
     let end_of_time = UnixTime::since_unix_epoch(Duration::MAX);
     match verifier.build().ok()?.verify_client_cert(certificate, &[], end_of_time) {
         Err(Error::InvalidCertificate(CertificateError::ExpiredContext { not_after, .. })) => Some(not_after.as_secs()),

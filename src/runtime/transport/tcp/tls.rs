@@ -5,7 +5,8 @@
 //! `node-3.dairy` for node 3 of the cluster `dairy`. Only the holder of that certificate's key can connect as node 3,
 //! or accept connections as node 3. Do not issue a wildcard certificate: it would be valid for every node.
 //!
-//! Session resumption and early data (0-RTT) are disabled, so a captured connection cannot be replayed.
+//! Session resumption and early data (0-RTT) are disabled, so a captured connection cannot be replayed. The key
+//! exchange uses elliptic curves, and is not post-quantum.
 //!
 //! The files that the [`Settings`](super::Settings) name are [reloaded](Reloading) when they change. New connections
 //! use the new certificates, and established ones stay open. Their expiry is [exported](export_expiry) under the labels
@@ -26,10 +27,11 @@ use std::path::Path;
 use std::sync::Arc;
 use synod_platform::text;
 use tokio_rustls::rustls::client::{Resumption, verify_server_name};
+use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 use tokio_rustls::rustls::pki_types::pem::{self, PemObject};
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use tokio_rustls::rustls::server::{NoServerSessionStorage, ParsedCertificate, WebPkiClientVerifier};
-use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig, crypto::ring, version::TLS13};
+use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig, version::TLS13};
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 
 /// Returns the DNS name that a node's certificate must contain.
@@ -40,6 +42,15 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 /// ```
 pub fn certificate_name(cluster: &str, node: Id) -> String {
     format!("node-{}.{cluster}", number(node))
+}
+
+/// Returns the cryptography of all TLS connections. Public for the key-value server alone.
+#[doc(hidden)]
+// rustls deprecates ring for its lack of post-quantum key exchange. The alternative, aws-lc-rs, would add a large C
+// library to every build with TLS, beside the ring that signatures use.
+#[allow(deprecated)]
+pub fn crypto_provider() -> Arc<CryptoProvider> {
+    Arc::new(ring::default_provider())
 }
 
 /// The certificates of a node.
@@ -119,7 +130,7 @@ impl Tls {
     }
 
     fn server(&self, authorities: Arc<RootCertStore>) -> Result<ServerConfig, Error> {
-        let provider = Arc::new(ring::default_provider());
+        let provider = crypto_provider();
         let peers =
             WebPkiClientVerifier::builder_with_provider(authorities, provider.clone()).build().map_err(unusable)?;
         let mut server = ServerConfig::builder_with_provider(provider)
@@ -135,7 +146,7 @@ impl Tls {
     }
 
     fn client(&self, authorities: Arc<RootCertStore>) -> Result<ClientConfig, Error> {
-        let mut client = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        let mut client = ClientConfig::builder_with_provider(crypto_provider())
             .with_protocol_versions(&[&TLS13])
             .map_err(unusable)?
             .with_root_certificates(authorities)
