@@ -47,7 +47,10 @@ fn checkout_around(directory: &Path) -> Option<PathBuf> {
 /// Returns a cargo command for the [checkout](project), which must exist.
 pub fn cargo(command: &str) -> Command {
     let mut cargo = synod_mutator::cargo();
-    cargo.args([command, "--manifest-path"]).arg(project().unwrap_or_default().join("Cargo.toml"));
+    let checkout = project().unwrap_or_default();
+    cargo.args([command, "--manifest-path"]).arg(checkout.join("Cargo.toml"));
+    // That file has a part of the profiles, and cargo finds it only from a directory inside the checkout.
+    cargo.arg("--config").arg(checkout.join(".cargo/config.toml"));
     // The first build takes minutes, so its progress is shown on a terminal.
     if !std::io::stderr().is_terminal() {
         cargo.arg("--quiet");
