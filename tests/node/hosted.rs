@@ -11,6 +11,7 @@ use synod::mutex::{Request, central::Central};
 use synod::quorum::Majority;
 use synod::runtime::node::Error;
 use synod::runtime::store::{Disk, Owner};
+use synod::runtime::transport::tcp::{Settings, Tcp, TlsFiles};
 use synod::runtime::{Config, Handle, Node};
 use synod::stack::linked;
 
@@ -107,4 +108,65 @@ async fn a_crash_stop_node_may_start_again_until_its_cluster_is_founded() {
     soon(client.call(Request::Enter, |_, _| true)).await.unwrap();
     client.shutdown().await.unwrap();
     assert!(matches!(open(1).await, Err(Error::CrashStop(_))));
+}
+
+async fn open_on_port(directory: &Path, config: Config, port: Tcp) -> Result<PaxosNode, Error> {
+    let path = directory.join(config.id.to_string());
+    Node::builder(Paxos::new(Majority::new(config.addresses.len())))
+        .config(config)
+        .transport(port)
+        .open(path, "paxos")
+        .await
+}
+
+/// Starts two nodes on ports that the system chooses.
+async fn open_on_new_ports(directory: &Path) -> [Result<PaxosNode, Error>; 2] {
+    let first = Tcp::bind("127.0.0.1:0").await.unwrap();
+    let second = Tcp::bind("127.0.0.1:0").await.unwrap();
+    let addresses = [&first, &second].map(|port| port.address().to_string());
+    let open = |id, port| open_on_port(directory, Config::new(id, &addresses), port);
+    tokio::join!(open(0, first), open(1, second)).into()
+}
+
+#[tokio::test]
+async fn nodes_on_bound_ports_keep_their_data_and_refuse_one_that_is_wiped() {
+    let directory = tempfile::tempdir().unwrap();
+    for proposal in ["tea", "coffee"] {
+        let nodes = open_on_new_ports(directory.path()).await.map(Result::unwrap);
+        assert_eq!(decide(&nodes[0], proposal).await, "tea");
+        for node in nodes {
+            node.shutdown().await.unwrap();
+        }
+    }
+
+    fs::remove_dir_all(directory.path().join("1")).unwrap();
+    let [_intact, wiped] = open_on_new_ports(directory.path()).await;
+    let error = match wiped {
+        Ok(node) => soon(node.stopped()).await,
+        Err(error) => error,
+    };
+    assert!(matches!(error, Error::LostState(_)), "{error}");
+}
+
+#[tokio::test]
+async fn neither_a_bound_port_nor_the_configuration_turns_off_the_others_tls() {
+    let directory = tempfile::tempdir().unwrap();
+    let missing = directory.path().join("missing.pem");
+    let files = TlsFiles { authorities: missing.clone(), certificate: missing.clone(), key: missing };
+    let plain = Settings::default();
+    let secure = Settings { tls: Some(files), ..Settings::default() };
+    let tuned = Settings { queue_messages: 7, ..Settings::default() };
+    for (of_port, of_config, expected) in [
+        (&secure, &plain, "missing.pem"),
+        (&plain, &secure, "missing.pem"),
+        (&secure, &secure, "missing.pem"),
+        (&secure, &tuned, "the bound port has other settings"),
+        (&tuned, &secure, "the bound port has other settings"),
+    ] {
+        let port = Tcp::bind("127.0.0.1:0").await.unwrap().with_settings(of_port.clone());
+        let mut config = Config::new(0, [port.address().to_string()]);
+        config.transport = of_config.clone();
+        let error = open_on_port(directory.path(), config, port).await.map(drop).unwrap_err();
+        assert!(error.to_string().contains(expected), "{error}");
+    }
 }

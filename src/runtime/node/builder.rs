@@ -133,7 +133,8 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self.addresses((0..n).map(|id| format!("process-{id}")))
     }
 
-    /// Replaces the default TCP transport. The configuration's TCP settings are then ignored.
+    /// Replaces the default TCP transport, for example by a port that is bound already. [`start`](Builder::start) then
+    /// ignores the configuration's TCP settings, and [`open`](Builder::open) applies them.
     pub fn transport<U: Transport<A::Wire>>(self, transport: U) -> Builder<A, Named<U>, S> {
         Builder { parts: self.parts, transport: Named(transport), store: self.store }
     }

@@ -42,3 +42,25 @@ impl<W, T: Transport<W>> TransportSource<W> for Named<T> {
         Ok(self.0)
     }
 }
+
+/// A source of the TCP port of a node on the host. Only this crate implements it.
+#[diagnostic::on_unimplemented(
+    message = "`open` needs the TCP transport",
+    note = "with another transport, call `store` and `start` instead"
+)]
+pub trait PortSource {
+    /// Returns the port if it is bound already.
+    fn into_port(self) -> Option<Tcp>;
+}
+
+impl PortSource for OverTcp {
+    fn into_port(self) -> Option<Tcp> {
+        None
+    }
+}
+
+impl PortSource for Named<Tcp> {
+    fn into_port(self) -> Option<Tcp> {
+        Some(self.0)
+    }
+}

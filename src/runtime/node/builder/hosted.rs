@@ -4,22 +4,44 @@ use super::{Builder, in_runtime};
 use crate::event::Module;
 use crate::runtime::codec::{Format, check_postcard};
 use crate::runtime::host::{self, Members, Policy};
-use crate::runtime::node::{Error, Handle, Named};
+use crate::runtime::node::transport_source::PortSource;
+use crate::runtime::node::{Config, ConfigError, Error, Handle, Named, OverTcp};
 use crate::runtime::store::disk::{CborChanges, Form, Whole};
 use crate::runtime::store::{Disk, Patch};
-use crate::runtime::transport::tcp::{CborTcp, Tcp};
+use crate::runtime::transport::tcp::{CborTcp, Settings, Tcp};
 use crate::runtime::{Encoding, Transport};
 use serde::{Serialize, de::DeserializeOwned};
 use std::any::TypeId;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + DeserializeOwned>> Builder<A> {
+impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + DeserializeOwned>, P: PortSource>
+    Builder<A, P>
+{
     /// Starts a durable node on TCP, with its data in `directory`, which is created at the first start. `algorithm`
     /// names the format of that data, such as `"paxos"`; it must be the same on all nodes and at every start.
     ///
     /// The [host] detects a lost disk and rejects the nodes of other clusters. A new cluster therefore takes its first
     /// step once *all* of its nodes have connected to one another. Requests wait until then.
+    ///
+    /// The node binds its own address, unless [`transport`](Self::transport) has given it a bound port. The TCP
+    /// settings may then be those of the port or those of the configuration.
+    ///
+    /// ```
+    /// use synod::consensus::{Decide, Propose, paxos::Paxos};
+    /// use synod::quorum::Majority;
+    /// use synod::runtime::{Node, transport::tcp::Tcp};
+    ///
+    /// # #[tokio::main(flavor = "current_thread")]
+    /// # async fn main() -> Result<(), Box<dyn std::error::Error>> {
+    /// # let directory = tempfile::tempdir()?;
+    /// let port = Tcp::bind("127.0.0.1:0").await?; // any free port
+    /// let node = Node::builder(Paxos::new(Majority::new(1))).addresses([port.address().to_string()]);
+    /// let node = node.transport(port).open(directory.path(), "paxos").await?;
+    /// assert_eq!(node.call(Propose(7), |_, _| true).await?, Decide(7));
+    /// # Ok(node.shutdown().await?)
+    /// # }
+    /// ```
     ///
     /// A save writes only the bytes that have changed, but encodes the whole storage to find them. For a log or other
     /// large storage, [`open_as::<Changes>`](Self::open_as) avoids that CPU time. It opens the same directory.
@@ -28,6 +50,8 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     ///
     /// Returns the errors of [`start`](Self::start), and [`Error::LostState`] if the directory is incomplete, or is
     /// empty although a peer knows this node. A node that learns of a loss later stops with that error.
+    /// Returns [`Error::Config`] if a bound port and the configuration have different TCP settings, and neither has the
+    /// defaults.
     pub async fn open(
         self,
         directory: impl Into<PathBuf>,
@@ -47,10 +71,18 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         directory: impl Into<PathBuf>,
         algorithm: impl Into<String>,
     ) -> Result<Handle<A::Request, A::Indication>, Error> {
-        let founders = self.parts.config.addresses.len();
-        self.open_with::<F>(directory.into(), algorithm.into(), None, |site| site.founders = founders).await
+        let Builder { mut parts, transport, store } = self;
+        let port = transport.into_port();
+        if let Some(port) = &port {
+            adopt_settings(&mut parts.config, port)?;
+        }
+        let founders = parts.config.addresses.len();
+        let builder = Builder { parts, transport: OverTcp, store };
+        builder.open_with::<F>(directory.into(), algorithm.into(), port, |site| site.founders = founders).await
     }
+}
 
+impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + DeserializeOwned>> Builder<A> {
     /// Starts the node on its directory, and on `tcp` if its port is bound already. The cluster has no founders unless
     /// `adapt` sets them.
     pub(in crate::runtime) async fn open_with<F: Form<A::Storage>>(
@@ -170,6 +202,19 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self.parts.cluster_label = Some(label);
         self
     }
+}
+
+/// Copies a port's own settings into the configuration, which is the only place where the host looks. Neither may
+/// override the other, because that could turn TLS off.
+fn adopt_settings(config: &mut Config, port: &Tcp) -> Result<(), ConfigError> {
+    let defaults = Settings::default();
+    if config.transport == defaults {
+        config.transport = port.settings().clone();
+    } else if *port.settings() != defaults && *port.settings() != config.transport {
+        let reason = "the bound port has other settings; remove these, or the call of Tcp::with_settings".to_string();
+        return Err(ConfigError::Invalid { file: None, line: None, key: Some("transport".to_string()), reason });
+    }
+    Ok(())
 }
 
 async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>(

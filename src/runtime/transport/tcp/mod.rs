@@ -168,6 +168,10 @@ impl Tcp {
         self
     }
 
+    pub(in crate::runtime) fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
     /// Requires TLS, with these certificates instead of any that the [`Settings`] name. They are not reloaded.
     #[cfg(feature = "nodes-tls")]
     #[must_use]
