@@ -48,8 +48,8 @@
 //! **Cost.** A save appends its entry to the log and waits for one `fsync`. Many entries at once are checkpointed into
 //! the database, usually [between saves](Store::catch_up), with redb's one-phase commit. (Its two-phase commit needs
 //! two `fsync`s, and only protects against an attacker who chooses the values, crashes the machine and controls the
-//! order of its writes.) An entry that is too large for the log goes directly to the database. A commit that doubles
-//! the database's file takes one more `fsync`, and opening and closing take a few.
+//! order of its writes.) An entry that is too large for the log goes directly to the database. Each doubling of the
+//! database's file takes one more `fsync`, and opening and closing take a few.
 
 mod body;
 mod creation;

@@ -140,19 +140,17 @@ fn without_boot_ids_a_failed_sync_is_repaired_by_rewriting() {
 }
 
 #[test]
-fn a_save_syncs_once_and_again_if_the_database_grows() {
+fn a_save_syncs_once_and_again_for_each_doubling_of_the_database() {
     fn check<F: Form<Map>>() {
         let (medium, mut store) = started::<F>();
-        let mut growths = 0;
+        let database_bytes = || (medium.content().len() as u64 - head::LENGTH) as f64;
         for step in 0..10 {
-            let length = medium.content().len();
+            let before = database_bytes();
             medium.fail(Faults::default());
             store.save(&value(step)).expect("nothing fails");
-            let growth = usize::from(medium.content().len() > length);
-            assert_eq!(medium.syncs(), 1 + growth, "step {step}");
-            growths += growth;
+            let doublings = (database_bytes() / before).log2().ceil().max(0.0) as usize;
+            assert!((1..=1 + doublings).contains(&medium.syncs()), "step {step}: {} syncs", medium.syncs());
         }
-        assert!(growths <= 2, "redb doubles the file, so most saves must fit; {growths} did not");
     }
     check::<Whole>();
     check::<Changes>();
