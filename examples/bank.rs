@@ -2,8 +2,9 @@
 //! restarts, yet the total never changes.
 
 use std::error::Error;
-use synod::runtime::store::{Disk, Owner, disk::Changes};
-use synod::runtime::{Handle, Node, transport::memory::Hub};
+use std::path::Path;
+use synod::runtime::store::disk::Changes;
+use synod::runtime::{Handle, Node, transport::tcp::Tcp};
 use synod::sharding::{Ring, hash};
 use synod::transaction::two_phase_locking::{self, Locking};
 use synod::transaction::{Abort, Ended, Placement, Submit, Transaction, Values};
@@ -49,27 +50,32 @@ impl Teller {
     }
 }
 
+/// Starts the three shards on free ports, with their data in `directory`.
+async fn open_bank(directory: &Path) -> Fallible<[Teller; 3]> {
+    let mut ring = Ring::default();
+    for id in 0..3 {
+        ring.add(id.into(), id as u64, 100);
+    }
+    let placement = Placement::new(3, move |account: &u8| *ring.owner(hash([*account])).expect("there are servers"));
+    let ports = [Tcp::bind("127.0.0.1:0").await?, Tcp::bind("127.0.0.1:0").await?, Tcp::bind("127.0.0.1:0").await?];
+    let addresses = ports.each_ref().map(|port| port.address().to_string());
+    let open = async |id: usize, port: Tcp| -> Fallible<Teller> {
+        let process = two_phase_locking::process(placement.clone(), Locking::InOrder);
+        let node = Node::builder(process).id(id).addresses(&addresses).transport(port);
+        let node = node.open_as::<Changes>(directory.join(id.to_string()), "accounts").await?;
+        Ok(Teller { node, requests: 0 })
+    };
+    let [a, b, c] = ports;
+    Ok(tokio::try_join!(open(0, a), open(1, b), open(2, c))?.into())
+}
+
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Fallible<()> {
-    let (directory, hub, mut ring) = (tempfile::tempdir()?, Hub::default(), Ring::default());
-    (0..3).for_each(|id| ring.add(id.into(), id as u64, 100));
-    let placement = Placement::new(3, move |account: &u8| *ring.owner(hash([*account])).expect("there are servers"));
-    let start = async |id: usize, is_new| -> Fallible<Teller> {
-        let (directory, owner) = (
-            directory.path().join(id.to_string()),
-            Owner { cluster: "bank".into(), node: id.into(), algorithm: "accounts".into() },
-        );
-        let store = if is_new { Disk::<_, Changes>::create(directory, &owner) } else { Disk::open(directory, &owner) };
-        let node = Node::builder(two_phase_locking::process(placement.clone(), Locking::InOrder));
-        Ok(Teller {
-            node: node.id(id).processes(3).transport(hub.transport()).store(store?).start().await?,
-            requests: 0,
-        })
-    };
-    let [mut a, mut b, mut c] = [start(0, true).await?, start(1, true).await?, start(2, true).await?];
+    let directory = tempfile::tempdir()?;
+    let [mut a, mut b, mut c] = open_bank(directory.path()).await?;
     tokio::try_join!(a.pay_all(0), b.pay_all(1), c.pay_all(2))?;
     tokio::try_join!(a.node.shutdown(), b.node.shutdown(), c.node.shutdown())?;
-    let mut tellers = [start(0, false).await?, start(1, false).await?, start(2, false).await?];
+    let mut tellers = open_bank(directory.path()).await?;
     let balances = tellers[0].submit((0..6).fold(Transaction::default(), Transaction::read)).await?.unwrap_or_default();
     println!("{:?}", Vec::from_iter(balances.into_values().flatten()));
     Ok(())

@@ -12,7 +12,6 @@ use std::io::stdin;
 use std::path::Path;
 use std::time::{Duration, Instant};
 use synod::runtime::clock::ClockSource;
-use synod::runtime::store::{Disk, Owner};
 use synod::runtime::{Node, transport::tcp::Tcp};
 use synod::stack::Either::{First, Second};
 use synod::stack::{Both, Role};
@@ -22,7 +21,6 @@ use synod::time::ntp::{self, ServerTime};
 
 type Fallible<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
 type Host = Both<Role<ntp::Client, ntp::Server>, Leases>;
-type Store = Disk<<Host as synod::stateright::actor::Actor>::Storage>;
 
 const GRANTOR: usize = 0;
 const SERVERS: [usize; 3] = [3, 4, 5];
@@ -40,7 +38,7 @@ async fn run(id: usize, directory: &Path) -> Fallible {
     let role = if SERVERS.contains(&id) { Role::Second(ntp::Server) } else { Role::First(client) };
     let process: Host = Both::new(role, Leases::new(GRANTOR.into(), TERM));
     let node = Node::builder(process).id(id).addresses(addresses.split(' ')).transport(port);
-    let node = node.store(Store::open(directory.join(id.to_string()), &owner(id))?).start().await?;
+    let node = node.open(directory.join(id.to_string()), "ntp and lease").await?;
 
     let clock = ClockSource::system(Duration::from_millis(1)).ahead(Duration::from_secs(SKEWS[id]));
     let (epoch, started) = (clock.now()?.midpoint(), Instant::now());
@@ -81,17 +79,12 @@ async fn run(id: usize, directory: &Path) -> Fallible {
     }
 }
 
-fn owner(id: usize) -> Owner {
-    Owner { cluster: "clocks".into(), node: id.into(), algorithm: "ntp and lease".into() }
-}
-
 fn main() -> Fallible {
     if let [_, id, directory] = &Vec::from_iter(std::env::args())[..] {
         return run(id.parse()?, Path::new(directory));
     }
     let directory = tempfile::tempdir()?;
     let directory = directory.path();
-    (0..6).try_for_each(|id| Store::create(directory.join(id.to_string()), &owner(id)).map(drop))?;
     let mut processes = (0..6).map(|id| Process::node(&[id], directory)).collect::<Result<Vec<_>, _>>()?;
     let all = addresses(&processes);
     processes.iter_mut().try_for_each(|process| process.send(&all))?;

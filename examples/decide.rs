@@ -2,7 +2,7 @@
 
 use synod::consensus::{Decide, Propose, paxos::Paxos};
 use synod::quorum::Majority;
-use synod::runtime::{Node, store::Memory, transport::tcp::Tcp};
+use synod::runtime::{Node, transport::tcp::Tcp};
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
@@ -11,10 +11,11 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         ports.push(Tcp::bind("127.0.0.1:0").await?); // any free port
     }
     let addresses: Vec<String> = ports.iter().map(|port| port.address().to_string()).collect();
+    let directory = tempfile::tempdir()?; // in production, use a permanent directory
     let mut nodes = Vec::new();
     for (id, port) in ports.into_iter().enumerate() {
         let node = Node::builder(Paxos::new(Majority::new(3))).id(id).addresses(&addresses);
-        nodes.push(node.transport(port).store(Memory::new()).start().await?);
+        nodes.push(node.transport(port).open(directory.path().join(id.to_string()), "paxos").await?);
     }
     let Decide(value) = nodes[0].call(Propose("tea".to_string()), |_, _| true).await?;
     println!("decided: {value}");

@@ -9,15 +9,14 @@ use process::{Process, addresses};
 use std::error::Error;
 use std::io::stdin;
 use std::path::Path;
-use synod::broadcast::durable_causal::{BYTES, DurableCausal, Indication, Log, Request, Snapshot};
+use synod::broadcast::durable_causal::{BYTES, DurableCausal, Indication, Request, Snapshot};
 use synod::bytes::Bytes;
-use synod::runtime::store::{Disk, Owner, disk::Changes};
+use synod::runtime::store::disk::Changes;
 use synod::runtime::{Handle, Node, transport::tcp::Tcp};
 use yrs::updates::decoder::Decode;
 use yrs::{Doc, GetString, ReadTxn, StateVector, Text, Transact, Update};
 
 type Fallible<T = ()> = Result<T, Box<dyn Error>>;
-type Store = Disk<Log<Bytes, Bytes>, Changes>;
 
 /// Handles an indication of the broadcast. This is all the glue between the two libraries.
 async fn take(
@@ -51,7 +50,7 @@ async fn serve(id: usize, directory: &Path) -> Fallible {
     // The period is short, so that a server that was down needs a snapshot.
     let node =
         Node::builder(DurableCausal::bytes(3).period(200)).id(id).addresses(addresses.split(' ')).transport(port);
-    let node = node.store(Store::open(directory.join(id.to_string()), &owner(id))?).start().await?;
+    let node = node.open_as::<Changes>(directory.join(id.to_string()), "yrs").await?;
     // Each start has a new client ID, so yrs never reuses a sequence number either.
     let document = Doc::new();
     let (text, mut indications, mut line) = (document.get_or_insert_text("text"), node.indications(), read_line());
@@ -86,19 +85,20 @@ async fn serve(id: usize, directory: &Path) -> Fallible {
     }
 }
 
-fn owner(id: usize) -> Owner {
-    Owner { cluster: "notes".into(), node: id.into(), algorithm: "yrs on logged".into() }
-}
-
 fn main() -> Fallible {
     if let [_, id, directory] = &Vec::from_iter(std::env::args())[..] {
         return serve(id.parse()?, Path::new(directory));
     }
-    let (directory, mut typed) = (tempfile::tempdir()?, 0);
-    (0..3).try_for_each(|id| Store::create(directory.path().join(id.to_string()), &owner(id)).map(drop))?;
+    let directory = tempfile::tempdir()?;
+    let mut typed = 0;
     let mut servers = (0..3).map(|id| Process::node(&[id], directory.path())).collect::<Result<Vec<_>, _>>()?;
     let all = addresses(&servers);
     servers.iter_mut().try_for_each(|server| server.send(&all))?;
+    // A new cluster needs all its servers to start. A server that has saved an edit has met the others.
+    for server in &mut servers {
+        server.call("type >")?;
+        typed += 1;
+    }
     for (away, letter) in (0..3).cycle().zip('a'..='f') {
         servers[away].kill();
         let others = Vec::from_iter((0..3).filter(|id| *id != away));

@@ -9,8 +9,8 @@ use synod::replication::primary_backup::PrimaryBackup;
 use synod::replication::primary_backup::arbitration::Command::{Joined, TestAndSet};
 use synod::replication::primary_backup::arbitration::{Arbitration, Denial};
 use synod::replication::view::{Indication, Request, View};
-use synod::runtime::store::{Disk, Memory, Owner};
-use synod::runtime::{Node, transport::memory::Hub};
+use synod::runtime::transport::{memory::Hub, tcp::Tcp};
+use synod::runtime::{Node, store::Memory};
 use synod::service::key_value::{Command, Condition, KeyValue, Output};
 use synod::stack::Stack;
 
@@ -34,21 +34,20 @@ async fn main() -> Fallible<()> {
         }
     };
 
-    // The node storage holds no data here. It only lets a node detect that it has restarted and lost its state.
-    let (directory, hub) = (tempfile::tempdir()?, Hub::default());
-    let start = async |id: usize, is_new| -> Fallible<_> {
-        let (directory, owner) = (
-            directory.path().join(id.to_string()),
-            Owner { cluster: "pair".into(), node: id.into(), algorithm: "views".into() },
-        );
-        let store = if is_new { Disk::<_>::create(directory, &owner) } else { Disk::open(directory, &owner) };
+    // The directory holds no data here. It only lets a node detect that it has restarted and lost its state.
+    let directory = tempfile::tempdir()?;
+    let open = async |id: usize, port: Tcp, addresses: &[String]| -> Fallible<_> {
         let actor = Stack::new(
             PrimaryBackup::new(2, View::new(0, [0, 1]), KeyValue::default())?,
             PerfectLinks::new().in_order(),
         );
-        Ok(Node::builder(actor).id(id).processes(2).transport(hub.transport()).store(store?).start().await?)
+        let node = Node::builder(actor).id(id).addresses(addresses).transport(port);
+        Ok(node.open(directory.path().join(id.to_string()), "primary-backup").await?)
     };
-    let mut nodes = [start(0, true).await?, start(1, true).await?];
+    let first = Tcp::bind("127.0.0.1:0").await?;
+    let second = Tcp::bind("127.0.0.1:0").await?;
+    let mut addresses = [&first, &second].map(|port| port.address().to_string());
+    let mut nodes: [_; 2] = tokio::try_join!(open(0, first, &addresses), open(1, second, &addresses))?.into();
     let command = Command::Put { key: "drink".into(), value: "tea".into(), condition: Condition::Always };
     nodes[0].call(Request::Apply { number: 0, command }, Request::is_answered_by).await?;
 
@@ -63,7 +62,10 @@ async fn main() -> Fallible<()> {
         {
             println!("node {backup} alone has {:?}", held.value);
         }
-        nodes[primary] = start(primary, false).await?;
+        let port = Tcp::bind("127.0.0.1:0").await?;
+        addresses[primary] = port.address().to_string();
+        nodes[backup].peers().change(primary, &addresses[primary])?;
+        nodes[primary] = open(primary, port, &addresses).await?;
         let both = arbitrate(TestAndSet(View::new(number + 1, [backup, primary]))).await??;
         if let Indication::Joined(view) = nodes[primary].call(Request::View(both), Request::is_answered_by).await? {
             arbitrate(Joined(primary.into(), view)).await??;

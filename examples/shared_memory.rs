@@ -10,7 +10,6 @@ use std::error::Error;
 use std::io::stdin;
 use std::path::Path;
 use synod::link::perfect::PerfectLinks;
-use synod::runtime::store::{Disk, Owner};
 use synod::runtime::{Handle, Node, transport::tcp::Tcp};
 use synod::shared_memory::release::{Config, Operation, Request, Response};
 use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease};
@@ -45,14 +44,13 @@ async fn serve(algorithm: &str, id: usize, directory: &Path) -> Fallible {
     let read_line = || tokio::task::spawn_blocking(|| stdin().lines().next()?.ok());
     let addresses = read_line().await?.ok_or("no addresses")?;
     let (addresses, config) = (addresses.split(' '), Config::new(PROCESSES));
-    // The memory is not persisted. The store lets a node recognize a restart, which it must refuse.
-    let owner = Owner { cluster: "counters".into(), node: id.into(), algorithm: algorithm.into() };
+    // The memory is not persisted. The directory lets a node recognize a restart, which it must refuse.
     let memory = if algorithm == "lazy" {
         let node = Node::builder(linked(LazyRelease::new(config), PerfectLinks::new())).id(id).addresses(addresses);
-        node.transport(port).store(Disk::<_>::create(directory, &owner)?).start().await?
+        node.transport(port).open(directory, algorithm).await?
     } else {
         let node = Node::builder(linked(EagerRelease::new(config), PerfectLinks::new())).id(id).addresses(addresses);
-        node.transport(port).store(Disk::<_>::create(directory, &owner)?).start().await?
+        node.transport(port).open(directory, algorithm).await?
     };
     while let Some(command) = read_line().await? {
         let mut words = Vec::new();

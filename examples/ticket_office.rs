@@ -6,7 +6,6 @@ use std::borrow::Cow;
 use synod::check::check;
 use synod::event::{Emit, Event};
 use synod::runtime::Node;
-use synod::runtime::store::{self, Disk, Owner};
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::{Limit, Network, Observation, Script, System};
 
@@ -70,11 +69,8 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("{}", check(&system(duplicating)).violates("no number twice", 4));
 
     let directory = tempfile::tempdir()?; // in production, use a permanent directory
-    let owner = Owner { cluster: "theatre".into(), node: Id::from(0), algorithm: "tickets".into() };
-    Disk::<u8>::create(directory.path(), &owner)?; // only once: a node never creates its own storage
     for expected in 0..3 {
-        let store = store::open(directory.path(), &owner)?;
-        let office = Node::builder(Office).addresses(["127.0.0.1:0"]).store(store).start().await?;
+        let office = Node::builder(Office).addresses(["127.0.0.1:0"]).open(directory.path(), "tickets").await?;
         let number = office.call((), |_, _| true).await?;
         office.shutdown().await?;
         println!("start {}: ticket {number}", expected + 1);

@@ -1,10 +1,7 @@
 use arbiter::Arbiter;
-use std::path::Path;
 use synod::consensus::{Decide, Propose};
 use synod::runtime::Node;
-use synod::runtime::store::{self, Disk, Owner};
 use synod::runtime::transport::tcp::Tcp;
-use synod::stateright::actor::Id;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
@@ -15,17 +12,11 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     }
     let addresses: Vec<String> = ports.iter().map(|port| port.address().to_string()).collect();
 
-    let is_new = !Path::new("data").exists();
     let mut nodes = Vec::new();
     for (id, port) in ports.into_iter().enumerate() {
-        let directory = format!("data/node-{id}");
-        let owner = Owner { cluster: "tutorial".into(), node: Id::from(id), algorithm: "arbiter".into() };
-        if is_new {
-            Disk::<u8>::create(&directory, &owner)?;
-        }
         let node = Node::builder(Arbiter).id(id).addresses(&addresses).transport(port);
-        let node = node.store(store::open(&directory, &owner)?).recorded_as("arbiter").record_in("data/records");
-        nodes.push(node.start().await?);
+        let node = node.recorded_as("arbiter").record_in("data/records");
+        nodes.push(node.open(format!("data/node-{id}"), "arbiter").await?);
     }
 
     let Decide(decision) = nodes[1].call(Propose(value), |_, _| true).await?;
