@@ -14,7 +14,7 @@ sys.exit("\n".join(wide) or 0)'
 
 # The TLC driver (tla/check, tool/tlc) is older than this check.
 python_checks() {
-    local files=(benches/checkers/run benches/builds/{measure,ceilings} models/coverage/check .ci/test-targets
+    local files=(benches/checkers/run benches/builds/{measure,ceilings} models/coverage/check .ci/{readme,test-targets}
         web/build)
     pip install --quiet --target "$scratch/python" ruff==0.17.8 mypy==2.5.0 &&
         "$scratch/python/bin/ruff" check --no-cache --line-length 120 "${files[@]}" &&

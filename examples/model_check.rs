@@ -1,12 +1,10 @@
-//! A model check as an ordinary test.
+//! A system that `cargo test` model-checks, and that `cargo run -- explore` opens in a browser.
 
 use synod::broadcast::{Broadcast, best_effort::BestEffort};
-use synod::check::check;
 use synod::system::{Observation, Script, System};
 
-#[test]
-fn a_broadcast_reaches_every_process() {
-    let system = System::new(vec![BestEffort::new(3); 3])
+fn system() -> System<BestEffort<&'static str>, u8> {
+    System::new(vec![BestEffort::new(3); 3])
         .script(0, Script::at_any_time([Broadcast("hello")]))
         .observing(0, |deliveries, event| {
             if let Observation::Indication { .. } = event {
@@ -14,6 +12,14 @@ fn a_broadcast_reaches_every_process() {
             }
         })
         .finally("every process delivers")
-        .history(|deliveries| *deliveries == 3);
-    check(&system).verified();
+        .history(|deliveries| *deliveries == 3)
+}
+
+#[test]
+fn a_broadcast_reaches_every_process() {
+    synod::check::check(&system()).verified();
+}
+
+fn main() -> std::process::ExitCode {
+    synod_tool::main([synod_tool::Algorithm::new("broadcast").system("three_processes", system())])
 }

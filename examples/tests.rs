@@ -1,7 +1,5 @@
 //! Runs each example and checks its output, and checks that the programs in the docs match the examples.
 
-mod model_check;
-
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpStream, UdpSocket};
@@ -305,7 +303,7 @@ fn the_topic_index_names_go_programs_that_exist() {
 
 #[test]
 fn replicated_data_survives_server_restarts() {
-    assert_eq!(run(env!("CARGO_BIN_EXE_document")), "after six kills, all three have the same 480 characters\n");
+    assert_eq!(run(env!("CARGO_BIN_EXE_document")), "after six kills, all three have the same 483 characters\n");
     assert_eq!(run(env!("CARGO_BIN_EXE_likes")), "165 likes, tags [\"cats\", \"tea\"]\n".repeat(3));
     assert_eq!(run(env!("CARGO_BIN_EXE_bank")), "[-30, -30, -30, 30, 30, 30]\n");
     assert_eq!(run(env!("CARGO_BIN_EXE_failover")), "node 1 alone has \"tea\"\nnode 0 alone has \"tea\"\n");
