@@ -10,7 +10,7 @@ export RUST_BACKTRACE=0
 
 # Programs and clusters of this commit must keep working. It kept the interfaces of the earlier releases.
 # shellcheck disable=SC2034 # Both scripts use it.
-last_release=5302dc45
+last_release=d3515266
 
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 scratch=$(mktemp -d)

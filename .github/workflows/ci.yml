@@ -53,7 +53,8 @@ jobs:
       fail-fast: false
       matrix:
         part: [workspace, models, stateright, systems, soaks, coverage, nodes, scenarios, storage, specs, proofs,
-               packages, alone, tool, site, minimum-rust, platforms, fuzz, mutants paxos, load paxos]
+               packages, alone, tool, readme, newest, site, minimum-rust, platforms, fuzz,
+               mutants paxos, load paxos]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -66,8 +67,9 @@ jobs:
   kani:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v5
       - run: cargo install --locked kani-verifier && cargo kani setup
-      - run: cargo kani -p synod-proofs
+      # Without a limit, one harness that does not finish would hide the results of all later ones.
+      - run: cargo kani -p synod-proofs -Z unstable-options --harness-timeout 3m

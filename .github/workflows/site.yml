@@ -17,7 +17,7 @@ jobs:
       - uses: actions/checkout@v5
       - run: rustup default 1.95
       - run: .ci/long site
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: target/site
 
@@ -29,4 +29,4 @@ jobs:
       id-token: write
     environment: github-pages
     steps:
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
