@@ -6,9 +6,13 @@
 //! [`algorithms`] returns the registry of all algorithms. `synod_mutants::algorithms` returns the same registry with
 //! each algorithm's mutants added.
 
+#[doc(hidden)]
+pub mod guarantees;
 mod lessons;
 mod showcases;
 mod topics;
+
+use synod_models_common::labels;
 
 pub use lessons::lessons;
 #[doc(hidden)]
@@ -58,5 +62,5 @@ pub fn algorithms() -> Vec<Algorithm> {
         batch::algorithms(),
         service::algorithms(),
     ];
-    families.into_iter().flatten().map(showcases::mark).collect()
+    families.into_iter().flatten().map(showcases::mark).map(guarantees::declare).map(labels::attach).collect()
 }

@@ -1,8 +1,9 @@
-//! The systems that `explore NAME --stateright` opens, where the first small one is not typical of its algorithm.
+//! The systems that `explore NAME --stateright` opens, where the first small one is not typical of its algorithm,
+//! or does not check its main guarantee.
 
 use synod_testkit::Algorithm;
 
-const SHOWCASES: [(&str, &str); 14] = [
+const SHOWCASES: [(&str, &str); 16] = [
     ("abd", "message_loss"),
     ("abd_fast_reads", "crash_liveness"),
     ("bracha", "byzantine_receiver"),
@@ -13,8 +14,10 @@ const SHOWCASES: [(&str, &str); 14] = [
     ("paxos", "two_ballots"),
     ("pbft", "equivocating_primary"),
     ("raft", "replication"),
+    ("raft_broadcast", "lagging_follower_compaction"),
     ("signed", "byzantine_write_then_read"),
     ("spanner", "no_write_skew"),
+    ("state_machine", "outputs_match_senders"),
     ("tcp", "three_processes"),
     ("two_phase", "timeouts_only"),
 ];

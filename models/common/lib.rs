@@ -2,6 +2,7 @@
 
 pub mod broadcast;
 pub mod detector;
+pub mod labels;
 pub mod pictures;
 pub mod register;
 pub mod snapshot;

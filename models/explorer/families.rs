@@ -1,7 +1,8 @@
 //! What each family gains. A module of the static site links only the function of its own family.
 
-use crate::{labels, playgrounds};
+use crate::playgrounds;
 use synod_models::{Algorithm, Case};
+use synod_models_common::labels;
 
 /// Adds an algorithm's playground, its labels, and the mutants of its lessons.
 pub fn extend(algorithm: Algorithm) -> Algorithm {
@@ -68,8 +69,7 @@ pub fn transaction(algorithm: Algorithm) -> Algorithm {
 
 /// Extends an algorithm of any other family.
 pub fn labeled(algorithm: Algorithm) -> Algorithm {
-    let labels = labels::of(&algorithm);
-    algorithm.labels(labels)
+    labels::attach(algorithm)
 }
 
 fn with_playground(algorithm: Algorithm, playgrounds: &[(&str, fn() -> Case)]) -> Algorithm {

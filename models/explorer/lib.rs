@@ -1,10 +1,9 @@
-//! The playgrounds, labels and topics of Synod's Explorer.
+//! The playgrounds and topics of Synod's Explorer.
 //!
 //! This is a separate package so that `cargo run -- check` does not compile it.
 
 pub mod families;
 mod host;
-mod labels;
 mod playgrounds;
 mod topics;
 

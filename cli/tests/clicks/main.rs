@@ -105,7 +105,27 @@ fn a_step_in_stateright_s_explorer_appears_in_its_sequence_diagram() {
     browser.click(&choice("Init"));
     browser.click(&choice("p0 is asked to Propose"));
     // The diagram of the initial state does not mention the request.
-    let diagram = browser.text("//*[name() = 'svg'][contains(., 'Propose')]");
-    assert!(["p0", "p1", "Propose"].iter().all(|label| diagram.contains(label)), "{diagram}");
+    assert!(browser.text("//*[name() = 'svg'][contains(., 'Propose')]").contains("Prepare"));
     assert!(browser.text("//a[contains(@class, 'is-selected-state')]").contains("p0 is asked to Propose"));
+}
+
+#[test]
+fn stateright_s_explorer_keeps_all_processes_and_the_latest_step_on_the_screen() {
+    const ON_SCREEN: &str = "[...document.querySelectorAll('svg text')].filter((text) => {
+        const area = text.getBoundingClientRect();
+        const frame = text.closest('div[style*=overflow]').getBoundingClientRect();
+        return area.top >= Math.max(frame.top, 0) && area.bottom <= Math.min(frame.bottom, innerHeight)
+            && area.left >= frame.left && area.right <= Math.min(frame.right, innerWidth);
+    }).map((text) => text.textContent)";
+    let browser = Browser::start();
+    browser.set_width(1440);
+    for (name, processes, steps) in [("pbft", 4, 14), ("gfs", 6, 20)] {
+        let explorer = Explorer::start(&format!("explore {name} --stateright --addr 127.0.0.1:0"));
+        browser.open(&format!("http://{}/#/steps/0{}", explorer.address, "/0".repeat(steps)));
+        browser.find(&format!("//*[name() = 'text'][. = '{steps}']"));
+        let shown: Vec<String> = serde_json::from_value(browser.evaluate(ON_SCREEN)).expect("texts");
+        assert!((0..processes).all(|process| shown.contains(&format!("p{process}"))), "{name}: {shown:?}");
+        assert!(shown.contains(&steps.to_string()), "{name}: {shown:?}");
+        assert!(!shown.contains(&"1".to_string()), "the run of {name} must be long enough to scroll");
+    }
 }

@@ -140,12 +140,24 @@ fn stateright_s_explorer_lists_the_properties_that_it_cannot_check() {
 }
 
 #[test]
-fn stateright_s_explorer_opens_a_cluster_with_roles_and_grouped_invariants() {
+fn stateright_s_explorer_opens_a_cluster_with_roles_and_its_guarantees_first() {
     let first = Explorer::start("explore raft --stateright --addr 127.0.0.1:0").states("/").remove(0);
     assert_eq!(first["svg"].as_str().expect("a diagram").matches(">follower<").count(), 3);
     let invariants = first["properties"].as_array().expect("properties").iter().filter(|it| it[0] == "Always");
     let names = Vec::from_iter(invariants.filter_map(|property| property[1].as_str()));
-    assert!(matches!(names[..], [_, _, _, group, "no panic"] if group.ends_with(" more invariants")), "{names:?}");
+    assert_eq!(names[..4], ["election safety", "leader append-only", "log matching", "leader completeness"]);
+    assert!(names.contains(&"a ReadIndex round ends only with a quorum"), "{names:?}");
+    assert_eq!(names.last(), Some(&"no panic"));
+}
+
+#[test]
+fn stateright_s_explorer_uses_the_labels_of_the_algorithm() {
+    let explorer = Explorer::start("explore raft --stateright --addr 127.0.0.1:0");
+    let steps = explorer.states("/0");
+    let timeout = steps.iter().find(|step| step["action"] == "timeout: p0 times out: Election").expect("a timeout");
+    assert!(timeout["svg"].as_str().expect("a diagram").contains(">PreVote(term 0)<"), "{timeout}");
+    let steps = explorer.states(&format!("/0/{}", timeout["actionIndex"]));
+    assert!(steps.iter().any(|step| step["action"] == "deliver: p0 → p1  PreVote(term 0)"));
 }
 
 #[cfg(unix)]

@@ -5,3 +5,4 @@ mod pictures;
 mod reductions;
 mod simulation;
 mod symmetry;
+mod web_ui;

@@ -4,6 +4,7 @@
 mod coverage;
 mod depth;
 mod faults;
+mod guarantees;
 #[allow(dead_code)]
 #[path = "../../mutants/head.rs"]
 mod head;

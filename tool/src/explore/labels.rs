@@ -5,51 +5,19 @@ use synod::system::AnySystem;
 use synod::system::structure::Value;
 use synod_testkit::view;
 
-/// The length up to which a label includes the fields of a message.
-const LABEL_MAX: usize = 24;
 /// The length up to which a value is one line of the full state.
 const LINE_MAX: usize = 72;
 /// The number of elements of a collection above which they share one elided line.
 const ITEMS_MAX: usize = 200;
 
-/// The types and variants that only carry another layer's message, timer or request.
-const WRAPPERS: [&str; 16] = [
-    "", "Message", "Layer", "Below", "First", "Second", "Control", "Protocol", "Log", "Data", "Clocked", "Sealed",
-    "Wire", "Raft", "Actor", "Send",
-];
-
 /// Returns the label of an arrow: the name of the innermost message, with its fields if they are short.
 pub fn label(text: &str) -> String {
-    label_with(text, &|_| None)
+    Value::of(text).label(&|_| None)
 }
 
 /// Returns the label that the system's view supplies, or else the default one.
 pub fn label_in(system: &AnySystem, text: &str) -> String {
-    label_with(text, &|value| view::label(system, value))
-}
-
-fn label_with(text: &str, supplied: &dyn Fn(&Value<'_>) -> Option<String>) -> String {
-    let whole = Value::of(text);
-    let mut value = &whole;
-    loop {
-        if let Some(label) = supplied(value) {
-            return cut(&label);
-        }
-        let mut parts = value.parts.iter().rev();
-        let inner = parts.find(|part| match part.label {
-            Some(name) => ["body", "message", "payload"].contains(&name),
-            None => part.value.text.starts_with(|first: char| first.is_uppercase() || first == '('),
-        });
-        let Some(inner) = inner.filter(|_| WRAPPERS.contains(&value.head)) else { break };
-        value = &inner.value;
-    }
-    let fields = Vec::from_iter(value.parts.iter().map(|part| part.value.text)).join(", ");
-    match value.head {
-        _ if value.parts.is_empty() => value.elided(2 * LABEL_MAX),
-        "" => value.elided(LABEL_MAX),
-        name if name.len() + fields.len() <= LABEL_MAX => format!("{name}({fields})"),
-        name => name.to_string(),
-    }
+    cut(&view::short_label(system, text))
 }
 
 /// Appends a line `PATH: VALUE` for each short part of a value.

@@ -194,6 +194,6 @@ impl<A: Module, H: Data> Model for System<A, H> {
     fn as_svg(&self, path: Path<Self::State, Self::Action>) -> Option<String> {
         let steps: Vec<_> = path.clone().into_actions();
         let verdicts = self.verdicts(path.last_state());
-        Some(diagram::with_verdicts(&diagram::svg(&self.trace(&steps)), &verdicts))
+        Some(diagram::panel(&self.trace(&steps), &[], &diagram::default_label, &verdicts))
     }
 }

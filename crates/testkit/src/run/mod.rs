@@ -106,9 +106,18 @@ pub fn with_roles(system: &AnySystem, trace: &Trace) -> Trace {
 /// Returns the sequence diagram of a trace. The heading of each process has its first role and its last.
 pub fn diagram(system: &AnySystem, trace: &Trace) -> String {
     let Some(run) = viewed(system, trace) else { return svg(trace) };
+    svg_with_roles(&run.name_roles(trace), &headings(&run))
+}
+
+/// Returns the first role of each process in a trace, and its last role if that differs.
+pub(crate) fn roles(system: &AnySystem, trace: &Trace) -> Vec<Vec<String>> {
+    viewed(system, trace).map_or(Vec::new(), |run| headings(&run))
+}
+
+fn headings(run: &Run) -> Vec<Vec<String>> {
     let heading = |id| match (run.moments[0].role(id), run.last().role(id)) {
         (Some(first), Some(last)) if first != last => vec![first.to_string(), format!("→ {last}")],
         (first, last) => Vec::from_iter(first.or(last).map(str::to_string)),
     };
-    svg_with_roles(&run.name_roles(trace), &Vec::from_iter((0..trace.processes).map(heading)))
+    (0..run.last().pictures.len()).map(heading).collect()
 }

@@ -23,6 +23,7 @@ pub use field::Field;
 pub use picture::Picture;
 
 use crate::run::Playground;
+use crate::showcase::Guarantee;
 use crate::{Algorithm, Case};
 use std::any::Any;
 use std::ops::Deref;
@@ -36,18 +37,19 @@ type View = Arc<dyn Fn(&Process<'_>) -> Picture + Send + Sync>;
 
 /// How a system is displayed.
 #[derive(Clone, Default)]
-struct Viewer {
+pub(crate) struct Viewer {
     view: Option<View>,
     labels: Option<fn(Field<'_>) -> Option<String>>,
     playground: Option<Playground>,
+    pub(crate) guarantees: Arc<[Guarantee]>,
 }
 
 impl Viewer {
-    fn of(system: &AnySystem) -> Option<&Self> {
+    pub(crate) fn of(system: &AnySystem) -> Option<&Self> {
         system.viewer.as_ref()?.downcast_ref()
     }
 
-    fn change(system: &mut AnySystem, change: &dyn Fn(&mut Self)) {
+    pub(crate) fn change(system: &mut AnySystem, change: &dyn Fn(&mut Self)) {
         let mut viewer = Self::of(system).cloned().unwrap_or_default();
         change(&mut viewer);
         system.viewer = Some(Arc::new(viewer));
@@ -113,7 +115,7 @@ impl Algorithm {
         self.share_view(Arc::new(view))
     }
 
-    /// Sets the Explorer's labels for the messages, timers, requests and indications of the systems added so far.
+    /// Sets the diagrams' labels for the messages, timers, requests and indications of the systems added so far.
     ///
     /// `label` gets the whole value, and then what the wrappers of Synod's layers contain, until it returns a label.
     /// Otherwise the label is the value's name, with its fields if they are short. An empty label hides an indication.
@@ -155,6 +157,12 @@ pub(crate) fn draw(cursor: &Cursor, id: usize) -> Option<Picture> {
 pub fn label(system: &AnySystem, value: &Value<'_>) -> Option<String> {
     let label = Viewer::of(system)?.labels?;
     catch_unwind(AssertUnwindSafe(|| label(Field::new(value, &Default::default())))).ok()?
+}
+
+/// Returns the label that the system's view gives the value with this text, or else the default one.
+#[doc(hidden)]
+pub fn short_label(system: &AnySystem, text: &str) -> String {
+    Value::of(text).label(&|value| label(system, value))
 }
 
 #[doc(hidden)]

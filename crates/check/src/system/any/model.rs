@@ -378,6 +378,6 @@ impl Model for AnySystem {
     /// Returns HTML with each property's result in the last state of `path`, and the path's space-time diagram.
     fn as_svg(&self, path: Path<AnyState, AnyStep>) -> Option<String> {
         let verdicts = self.verdicts(path.last_state()).to_string();
-        Some(diagram::with_verdicts(&diagram::svg(&self.trace(&path.into_actions())), &verdicts))
+        Some(diagram::panel(&self.trace(&path.into_actions()), &[], &diagram::default_label, &verdicts))
     }
 }

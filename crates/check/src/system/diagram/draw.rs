@@ -20,11 +20,20 @@ const TURN: f64 = 7.0;
 
 /// A layout as an SVG document.
 pub(super) fn svg(layout: &Layout) -> String {
+    svg_with(layout, "")
+}
+
+/// A layout as an SVG element that scales to the width of its container.
+pub(super) fn scaled_svg(layout: &Layout) -> String {
+    svg_with(layout, " style=\"display:block;width:100%;height:auto\"")
+}
+
+fn svg_with(layout: &Layout, attributes: &str) -> String {
     let (width, height) = (layout.width.ceil(), layout.height.ceil());
     let mut svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" \
          aria-label=\"space-time diagram\" width=\"{width}\" height=\"{height}\" \
-         viewBox=\"0 0 {width} {height}\">\n\
+         viewBox=\"0 0 {width} {height}\"{attributes}>\n\
          <rect width=\"{width}\" height=\"{height}\" rx=\"8\" fill=\"#ffffff\"/>\n"
     );
     rows(&mut svg, &layout.rows);
@@ -39,6 +48,7 @@ pub(super) fn svg(layout: &Layout) -> String {
     layout.glyphs.iter().for_each(|it| glyph(&mut svg, it));
     bracket(&mut svg, layout);
     labels(&mut svg, &layout.labels);
+    layout.tooltips.iter().for_each(|(area, text)| tooltip(&mut svg, area, text));
     svg.push_str("</svg>\n");
     svg
 }
@@ -64,6 +74,12 @@ fn rect(svg: &mut String, area: &Rect, look: &str) {
     let Rect { left, top, width, height } = *area;
     let (x, y, width, height) = (n(left), n(top), n(width), n(height));
     put!(svg, "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" {look}/>");
+}
+
+fn tooltip(svg: &mut String, area: &Rect, text: &str) {
+    put!(svg, "<g><title>{}</title>", escaped(text));
+    rect(svg, area, "fill=\"transparent\"");
+    put!(svg, "</g>");
 }
 
 fn line(svg: &mut String, from: Point, to: Point, look: &str) {
@@ -194,7 +210,7 @@ fn label(svg: &mut String, label: &Label) {
         Style::Head => "fill=\"#ffffff\" font-weight=\"bold\"",
         Style::Number => "fill=\"#8a94a0\"",
         Style::Front => "fill=\"#7b1fa2\" font-weight=\"bold\"",
-        Style::Aside => "fill=\"#616e7c\"",
+        Style::Aside | Style::Undelivered => "fill=\"#616e7c\"",
         _ => "fill=\"#1f2933\"",
     };
     let x = n(label.area.left + label.style.indent());
@@ -218,6 +234,8 @@ fn frame(svg: &mut String, label: &Label) {
     let (fill, stroke) = match label.style {
         Style::Number | Style::Sentence | Style::Front | Style::Aside => return,
         Style::Head => ("#334e68", "#334e68"),
+        Style::Message => ("#ffffff", INK),
+        Style::Undelivered => ("#ffffff", "#d3d9df"),
         Style::Request => ("#d6eaff", BLUE),
         Style::Indication => ("#dcf5dd", GREEN),
         Style::Timer | Style::Choice => ("#fff4d6", "#b7791f"),

@@ -56,7 +56,7 @@ impl Frame {
 }
 
 /// Returns the number of processes, including any that a hand-built trace uses but does not count.
-fn processes(trace: &Trace) -> usize {
+pub(super) fn processes(trace: &Trace) -> usize {
     let marked = trace.steps.iter().flat_map(|step| {
         let ends = step.marks.iter().flat_map(|mark| match mark {
             Mark::Arrival { from, .. } => vec![*from],

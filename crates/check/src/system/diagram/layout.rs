@@ -17,8 +17,29 @@ pub(super) struct Layout {
     pub(super) arrows: Vec<Arrow>,
     pub(super) glyphs: Vec<Glyph>,
     pub(super) labels: Vec<Label>,
+    /// Areas that show a text when the reader points at them.
+    pub(super) tooltips: Vec<(Rect, String)>,
     /// For a run that repeats itself: the middles of the last row and of the row to which it goes back.
     pub(super) bracket: Option<(Point, Point)>,
+}
+
+impl Layout {
+    /// Returns a layout that has only its columns.
+    pub(super) fn empty(width: f64, columns: Vec<Column>) -> Self {
+        Layout {
+            width,
+            height: 0.0,
+            columns,
+            rows: Vec::new(),
+            lifelines: Vec::new(),
+            fronts: Vec::new(),
+            arrows: Vec::new(),
+            glyphs: Vec::new(),
+            labels: Vec::new(),
+            tooltips: Vec::new(),
+            bracket: None,
+        }
+    }
 }
 
 /// The column of one process. Its marks stay within `half` of its line, and only arrows run between columns.
@@ -85,6 +106,17 @@ pub(super) enum Sign {
     InFlight,
 }
 
+impl Sign {
+    /// Returns the width of the sign, which is also its height.
+    pub(super) fn size(self) -> f64 {
+        match self {
+            Sign::Departure => 6.0,
+            Sign::Crash | Sign::Recovery => 14.0,
+            Sign::Loss | Sign::InFlight => 9.0,
+        }
+    }
+}
+
 /// Lines of text, some of them in a box.
 #[derive(Clone, Debug)]
 pub(super) struct Label {
@@ -106,6 +138,10 @@ pub(super) enum Style {
     Front,
     /// An additional remark.
     Aside,
+    /// A message at the head of its arrow.
+    Message,
+    /// A message that has not arrived.
+    Undelivered,
     Request,
     Indication,
     Timer,
@@ -118,7 +154,7 @@ impl Style {
     pub(super) fn indent(self) -> f64 {
         match self {
             Style::Number | Style::Sentence | Style::Front | Style::Aside => 0.0,
-            Style::Head => 7.0,
+            Style::Head | Style::Message | Style::Undelivered => 7.0,
             _ => 20.0,
         }
     }

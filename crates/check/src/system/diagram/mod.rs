@@ -6,10 +6,15 @@
 //! [`words`] and [`frame`] choose and measure the text, [`place`] computes all positions, [`route`] routes the arrows
 //! around obstacles, and [`draw`] writes the result. The intermediate [`layout`] is plain positions and sizes, so tests
 //! can check that nothing overlaps.
+//!
+//! stateright's web UI has no room for the column of text. Its [`panel`] shows another layout of the same run, in
+//! [`lanes`] of a fixed width with a short [`label`] at each arrow.
 
 mod draw;
 mod frame;
 mod geometry;
+mod label;
+mod lanes;
 mod layout;
 mod panel;
 mod place;
@@ -20,7 +25,8 @@ mod words;
 #[cfg(test)]
 mod tests;
 
-pub(super) use panel::with_verdicts;
+pub(super) use label::{cause_label, default_label};
+pub(super) use panel::panel;
 pub(super) use words::receivers;
 
 use super::trace::Trace;

@@ -1,6 +1,9 @@
 //! A diagram with the verdicts of the properties on its last state, as a piece of HTML for stateright's Explorer.
 
+use super::label::Labels;
 use super::text::escaped;
+use super::{draw, lanes};
+use crate::system::Trace;
 
 /// The verdict of a property on a state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -11,15 +14,19 @@ enum Verdict {
 }
 
 /// Returns the violated properties, the diagram, and a collapsed list of all `verdicts`, which has a line for each.
-///
-/// A wide diagram scrolls within its own frame, which claims no width: the Explorer puts two columns beside each other
-/// only if neither is wider than the page allows.
-pub(in crate::system) fn with_verdicts(svg: &str, verdicts: &str) -> String {
+pub(in crate::system) fn panel(trace: &Trace, roles: &[Vec<String>], labels: Labels<'_>, verdicts: &str) -> String {
+    let violated = list(verdicts, |line| verdict(line) == Verdict::Bad);
+    let all = list(verdicts, |line| !line.trim().is_empty());
+    let heads = draw::scaled_svg(&lanes::heads(trace, roles));
+    let steps = draw::scaled_svg(&lanes::steps(trace, labels));
+    // The panel claims no width: the Explorer puts its two columns side by side only if neither is too wide.
+    // A reversed flex column starts scrolled to its end, which shows the latest step without a script.
     format!(
-        "<div style=\"width:0;min-width:100%\">{}<div style=\"overflow-x:auto;margin:6px 0\">{svg}</div>\
-         <details><summary>All properties in this state</summary>{}</details></div>",
-        list(verdicts, |line| verdict(line) == Verdict::Bad),
-        list(verdicts, |line| !line.trim().is_empty())
+        "<div style=\"width:0;min-width:100%\">{violated}\
+         <div style=\"display:flex;flex-direction:column-reverse;max-height:max(200px,100vh - 190px);overflow:auto;\
+         margin:6px 0;border-radius:8px;background:#fff\"><div style=\"flex:none;min-width:560px\">\
+         <div style=\"position:sticky;top:0;background:#fff\">{heads}</div>{steps}</div></div>\
+         <details><summary>All properties in this state</summary>{all}</details></div>"
     )
 }
 
@@ -82,10 +89,12 @@ mod tests {
 
     #[test]
     fn names_are_escaped_and_only_violations_precede_the_diagram() {
-        let html = with_verdicts("<svg/>", "always a < b: holds here\nalways c: VIOLATED here\n");
-        let (above, below) = html.split_once("<svg/>").unwrap();
+        let trace =
+            Trace { processes: 1, steps: Vec::new(), in_flight: Vec::new(), state: String::new(), loop_start: None };
+        let html = panel(&trace, &[], &str::to_string, "always a < b: holds here\nalways c: VIOLATED here\n");
+        let (above, below) = html.split_once("<svg").unwrap();
         assert!(above.contains("always c") && !above.contains("always a"), "{html}");
         assert!(below.contains("always a &lt; b: holds here"), "{html}");
-        assert!(!with_verdicts("<svg/>", "").contains("<ul"));
+        assert!(!panel(&trace, &[], &str::to_string, "").contains("<ul"));
     }
 }

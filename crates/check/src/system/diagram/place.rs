@@ -49,18 +49,7 @@ pub(super) struct Placer<'a> {
 impl<'a> Placer<'a> {
     pub(super) fn new(trace: &'a Trace, roles: &'a [Vec<String>]) -> Self {
         let frame = Frame::of(trace, roles);
-        let layout = Layout {
-            width: frame.width,
-            height: 0.0,
-            columns: frame.columns.clone(),
-            rows: Vec::new(),
-            lifelines: Vec::new(),
-            fronts: Vec::new(),
-            arrows: Vec::new(),
-            glyphs: Vec::new(),
-            labels: Vec::new(),
-            bracket: None,
-        };
+        let layout = Layout::empty(frame.width, frame.columns.clone());
         Placer {
             trace,
             roles,
@@ -242,12 +231,7 @@ impl<'a> Placer<'a> {
     }
 
     fn sign(&mut self, sign: Sign, process: usize, at: Point) {
-        let size = match sign {
-            Sign::Departure => 6.0,
-            Sign::Crash | Sign::Recovery => 14.0,
-            Sign::Loss | Sign::InFlight => 9.0,
-        };
-        let area = Rect::centred(at, size, size);
+        let area = Rect::centred(at, sign.size(), sign.size());
         self.obstacles.add(process, area);
         self.layout.glyphs.push(Glyph { area, sign });
     }

@@ -54,6 +54,20 @@ pub(super) fn wrapped(text: &str, room: usize) -> Vec<String> {
     lines
 }
 
+/// Like [`wrapped`], but returns at most `lines_max` lines. An ellipsis replaces the rest.
+pub(super) fn clipped(text: &str, room: usize, lines_max: usize) -> Vec<String> {
+    // Wrapping takes quadratic time, and a label can be as long as a user's value.
+    let end = text.char_indices().nth(2 * (room + 1) * lines_max).map_or(text.len(), |(end, _)| end);
+    let mut lines = wrapped(&text[..end], room);
+    let is_clipped = end < text.len() || lines.len() > lines_max;
+    lines.truncate(lines_max);
+    if is_clipped && let Some(last) = lines.last_mut() {
+        last.truncate(fitting(last, room - 1));
+        last.push('…');
+    }
+    lines
+}
+
 /// Returns the place at which to break a text that is wider than `room`.
 fn break_point(text: &str, room: usize) -> usize {
     let fitting = fitting(text, room);
@@ -131,6 +145,13 @@ mod tests {
         assert_eq!(wrapped("one two", 7), ["one two"]);
         assert_eq!(wrapped("Some(Value(1))", 9), ["Some(", "Value(1))"]);
         assert_eq!(wrapped("abcdefgh", 3), ["abc", "def", "gh"]);
+    }
+
+    #[test]
+    fn clipping_marks_what_it_omits() {
+        assert_eq!(clipped("one two", 4, 2), ["one", "two"]);
+        assert_eq!(clipped("one two three", 4, 2), ["one", "two…"]);
+        assert_eq!(clipped(&"é".repeat(100_000), 4, 2), ["éééé", "ééé…"]);
     }
 
     #[test]

@@ -1,11 +1,12 @@
 //! Tests that a diagram is complete, that nothing overlaps, and that arrows lead from sender to receiver.
 
+mod lanes;
 mod sample;
 mod xml;
 
 use super::geometry::{Point, Rect};
 use super::layout::{Arrow, Fate, Layout, Sign, Standing, Style};
-use super::{svg, text};
+use super::{default_label, panel, svg, text};
 use crate::system::{InFlight, Mark, Trace, TraceStep};
 use sample::Dice;
 
@@ -266,17 +267,8 @@ fn an_inconsistent_trace_is_still_drawn() {
     let in_flight = vec![InFlight { sent_in: 3, from: 6, to: 6, message: message.clone() }];
     let steps = vec![step(9), step(3)];
     let trace = Trace { processes: 0, steps, in_flight, state: String::new(), loop_start: Some(4) };
-    xml::check(&svg(&trace)).unwrap();
-    let nothing = sample::Run::new(0).end();
-    xml::check(&svg(&nothing)).unwrap();
-}
-
-#[test]
-fn the_panel_is_well_formed_too() {
-    let verdicts = "always a < b && \"c\": holds here\nfinally <d>: not yet\n";
-    for trace in [sample::lies(), sample::long_texts()] {
-        let html = super::with_verdicts(&super::svg(&trace), verdicts);
-        xml::check(&html).unwrap();
-        assert!(html.contains("always a &lt; b &amp;&amp; &quot;c&quot;: holds here"));
+    for trace in [trace, sample::Run::new(0).end()] {
+        xml::check(&svg(&trace)).unwrap();
+        xml::check(&panel(&trace, &[], &default_label, "")).unwrap();
     }
 }

@@ -1,10 +1,16 @@
 //! The labels of messages, requests and indications: the fields that explain a run, without those that only identify.
 
-use synod_models::Algorithm;
-use synod_models::view::Field;
-use synod_models_common::pictures::{command, each, unquoted};
+use crate::pictures::{command, each, unquoted};
+use synod_testkit::Algorithm;
+use synod_testkit::view::Field;
 
-pub fn of(algorithm: &Algorithm) -> fn(Field<'_>) -> Option<String> {
+/// Sets the labels of all systems that an algorithm has so far.
+pub fn attach(algorithm: Algorithm) -> Algorithm {
+    let labels = of(&algorithm);
+    algorithm.labels(labels)
+}
+
+fn of(algorithm: &Algorithm) -> fn(Field<'_>) -> Option<String> {
     match (algorithm.family, algorithm.name) {
         (_, "paxos") => paxos,
         (_, "pbft") => pbft,
@@ -124,7 +130,10 @@ fn broadcast(it: Field<'_>) -> Option<String> {
 fn register(it: Field<'_>) -> Option<String> {
     match it.name() {
         "Ask" => bare(it),
-        "Answer" | "Store" => with(it, "{version.value} at {version.timestamp}").or(with(it, "{1}")),
+        // A signed version has its value inside the signature.
+        "Answer" | "Store" => with(it, "{version.value.value} at {version.timestamp}")
+            .or(with(it, "{version.value} at {version.timestamp}"))
+            .or(with(it, "{1}")),
         "Apply" => with(it, "{command}"),
         _ => common(it),
     }
@@ -182,6 +191,7 @@ fn transaction(it: Field<'_>) -> Option<String> {
 fn crdt(it: Field<'_>) -> Option<String> {
     match it.name() {
         "Edited" => Some(String::new()),
+        "Edit" | "Changed" if it.get("insert").text() == "\"\"" => with(it, "delete {delete} at {index}"),
         "Edit" | "Changed" => {
             with(it, "“{insert}” at {index}").or(with(it, "{value}")).or(with(it, "{edit}")).or(with(it, "{changes}"))
         }
