@@ -33,12 +33,12 @@ struct Scanner<'a> {
     /// Never empty.
     levels: Vec<Level>,
     expects_operand: bool,
-    factors: Vec<&'a Token>,
+    factors: Vec<usize>,
 }
 
-/// Checks the tokens of a module without proofs, which `tla-syntax` has parsed. Returns each `\X` that adds a third or
-/// later set to a product.
-pub fn check(tokens: &[Token]) -> Result<Vec<&Token>> {
+/// Checks the tokens of a module without proofs. Returns the index of each `\X` that adds a third or later set to a
+/// product.
+pub fn check(tokens: &[Token]) -> Result<Vec<usize>> {
     let mut scanner = Scanner { tokens, levels: Vec::new(), expects_operand: true, factors: Vec::new() };
     scanner.open(Enclosure::Brackets);
     (0..tokens.len()).try_for_each(|index| scanner.scan(index))?;
@@ -51,11 +51,22 @@ pub fn ends_operand(token: &Tok) -> bool {
     is_literal || is_closing(token) || matches!(token, Tok::Ident(_) | Tok::At | Tok::Fair { .. } | Tok::Prime)
 }
 
+/// Returns whether `token` is the `_v` of `[A]_v` or `<<A>>_v`. After a space, it is a name.
+pub fn is_subscript(previous: &Token, token: &Token) -> bool {
+    let width = match previous.tok {
+        Tok::RBrack => 1,
+        Tok::RTup => 2,
+        _ => return false,
+    };
+    let is_adjacent = token.line == previous.line && token.col == previous.col + width;
+    is_adjacent && matches!(&token.tok, Tok::Ident(name) if name.starts_with('_'))
+}
+
 fn is_closing(token: &Tok) -> bool {
     matches!(token, Tok::RParen | Tok::RBrack | Tok::RBrace | Tok::RTup)
 }
 
-impl<'a> Scanner<'a> {
+impl Scanner<'_> {
     fn level(&mut self) -> &mut Level {
         self.levels.last_mut().expect("the module is a level")
     }
@@ -141,10 +152,13 @@ impl<'a> Scanner<'a> {
             }
             // An operator that is an argument or is being declared, or one that follows its operand.
             Tok::Op(op) if self.expects_operand || op.is_postfix() => self.expects_operand = false,
-            Tok::Op(op) if *op != Op::Always => self.infix(*op, token)?,
+            Tok::Op(op) if *op != Op::Always => self.infix(*op, index)?,
             operand if ends_operand(operand) => {
                 // A second name in a row starts a definition, unless it is a subscript.
-                if !self.expects_operand && matches!(operand, Tok::Ident(name) if !name.starts_with('_')) {
+                if !self.expects_operand
+                    && matches!(operand, Tok::Ident(_))
+                    && !is_subscript(&self.tokens[index - 1], token)
+                {
                     self.separate();
                 }
                 self.expects_operand = false;
@@ -154,7 +168,8 @@ impl<'a> Scanner<'a> {
         Ok(())
     }
 
-    fn infix(&mut self, op: Op, token: &'a Token) -> Result<()> {
+    fn infix(&mut self, op: Op, index: usize) -> Result<()> {
+        let token = &self.tokens[index];
         self.expects_operand = true;
         let Some(next) = Operator::infix(op) else { return Ok(()) };
         let pending = &mut self.levels.last_mut().expect("the module is a level").pending;
@@ -163,7 +178,7 @@ impl<'a> Scanner<'a> {
                 Some(true) => drop(pending.pop()),
                 Some(false) => break,
                 None if (previous.op, op) == (Op::Cartesian, Op::Cartesian) => {
-                    self.factors.push(token);
+                    self.factors.push(index);
                     pending.pop();
                 }
                 None => {

@@ -1,5 +1,6 @@
 use super::*;
 use std::path::Path;
+use tla_syntax::{Expr, Unit};
 
 fn module(body: &str) -> String {
     format!("---- MODULE M ----\n{body}\n====\n")
@@ -28,6 +29,72 @@ fn a_comment_ends_at_any_line_end() {
         let parsed = parse(&format!("\u{feff}{}", text.replace('\n', end))).unwrap();
         assert_eq!(parsed.module, reading(r"A == a /\ b"));
     }
+}
+
+#[test]
+fn text_around_the_module_is_ignored() {
+    let text = module("A == 1");
+    for before in ["Costs $5, \"or\n", "Title\n=====\n", "(* open\n", "-----\n", "50$ \"", "\t"] {
+        for after in ["", "\"\\r (* \\unknown $ \u{1a}", "---- MODULE Other ----\n===="] {
+            let parsed = parse(&format!("{before}{text}{after}")).unwrap_or_else(|error| panic!("{before}: {error}"));
+            assert_eq!(parsed.module, reading("A == 1"));
+        }
+    }
+}
+
+#[test]
+fn a_name_with_an_underscore_is_a_subscript_only_directly_after_a_bracket() {
+    let ends =
+        ["<<a, b>>", "<<a>>", "<<>>", "[a |-> 1]", "[S -> T]", "[f EXCEPT ![1] = 2]", "f[1]", "[A]_<<x>>", "a % b"];
+    for end in ends {
+        for head in ["_H", "_H(a)", r"_H[a \in S]", "_a ++ _b"] {
+            let expected = reading(&format!("A == ({end})\n{head} == 1"));
+            assert_eq!(expected.units.len(), 2);
+            assert_eq!(reading(&format!("A == {end}\n{head} == 1")), expected);
+            let expected = reading(&format!("A == LET b == ({end}) {head} == 1 IN b"));
+            assert_eq!(reading(&format!("A == LET b == {end} {head} == 1 IN b")), expected);
+        }
+    }
+    assert_eq!(reading("A == [B]__v /\\ <<B>>_v\n_H == 1"), reading(r"A == [B]_(_v) /\ <<B>>_(v) _H == 1"));
+}
+
+#[test]
+fn an_operator_needs_no_space_before_a_name() {
+    for (tight, spaced) in [
+        (r"Server\S", r"Server \ S"),
+        (r"(S\bad)\cupT", r"(S \ bad) \cup T"),
+        (r"\Ax\inS:\Ey\inT:x\notiny", r"\A x \in S : \E y \in T : x \notin y"),
+        (r"a\/\Ex\inS:b/\Ex", r"a \/ \E x \in S : b /\ Ex"),
+        (r"S\XT\timesU", r"S \X T \X U"),
+        (r"a\subseteqb", r"a \subseteq b"),
+        (r"s\ot\o\o17\o\hAf\o\b11", r"s \o t \o 15 \o 175 \o 3"),
+    ] {
+        assert_eq!(reading(&format!("A == {tight}")), reading(&format!("A == {spaced}")), "{tight}");
+    }
+    let body = &reading(r#"A == "\\S\nb" (* \S " *) \* \S"#).units[0];
+    assert!(matches!(body, Unit::Def(def) if def.body == Expr::Str("\\S\nb".to_string())), "{body}");
+}
+
+#[test]
+fn bullets_stay_aligned_after_any_token() {
+    for set in [r"(T\S)", "12aMs", r"\h1Fa", "\"\\\"b\""] {
+        let list = format!("A == \\A s \\in {set} : \\/ a\n{0:22}\\/ b /\\ c\n{0:22}=> d", "");
+        assert_eq!(reading(&list), reading(&format!(r"A == \A s \in {set} : (a \/ (b /\ c)) => d")), "{set}");
+        assert_refused(&format!("A == {set} + )"), "2:14: expected an expression");
+    }
+}
+
+#[test]
+fn the_subscript_of_fairness_ends_before_the_action() {
+    for (subscript, tuple) in [("I!vars", "<<I!vars>>"), (" v", "<<v>>"), ("(v)", "<<v>>"), ("I!J!v", "<<I!J!v>>")] {
+        assert_eq!(reading(&format!("A == WF_{subscript}(B)")), reading(&format!("A == WF_{tuple}(B)")));
+    }
+}
+
+#[test]
+fn a_keyword_as_a_field_is_refused() {
+    assert_refused("A == [OLD |-> 1, NEW |-> 2]", "2:18: a keyword as the name of a field");
+    assert_refused("A == [ONLY : S]", "2:7: a keyword as the name of a field");
 }
 
 #[test]

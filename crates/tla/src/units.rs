@@ -1,32 +1,25 @@
 //! Finds the top-level units of a module in its tokens. The syntax tree has no positions, and `tla-syntax` ends a proof
 //! only in the first column.
 
+use crate::text::Text;
 use std::ops::Range;
 use tla_syntax::token::{Kw, Op, Tok, Token};
 
-/// Replaces theorems and their proofs by spaces. They are never evaluated.
-pub fn without_proofs(text: &str, tokens: &[Token]) -> String {
-    let mut lines = Vec::from_iter(text.split('\n').map(|line| Vec::from_iter(line.chars())));
-    let position = |token: &Token| (token.line as usize - 1, token.col as usize - 1);
+/// Removes theorems and their proofs from the tokens, and replaces them by spaces in the text. They are never evaluated.
+pub fn without_proofs(text: &mut Text, tokens: &[Token]) -> Vec<Token> {
+    let mut kept = Vec::with_capacity(tokens.len());
     let mut index = 0;
     while let Some(token) = tokens.get(index) {
-        if !matches!(token.tok, Tok::Kw(Kw::Theorem | Kw::Proof)) {
+        if matches!(token.tok, Tok::Kw(Kw::Theorem | Kw::Proof)) {
+            // All keywords of proofs have the same token.
+            index = end_of_proof(tokens, index, &|token| text.word(token));
+            text.erase(token..&tokens[index]);
+        } else {
+            kept.push(token.clone());
             index += 1;
-            continue;
-        }
-        // All keywords of proofs have the same token.
-        let word = |token: &Token| {
-            let (line, column) = position(token);
-            lines[line].iter().skip(column).take_while(|c| c.is_alphanumeric() || **c == '_').collect()
-        };
-        index = end_of_proof(tokens, index, &word);
-        let proof = position(token)..position(&tokens[index]);
-        for (number, line) in lines.iter_mut().enumerate().take(proof.end.0 + 1).skip(proof.start.0) {
-            let inside = line.iter_mut().enumerate().filter(|(column, _)| proof.contains(&(number, *column)));
-            inside.for_each(|(_, character)| *character = ' ');
         }
     }
-    lines.join(&'\n').into_iter().collect()
+    kept
 }
 
 /// Returns the index of the first token after a theorem and its proof.
