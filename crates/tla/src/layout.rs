@@ -3,6 +3,7 @@
 //! The meaning of bullets depends on their columns, so nothing can be inserted into a line. Instead, all columns are
 //! scaled by one factor. That keeps the alignment, and leaves room for a space and parentheses beside each token.
 
+use crate::stack::depth_limit;
 use crate::structure::{ends_operand, is_subscript};
 use std::collections::BTreeMap;
 use tla_syntax::token::{Tok, Token};
@@ -14,10 +15,10 @@ const SCALE: usize = 4;
 pub type Replacements = BTreeMap<usize, String>;
 
 /// Parses a module without proofs.
-pub fn parse(tokens: &[Token], mut replacements: Replacements, nesting_limit: usize) -> Result<Module> {
+pub fn parse(tokens: &[Token], mut replacements: Replacements) -> Result<Module> {
     enclose_false_actions(tokens, &mut replacements);
     enclose_fairness_subscripts(tokens, &mut replacements);
-    tla_syntax::parse_module_bounded(&write(tokens, replacements), nesting_limit).map_err(|mut error| {
+    tla_syntax::parse_module_bounded(&write(tokens, replacements), depth_limit()).map_err(|mut error| {
         error.col = (error.col - 1) / SCALE as u32 + 1;
         error
     })

@@ -8,6 +8,7 @@ pub mod evaluate;
 mod layout;
 pub mod modules;
 mod precedence;
+mod stack;
 mod standard;
 mod structure;
 #[cfg(test)]
@@ -16,7 +17,9 @@ mod text;
 mod units;
 
 pub use error::{Error, Place};
+pub use stack::on_large_stack;
 
+use structure::Findings;
 use text::Text;
 use tla_syntax::token::{Op, Tok, Token};
 use tla_syntax::{Module, Result};
@@ -34,19 +37,23 @@ pub struct Parsed {
     pub wide_product: Option<Token>,
 }
 
-/// Parses a module.
+/// Parses a module. Its syntax tree may be so deep that it must be used and dropped [on a large stack](on_large_stack).
 ///
 /// # Errors
 ///
-/// Fails on a syntax error, and on a text that SANY may read differently.
+/// Fails on a syntax error, on a text that SANY may read differently, and on an expression that is too deep.
 pub fn parse(source: &str) -> Result<Parsed> {
+    on_large_stack(|| parse_on_this_stack(source))
+}
+
+fn parse_on_this_stack(source: &str) -> Result<Parsed> {
     let mut text = Text::new(source);
     let tokens = text.tokens()?;
     let tokens = units::without_proofs(&mut text, &tokens);
-    let factors = structure::check(&tokens);
+    let Findings { factors, ambiguity } = structure::check(&tokens)?;
     let mut replacements = layout::Replacements::new();
     let mut wide_product = None;
-    if let Ok(factors @ [first, ..]) = factors.as_deref() {
+    if let Some(first) = factors.first() {
         // `tla-syntax` reads `A \X B \X C` as `(A \X B) \X C`. It gives these operators the precedence of `\X`.
         let is_unused = |symbol: &&str| !tokens.iter().any(|token| units::spells(token, symbol));
         let Some(symbol) = ["%%", "--"].into_iter().find(is_unused) else {
@@ -56,8 +63,11 @@ pub fn parse(source: &str) -> Result<Parsed> {
         replacements.extend(factors.iter().map(|factor| (*factor, symbol.to_string())));
         wide_product = Some(Token { tok: Tok::Op(Op::User(symbol)), ..tokens[*first] });
     }
-    let module = layout::parse(&tokens, replacements, tla_syntax::DEFAULT_NESTING_LIMIT)?;
-    factors?;
+    let module = layout::parse(&tokens, replacements)?;
+    // A syntax error is reported first, because it can look like an ambiguity.
+    if let Some(ambiguity) = ambiguity {
+        return Err(ambiguity);
+    }
     Ok(Parsed { text: text.into_string(), tokens, module, wide_product })
 }
 

@@ -1,9 +1,16 @@
 //! Finds expressions that SANY refuses or groups differently. The syntax tree has no parentheses, so this reads tokens.
+//!
+//! It also measures the depth of expressions, before the parser builds a tree that is too deep to be dropped.
 
 use crate::precedence::Operator;
 use crate::refusal;
-use tla_syntax::Result;
+use crate::stack::depth_limit;
+use std::mem;
 use tla_syntax::token::{Kw, Op, Tok, Token};
+use tla_syntax::{Error, Result};
+
+/// The largest number of open brackets. The parser looks ahead to the end of each one.
+const OPEN_MAX: usize = 1000;
 
 /// What encloses a part of an expression.
 #[derive(Clone, Copy, PartialEq)]
@@ -20,12 +27,44 @@ enum Enclosure {
 
 struct Level {
     enclosure: Enclosure,
-    /// The operators whose right operands have not ended.
-    pending: Vec<Operator>,
+    /// The operators whose right operands have not ended, each with the depth of its left operand.
+    pending: Vec<(Operator, usize)>,
+    /// The depth of the operand that is being read.
+    operand_depth: usize,
+    /// The depth of the expressions that have ended.
+    depth: usize,
     /// Whether the next `=` ends the path of an `EXCEPT`.
     is_in_path: bool,
     /// The number of `CASE` expressions that a `[]` could continue.
     open_cases: usize,
+}
+
+impl Level {
+    fn push(&mut self, operator: Operator) {
+        self.pending.push((operator, mem::take(&mut self.operand_depth)));
+    }
+
+    /// Ends the right operand of the last pending operator.
+    fn reduce(&mut self) {
+        if let Some((_, left_depth)) = self.pending.pop() {
+            self.operand_depth = self.operand_depth.max(left_depth) + 1;
+        }
+    }
+
+    fn end_expression(&mut self) {
+        while !self.pending.is_empty() {
+            self.reduce();
+        }
+        self.depth = self.depth.max(mem::take(&mut self.operand_depth));
+    }
+}
+
+#[derive(Default)]
+pub struct Findings {
+    /// The index of each `\X` that adds a third or later set to a product.
+    pub factors: Vec<usize>,
+    /// The first expression that SANY refuses or groups differently.
+    pub ambiguity: Option<Error>,
 }
 
 struct Scanner<'a> {
@@ -33,16 +72,18 @@ struct Scanner<'a> {
     /// Never empty.
     levels: Vec<Level>,
     expects_operand: bool,
-    factors: Vec<usize>,
+    findings: Findings,
 }
 
-/// Checks the tokens of a module without proofs. Returns the index of each `\X` that adds a third or later set to a
-/// product.
-pub fn check(tokens: &[Token]) -> Result<Vec<usize>> {
-    let mut scanner = Scanner { tokens, levels: Vec::new(), expects_operand: true, factors: Vec::new() };
+/// Checks the tokens of a module without proofs. Fails if an expression is too deep.
+pub fn check(tokens: &[Token]) -> Result<Findings> {
+    let mut scanner = Scanner { tokens, levels: Vec::new(), expects_operand: true, findings: Findings::default() };
     scanner.open(Enclosure::Brackets);
-    (0..tokens.len()).try_for_each(|index| scanner.scan(index))?;
-    Ok(scanner.factors)
+    for (index, token) in tokens.iter().enumerate() {
+        scanner.scan(index);
+        scanner.check_depth(token)?;
+    }
+    Ok(scanner.findings)
 }
 
 /// Returns whether an operand may end with this token.
@@ -71,29 +112,59 @@ impl Scanner<'_> {
         self.levels.last_mut().expect("the module is a level")
     }
 
+    fn refuse(&mut self, token: &Token, message: impl Into<String>) {
+        self.findings.ambiguity.get_or_insert_with(|| refusal(token, message));
+    }
+
+    /// The parser itself limits the depth of what follows an `ELSE`, an `IN` or a colon.
+    fn check_depth(&mut self, token: &Token) -> Result<()> {
+        // The module is a level too.
+        if self.levels.len() > OPEN_MAX + 1 {
+            return Err(refusal(token, format!("brackets and lists nest more than {OPEN_MAX} deep")));
+        }
+        let level = self.level();
+        let left_depth = level.pending.last().map_or(0, |(_, depth)| *depth);
+        let limit = depth_limit();
+        if level.depth.max(level.operand_depth).max(left_depth) > limit {
+            let message = format!("an expression is more than {limit} operators deep; split it into definitions");
+            return Err(refusal(token, message));
+        }
+        Ok(())
+    }
+
     fn open(&mut self, enclosure: Enclosure) {
-        self.levels.push(Level { enclosure, pending: Vec::new(), is_in_path: false, open_cases: 0 });
+        let pending = Vec::new();
+        self.levels.push(Level { enclosure, pending, operand_depth: 0, depth: 0, is_in_path: false, open_cases: 0 });
         self.expects_operand = true;
+    }
+
+    /// Ends the innermost level, which becomes an operand or the arguments of one.
+    fn pop(&mut self) {
+        self.level().end_expression();
+        let depth = self.level().depth;
+        self.levels.truncate((self.levels.len() - 1).max(1));
+        let outer = self.level();
+        outer.operand_depth = outer.operand_depth.max(depth) + 1;
     }
 
     fn close(&mut self) {
         self.end_lists();
-        self.levels.truncate((self.levels.len() - 1).max(1));
+        self.pop();
     }
 
     fn end_lists(&mut self) {
         while let Enclosure::List(..) = self.level().enclosure {
-            self.levels.pop();
+            self.pop();
         }
     }
 
     /// Starts an expression that shares no operand with the earlier operators of this level.
     fn separate(&mut self) {
-        self.level().pending.clear();
+        self.level().end_expression();
         self.expects_operand = true;
     }
 
-    fn scan(&mut self, index: usize) -> Result<()> {
+    fn scan(&mut self, index: usize) {
         let token = &self.tokens[index];
         while let Enclosure::List(bullet, column) = self.level().enclosure
             && token.col <= column
@@ -101,16 +172,20 @@ impl Scanner<'_> {
             if token.col == column && token.tok == Tok::Op(bullet) {
                 self.separate();
                 self.level().open_cases = 0;
-                return Ok(());
+                self.level().depth += 1;
+                return;
             }
             if token.tok == Tok::Op(Op::Always) && self.level().open_cases > 0 {
-                return Err(refusal(token, "the CASE in the list before this `[]` needs parentheses"));
+                self.refuse(token, "the CASE in the list before this `[]` needs parentheses");
             }
-            self.levels.pop();
+            self.pop();
         }
         if let Some(prefix) = Operator::prefix(&token.tok).filter(|_| self.expects_operand) {
-            self.level().pending.push(prefix);
-            return Ok(());
+            self.level().push(prefix);
+            return;
+        }
+        if matches!(token.tok, Tok::Prime | Tok::Dot) || matches!(token.tok, Tok::Op(op) if op.is_postfix()) {
+            self.level().operand_depth += 1;
         }
         match &token.tok {
             Tok::LParen | Tok::LBrack | Tok::LTup => self.open(Enclosure::Brackets),
@@ -136,7 +211,7 @@ impl Scanner<'_> {
                 *open = if *keyword == Kw::Case { *open + 1 } else { open.saturating_sub(1) };
                 self.separate();
             }
-            Tok::Colon => self.colon(index)?,
+            Tok::Colon => self.colon(index),
             Tok::Comma | Tok::DefEq | Tok::MapsTo | Tok::Kw(Kw::Then | Kw::Except) => {
                 self.end_lists();
                 self.separate();
@@ -152,7 +227,7 @@ impl Scanner<'_> {
             }
             // An operator that is an argument or is being declared, or one that follows its operand.
             Tok::Op(op) if self.expects_operand || op.is_postfix() => self.expects_operand = false,
-            Tok::Op(op) if *op != Op::Always => self.infix(*op, index)?,
+            Tok::Op(op) if *op != Op::Always => self.infix(*op, index),
             operand if ends_operand(operand) => {
                 // A second name in a row starts a definition, unless it is a subscript.
                 if !self.expects_operand
@@ -165,33 +240,27 @@ impl Scanner<'_> {
             }
             _ => self.separate(),
         }
-        Ok(())
     }
 
-    fn infix(&mut self, op: Op, index: usize) -> Result<()> {
-        let token = &self.tokens[index];
+    fn infix(&mut self, op: Op, index: usize) {
         self.expects_operand = true;
-        let Some(next) = Operator::infix(op) else { return Ok(()) };
-        let pending = &mut self.levels.last_mut().expect("the module is a level").pending;
-        while let Some(previous) = pending.last() {
+        let Some(next) = Operator::infix(op) else { return };
+        while let Some(&(previous, _)) = self.level().pending.last() {
             match previous.binds_before(next) {
-                Some(true) => drop(pending.pop()),
+                Some(true) => {}
                 Some(false) => break,
-                None if (previous.op, op) == (Op::Cartesian, Op::Cartesian) => {
-                    self.factors.push(index);
-                    pending.pop();
-                }
+                None if (previous.op, op) == (Op::Cartesian, Op::Cartesian) => self.findings.factors.push(index),
                 None => {
-                    let (first, second) = (previous.op.symbol(), op.symbol());
-                    return Err(refusal(token, format!("`{first}` followed by `{second}` needs parentheses")));
+                    let message = format!("`{}` followed by `{}` needs parentheses", previous.op.symbol(), op.symbol());
+                    self.refuse(&self.tokens[index], message);
                 }
             }
+            self.level().reduce();
         }
-        pending.push(next);
-        Ok(())
+        self.level().push(next);
     }
 
-    fn colon(&mut self, index: usize) -> Result<()> {
+    fn colon(&mut self, index: usize) {
         self.end_lists();
         match self.level().enclosure {
             Enclosure::Binder => self.close(),
@@ -199,17 +268,16 @@ impl Scanner<'_> {
                 // `tla-syntax` ignores the parentheses, and reads the filter `{x \in S : …}`.
                 let head = Vec::from_iter(self.tokens[first..index].iter().map(|token| &token.tok));
                 let bare = Vec::from_iter(head.iter().copied().filter(|t| !matches!(t, Tok::LParen | Tok::RParen)));
-                let is_outermost = self.level().pending.first().is_none_or(|outermost| outermost.op == Op::In);
+                let is_outermost = self.level().pending.first().is_none_or(|(outermost, _)| outermost.op == Op::In);
                 if is_outermost && starts_with_binding(&bare) && !starts_with_binding(&head) {
                     let message = r"a set of the form {(x \in S) : …} is not supported; write {~(x \notin S) : …}";
-                    return Err(refusal(&self.tokens[first], message));
+                    self.refuse(&self.tokens[first], message);
                 }
                 self.level().enclosure = Enclosure::Brackets;
             }
             Enclosure::Brackets | Enclosure::List(..) => {}
         }
         self.separate();
-        Ok(())
     }
 }
 

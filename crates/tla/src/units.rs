@@ -2,10 +2,11 @@
 //! only in the first column.
 
 use crate::text::Text;
+use std::collections::BTreeSet;
 use std::ops::Range;
 use tla_syntax::token::{Kw, Op, Tok, Token};
 
-/// Removes theorems and their proofs from the tokens, and replaces them by spaces in the text. They are never evaluated.
+/// Removes theorems and their proofs, which are never evaluated, from the tokens and from the text.
 pub fn without_proofs(text: &mut Text, tokens: &[Token]) -> Vec<Token> {
     let mut kept = Vec::with_capacity(tokens.len());
     let mut index = 0;
@@ -113,25 +114,34 @@ pub fn ranges(tokens: &[Token], module: Range<usize>) -> Vec<Range<usize>> {
     starts.windows(2).map(|pair| pair[0]..pair[1]).collect()
 }
 
-/// Returns whether a token is this name or operator symbol.
-pub fn spells(token: &Token, name: &str) -> bool {
+/// Returns the name or the operator symbol that a token is.
+fn name(token: &Token) -> Option<&str> {
     match &token.tok {
-        Tok::Ident(identifier) => identifier == name,
-        Tok::Op(operator) => operator.symbol() == name,
-        _ => false,
+        Tok::Ident(identifier) => Some(identifier),
+        Tok::Op(operator) => Some(operator.symbol()),
+        _ => None,
     }
 }
 
-/// Returns whether a unit contains `name[x \in S] ==`, whose body may use `name`.
-pub fn defines_function(unit: &[Token], name: &str) -> bool {
-    let ends_head = |index: &usize| unit[*index].tok == Tok::DefEq && unit[index - 1].tok == Tok::RBrack;
-    (1..unit.len()).filter(ends_head).any(|equals| spells(&unit[head(unit, equals)], name))
+/// Returns whether a token is this name or operator symbol.
+pub fn spells(token: &Token, wanted: &str) -> bool {
+    name(token) == Some(wanted)
 }
 
-/// Returns whether a `LET` in a unit declares `name` as `RECURSIVE`.
-pub fn declares_recursive(unit: &[Token], name: &str) -> bool {
-    unit.split(|token| token.tok == Tok::Kw(Kw::Recursive)).skip(1).any(|rest| {
+/// Returns each `name` for which a unit contains `name[x \in S] ==`, whose body may use `name`.
+pub fn functions(unit: &[Token]) -> BTreeSet<&str> {
+    let ends_head = |index: &usize| unit[*index].tok == Tok::DefEq && unit[index - 1].tok == Tok::RBrack;
+    let mut names = BTreeSet::new();
+    names.extend((1..unit.len()).filter(ends_head).filter_map(|equals| name(&unit[head(unit, equals)])));
+    names
+}
+
+/// Returns the names that a `LET` in a unit declares as `RECURSIVE`.
+pub fn recursive_names(unit: &[Token]) -> BTreeSet<&str> {
+    let mut names = BTreeSet::new();
+    for rest in unit.split(|token| token.tok == Tok::Kw(Kw::Recursive)).skip(1) {
         let equals = rest.iter().position(|token| token.tok == Tok::DefEq);
-        rest[..equals.map_or(rest.len(), |equals| head(rest, equals))].iter().any(|token| spells(token, name))
-    })
+        names.extend(rest[..equals.map_or(rest.len(), |equals| head(rest, equals))].iter().filter_map(name));
+    }
+    names
 }

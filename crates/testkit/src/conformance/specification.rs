@@ -2,17 +2,18 @@
 
 use super::Error;
 use super::source::{File, Source};
+use std::collections::BTreeMap;
+use std::mem;
 use synod_tla::evaluate::Formula;
 use synod_tla::modules::{Import, Loader, Modules};
-use tla_syntax::token::Op;
+use synod_tla::on_large_stack;
+use tla_syntax::token::{Op, Tok};
 use tla_syntax::{Expr, QuantKind};
 
 /// A specification, and the actions of which its `Next` consists.
 pub(super) struct Specification {
     pub name: String,
     pub modules: Modules,
-    /// The body of `Init`, and the index of its declaration.
-    init: (Expr, usize),
     /// The index of the declaration of the next-state relation.
     next: usize,
     pub actions: Vec<Action>,
@@ -27,40 +28,60 @@ pub(super) struct Action {
 impl Specification {
     /// Reads the specification `name`.
     pub(super) fn read(source: &Source, name: &str) -> Result<Self, Error> {
-        Specification::parse(source, name, source.root(name)?, "Next")
+        on_large_stack(|| Specification::parse(source, name, source.root(name)?, "Next"))
     }
 
     /// Reads it with further definitions, of which `next` takes the place of `Next`.
     pub(super) fn extended(source: &Source, name: &str, definitions: &str, next: &str) -> Result<Self, Error> {
-        let File { place, text } = source.root(name)?;
-        let (module, _) = text.split_once("\n====").ok_or_else(|| Error::new(format!("{place}: no closing ====")))?;
-        Specification::parse(source, name, File { place, text: format!("{module}\n{definitions}\n====\n") }, next)
+        let mut file = source.root(name)?;
+        on_large_stack(|| {
+            // A syntax error is reported with its position when the specification is read.
+            if let Ok(parsed) = synod_tla::parse(&file.text) {
+                let [.., footer, _] = &parsed.tokens[..] else { unreachable!("a module has a header") };
+                if footer.tok != Tok::ModuleEnd {
+                    return Err(Error::new(format!("{}: no closing ====", file.place)));
+                }
+                let lines_before = parsed.text.split_inclusive('\n').take(footer.line as usize - 1);
+                let before: usize = lines_before.map(|line| line.chars().count()).sum();
+                let module = String::from_iter(parsed.text.chars().take(before + footer.col as usize - 1));
+                file.text = format!("{module}\n{definitions}\n====\n");
+            }
+            Specification::parse(source, name, file, next)
+        })
     }
 
+    /// It must run on a large stack.
     fn parse(mut source: &Source, name: &str, file: File, next: &str) -> Result<Self, Error> {
         let invalid = |why: String| Error::new(format!("{}: {why}", file.place));
         let modules = Modules::read(&file.place, &file.text, &mut source).map_err(Error::of)?;
         let defined = |name| definition(&modules, name).ok_or_else(|| invalid(format!("{name} is not defined")));
-        let (init, (body, within)) = (defined("Init")?, defined(next)?);
+        defined("Init")?;
+        let (body, within) = defined(next)?;
         let scope = &modules.scopes[modules.declarations[within].scope];
         let mut actions: Vec<Action> = Vec::new();
+        let mut positions = BTreeMap::new();
         for (index, formula) in disjuncts(body).into_iter().enumerate() {
             let name = match operator(&formula) {
                 Some(name) if name.contains('!') || scope.resolve(&name) != Ok(None) => name,
                 Some(name) => return Err(invalid(format!("{next} has the action {name}, which is not defined"))),
                 None => format!("disjunct {} of {next}", index + 1),
             };
-            match actions.iter_mut().find(|action| action.name == name) {
-                Some(known) => known.formula = Expr::disjunction(vec![known.formula.clone(), formula]),
+            let position = *positions.entry(name.clone()).or_insert(actions.len());
+            match actions.get_mut(position) {
+                Some(known) => {
+                    let earlier = mem::replace(&mut known.formula, Expr::Bool(false));
+                    known.formula = Expr::disjunction(vec![earlier, formula]);
+                }
                 None => actions.push(Action { name, formula }),
             }
         }
-        Ok(Specification { name: name.to_string(), init: (init.0.clone(), init.1), modules, next: within, actions })
+        Ok(Specification { name: name.to_string(), modules, next: within, actions })
     }
 
     /// Returns the actions, followed by `Init`.
     pub(super) fn formulas(&self) -> Vec<Formula<'_>> {
-        self.actions.iter().map(|action| (&action.formula, self.next)).chain([(&self.init.0, self.init.1)]).collect()
+        let init = definition(&self.modules, "Init").expect("it was found when the specification was read");
+        self.actions.iter().map(|action| (&action.formula, self.next)).chain([init]).collect()
     }
 
     /// Removes an action, so that no step may take it.
@@ -69,8 +90,15 @@ impl Specification {
             let known = Vec::from_iter(self.actions.iter().map(|action| action.name.as_str())).join(", ");
             return Err(Error::new(format!("{} has no action {name}; its actions are {known}", self.name)));
         };
-        self.actions.remove(index);
+        let action = self.actions.remove(index);
+        on_large_stack(|| drop(action));
         Ok(())
+    }
+}
+
+impl Drop for Specification {
+    fn drop(&mut self) {
+        on_large_stack(|| self.actions.clear());
     }
 }
 
@@ -94,7 +122,11 @@ impl Loader for &Source {
 /// Splits a formula into disjuncts. `\E p : A(p) \/ B(p)` becomes `\E p : A(p)` and `\E p : B(p)`.
 fn disjuncts(formula: &Expr) -> Vec<Expr> {
     match formula {
-        Expr::Binary(Op::Or, left, right) => [disjuncts(left), disjuncts(right)].concat(),
+        Expr::Binary(Op::Or, left, right) => {
+            let mut all = disjuncts(left);
+            all.extend(disjuncts(right));
+            all
+        }
         Expr::Quant { kind: QuantKind::Exists, bounds, body } => {
             let quantify = |body| Expr::Quant { kind: QuantKind::Exists, bounds: bounds.clone(), body: Box::new(body) };
             disjuncts(body).into_iter().map(quantify).collect()

@@ -178,3 +178,48 @@ fn walks_end_where_nothing_changes_any_more_and_at_their_bound() {
         assert_eq!((report.transitions, report.states), (10 * steps, 10 * (steps + 1)));
     }
 }
+
+/// Returns a trace of the module `M` in `text`, whose only variable `x` has these values.
+fn trace(text: String, values: &[i64]) -> Trace {
+    let state = |value: i64| variables([("x", number(value))]);
+    let mut trace = Trace::new("M", state(values[0])).modules(vec![("M", &*text.leak())].leak());
+    for (place, value) in values.iter().enumerate().skip(1) {
+        trace.step(place, "a step".to_string(), state(*value));
+    }
+    trace
+}
+
+#[test]
+fn a_specification_with_long_chains_is_checked_and_explained() {
+    let long = |item: fn(usize) -> String, separator| Vec::from_iter((0..10_000).map(item)).join(separator);
+    let text = format!(
+        "---- MODULE M ----\nEXTENDS Integers, TLC\nVARIABLE x\nTable == {}\nInit == {}\n\
+         Jump(to) == x = -1 /\\ x' = to\nNext == {} \\/ x' = Table[x] + {}\n====",
+        long(|row| format!("{row} :> {}", row + 1), " @@ "),
+        long(|row| format!("x < {row}"), " /\\ "),
+        long(|row| format!("Jump({row})"), " \\/ "),
+        long(|_| "0".to_string(), " + "),
+    );
+    let check = move || trace(text, &[-1, 9998, 9999, 7]).check();
+    let report = std::thread::Builder::new().stack_size(1 << 20).spawn(check).unwrap().join().unwrap();
+    assert_eq!(report.actions, [("Jump".to_string(), 1), ("disjunct 10001 of Next".to_string(), 1)]);
+    let refusal = report.refusal.expect("the table leads from 9999 to 10000");
+    assert_eq!(refusal.place, 3);
+    assert!(refusal.closest.iter().any(|blocked| blocked.conjunct.starts_with("x' = Table[x] + 0 + 0")));
+}
+
+#[test]
+fn a_trace_extends_a_specification_however_its_file_was_saved() {
+    let clean = "---- MODULE M ----\nVARIABLE x\nInit == x = 0\nNext == FALSE\n====\n";
+    for text in [
+        format!("\u{feff}{}", clean.replace('\n', "\r\n")),
+        clean.replace('\n', "\r"),
+        clean.replace('\n', "\n\t"),
+        clean.replace("\n====", " (* é *) ===="),
+        clean.replace("Init", "(*\n====\n*)\n---- MODULE Inner ----\n====\nInit"),
+        format!("Title\n=====\n{clean}History\n=======\n"),
+    ] {
+        let report = trace(text.clone(), &[0, 1, 2]).traced_by("Traced == x' = 1").check();
+        assert_eq!(report.refusal.map(|refusal| refusal.place), Some(2), "{text}");
+    }
+}

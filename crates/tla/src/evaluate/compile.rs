@@ -1,25 +1,42 @@
 //! Resolves the names in an expression. Like SANY, it refuses a name that is unknown, hides another, or has the wrong
 //! number of arguments.
 
-use super::node::{Binder, Bound, Kind, Name, Node};
-use super::value::Value;
+use super::node::{Binder, Bound, CHAINED, Kind, Name, Node};
 use crate::error::{Error, Result};
 use crate::modules::{Modules, Scope, Target};
 use crate::standard::canonical;
 use crate::units;
-use tla_eval::State;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use tla_eval::{State, Value};
 use tla_syntax::token::Op;
 use tla_syntax::{Def, ExceptPath, Expr, Param, QuantKind};
 
-/// A name in a frame, and the arity of each of its parameters.
-type Local<'m> = Option<(&'m str, Vec<usize>)>;
+/// The place of a local name.
+struct Local {
+    frame: usize,
+    slot: usize,
+    /// The arity of each parameter.
+    parameters: Vec<usize>,
+}
+
+/// The names in the `LET`s of a declaration that their own bodies may use. The syntax tree does not show them.
+struct Recursive<'m> {
+    declared: BTreeSet<&'m str>,
+    functions: BTreeSet<&'m str>,
+}
 
 pub struct Compiler<'m, 'c> {
     modules: &'m Modules,
     constants: &'c State,
     within: usize,
-    /// A slot is `None` while its name is not in scope.
-    frames: Vec<Vec<Local<'m>>>,
+    /// The names that have been declared in each open frame.
+    frames: Vec<Vec<&'m str>>,
+    /// The places of each of these names, the innermost last. Only `@` can have several.
+    locals: BTreeMap<&'m str, Vec<Local>>,
+    /// By the index of the declaration.
+    recursive: BTreeMap<usize, Rc<Recursive<'m>>>,
+    literals: Vec<Value>,
 }
 
 fn unsupported<'m>(what: &str) -> Kind<'m> {
@@ -27,9 +44,32 @@ fn unsupported<'m>(what: &str) -> Kind<'m> {
 }
 
 impl<'m, 'c> Compiler<'m, 'c> {
-    /// Creates a compiler for expressions in the declaration with the index `within`.
-    pub fn new(modules: &'m Modules, constants: &'c State, within: usize) -> Self {
-        Compiler { modules, constants, within, frames: Vec::new() }
+    pub fn new(modules: &'m Modules, constants: &'c State) -> Self {
+        Compiler {
+            modules,
+            constants,
+            within: 0,
+            frames: Vec::new(),
+            locals: BTreeMap::new(),
+            recursive: BTreeMap::new(),
+            literals: Vec::new(),
+        }
+    }
+
+    /// Selects the declaration in whose scope expressions are read.
+    pub fn within(&mut self, declaration: usize) -> &mut Self {
+        self.within = declaration;
+        self
+    }
+
+    /// Adds a literal, and returns its index.
+    pub fn literal(&mut self, value: Value) -> usize {
+        self.literals.push(value);
+        self.literals.len() - 1
+    }
+
+    pub fn into_literals(self) -> Vec<Value> {
+        self.literals
     }
 
     fn scope(&self) -> &'m Scope {
@@ -46,10 +86,14 @@ impl<'m, 'c> Compiler<'m, 'c> {
     }
 
     fn local(&self, name: &str) -> Option<(Name, Vec<usize>)> {
-        self.frames.iter().rev().enumerate().find_map(|(depth, frame)| {
-            let slot = frame.iter().position(|local| local.as_ref().is_some_and(|(known, _)| *known == name))?;
-            Some((Name::Local { depth, slot }, frame[slot].clone()?.1))
-        })
+        let Local { frame, slot, parameters } = self.locals.get(name)?.last()?;
+        Some((Name::Local { depth: self.frames.len() - 1 - frame, slot: *slot }, parameters.clone()))
+    }
+
+    fn close_frame(&mut self) {
+        for name in self.frames.pop().expect("a frame is open") {
+            self.locals.get_mut(name).expect("it has been declared").pop();
+        }
     }
 
     /// Puts a name into a slot of the innermost frame.
@@ -59,18 +103,20 @@ impl<'m, 'c> Compiler<'m, 'c> {
         if name != "@" && (is_global || self.local(name).is_some()) {
             return self.refuse(name, "is already defined; rename it");
         }
-        self.frames.last_mut().expect("a frame is open")[slot] = Some((name, parameters));
+        let frame = self.frames.len() - 1;
+        self.frames[frame].push(name);
+        self.locals.entry(name).or_default().push(Local { frame, slot, parameters });
         Ok(())
     }
 
     /// Compiles `body` with a frame of these names, each with its arity.
     fn in_frame(&mut self, names: &[(&'m str, usize)], body: &'m Expr) -> Result<Node<'m>> {
-        self.frames.push(vec![None; names.len()]);
+        self.frames.push(Vec::new());
         for (slot, (name, arity)) in names.iter().enumerate() {
             self.declare(slot, name, vec![0; *arity])?;
         }
         let body = self.expression(body);
-        self.frames.pop();
+        self.close_frame();
         body
     }
 
@@ -85,11 +131,11 @@ impl<'m, 'c> Compiler<'m, 'c> {
 
     pub fn expression(&mut self, source: &'m Expr) -> Result<Node<'m>> {
         let kind = match source {
-            Expr::Num(number) => Kind::Literal(Value::Int(*number)),
-            Expr::Bool(value) => Kind::Literal(Value::Bool(*value)),
+            Expr::Num(number) => Kind::Literal(self.literal(Value::Int(*number))),
+            Expr::Bool(value) => Kind::Literal(self.literal(Value::Bool(*value))),
             // Strings in another encoding could be equal after decoding, although they differ.
             Expr::Str(text) if text.contains(char::REPLACEMENT_CHARACTER) => unsupported("a string that is not UTF-8"),
-            Expr::Str(text) => Kind::Literal(text.as_str().into()),
+            Expr::Str(text) => Kind::Literal(self.literal(Value::string(text))),
             Expr::At | Expr::Ident(_) => self.call(&name_of(source), &[])?,
             Expr::Apply(operator, arguments) => self.call(&name_of(operator), &Vec::from_iter(arguments))?,
             Expr::Qualified { args, .. } => self.call(&name_of(source), &Vec::from_iter(args))?,
@@ -117,10 +163,7 @@ impl<'m, 'c> Compiler<'m, 'c> {
             Expr::Quant { kind: QuantKind::Forall, bounds, body } => self.bind(Binder::Forall, bounds, body)?,
             Expr::Quant { kind: QuantKind::Exists, bounds, body } => self.bind(Binder::Exists, bounds, body)?,
             Expr::Let { defs, instances, body } if instances.is_empty() => self.definitions(defs, body)?,
-            Expr::If { cond, then, otherwise } => self.case(&[[cond, then]], Some(otherwise))?,
-            Expr::Case { arms, other } => {
-                self.case(&Vec::from_iter(arms.iter().map(|(guard, result)| [guard, result])), other.as_deref())?
-            }
+            Expr::If { .. } | Expr::Case { .. } => self.case(source)?,
             Expr::ActionBox { action, subscript } => {
                 Kind::Standard("\\/", vec![self.expression(action)?, self.unchanged(source, subscript)?])
             }
@@ -136,8 +179,9 @@ impl<'m, 'c> Compiler<'m, 'c> {
         Ok(self.node(source, kind))
     }
 
-    fn field(&self, source: &'m Expr, name: &str) -> Node<'m> {
-        self.node(source, Kind::Literal(name.into()))
+    fn field(&mut self, source: &'m Expr, name: &str) -> Node<'m> {
+        let name = self.literal(Value::string(name));
+        self.node(source, Kind::Literal(name))
     }
 
     fn unchanged(&mut self, source: &'m Expr, subscript: &'m Expr) -> Result<Node<'m>> {
@@ -145,7 +189,7 @@ impl<'m, 'c> Compiler<'m, 'c> {
     }
 
     fn infix(&mut self, source: &'m Expr, operator: Op, left: &'m Expr, right: &'m Expr) -> Result<Kind<'m>> {
-        if let Op::And | Op::Or = operator {
+        if CHAINED.contains(&operator.symbol()) && matches!(self.callee(operator.symbol(), 2)?.0, Kind::Standard(..)) {
             let (mut operands, mut open) = (Vec::new(), vec![source]);
             while let Some(next) = open.pop() {
                 match next {
@@ -169,7 +213,7 @@ impl<'m, 'c> Compiler<'m, 'c> {
     }
 
     /// Returns a call of `name` that lacks its arguments, and the arity of each parameter.
-    fn callee(&self, name: &str, arguments: usize) -> Result<(Kind<'m>, Vec<usize>)> {
+    fn callee(&mut self, name: &str, arguments: usize) -> Result<(Kind<'m>, Vec<usize>)> {
         let key = canonical(name, arguments);
         let (kind, parameters) = match (self.local(key), self.scope().entry(key)) {
             (Some((local, parameters)), _) => (Kind::Call(local, Vec::new()), parameters),
@@ -184,7 +228,7 @@ impl<'m, 'c> Compiler<'m, 'c> {
                 Target::Standard((name, []))
                     if self.constants.contains_key(name) && self.modules.get(name).is_none() =>
                 {
-                    (Kind::Literal((&self.constants[name]).into()), Vec::new())
+                    (Kind::Literal(self.literal(self.constants[name].clone())), Vec::new())
                 }
                 Target::Standard((name, parameters)) => (Kind::Standard(name, Vec::new()), parameters.to_vec()),
                 Target::Instance(_) => return self.refuse(name, "is an instance, and must be followed by `!`"),
@@ -224,7 +268,7 @@ impl<'m, 'c> Compiler<'m, 'c> {
     fn forwarding(&mut self, operator: &'m Expr, arity: usize) -> Result<Node<'m>> {
         self.frames.push(Vec::new());
         let (mut kind, parameters) = self.callee(&name_of(operator), arity)?;
-        self.frames.pop();
+        self.close_frame();
         if parameters.iter().any(|arity| *arity > 0) {
             return self.refuse(&name_of(operator), "takes an operator, so it cannot be an argument");
         }
@@ -251,17 +295,23 @@ impl<'m, 'c> Compiler<'m, 'c> {
         Ok(Kind::Bind(binder, bounds, Box::new(self.in_frame(&names, body)?)))
     }
 
-    fn definitions(&mut self, definitions: &'m [Def], body: &'m Expr) -> Result<Kind<'m>> {
+    fn recursive(&mut self) -> Rc<Recursive<'m>> {
         let unit = &self.scope().file.parsed.tokens[self.modules.declarations[self.within].tokens.clone()];
+        let find = || Rc::new(Recursive { declared: units::recursive_names(unit), functions: units::functions(unit) });
+        self.recursive.entry(self.within).or_insert_with(find).clone()
+    }
+
+    fn definitions(&mut self, definitions: &'m [Def], body: &'m Expr) -> Result<Kind<'m>> {
+        let recursive = self.recursive();
         let parameters = |def: &Def| def.params.iter().map(|parameter| parameter.arity).collect();
-        let is_recursive = |def: &Def| units::declares_recursive(unit, &def.name);
-        self.frames.push(vec![None; definitions.len()]);
+        let is_recursive = |def: &Def| recursive.declared.contains(def.name.as_str());
+        self.frames.push(Vec::new());
         for (slot, def) in definitions.iter().enumerate().filter(|(_, def)| is_recursive(def)) {
             self.declare(slot, &def.name, parameters(def))?;
         }
         let mut nodes = Vec::new();
         for (slot, def) in definitions.iter().enumerate() {
-            let is_function = units::defines_function(unit, &def.name);
+            let is_function = recursive.functions.contains(def.name.as_str());
             if is_function && !is_recursive(def) {
                 self.declare(slot, &def.name, parameters(def))?;
             }
@@ -271,30 +321,39 @@ impl<'m, 'c> Compiler<'m, 'c> {
             }
         }
         let body = Box::new(self.expression(body)?);
-        self.frames.pop();
+        self.close_frame();
         Ok(Kind::Let(nodes, body))
     }
 
-    fn case(&mut self, arms: &[[&'m Expr; 2]], other: Option<&'m Expr>) -> Result<Kind<'m>> {
+    /// Compiles an `IF` or a `CASE`, together with those that follow its `ELSE` or `OTHER`.
+    fn case(&mut self, source: &'m Expr) -> Result<Kind<'m>> {
         let mut nodes = Vec::new();
-        for [guard, result] in arms.iter().copied().chain(other.map(|other| [&Expr::Bool(true), other])) {
-            nodes.push([self.expression(guard)?, self.expression(result)?]);
+        let mut rest = Some(source);
+        while let Some(next) = rest {
+            let (arms, other) = match next {
+                Expr::If { cond, then, otherwise } => (vec![[&**cond, then]], Some(&**otherwise)),
+                Expr::Case { arms, other } => {
+                    (arms.iter().map(|(guard, result)| [guard, result]).collect(), other.as_deref())
+                }
+                last => (vec![[&Expr::Bool(true), last]], None),
+            };
+            for [guard, result] in arms {
+                nodes.push([self.expression(guard)?, self.expression(result)?]);
+            }
+            rest = other;
         }
         Ok(Kind::Case(nodes))
     }
 
-    fn record(
-        &mut self,
-        fields: &'m [(String, Expr)],
-        kind: fn(Vec<Value>, Vec<Node<'m>>) -> Kind<'m>,
-    ) -> Result<Kind<'m>> {
-        let (mut names, mut nodes) = (Vec::new(), Vec::new());
+    fn record(&mut self, fields: &'m [(String, Expr)], kind: fn(usize, Vec<Node<'m>>) -> Kind<'m>) -> Result<Kind<'m>> {
+        let mut sorted = BTreeMap::new();
         for (name, value) in fields {
-            let key = Value::from(name.as_str());
-            let Err(position) = names.binary_search(&key) else { return self.refuse(name, "occurs twice in a record") };
-            names.insert(position, key);
-            nodes.insert(position, self.expression(value)?);
+            if sorted.insert(name.as_str(), value).is_some() {
+                return self.refuse(name, "occurs twice in a record");
+            }
         }
+        let names = self.literal(Value::Seq(sorted.keys().copied().map(Value::string).collect()));
+        let nodes = sorted.into_values().map(|value| self.expression(value)).collect::<Result<_>>()?;
         Ok(kind(names, nodes))
     }
 

@@ -112,17 +112,16 @@ impl<'p, 's> Context<'p, 's> {
 
     /// Returns what a name, a `LET` or a conditional stands for, or `None` for any other expression.
     pub fn expand<'e>(&self, node: &'p Node<'p>, env: &'e Env<'p>) -> Result<Option<Unfolded<'p, 'e>>> {
+        // Every recursion over nodes passes through here.
+        self.evaluator.stack.check()?;
         match &node.kind {
-            Kind::Call(name, arguments) => {
-                self.evaluator.stack.check()?;
-                Ok(Some(match self.look_up(*name, env) {
-                    Unfolded::Node(body, outer, _) if !arguments.is_empty() => {
-                        let slots = arguments.iter().map(|it| Slot::Argument(it, env.clone(), Cache::default()));
-                        Unfolded::Node(body, push(&outer, slots.collect()), None)
-                    }
-                    found => found,
-                }))
-            }
+            Kind::Call(name, arguments) => Ok(Some(match self.look_up(*name, env) {
+                Unfolded::Node(body, outer, _) if !arguments.is_empty() => {
+                    let slots = arguments.iter().map(|it| Slot::Argument(it, env.clone(), Cache::default()));
+                    Unfolded::Node(body, push(&outer, slots.collect()), None)
+                }
+                found => found,
+            })),
             Kind::Let(definitions, body) => {
                 let slots = definitions.iter().map(|definition| Slot::Definition(definition, Cache::default()));
                 Ok(Some(Unfolded::Node(body, push(env, slots.collect()), None)))
@@ -142,8 +141,7 @@ impl<'p, 's> Context<'p, 's> {
     fn look_up<'e>(&self, name: Name, env: &'e Env<'p>) -> Unfolded<'p, 'e> {
         match name {
             Name::Global(index) => {
-                let (body, cache) = &self.evaluator.globals[index];
-                Unfolded::Node(body, None, Some(cache))
+                Unfolded::Node(&self.evaluator.program.globals[index], None, Some(&self.evaluator.caches[index]))
             }
             Name::Local { depth, slot } => {
                 let frame = std::iter::successors(env.as_ref(), |frame| frame.outer.as_ref()).nth(depth);

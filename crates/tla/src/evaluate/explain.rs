@@ -3,11 +3,14 @@
 use super::context::{Context, Env, Unfolded};
 use super::node::{Binder, Kind, Name, Node};
 use crate::error::Result;
+use crate::stack::on_large_stack;
 use tla_eval::Blocked;
 use tla_syntax::Expr;
 
 /// The largest number of characters that are shown of a formula.
 const SHOWN_MAX: usize = 160;
+/// The largest number of tokens in a declaration whose expressions are inspected on the caller's stack.
+const SHORT_TOKENS_MAX: usize = 256;
 
 impl<'p> Context<'p, '_> {
     /// Adds the closest attempt at each action in `node` to `found`. `action` is the call that `node` belongs to.
@@ -48,14 +51,14 @@ impl<'p> Context<'p, '_> {
             satisfied: conjuncts.len() - 1 - failures.count(),
             total: conjuncts.len(),
             conjunct: self.shown(first),
-            about_next_state: first.source.mentions_next_state(),
+            about_next_state: self.inspect(first, Expr::mentions_next_state),
             error: result.err().map(|error| error.message().to_string()),
         })
     }
 
     /// Returns a call such as `Send(p = 1)`, if it is the call of a definition by name.
     fn shown_call(&self, call: &Node<'_>, index: usize, arguments: &'p [Node<'p>], env: &Env<'p>) -> Option<String> {
-        let def = self.evaluator.modules.declarations[index].definition()?;
+        let def = self.evaluator.program.modules.declarations[index].definition()?;
         let name = match call.source {
             Expr::Ident(_) | Expr::Apply(..) => def.name.clone(),
             Expr::Qualified { instance, name, .. } => format!("{instance}!{name}"),
@@ -68,8 +71,15 @@ impl<'p> Context<'p, '_> {
         Some(if shown.is_empty() { name } else { format!("{name}({})", shown.join(", ")) })
     }
 
+    /// Calls a function that recurses over the source of a node.
+    fn inspect<T: Send>(&self, node: &Node<'_>, function: fn(&Expr) -> T) -> T {
+        let tokens = self.evaluator.program.modules.declarations[node.within].tokens.len();
+        if tokens <= SHORT_TOKENS_MAX { function(node.source) } else { on_large_stack(|| function(node.source)) }
+    }
+
     pub fn shown(&self, node: &Node<'_>) -> String {
-        let (modules, mut text) = (self.evaluator.modules, node.source.to_string());
+        let modules = self.evaluator.program.modules;
+        let mut text = self.inspect(node, Expr::to_string);
         if let Some(factor) = modules.scopes[modules.declarations[node.within].scope].file.parsed.further_factor() {
             text = text.replace(&format!(" {} ", factor.symbol()), " \\X ");
         }

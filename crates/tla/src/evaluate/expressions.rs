@@ -22,7 +22,7 @@ impl<'p> Context<'p, '_> {
     }
 
     fn located<T>(&self, node: &Node<'_>, result: Result<T>) -> Result<T> {
-        result.map_err(|error| error.at(self.evaluator.modules.place(node.within)))
+        result.map_err(|error| error.at(self.evaluator.program.modules.place(node.within)))
     }
 
     pub fn values(&self, nodes: &'p [Node<'p>], env: &Env<'p>) -> Result<Vec<Value>> {
@@ -31,10 +31,10 @@ impl<'p> Context<'p, '_> {
 
     fn compute(&self, node: &'p Node<'p>, env: &Env<'p>) -> Result<Value> {
         match &node.kind {
-            Kind::Literal(value) => Ok(value.clone()),
+            Kind::Literal(index) => Ok(self.evaluator.literals[*index].clone()),
             Kind::Variable(index) => {
                 self.note_read();
-                let name = &self.evaluator.modules.declarations[node.within].name;
+                let name = &self.evaluator.program.modules.declarations[node.within].name;
                 self.current[*index].clone().map_or_else(|| fail(format_args!("`{name}` has no value here")), Ok)
             }
             Kind::Prime(inner) => self.primed()?.value(inner, env),
@@ -44,9 +44,10 @@ impl<'p> Context<'p, '_> {
             Kind::Tuple(items) => Ok(Value::Seq(self.values(items, env)?.into())),
             Kind::Set(elements) => Ok(Value::set(self.values(elements, env)?)),
             Kind::Record(names, fields) => {
+                let names = self.evaluator.literals[*names].items()?;
                 Ok(Value::Function(names.iter().cloned().zip(self.values(fields, env)?).collect()))
             }
-            Kind::Records(names, sets) => functions(names, &self.values(sets, env)?),
+            Kind::Records(names, sets) => functions(self.evaluator.literals[*names].items()?, &self.values(sets, env)?),
             Kind::Functions(sets) => {
                 let domain = self.value(&sets[0], env)?;
                 functions(domain.elements()?, &vec![self.value(&sets[1], env)?; domain.elements()?.len()])

@@ -1,8 +1,11 @@
 //! Expressions whose names are resolved.
 
-use super::value::Value;
 use crate::error::Error;
 use tla_syntax::Expr;
+
+/// Associative standard operators of which a whole chain is one node. Long tables then need neither a deep recursion
+/// nor a copy of the result for each row.
+pub const CHAINED: [&str; 5] = ["/\\", "\\/", "\\cup", "@@", "\\o"];
 
 pub struct Node<'m> {
     pub kind: Kind<'m>,
@@ -37,11 +40,13 @@ pub struct Bound<'m> {
 }
 
 pub enum Kind<'m> {
-    Literal(Value),
+    /// The index of a literal.
+    Literal(usize),
     Variable(usize),
     /// If there are arguments, they are a frame. An argument that is an operator is compiled as the body of a `LAMBDA`.
     Call(Name, Vec<Node<'m>>),
-    /// An operator of the language or of a standard module. `/\`, `\/` and `\X` have any number of operands.
+    /// An operator of the language or of a standard module. `\X` and the [chained](CHAINED) ones have any number
+    /// of operands.
     Standard(&'static str, Vec<Node<'m>>),
     /// The definitions are a frame.
     Let(Vec<Node<'m>>, Box<Node<'m>>),
@@ -54,8 +59,9 @@ pub enum Kind<'m> {
     Apply(Box<[Node<'m>; 2]>),
     Tuple(Vec<Node<'m>>),
     Set(Vec<Node<'m>>),
-    Record(Vec<Value>, Vec<Node<'m>>),
-    Records(Vec<Value>, Vec<Node<'m>>),
+    /// The index of the literal that is the tuple of the sorted names, and the fields in that order.
+    Record(usize, Vec<Node<'m>>),
+    Records(usize, Vec<Node<'m>>),
     /// `[S -> T]`.
     Functions(Box<[Node<'m>; 2]>),
     /// Each update has a path and a value, for which `@` is a frame.

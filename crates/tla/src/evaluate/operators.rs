@@ -37,7 +37,9 @@ pub fn apply(name: &str, operands: &[Value]) -> Result<Value> {
 
         ("DOMAIN", [function]) => function.domain()?,
         (":>", [key, value]) => Value::function(vec![(key.clone(), value.clone())]),
-        ("@@", [a, b]) => Value::function([a.entries()?, b.entries()?].concat()),
+        ("@@", functions) => {
+            Value::function(functions.iter().map(Value::entries).collect::<Result<Vec<_>>>()?.concat())
+        }
 
         ("Seq", [set]) => Value::sequences(set.clone()),
         ("Len", [sequence]) => Value::count(length(sequence)?),
@@ -46,8 +48,7 @@ pub fn apply(name: &str, operands: &[Value]) -> Result<Value> {
         ("Tail", [sequence]) => subsequence(sequence, 2, length(sequence)? as i64)?,
         ("SubSeq", [sequence, first, last]) => subsequence(sequence, first.int()?, last.int()?)?,
         ("Append", [sequence, last]) => Seq([sequence.items()?, std::slice::from_ref(last)].concat().into()),
-        ("\\o", [Str(a), Str(b)]) => Str(format!("{a}{b}").into()),
-        ("\\o", [a, b]) => Seq([a.items()?, b.items()?].concat().into()),
+        ("\\o", sequences) => concatenation(sequences)?,
         ("ToString", [value]) => Str(value.to_string().into()),
         _ => return fail(format_args!("`{name}` is not supported")),
     })
@@ -87,6 +88,14 @@ fn permutations(elements: &[Value]) -> Result<Value> {
         let mut images = elements.to_vec();
         swaps.iter().flat_map(Value::int).enumerate().for_each(|(one, other)| images.swap(one, other as usize));
         Value::function(elements.iter().cloned().zip(images).collect())
+    })
+}
+
+fn concatenation(sequences: &[Value]) -> Result<Value> {
+    let strings = sequences.iter().map(|sequence| if let Str(text) = sequence { Some(&**text) } else { None });
+    Ok(match strings.collect::<Option<String>>() {
+        Some(text) => Str(text.into()),
+        None => Seq(sequences.iter().map(Value::items).collect::<Result<Vec<_>>>()?.concat().into()),
     })
 }
 

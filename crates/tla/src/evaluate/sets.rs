@@ -83,7 +83,7 @@ impl<'p> Context<'p, '_> {
             (Kind::Standard("\\X", sets), Value::Seq(items)) => pairwise(sets, items)?,
             (Kind::Records(names, sets), Value::Function(_)) => {
                 let (keys, values) = graph()?;
-                keys == *names && pairwise(sets, &values)?
+                keys == self.evaluator.literals[*names].items()? && pairwise(sets, &values)?
             }
             (Kind::Functions(sets), Value::Seq(_) | Value::Function(_)) => {
                 let (keys, values) = graph()?;

@@ -152,3 +152,79 @@ fn deep_recursion_has_a_value_and_endless_recursion_an_error() {
     assert_values("Naturals", &cases);
     assert_errors("Naturals", &[("RECURSIVE F(_)\nF(n) == F(n + 1)\nA == F(0)", "M:3:1: the recursion is too deep")]);
 }
+
+/// Joins the texts that result from replacing `$` by each of the numbers below `count`.
+fn chain(count: usize, item: &str, separator: &str) -> String {
+    Vec::from_iter((0..count).map(|index| item.replace('$', &index.to_string()))).join(separator)
+}
+
+/// Like [`evaluate`], on a thread with half of the stack that a test has by default.
+fn evaluate_on_a_small_stack(body: String) -> Result<String> {
+    let thread = std::thread::Builder::new().stack_size(1 << 20);
+    thread.spawn(move || evaluate("Integers, Sequences, FiniteSets, TLC", &body)).unwrap().join().unwrap()
+}
+
+#[test]
+fn long_chains_have_their_values() {
+    let long = |item, separator| chain(10_000, item, separator);
+    for (body, value) in [
+        (format!("A == ({} @@ 9999 :> 0)[9999]", long("$ :> x + $", "\n@@ ")), "10000"),
+        (format!("A == Cardinality({})", long("{$, x}", " \\cup ")), "10000"),
+        (format!("A == ({})[10000]", long("<<$>>", " \\o ")), "9999"),
+        (format!("A == Len({})", long("\"ab\"", " \\o ")), "20000"),
+        (format!("A == {}", long("{x, $}", " \\cap ")), "{1}"),
+        (format!("A == {}", long("x", " + ")), "10000"),
+        (format!("a ++ b == a - b\nA == {}", long("x", " ++ ")), "-9998"),
+        (format!("A == {}", long("$ < 9999", " /\\ ")), "FALSE"),
+        (format!("A ==\n{}", long("\\/ x * 9999 = $", "\n")), "TRUE"),
+        (format!("A == ENABLED (x' = 7 /\\ {})", long("x' # -$", " /\\ ")), "TRUE"),
+        (format!("A == {} ELSE -1", long("IF $ = 9999 THEN $", " ELSE ")), "9999"),
+        (format!("A == CASE {}", long("$ = 9999 -> $", " [] ")), "9999"),
+        (format!("A == LET {} IN a9999", long("a$ == $", " ")), "9999"),
+        (format!("A == {} a0", long("LET a$ == x IN", " ")), "1"),
+        (format!("A == {} a0 = 0", long("\\E a$ \\in {$} :", " ")), "TRUE"),
+        (format!("A == [{}].a9999", long("a$ |-> $", ", ")), "9999"),
+        (format!("A == {}x{}", "(-".repeat(1000), ")".repeat(1000)), "1"),
+        (format!("INSTANCE Counter WITH n <- x, Max <- {}\nA == Next", long("x", " + ")), "TRUE"),
+    ] {
+        let start = body[..50].to_string();
+        assert_eq!(evaluate_on_a_small_stack(body), Ok(value.to_string()), "{start}");
+    }
+}
+
+#[test]
+fn errors_beside_long_chains_are_reported() {
+    let sum = chain(10_000, "1", " + ");
+    for (body, expected) in [
+        (format!("A == {sum}\nB == )"), "M:3:6: expected an expression"),
+        (format!("A == {sum}\nB == Typo"), "M:3:6: `Typo` is not defined"),
+        (format!("B == 1\nB == 2\nA == {sum}"), "M:3:1: `B` is defined twice"),
+        (format!("ASSUME {sum} = 0\nA == 1"), "M:2:1: the constants violate ASSUME 1 + 1 + "),
+    ] {
+        let error = evaluate_on_a_small_stack(body).unwrap_err().to_string();
+        assert!(error.starts_with(expected), "{error}");
+    }
+}
+
+#[test]
+fn an_expression_that_is_too_deep_is_refused() {
+    let too_long = |item, separator| chain(15_002, item, separator);
+    let half = chain(8000, "1", " + ");
+    for (expression, expected) in [
+        (too_long("$ :> 0", " @@ "), "an expression is more than 15000 operators deep"),
+        (format!("\n{}", too_long("/\\ \\E a, b \\in {} : TRUE", "\n")), "more than 15000 operators deep"),
+        (format!("x{}", too_long("[1]", "")), "more than 15000 operators deep"),
+        (format!("x{}", too_long(".a", "")), "more than 15000 operators deep"),
+        (format!("({half}) + {half}"), "more than 15000 operators deep"),
+        (too_long("IF TRUE THEN 1 ELSE", " ") + " 2", "expressions nest more than 15000 deep"),
+        ("<<".repeat(1001), "brackets and lists nest more than 1000 deep"),
+    ] {
+        let error = evaluate_on_a_small_stack(format!("A == {expression}")).unwrap_err().to_string();
+        assert!(error.contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn a_redefined_operator_keeps_its_grouping() {
+    assert_values("Integers", &[("a @@ b == a - b\nA == <<9 @@ 3 @@ 2, 9 @@ (3 @@ 2)>>", "<<4, 8>>")]);
+}

@@ -8,8 +8,10 @@ mod reader;
 
 use crate::Parsed;
 use crate::error::{Error, Place, Result};
+use crate::stack::on_large_stack;
 use crate::standard::Signature;
 use std::collections::BTreeMap;
+use std::mem;
 use std::ops::Range;
 use std::sync::Arc;
 use tla_syntax::Def;
@@ -184,8 +186,8 @@ impl Modules {
     /// # Errors
     ///
     /// Fails on a syntax error, a missing module, a name that is defined twice, or an invalid `INSTANCE`.
-    pub fn read(path: &str, text: &str, loader: &mut dyn Loader) -> Result<Self> {
-        reader::read(parse(path, text)?, loader)
+    pub fn read(path: &str, text: &str, loader: &mut (dyn Loader + Send)) -> Result<Self> {
+        on_large_stack(|| reader::read(parse(path, text)?, loader))
     }
 
     /// Returns the index of the declaration that a name refers to in the root module.
@@ -217,6 +219,13 @@ impl Modules {
     pub(crate) fn place(&self, declaration: usize) -> Place {
         let Declaration { scope, tokens, .. } = &self.declarations[declaration];
         self.scopes[*scope].file.place(tokens.start)
+    }
+}
+
+impl Drop for Modules {
+    fn drop(&mut self) {
+        let trees = (mem::take(&mut self.scopes), mem::take(&mut self.declarations));
+        on_large_stack(|| drop(trees));
     }
 }
 

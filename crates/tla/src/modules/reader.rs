@@ -124,9 +124,11 @@ impl Reader<'_> {
     ) -> Result<()> {
         let (file, next) = (self.modules.scopes[scope].file.clone(), self.modules.declarations.len());
         let text = &file.parsed.tokens[tokens.clone()];
+        let mut first = tokens.start;
         let mut parameter = |name: &str, arity, meaning| {
             let name = canonical(name, arity);
-            let first = tokens.start + text.iter().position(|token| units::spells(token, name)).unwrap_or(0);
+            let rest = &file.parsed.tokens[first..tokens.end];
+            first += rest.iter().position(|token| units::spells(token, name)).unwrap_or(0);
             let target = match instance {
                 Some(instance) => self.substitute(instance, name, arity)?,
                 None => self.declare(scope, name, meaning, first..tokens.end),
@@ -142,7 +144,7 @@ impl Reader<'_> {
             Unit::Def(def) => {
                 let name = canonical(&def.name, def.params.len()).to_string();
                 let declared = recursive.iter().find(|(name, _)| *name == def.name).map(|(_, since)| *since);
-                let since = declared.unwrap_or(next + usize::from(!units::defines_function(text, &name)));
+                let since = declared.unwrap_or(next + usize::from(!units::functions(text).contains(name.as_str())));
                 let visibility = if def.local { Visibility::Local } else { Visibility::Public };
                 let target = self.declare(scope, &name, Meaning::Operator(def), tokens);
                 self.bind(scope, &name, Entry { target, since, visibility })?;
