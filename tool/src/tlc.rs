@@ -27,7 +27,7 @@ Examples:
 The runs are those of manifest.toml in the directory and in its subdirectories:
 
   [SPEC.run.NAME]                             a run of SPEC.tla
-  constants = { N = 3, Values = \"{1, 2}\" }    TLA+ expressions; a bare name is a model value
+  constants = { N = 3, Values = \"{1, 2}\" }    TLA+ expressions; a and {a, b} are model values
   invariants = [\"TypeOK\"]
   properties = [\"Progress\"]                   checked with one worker
   distinct = 1234                             optional: the expected number of states

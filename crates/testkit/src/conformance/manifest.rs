@@ -4,6 +4,7 @@ use super::error::{Error, or_panic};
 use super::source::{File, Source};
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use toml::Spanned;
 
 /// The TLC runs of all manifests.
 #[derive(Clone, Debug)]
@@ -11,6 +12,8 @@ pub struct Manifest {
     pub(super) runs: Vec<Run>,
     actions: BTreeMap<String, Vec<String>>,
     problems: Vec<String>,
+    /// The names of the constants of each run, as they are listed.
+    orders: BTreeMap<String, Vec<String>>,
 }
 
 /// The parts of a TLC run that conformance checking needs. The rest is for TLC.
@@ -28,6 +31,20 @@ pub struct Run {
     pub mapped_states: Option<u64>,
 }
 
+/// A run, and the names of its constants as they are listed. TLC reads them in that order.
+pub(super) struct OrderedRun {
+    pub run: Run,
+    pub order: Vec<String>,
+}
+
+type Constants = BTreeMap<Spanned<String>, toml::Value>;
+
+fn listed(constants: &Constants) -> Vec<String> {
+    let mut names = BTreeMap::new();
+    names.extend(constants.keys().map(|name| (name.span().start, name.get_ref().clone())));
+    names.into_values().collect()
+}
+
 /// The table of a specification: what its runs have in common, and each run.
 #[derive(Deserialize)]
 struct SpecificationTable {
@@ -35,7 +52,7 @@ struct SpecificationTable {
     #[serde(default)]
     problem: bool,
     #[serde(default)]
-    constants: BTreeMap<String, toml::Value>,
+    constants: Constants,
     #[serde(default)]
     run: BTreeMap<String, RunTable>,
 }
@@ -43,7 +60,7 @@ struct SpecificationTable {
 #[derive(Deserialize)]
 struct RunTable {
     #[serde(default)]
-    constants: BTreeMap<String, toml::Value>,
+    constants: Constants,
     distinct: Option<u64>,
     mapped_states: Option<u64>,
 }
@@ -64,7 +81,8 @@ impl Manifest {
     }
 
     fn parse(files: Vec<File>) -> Result<Self, Error> {
-        let mut manifest = Manifest { runs: Vec::new(), actions: BTreeMap::new(), problems: Vec::new() };
+        let mut manifest =
+            Manifest { runs: Vec::new(), actions: BTreeMap::new(), problems: Vec::new(), orders: BTreeMap::new() };
         for File { place, text } in files {
             let tables: BTreeMap<String, SpecificationTable> = toml::from_str(&text).map_err(|error| {
                 let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
@@ -77,23 +95,33 @@ impl Manifest {
     }
 
     /// Reads the run named `config` from the manifests of `source`.
-    pub(super) fn find(source: &Source, config: &str) -> Result<Run, Error> {
+    pub(super) fn find(source: &Source, config: &str) -> Result<OrderedRun, Error> {
         // Parsing all manifests takes longer than most checks do.
         let (likely, others) = source.files("manifest.toml")?.into_iter().partition(|file| file.text.contains(config));
         for files in [likely, others] {
-            if let Some(run) = Manifest::parse(files)?.runs.into_iter().find(|run| run.config == config) {
-                return Ok(run);
+            let Manifest { runs, mut orders, .. } = Manifest::parse(files)?;
+            if let Some(run) = runs.into_iter().find(|run| run.config == config) {
+                return Ok(OrderedRun { run, order: orders.remove(config).unwrap_or_default() });
             }
         }
         Err(Error::new(format!("no manifest has a run {config} in {}", source.place())))
     }
 
     fn add(&mut self, spec: &str, table: SpecificationTable) {
-        let in_tla = |(name, value): (&String, &toml::Value)| match value {
-            toml::Value::String(text) => (name.clone(), text.clone()),
-            toml::Value::Boolean(value) => (name.clone(), value.to_string().to_uppercase()),
-            value => (name.clone(), value.to_string()),
+        let in_tla = |(name, value): (&Spanned<String>, &toml::Value)| {
+            let text = match value {
+                toml::Value::String(text) => text.clone(),
+                toml::Value::Boolean(value) => value.to_string().to_uppercase(),
+                value => value.to_string(),
+            };
+            (name.get_ref().clone(), text)
         };
+        for (config, run) in &table.run {
+            let mut order = listed(&table.constants);
+            order
+                .extend(listed(&run.constants).into_iter().filter(|name| !table.constants.contains_key(name.as_str())));
+            self.orders.entry(config.clone()).or_insert(order);
+        }
         let runs = table.run.into_iter().map(|(config, run)| Run {
             spec: spec.to_string(),
             config,

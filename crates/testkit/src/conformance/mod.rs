@@ -70,6 +70,7 @@ pub use tla_eval::{State as SpecState, Value};
 pub use trace::Trace;
 
 use error::or_panic;
+use manifest::OrderedRun;
 use source::Source;
 use specification::Specification;
 use stateright::Model;
@@ -89,6 +90,8 @@ pub struct Conformance {
     config: &'static str,
     /// The manifest's run whose constants are read when the check starts.
     run: Option<&'static str>,
+    /// The run whose constants [`Conformance::new`] has read.
+    initial_run: Option<OrderedRun>,
     constants: BTreeMap<String, Value>,
     excluded: Vec<&'static str>,
     system: AnySystem,
@@ -145,17 +148,29 @@ impl Conformance {
 
     fn untyped(spec: &'static str, source: Source, system: AnySystem, map: Map) -> Self {
         let (constants, excluded, between) = (BTreeMap::new(), Vec::new(), Box::new(|_: &Transition<'_>| Vec::new()));
-        Conformance { spec, source, config: "", run: None, constants, excluded, system, map, between }
+        Conformance {
+            spec,
+            source,
+            config: "",
+            run: None,
+            initial_run: None,
+            constants,
+            excluded,
+            system,
+            map,
+            between,
+        }
     }
 
     #[track_caller]
     fn with_constants_of(self, config: &'static str) -> Self {
-        let constants = or_panic(Manifest::find(&self.source, config).and_then(|run| config::constants(&run)));
-        Conformance { config, constants, ..self }
+        let run = or_panic(Manifest::find(&self.source, config));
+        let constants = or_panic(config::constants(&run.run));
+        Conformance { config, constants, initial_run: Some(run), ..self }
     }
 
     /// Takes the constants from the TLC run `name` in the `manifest.toml` beside the specification, so that TLC and
-    /// this check use the same model.
+    /// this check use the same model. The mapping must give a model value as the [string](value::string) of its name.
     pub fn run(self, name: &'static str) -> Self {
         Conformance { config: name, run: Some(name), ..self }
     }
@@ -188,6 +203,11 @@ impl Conformance {
     fn specification(&self) -> Result<Specification, Error> {
         let mut specification = Specification::read(&self.source, self.spec)?;
         self.excluded.iter().try_for_each(|action| specification.exclude(action))?;
+        let named_run = self.run.map(|run| Manifest::find(&self.source, run)).transpose()?;
+        for run in self.initial_run.iter().chain(&named_run) {
+            config::check_model_values(&run.run, &specification.modules)?;
+            specification.modules.configuration.extend(config::words(run));
+        }
         Ok(specification)
     }
 
@@ -199,7 +219,7 @@ impl Conformance {
             return Err(Error::new(format!("{} has no constant {name}", self.spec)));
         }
         let mut constants = match self.run {
-            Some(run) => config::constants(&Manifest::find(&self.source, run)?)?,
+            Some(run) => config::constants(&Manifest::find(&self.source, run)?.run)?,
             None => BTreeMap::new(),
         };
         constants.extend(self.constants.clone());

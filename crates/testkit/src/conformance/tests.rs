@@ -223,3 +223,36 @@ fn a_trace_extends_a_specification_however_its_file_was_saved() {
         assert_eq!(report.refusal.map(|refusal| refusal.place), Some(2), "{text}");
     }
 }
+
+/// Explores a specification of which `constants` must satisfy `assumption`. Its table in the manifest has `shared`.
+fn explore_assuming(shared: &str, constants: &str, assumption: &str) -> Result<Report, Error> {
+    let directory = tempfile::tempdir().unwrap();
+    let module = format!(
+        "---- MODULE M ----\nCONSTANTS Nodes, Leader\nASSUME {assumption}\nVARIABLE x\n\
+         Init == x = Leader\nNext == FALSE\n===="
+    );
+    let manifest = format!("[M]\nconstants = {{ {shared} }}\n[M.run.MC]\nconstants = {{ {constants} }}");
+    std::fs::write(directory.path().join("M.tla"), module).unwrap();
+    std::fs::write(directory.path().join("manifest.toml"), manifest).unwrap();
+    let map = |_: Seen<'_>| variables([("x", string("b"))]);
+    Conformance::from_file(directory.path().join("M.tla"), system(3), map).run("MC").try_explore(None)
+}
+
+#[test]
+fn choose_tries_model_values_in_the_order_of_the_manifest() {
+    for (shared, constants, first) in [
+        ("", "Nodes = '{b, a}', Leader = 'b'", "= Leader"),
+        ("", "Nodes = '{a, b}', Leader = 'b'", "# Leader"),
+        ("", "Leader = 'b', Nodes = '{a, b}'", "= Leader"),
+        ("Nodes = '{b}'", "Leader = 'b', Nodes = '{a, b}'", "# Leader"),
+    ] {
+        let assumption = format!(r"Leader \in Nodes /\ (CHOOSE n \in Nodes : TRUE) {first}");
+        explore_assuming(shared, constants, &assumption).unwrap().is_not_refused();
+    }
+}
+
+#[test]
+fn a_model_value_that_would_be_equal_to_a_string_is_an_error() {
+    let error = explore_assuming("", "Nodes = '{a, b}', Leader = 'b'", r#""a" \in Nodes"#).unwrap_err().to_string();
+    assert!(error.starts_with("the model value a of MC would be equal to the string \"a\" in "), "{error}");
+}

@@ -12,6 +12,7 @@ pub struct Order(BTreeMap<Value, usize>);
 impl Order {
     pub fn new(modules: &Modules, constants: &State) -> Self {
         let mut order = Order(BTreeMap::new());
+        modules.configuration.iter().for_each(|word| order.add(&word.as_str().into()));
         constants.values().for_each(|value| order.add(&value.into()));
         let tokens = |scope: usize| &modules.scopes[scope].file.parsed.tokens;
         for token in (0..modules.scopes.len()).flat_map(tokens) {

@@ -178,6 +178,8 @@ pub struct Modules {
     pub declarations: Vec<Declaration>,
     /// The standard modules that are used.
     pub standard: Vec<String>,
+    /// The names and strings of TLC's configuration in their order, if the caller adds them. `CHOOSE` tries them first.
+    pub configuration: Vec<String>,
 }
 
 impl Modules {
