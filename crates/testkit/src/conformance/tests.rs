@@ -178,3 +178,81 @@ fn walks_end_where_nothing_changes_any_more_and_at_their_bound() {
         assert_eq!((report.transitions, report.states), (10 * steps, 10 * (steps + 1)));
     }
 }
+
+/// Returns a trace of the module `M` in `text`, whose only variable `x` has these values.
+fn trace(text: String, values: &[i64]) -> Trace {
+    let state = |value: i64| variables([("x", number(value))]);
+    let mut trace = Trace::new("M", state(values[0])).modules(vec![("M", &*text.leak())].leak());
+    for (place, value) in values.iter().enumerate().skip(1) {
+        trace.step(place, "a step".to_string(), state(*value));
+    }
+    trace
+}
+
+#[test]
+fn a_specification_with_long_chains_is_checked_and_explained() {
+    let long = |item: fn(usize) -> String, separator| Vec::from_iter((0..10_000).map(item)).join(separator);
+    let text = format!(
+        "---- MODULE M ----\nEXTENDS Integers, TLC\nVARIABLE x\nTable == {}\nInit == {}\n\
+         Jump(to) == x = -1 /\\ x' = to\nNext == {} \\/ x' = Table[x] + {}\n====",
+        long(|row| format!("{row} :> {}", row + 1), " @@ "),
+        long(|row| format!("x < {row}"), " /\\ "),
+        long(|row| format!("Jump({row})"), " \\/ "),
+        long(|_| "0".to_string(), " + "),
+    );
+    let check = move || trace(text, &[-1, 9998, 9999, 7]).check();
+    let report = std::thread::Builder::new().stack_size(1 << 20).spawn(check).unwrap().join().unwrap();
+    assert_eq!(report.actions, [("Jump".to_string(), 1), ("disjunct 10001 of Next".to_string(), 1)]);
+    let refusal = report.refusal.expect("the table leads from 9999 to 10000");
+    assert_eq!(refusal.place, 3);
+    assert!(refusal.closest.iter().any(|blocked| blocked.conjunct.starts_with("x' = Table[x] + 0 + 0")));
+}
+
+#[test]
+fn a_trace_extends_a_specification_however_its_file_was_saved() {
+    let clean = "---- MODULE M ----\nVARIABLE x\nInit == x = 0\nNext == FALSE\n====\n";
+    for text in [
+        format!("\u{feff}{}", clean.replace('\n', "\r\n")),
+        clean.replace('\n', "\r"),
+        clean.replace('\n', "\n\t"),
+        clean.replace("\n====", " (* é *) ===="),
+        clean.replace("Init", "(*\n====\n*)\n---- MODULE Inner ----\n====\nInit"),
+        format!("Title\n=====\n{clean}History\n=======\n"),
+    ] {
+        let report = trace(text.clone(), &[0, 1, 2]).traced_by("Traced == x' = 1").check();
+        assert_eq!(report.refusal.map(|refusal| refusal.place), Some(2), "{text}");
+    }
+}
+
+/// Explores a specification of which `constants` must satisfy `assumption`. Its table in the manifest has `shared`.
+fn explore_assuming(shared: &str, constants: &str, assumption: &str) -> Result<Report, Error> {
+    let directory = tempfile::tempdir().unwrap();
+    let module = format!(
+        "---- MODULE M ----\nCONSTANTS Nodes, Leader\nASSUME {assumption}\nVARIABLE x\n\
+         Init == x = Leader\nNext == FALSE\n===="
+    );
+    let manifest = format!("[M]\nconstants = {{ {shared} }}\n[M.run.MC]\nconstants = {{ {constants} }}");
+    std::fs::write(directory.path().join("M.tla"), module).unwrap();
+    std::fs::write(directory.path().join("manifest.toml"), manifest).unwrap();
+    let map = |_: Seen<'_>| variables([("x", string("b"))]);
+    Conformance::from_file(directory.path().join("M.tla"), system(3), map).run("MC").try_explore(None)
+}
+
+#[test]
+fn choose_tries_model_values_in_the_order_of_the_manifest() {
+    for (shared, constants, first) in [
+        ("", "Nodes = '{b, a}', Leader = 'b'", "= Leader"),
+        ("", "Nodes = '{a, b}', Leader = 'b'", "# Leader"),
+        ("", "Leader = 'b', Nodes = '{a, b}'", "= Leader"),
+        ("Nodes = '{b}'", "Leader = 'b', Nodes = '{a, b}'", "# Leader"),
+    ] {
+        let assumption = format!(r"Leader \in Nodes /\ (CHOOSE n \in Nodes : TRUE) {first}");
+        explore_assuming(shared, constants, &assumption).unwrap().is_not_refused();
+    }
+}
+
+#[test]
+fn a_model_value_that_would_be_equal_to_a_string_is_an_error() {
+    let error = explore_assuming("", "Nodes = '{a, b}', Leader = 'b'", r#""a" \in Nodes"#).unwrap_err().to_string();
+    assert!(error.starts_with("the model value a of MC would be equal to the string \"a\" in "), "{error}");
+}
