@@ -1,7 +1,7 @@
 //! Replicated and authenticated data as nodes encode it: its size, and what earlier releases wrote.
 //!
 //! The files in `earlier/` were written by commit 8e0ae24. Its subdirectories, which the tests of each system open,
-//! were written by 28eb5bf0.
+//! were written by the commit that they are named after, and otherwise by 28eb5bf0.
 
 mod authenticated;
 mod byzantine;

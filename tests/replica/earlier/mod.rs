@@ -1,12 +1,38 @@
-//! The directories that commit 28eb5bf0 has written open whole.
+//! The directories that commit 28eb5bf0 has written open whole. The submodules test later releases.
 //!
 //! Each belongs to the only replica of a cluster, with `log_bytes(4096)`, so it has a snapshot and a log after it. With
 //! Raft, a learner was added and removed. Then the numbers 0 to 41 were pushed, and the process exited without a
 //! shutdown. A machine on disk had flushed 40 of them. The files of the directory `log` were dumped with `od`.
 
+/// Runs an `async fn(&str)` on the fixtures of each release that has the same ones.
+macro_rules! on_each_release {
+    ($($test:ident),* $(,)?) => {$(
+        mod $test {
+            #[tokio::test]
+            async fn of_5302dc45() {
+                crate::cluster::bounded(super::$test("5302dc45")).await
+            }
+
+            #[tokio::test]
+            async fn of_d3515266() {
+                crate::cluster::bounded(super::$test("d3515266")).await
+            }
+        }
+    )*};
+}
+
 mod cbor;
 mod clusters;
+mod crdts;
+mod fixtures;
+mod ledger;
+mod locks;
+mod pbft;
+mod recordings;
+mod replicas;
+mod storage;
 mod systems;
+mod wire;
 
 use crate::cluster::{Command, List, free_address, push};
 use crate::on_disk::Stored;

@@ -1,69 +1,112 @@
-//! The directories that commit 5302dc45 has written for Dynamo, Zab, Spanner, GFS and MapReduce open whole.
+//! The directories that commits 5302dc45 and d3515266 have written for Dynamo, Zab, Spanner, GFS and MapReduce open
+//! whole, in each release's default encoding.
 //!
-//! Each has three replicas. Only Spanner was shut down. The MapReduce job had not found a worker yet.
+//! Each has three replicas. Dynamo got two concurrent puts of key 1, Zab two broadcasts, and Spanner writes of key 1 up
+//! to the value 300. GFS got the file `/text`. The MapReduce job on it had not found a worker yet. Only the Spanner of
+//! 5302dc45 was shut down. The clocks of d3515266 were ten years behind, so that no test has to wait for their time.
 
-use super::clusters::{MIGRATION, config, fixture};
+use super::fixtures::{Fixture, MIGRATION};
 use crate::cluster::free_address;
 use std::io::{self, Write};
 use std::time::Duration;
+use synod::broadcast::Broadcast;
 use synod::broadcast::zab::Zab;
-use synod::replication::dynamo::Dynamo;
+use synod::replication::dynamo::{Context, Dynamo};
 use synod::runtime::clock::ClockSource;
 use synod::runtime::map_reduce::{self, Emitter, Executor, Job, Program, Record};
-use synod::runtime::{Node, dynamo, gfs, spanner};
+use synod::runtime::{Encoding, Node, dynamo, gfs, spanner};
+
+on_each_release!(
+    dynamo_keeps_its_siblings_through_a_conversion,
+    zab_delivers_its_history,
+    spanner_keeps_its_value_through_a_conversion,
+    a_job_continues_on_a_file_of_gfs,
+);
+
+type DynamoClient = dynamo::Client<u64, String>;
 
 fn clock() -> ClockSource {
     ClockSource::system(Duration::from_millis(2))
 }
 
-#[tokio::test]
-async fn dynamo_keeps_its_siblings_through_a_conversion() {
-    let (directory, addresses) = fixture();
-    for encoding in MIGRATION {
-        let open = |id| {
-            let (dynamo, path) =
-                (Dynamo::new(3, 0..3, (3, 2, 2)).unwrap(), directory.path().join(format!("dynamo/{id}")));
-            dynamo::Client::<u64, String>::open(dynamo, config(id, &addresses, encoding), path)
-        };
-        let nodes = <[_; 3]>::from(tokio::try_join!(open(0), open(1), open(2)).unwrap());
-        let values = loop {
-            match nodes[2].get(1).await {
-                Err(dynamo::Error::Failed(_)) => tokio::time::sleep(Duration::from_millis(10)).await,
-                read => break read.unwrap().0,
-            }
-        };
-        assert_eq!(values, ["milk", "tea"]);
-        for node in nodes {
-            node.shutdown().await.unwrap();
+pub async fn open_dynamo(fixture: &Fixture, id: usize, encoding: Option<Encoding>) -> DynamoClient {
+    let dynamo = Dynamo::new(3, 0..3, (3, 2, 2)).unwrap();
+    DynamoClient::open(dynamo, fixture.config(id, encoding), fixture.path(id)).await.unwrap()
+}
+
+async fn open_all_of_dynamo(fixture: &Fixture, encoding: Option<Encoding>) -> [DynamoClient; 3] {
+    let open = |id| open_dynamo(fixture, id, encoding);
+    tokio::join!(open(0), open(1), open(2)).into()
+}
+
+/// Repeats a request to Dynamo until enough replicas respond.
+async fn with_quorum<T>(request: impl AsyncFn() -> Result<T, dynamo::Error>) -> T {
+    loop {
+        match request().await {
+            Err(dynamo::Error::Failed(_)) => tokio::time::sleep(Duration::from_millis(10)).await,
+            response => return response.unwrap(),
         }
     }
 }
 
-#[tokio::test]
-async fn zab_delivers_its_history() {
-    let (directory, addresses) = fixture();
-    let open = |id| {
-        let builder = Node::builder(Zab::<String>::new(3)).config(config(id, &addresses, None));
-        builder.open(directory.path().join(format!("zab/{id}")), "zab")
+async fn get(node: &DynamoClient, key: u64) -> (Vec<String>, Context) {
+    with_quorum(async || node.get(key).await).await
+}
+
+async fn dynamo_keeps_its_siblings_through_a_conversion(release: &str) {
+    let fixture = Fixture::new(release, "dynamo", 3);
+    for encoding in MIGRATION {
+        let nodes = open_all_of_dynamo(&fixture, encoding).await;
+        assert_eq!(get(&nodes[2], 1).await.0, ["milk", "tea"]);
+        for node in nodes {
+            node.shutdown().await.unwrap();
+        }
+    }
+    let nodes = open_all_of_dynamo(&fixture, None).await;
+    let replace = async || {
+        let (_, context) = nodes[0].get(1).await?;
+        nodes[0].put(1, "coffee".into(), context).await?;
+        nodes[1].get(1).await
     };
-    for node in &<[_; 3]>::from(tokio::try_join!(open(0), open(1), open(2)).unwrap()) {
-        for payload in ["milk", "tea"] {
+    let (mut values, _) = with_quorum(replace).await;
+    // A retry may store the value twice.
+    values.dedup();
+    assert_eq!(values, ["coffee"]);
+}
+
+/// Key 2 got three concurrent values of 3,000 bytes, so the last was saved without its siblings. Key 3 was deleted.
+#[tokio::test]
+async fn dynamo_of_d3515266_keeps_large_siblings_and_a_deletion() {
+    let fixture = Fixture::new("d3515266", "dynamo", 3);
+    let nodes = open_all_of_dynamo(&fixture, None).await;
+    assert!(get(&nodes[2], 2).await.0 == ["a", "b", "c"].map(|letter| letter.repeat(3000)));
+    let (values, context) = get(&nodes[2], 3).await;
+    assert!(values.is_empty());
+    assert!(!context.clock().runs().is_empty(), "the tombstone is gone");
+}
+
+async fn zab_delivers_its_history(release: &str) {
+    let fixture = Fixture::new(release, "zab", 3);
+    let open = |id| Node::builder(Zab::<String>::new(3)).config(fixture.config(id, None)).open(fixture.path(id), "zab");
+    let nodes = <[_; 3]>::from(tokio::try_join!(open(0), open(1), open(2)).unwrap());
+    nodes[1].request(Broadcast("coffee".into())).await.unwrap();
+    for node in &nodes {
+        for payload in ["milk", "tea", "coffee"] {
             assert_eq!(node.indications().next().await.unwrap().payload, payload);
         }
     }
 }
 
-#[tokio::test]
-async fn spanner_keeps_its_value_through_a_conversion() {
-    let ((directory, _), addresses) = (fixture(), [(); 4].map(|()| free_address()));
+async fn spanner_keeps_its_value_through_a_conversion(release: &str) {
+    let fixture = Fixture::new(release, "spanner", 4);
     let layout = synod::transaction::spanner::Config::new(1, 3, |_: &u8| 0).unwrap();
-    let options = |id, encoding| spanner::Options::new(config(id, &addresses, encoding), clock());
+    let options = |id, encoding| spanner::Options::new(fixture.config(id, encoding), clock());
     let client = spanner::Client::<u8, u32>::start(layout.clone(), options(3, None)).await.unwrap();
-    for encoding in MIGRATION {
-        let path = |id| directory.path().join(format!("spanner/{id}"));
-        let open = |id| spanner::Server::open::<u8, u32>(layout.clone(), options(id, encoding), path(id));
+    for (expected, encoding) in (300..).zip(MIGRATION) {
+        let open = |id| spanner::Server::open::<u8, u32>(layout.clone(), options(id, encoding), fixture.path(id));
         let servers = <[_; 3]>::from(tokio::try_join!(open(0), open(1), open(2)).unwrap());
-        assert_eq!(client.run(async |transaction| transaction.read(1).await).await.unwrap().1, Some(300));
+        assert_eq!(client.run(async |transaction| transaction.read(1).await).await.unwrap().1, Some(expected));
+        client.run(async |transaction| transaction.write(1, expected + 1).await).await.unwrap();
         for server in servers {
             server.shutdown().await.unwrap();
         }
@@ -84,24 +127,21 @@ impl Program for Lines {
     }
 }
 
-#[tokio::test]
-async fn a_job_continues_on_a_file_of_gfs() {
-    let (directory, addresses) = fixture();
-    let (path, address) = (
-        |name: &str, id| directory.path().join(format!("{name}/{id}")),
-        |()| gfs::Address::new(free_address(), free_address()),
-    );
+async fn a_job_continues_on_a_file_of_gfs(release: &str) {
+    let storage = Fixture::new(release, "gfs", 0);
+    let address = |()| gfs::Address::new(free_address(), free_address());
     let mut settings = synod::replication::gfs::Settings::default();
     (settings.replicas, settings.min_replicas) = (1, 1);
     let cluster = gfs::Cluster::new("files", settings).masters([(); 3].map(address)).found(false);
     let cluster = cluster.chunk_servers([address(())]).clients([address(())]);
-    let open = |id| cluster.open_server(id, None, path("gfs", id), clock());
+    let open = |id| cluster.open_server(id, None, storage.path(id), clock());
     let _servers = tokio::try_join!(open(0), open(1), open(2), open(3)).unwrap();
-    let files = cluster.open_client(4, None, path("gfs", 4), 0).await.unwrap();
+    let files = cluster.open_client(4, None, storage.path(4), 0).await.unwrap();
 
-    let open = |id| map_reduce::Options::default().open(config(id, &addresses, None), path("map_reduce", id));
+    let job = Fixture::new(release, "map_reduce", 3);
+    let open = |id| map_reduce::Options::default().open(job.config(id, None), job.path(id));
     for id in 1..3 {
-        let executor = Executor::new(path("work", id)).program("lines", Lines).gfs(files.clone());
+        let executor = Executor::new(job.path(format!("work/{id}"))).program("lines", Lines).gfs(files.clone());
         tokio::spawn(executor.run(open(id).await.unwrap()));
     }
     let client = map_reduce::Client::with_gfs(open(0).await.unwrap(), files.clone()).unwrap();
