@@ -7,6 +7,7 @@ mod changes;
 mod cluster;
 mod conditions;
 mod cuts;
+mod earlier;
 mod environment;
 #[cfg(target_os = "linux")]
 mod full;
