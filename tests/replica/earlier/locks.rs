@@ -24,7 +24,7 @@ async fn locks_keep_their_holders_and_tokens_keep_growing() {
         assert_eq!((leader.token(), leader.value()), (LEADER_TOKEN, "node-0"));
         assert!(locks.try_acquire("leader").await.unwrap().is_none());
 
-        // Nobody renews the short lease, which may have expired already.
+        // No client renews the short lease, which may have expired already.
         let mut holder = locks.holder("printer").await.unwrap().unwrap();
         if holder.token() == PRINTER_TOKEN {
             holder = locks.next_holder("printer", Some(&holder)).await.unwrap().unwrap();
