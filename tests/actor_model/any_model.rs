@@ -172,6 +172,7 @@ fn panics_and_missing_examples_are_violations() {
     let with = |property| Graph { property, ..avoiding(line(9), &[]) };
     let panicking = with(Property::always("small", |_, vertex: &Vertex| vertex.0 < 4 || panic!("too large")));
     assert!(check_model(&panicking).violates("no panic", 3).panic.unwrap().ends_with("too large"));
+    assert!(check_model(&panicking).walk(Walks { seed: 0, count: 1, steps: 9 }).violates("no panic", 3));
     check_model(&with(Property::sometimes("marked", is_marked))).violated("marked");
 }
 
@@ -198,7 +199,28 @@ fn a_model_that_cannot_be_checked_is_refused() {
 
     assert!(check_model(&Impure(1.into())).try_run().unwrap_err().why.contains("must be deterministic"));
     assert!(check_model(&avoiding(line(0), &[])).try_run().unwrap_err().why.contains("no initial state"));
-    assert!(check_model(&avoiding(line(3), &[])).try_walk(Walks { seed: 0, count: 1, steps: 1 }).is_err());
+}
+
+#[test]
+fn random_walks_depend_only_on_their_seed_and_verify_nothing() {
+    let mut random = Random::new(6);
+    let edges = Vec::from_iter((0..2_000).map(|_| Vec::from([(); 4].map(|()| 2 * random.below(1_000)))));
+    let walk = |marked: &[usize], seed| {
+        check_model(&avoiding(edges.clone(), marked)).walk(Walks { seed, count: 5, steps: 50 })
+    };
+    let report = walk(&[], 1);
+    assert_eq!((report.verdict, report.limit), (Verdict::Incomplete, Some(Limit::Walks)));
+    assert_eq!(report.walked.map(|walked| (walked.begun, walked.longest)), Some((5, 50)));
+    let counts = |first| Vec::from_iter((first..first + 5).map(|seed| walk(&[], seed).unique));
+    assert_eq!(counts(1), counts(1));
+    assert_ne!(counts(1), counts(10));
+
+    let exhaustive = Walks { seed: 0, count: 20, steps: 20 };
+    assert_eq!(check_model(&avoiding(line(9), &[])).walk(exhaustive).verdict, Verdict::Incomplete);
+    let violated = check_model(&avoiding(line(9), &[7])).walk(exhaustive);
+    assert!(violated.violates("unmarked", 6) && violated.walked.unwrap().begun == 1, "{violated}");
+    let limited = check_model(&avoiding(line(9), &[7])).max_states(4).walk(exhaustive);
+    assert_eq!((limited.verdict, limited.limit), (Verdict::Incomplete, Some(Limit::States)));
 }
 
 /// Compiles only while `Check` has the bound and the auto traits that it had before it accepted unsized subjects.

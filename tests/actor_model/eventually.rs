@@ -3,7 +3,7 @@
 use super::puppet::{NETWORKS, Puppet, Puppets, model, same};
 use stateright::actor::{Envelope, LossyNetwork};
 use stateright::{Checker, Expectation, Model};
-use synod::check::{Verdict, check};
+use synod::check::{Verdict, check, check_model};
 
 /// Returns `true` if stateright finds a counterexample.
 fn stateright_finds(model: Puppets) -> bool {
@@ -110,4 +110,14 @@ fn eventually_is_undecided_if_runs_leave_the_boundary() {
     let bounded = heard(model([counter, Puppet::new()], NETWORKS[0](vec![])))
         .within_boundary(|(), state| state.network.iter_deliverable().all(|it| *it.msg < 5));
     assert_eq!(check(&bounded).run().property("some day").verdict, Verdict::Incomplete);
+}
+
+#[test]
+fn eventually_is_verified_if_runs_leave_the_boundary_only_after_the_goal() {
+    let counter = Puppet::sending(&[(0, 0)]).on_message(|it, me, message| it.send(me, message + 1));
+    let bounded = model([counter], NETWORKS[0](vec![]))
+        .within_boundary(|(), state| state.network.iter_deliverable().all(|it| *it.msg < 5))
+        .property(Expectation::Eventually, "two", |_, state| state.network.iter_deliverable().any(|it| *it.msg == 2));
+    check(&bounded).verified();
+    check_model(&bounded).verified();
 }

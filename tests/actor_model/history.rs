@@ -2,7 +2,7 @@
 
 use super::puppet::{NETWORKS, Puppet, Puppets, same};
 use stateright::actor::{ActorModel, Envelope};
-use synod::check::check;
+use synod::check::{check, check_model};
 
 type Log = Vec<(bool, usize, usize, u8)>;
 
@@ -67,4 +67,16 @@ fn a_panic_in_a_hook_is_a_violation() {
         .record_msg_in(|(), _: &i32, _| panic!("unheard of"));
     let report = check(&model).threads(1).violates("no panic", 1);
     assert!(report.to_string().contains("unheard of"), "{report}");
+}
+
+#[test]
+fn the_boundary_does_not_hide_a_panic_in_a_hook() {
+    // Only a step whose hook has not finished could leave the history behind.
+    let model = ActorModel::new((), 0)
+        .actors([Puppet::sending(&[(1, 1)]), Puppet::keeping()])
+        .init_network(NETWORKS[0](vec![]))
+        .record_msg_in(|(), _: &usize, _| panic!("unheard of"))
+        .within_boundary(|(), state| state.history == state.actor_states[1].len());
+    check(&model).violated("no panic");
+    check_model(&model).violated("no panic");
 }

@@ -3,7 +3,7 @@
 use super::puppet::{NETWORKS, Puppet, Puppets, model};
 use stateright::Expectation;
 use stateright::actor::{LossyNetwork, Network};
-use synod::check::check;
+use synod::check::{check, check_model};
 use synod::system::{InFlight, Mark, svg};
 
 /// A model with every kind of step.
@@ -80,4 +80,12 @@ fn a_message_from_an_unknown_sender_is_drawn_at_its_receiver() {
     let trace = report.property("nothing is heard").trace.as_ref().expect("a run");
     assert_eq!(trace.steps[0].marks[0], Mark::Local("p7 sends 1".to_string()));
     assert_eq!(trace.steps[0].effects(), [("state", "[] → [1]".to_string())]);
+}
+
+#[test]
+fn a_panic_at_the_start_is_a_violation_without_steps() {
+    let model = model([Puppet::new().on_start(|_, _| panic!("no start"))], NETWORKS[0](vec![]));
+    for report in [check(&model).violates("no panic", 0), check_model(&model).violates("no panic", 0)] {
+        assert!(report.to_string().contains("no start"), "{report}");
+    }
 }

@@ -8,6 +8,7 @@ use super::judge::{Judge, Unchecked};
 use super::origins::Origins;
 use super::quotient::{Ground, Quotient};
 use super::rows::{Mail, Quad, Row};
+use super::selection::Selection;
 use super::source::{NumberedStep, Numbers, Source};
 use super::state::{Codec, has_large, panicked};
 use super::visited::{Place, Visited};
@@ -99,6 +100,12 @@ impl<'a> Expander<'a> {
     /// that tests can compare it with the fast path.
     pub fn shuffled(self, seed: Option<u64>) -> Self {
         Expander { shuffle: seed.map(Random::new), direct: self.direct.filter(|_| seed.is_none()), ..self }
+    }
+
+    /// Evaluates only the selected properties. The others hold.
+    pub fn selecting(mut self, selection: &Selection) -> Self {
+        self.judge.ignore(selection.ignored(&self.source.conditions()));
+        self
     }
 
     /// Stops evaluating the state constraints for each step, if their verdicts cannot be cached. Most steps lead to a

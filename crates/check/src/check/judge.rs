@@ -99,6 +99,17 @@ impl<'a> Judge<'a> {
         }
     }
 
+    /// Lets these conditions hold from now on, without evaluating them.
+    pub fn ignore(&mut self, conditions: Vec<usize>) {
+        if !conditions.is_empty() {
+            let mut evaluator = self.source.evaluator();
+            self.evaluator = Box::new(move |condition, reads, state| match conditions.contains(&condition) {
+                true => Ok(true),
+                false => evaluator(condition, reads, state),
+            });
+        }
+    }
+
     /// Returns the properties that a state with these processes and this history may decide, or in which it may panic.
     #[inline]
     pub fn unchecked<N: Copy + Into<u32>>(&mut self, processes: &[N], history: N) -> Unchecked {

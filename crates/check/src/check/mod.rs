@@ -19,6 +19,9 @@
 //!
 //! [`Report::assumptions`] lists the assumptions that make the system finite.
 //!
+//! The first violation ends the search, and leaves other properties undecided. [`Check::keep_going`] decides them too,
+//! and [`Check::only`] selects some.
+//!
 //! stateright's [`ActorModel`](::stateright::actor::ActorModel)s can be checked unchanged: replace
 //! `model.checker().spawn_bfs()` with `check(&model)`. See [`Check::reads`]. [`check_model`] takes any other model.
 //!
@@ -83,12 +86,14 @@ mod refused;
 mod report;
 mod rows;
 mod search;
+mod selection;
 mod share;
 mod source;
 mod state;
 mod stateright;
 mod subject;
 mod trace;
+pub(crate) mod unordered;
 mod vacuity;
 mod validate;
 mod verdicts;
@@ -99,10 +104,12 @@ pub use cover::Cover;
 pub use memory::{available as available_memory, resident as resident_memory};
 #[doc(hidden)]
 pub use model::{ActionText, Replay, Visit};
-pub use model::{AnyModel, check_model};
+pub use model::{AnyModel, Symmetric, check_model};
 pub use options::{Options, Progress};
 pub use refused::Refused;
 pub use report::{Limit, PropertyReport, Report, Undecided, Verdict, Walked, Walks};
+#[doc(hidden)]
+pub use stateright::actor_navigator;
 pub use stateright::{History, Shareable};
 pub use subject::{Inside, Subject};
 pub use vacuity::Vacuity;
@@ -110,9 +117,9 @@ pub use vacuity::Vacuity;
 use crate::system::{Kind, NO_PANIC, Reads, Trace, last_panic};
 use common::Common;
 use conditions::Conditions;
-use interned::Interned;
 use liveness::Finding;
 use refused::{refuse, unless_refused};
+use selection::{Scope, Selection};
 use share::{Explored, Share};
 use source::{NumberedStep, Source};
 use std::num::NonZeroUsize;
@@ -129,6 +136,7 @@ pub fn check<S: Subject>(subject: &S) -> Check<'_, S> {
 pub struct Check<'a, S: Subject + ?Sized> {
     subject: &'a S,
     options: Options,
+    scope: Scope,
     /// The parts of a state that properties read, as the user has declared them.
     reads: Vec<(String, Reads)>,
     skips_boundary: bool,
@@ -195,6 +203,33 @@ impl<S: Subject + ?Sized> Check<'_, S> {
         self
     }
 
+    /// Continues after a violation until every property is decided. Each violated property gets its own shortest
+    /// counterexample. A panic or a limit still ends the search.
+    ///
+    /// ```
+    /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
+    /// # use synod::system::{Script, System};
+    /// # use synod::check::{Verdict, check};
+    /// # let system = System::new(vec![BestEffort::<u8>::new(2); 2]).script(0, Script::at_any_time([Broadcast(7)]));
+    /// let system = system.always("silent").messages(|all| all.count() == 0);
+    /// let system = system.always("at most one").messages(|all| all.count() <= 1);
+    /// assert_eq!(check(&system).run().property("at most one").verdict, Verdict::Incomplete);
+    /// assert_eq!(check(&system).keep_going().run().property("at most one").verdict, Verdict::Verified);
+    /// check(&system).only(["at most one"]).verified();
+    /// ```
+    #[doc(alias = "finish_when", alias = "continue")]
+    pub fn keep_going(mut self) -> Self {
+        self.scope.keeps_going = true;
+        self
+    }
+
+    /// Checks only these properties and "no panic". The others are not evaluated, and the report omits them. The check
+    /// is [refused](Refused) if a name is unknown, or if there is none.
+    pub fn only(mut self, properties: impl IntoIterator<Item: AsRef<str>>) -> Self {
+        self.scope.only = Some(properties.into_iter().map(|name| name.as_ref().to_string()).collect());
+        self
+    }
+
     /// Neither counts nor checks the states just outside a [state constraint](crate::system::System::explore_while).
     /// They do not affect the verdict, but checking them can take a third of a search.
     /// [`Report::violations_outside_constraint`] then returns `None`.
@@ -232,9 +267,9 @@ impl<S: Subject + ?Sized> Check<'_, S> {
     /// handler is not deterministic.
     pub fn try_run(self) -> Result<Report, Refused> {
         unless_refused(|| match self.inside() {
-            Form::Actors(source) => Ok(explore(&*source, &self.options, self.skips_boundary)),
-            Form::Model(model) => model.search(&self.options).map(|(report, _)| report),
-        })?
+            Form::Actors(source) => explore(&*source, &self.options, &self.scope, self.skips_boundary),
+            Form::Model(model) => model.decide(&self.options, &self.scope, None),
+        })
     }
 
     /// Makes random walks and checks each state on them. Use it for systems too large to explore. The verdict is
@@ -275,8 +310,8 @@ impl<S: Subject + ?Sized> Check<'_, S> {
     /// Panics if the system has more states than expected.
     pub fn try_walk(self, walks: Walks) -> Result<Report, Refused> {
         let mut report = unless_refused(|| match self.inside() {
-            Form::Actors(source) => explore_at_random(&*source, &self.options, walks),
-            Form::Model(_) => refuse("`check_model` makes no random walks: bound its search with `max_steps`", ""),
+            Form::Actors(source) => explore_at_random(&*source, &self.options, &self.scope, walks),
+            Form::Model(model) => model.decide(&self.options, &self.scope, Some(walks)),
         })?;
         if let Some(total) = self.unique {
             assert!(report.unique <= total, "expected {total} states in all, but {report}");
@@ -339,7 +374,7 @@ impl<S: Subject + ?Sized> Check<'_, S> {
 impl<'a, S: Subject + ?Sized> Check<'a, S> {
     fn new(subject: &'a S) -> Self {
         let (options, reads) = Default::default();
-        Check { subject, options, reads, skips_boundary: false, unique: None, generated: None }
+        Check { subject, options, scope: Scope::default(), reads, skips_boundary: false, unique: None, generated: None }
     }
 
     /// Returns the subject as the engine sees it, with the user's declarations.
@@ -376,31 +411,44 @@ fn assert_counts(report: &Report, unique: Option<u64>, generated: Option<u64>) {
     }
 }
 
-fn explore(source: &dyn Source, options: &Options, skips_boundary: bool) -> Report {
-    search_then(source, options, skips_boundary, |_, _, report| report)
+fn explore(source: &dyn Source, options: &Options, scope: &Scope, skips_boundary: bool) -> Report {
+    search(source, options, scope, skips_boundary).2
 }
 
-/// Searches, and passes the states and the report to `then`.
+/// Searches for all properties, and passes the states and the report to `then`.
 fn search_then<T>(
     source: &dyn Source,
     options: &Options,
     skips_boundary: bool,
     then: impl FnOnce(&Common<'_>, &Explored, Report) -> T,
 ) -> T {
+    let (common, explored, report) = search(source, options, &Scope::default(), skips_boundary);
+    then(&common, &explored, report)
+}
+
+fn search<'a>(
+    source: &'a dyn Source,
+    options: &'a Options,
+    scope: &Scope,
+    skips_boundary: bool,
+) -> (Common<'a>, Explored, Report) {
     refuse_nonsense(source);
     let started = Instant::now();
     let mut common = Common::new(source, options, options.thread_count());
     common.skips_boundary = skips_boundary;
-    let explored = common.explore();
-    then(&common, &explored, report(&common, &explored, started))
+    let selection = Selection::apply(scope, &mut common.conditions);
+    let explored = common.explore_selected(&selection);
+    let report = report(&common, &selection, &explored, started);
+    (common, explored, report)
 }
 
-fn explore_at_random(source: &dyn Source, options: &Options, walks: Walks) -> Report {
+fn explore_at_random(source: &dyn Source, options: &Options, scope: &Scope, walks: Walks) -> Report {
     refuse_nonsense(source);
     let started = Instant::now();
-    let common = Common::new(source, options, 1);
-    let (explored, walked) = walk::walk(&common, walks);
-    Report { walked: Some(walked), ..report(&common, &explored, started) }
+    let mut common = Common::new(source, options, 1);
+    let selection = Selection::apply(scope, &mut common.conditions);
+    let (explored, walked) = walk::walk_selected(&common, &selection, walks);
+    Report { walked: Some(walked), ..report(&common, &selection, &explored, started) }
 }
 
 fn refuse_nonsense(source: &dyn Source) {
@@ -410,26 +458,29 @@ fn refuse_nonsense(source: &dyn Source) {
     }
 }
 
-fn report(common: &Common<'_>, explored: &Explored, started: Instant) -> Report {
+fn report(common: &Common<'_>, selection: &Selection, explored: &Explored, started: Instant) -> Report {
     let Common { source, options, conditions, .. } = common;
     let Explored { visited, shares } = explored;
     let unique = visited.count();
     if unique == 0 && common.limit().is_none() {
-        let is_model = source.assumptions().iter().any(|line| line == stateright::BOUNDARY);
-        let method = if is_model { "within_boundary" } else { "explore_while" };
+        let method = if source.has_model_boundary() { "within_boundary" } else { "explore_while" };
         refuse(format!("a state constraint excludes the initial state: relax `{method}`"), "");
     }
-    let mut findings = Findings { source: *source, explored, limit: common.limit(), live: Vec::new() };
+    let mut findings = Findings { source: *source, selection, explored, limit: common.limit(), live: Vec::new() };
     let (quiescent, mut assumptions) = (shares.iter().any(|share| share.quiescent), source.assumptions());
     determinism::replay(common.source, &|| common.limit().is_none());
     assumptions.push(determinism::ASSUMPTION.to_string());
     assumptions.extend(quotient::assumption(*source));
+    assumptions.extend(selection.assumption());
     if findings.is_complete() {
         assumptions.extend(boundary::assumption(conditions, shares.iter().map(|share| &share.boundary)));
         let has_finally = conditions.properties.contains(&Kind::Finally);
         let may_livelock = has_finally && quiescent && !livelock::is_ruled_out(common, explored);
         if may_livelock || conditions.properties.iter().any(|kind| kind.is_liveness()) {
             findings.live = liveness::judge(common, explored, may_livelock);
+        }
+        if source.has_model_boundary() {
+            verify_goals_before_boundary(common, explored, &mut findings.live);
         }
     }
     let properties = findings.properties(options.trace.as_deref());
@@ -454,6 +505,19 @@ fn report(common: &Common<'_>, explored: &Explored, started: Instant) -> Report 
     }
 }
 
+/// Verifies each undecided `eventually` of a stateright model whose runs leave the boundary only after the goal.
+fn verify_goals_before_boundary(common: &Common<'_>, explored: &Explored, live: &mut [Option<Finding>]) {
+    for (property, finding) in live.iter_mut().enumerate() {
+        if let Some(finding) = finding
+            && finding.undecided == Some(Undecided::Cut)
+            && !boundary::is_left_before_goal(common, &explored.visited, property)
+        {
+            finding.verdict = Verdict::Verified;
+            finding.undecided = None;
+        }
+    }
+}
+
 /// Returns the number of states that the classes found represent, if each class was examined.
 fn orbits(shares: &[Share], unique: usize) -> Option<u128> {
     let visited: usize = shares.iter().map(|share| share.orbits.0).sum();
@@ -473,6 +537,7 @@ fn overall(properties: &[PropertyReport], limit: Option<Limit>) -> Verdict {
 /// The results of all threads, from which the reports of the properties are made.
 struct Findings<'a> {
     source: &'a dyn Source,
+    selection: &'a Selection,
     explored: &'a Explored,
     /// The limit that ended the search.
     limit: Option<Limit>,
@@ -481,10 +546,9 @@ struct Findings<'a> {
 }
 
 impl Findings<'_> {
-    /// Returns whether every state was found and expanded. A run that ends in a violation cuts the search short.
+    /// Returns whether every state was found and expanded. A violation may cut the search short.
     fn is_complete(&self) -> bool {
-        let mut kinds = self.source.conditions().properties.into_iter().chain([Kind::Always]).enumerate();
-        self.limit.is_none() && !kinds.any(|(index, kind)| kind != Kind::Sometimes && self.level(index).is_some())
+        self.limit.is_none() && !self.selection.ends_search(&|property| self.level(property).is_some())
     }
 
     /// Returns whether no state has satisfied the premise of a property.
@@ -505,7 +569,7 @@ impl Findings<'_> {
             .iter()
             .enumerate()
             .map(|(index, (name, kind))| {
-                let live = self.live(index);
+                let live = self.live(index).filter(|_| self.level(index).is_none());
                 let steps = self.level(index).or(live.and_then(Finding::steps));
                 let live_verdict = live.map_or(Verdict::Incomplete, |finding| finding.verdict);
                 let verdict = match (kind, steps) {
@@ -525,7 +589,8 @@ impl Findings<'_> {
             })
             .collect();
         self.add_traces(&mut reports, wanted);
-        reports
+        let selected = reports.into_iter().enumerate().filter(|(index, _)| self.selection.contains(*index));
+        selected.map(|(_, report)| report).collect()
     }
 
     fn add_traces(&self, reports: &mut [PropertyReport], wanted: Option<&str>) {
@@ -536,8 +601,11 @@ impl Findings<'_> {
         let wanted = wanted.and_then(|name| crate::system::former::find(name, reports.iter().map(|it| it.name)));
         for (index, report) in reports.iter_mut().enumerate() {
             let is_first = first.is_some_and(|(_, first)| first == index);
-            if is_first || wanted == Some(report.name) {
+            if is_first || wanted == Some(report.name) || self.selection.needs_trace(report) {
                 report.trace = self.trace(index);
+            }
+            if report.trace.as_ref().is_some_and(|trace| !self.source.confirms_trace(index, trace.loop_start)) {
+                determinism::refuse_unrepeatable();
             }
         }
     }
@@ -549,30 +617,32 @@ impl Findings<'_> {
     }
 
     fn trace(&self, index: usize) -> Option<Trace> {
-        if let Some(finding) = self.live(index) {
-            return finding.trace(self.source);
-        }
-        let level = self.level(index)?;
+        let Some(level) = self.level(index) else { return self.live(index)?.trace(self.source) };
         let decided = self.explored.shares.iter().filter_map(|share| share.decided[index].as_ref());
         let targets = decided.filter(|(at, _)| *at == level).flat_map(|(_, places)| places.iter().copied());
         let run = paths::shortest_run(self.source, self.explored, level, targets);
         quotient::confirm(self.source, index, &run);
-        let mut trace = self.source.trace(&run);
-        let is_of_panics = index == self.source.conditions().properties.len();
-        if let Some(panic) = is_of_panics.then(|| self.panic_after(&run)).flatten() {
-            trace.add_panic(&panic);
+        let Some(kind) = self.source.conditions().properties.get(index).copied() else {
+            let mut trace = self.source.trace(&run);
+            if let Some(panic) = self.panic_after(&run) {
+                trace.add_panic(&panic);
+            }
+            return Some(trace);
+        };
+        if self.source.holds(index, &trace::last_state(self.source, &run)) != Ok(kind == Kind::Sometimes) {
+            determinism::refuse_unrepeatable();
         }
-        Some(trace)
+        Some(self.source.trace(&run))
     }
 
     /// Returns the place and the message of the panic of a property, or another condition, in the last state of a run.
     fn panic_after(&self, run: &[NumberedStep]) -> Option<String> {
-        let (rules, mut cells) = (self.source.rules(), Interned::new(self.source));
-        let mut state = rules.initial(&mut cells);
-        run.iter().for_each(|step| rules.perform(&mut cells, &mut state, step));
+        let state = trace::last_state(self.source, run);
         // The trace has the panics of handlers already.
         last_panic();
-        let mut conditions = 0..self.source.conditions().reads.len();
+        let all = self.source.conditions();
+        let ignored = self.selection.ignored(&all);
+        let mut conditions = (0..all.reads.len()).filter(|condition| !ignored.contains(condition));
         conditions.find(|condition| self.source.holds(*condition, &state).is_err())?;
         last_panic()
     }

@@ -1,5 +1,6 @@
 //! The report of a check.
 
+use crate::sort::sort_by;
 use crate::system::{Kind, Probability, Trace, counted, former};
 use std::fmt;
 use std::time::Duration;
@@ -126,7 +127,8 @@ pub struct PropertyReport {
     pub name: &'static str,
     /// The kind of property.
     pub kind: Kind,
-    /// Whether the property holds. `Incomplete` also when the search ended at the violation of another property.
+    /// Whether the property holds. `Incomplete` also when the search ended at the violation of another property,
+    /// which [`Check::keep_going`](super::Check::keep_going) prevents.
     pub verdict: Verdict,
     /// Why the property is undecided, if the cause is neither a limit nor another violation.
     pub undecided: Option<Undecided>,
@@ -145,7 +147,7 @@ pub struct PropertyReport {
 pub struct Report {
     /// The outcome.
     pub verdict: Verdict,
-    /// The properties in declaration order, followed by the built-in "no panic".
+    /// The [selected](super::Check::only) properties in declaration order, followed by the built-in "no panic".
     pub properties: Vec<PropertyReport>,
     /// The number of different states that were found.
     pub unique: u64,
@@ -240,7 +242,7 @@ impl Report {
 }
 
 impl fmt::Display for Report {
-    /// Writes the verdict, the figures, the assumptions, each property, and the counterexample if there is one.
+    /// Writes the verdict, the figures, the assumptions, each property, and the counterexamples, shortest first.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let limit = match self.limit {
             None => String::new(),
@@ -278,8 +280,12 @@ impl fmt::Display for Report {
         if let Some(panic) = &self.panic {
             writeln!(f, "  panicked: {panic}")?;
         }
-        if let Some(PropertyReport { name, trace: Some(trace), .. }) = self.first_violation() {
-            writeln!(f, "\n{name} is violated by:\n{trace}")?;
+        let mut violated = Vec::from_iter(self.properties.iter().filter(|it| it.verdict == Verdict::Violated));
+        sort_by(&mut violated, |one, other| one.steps.cmp(&other.steps));
+        for PropertyReport { name, trace, .. } in violated {
+            if let Some(trace) = trace {
+                writeln!(f, "\n{name} is violated by:\n{trace}")?;
+            }
         }
         Ok(())
     }

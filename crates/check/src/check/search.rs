@@ -28,17 +28,17 @@ use super::livelock::DeadEnds;
 use super::origins::Origins;
 use super::report::Limit;
 use super::rows::{Mail, Quad};
+use super::selection::Selection;
 use super::share::{Explored, Share};
 use super::visited::{PIECE, Place, Visited};
 use crate::system::Kind;
 use std::ops::Range;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 const NEW: u32 = 1;
-const VIOLATED: u32 = 2;
-const STOP: u32 = 4;
-const FULL: u32 = 8;
-const DECISIVE: u32 = 16;
+const STOP: u32 = 2;
+const FULL: u32 = 4;
+const DECISIVE: u32 = 8;
 
 /// The number of states between two checks of the limits by a thread.
 const ROUND_STATES: usize = 1 << 12;
@@ -55,22 +55,52 @@ enum Stopped {
     Full,
 }
 
+/// The properties that the threads have decided.
+struct Decisions<'a> {
+    selection: &'a Selection,
+    /// For each property, and then for "no panic", the first level with a state that decides it.
+    levels: Vec<AtomicUsize>,
+}
+
+impl Decisions<'_> {
+    fn add(&self, share: &Share) {
+        for (first, decided) in self.levels.iter().zip(&share.decided) {
+            if let Some((level, _)) = decided {
+                first.fetch_min(*level, Ordering::Relaxed);
+            }
+        }
+    }
+
+    /// Returns whether the search ends with this level. A faster thread may already have added the next one.
+    fn end_search(&self, level: usize) -> bool {
+        self.selection.ends_search(&|property| self.levels[property].load(Ordering::Relaxed) <= level)
+    }
+}
+
 impl Common<'_> {
     /// Explores the system with all threads, and returns their results.
     ///
     /// # Panics
     ///
     /// When a thread panics. Panics of handlers, observers and properties are findings, and do not cause that.
-    pub fn explore(&self) -> Explored {
+    pub fn explore_selected(&self, selection: &Selection) -> Explored {
+        let levels = (0..=self.conditions.properties.len()).map(|_| AtomicUsize::new(usize::MAX)).collect();
+        let decisions = Decisions { selection, levels };
         let mut visited = Visited::new(self.threads, self.options.shuffle.unwrap_or(0));
         let claims = Claims::new(self.threads);
-        let mut workers: Vec<_> = (0..self.threads).map(|index| Worker::new(self, &claims, &visited, index)).collect();
+        let mut workers: Vec<_> =
+            (0..self.threads).map(|index| Worker::new(self, &claims, &decisions, &visited, index)).collect();
         workers.iter_mut().for_each(|worker| worker.begin(&mut visited));
         while self.together(&visited, &mut workers) == Stopped::Full && self.allows(visited.growth()) {
             visited.grow();
             self.is_full.store(false, Ordering::Relaxed);
         }
         Explored { visited, shares: workers.into_iter().map(Worker::finish).collect() }
+    }
+
+    #[cfg(test)]
+    pub fn explore(&self) -> Explored {
+        self.explore_selected(&Selection::apply(&Default::default(), &mut self.source.conditions()))
     }
 
     /// Lets all threads explore until they stop.
@@ -98,6 +128,7 @@ impl Drop for AbandonOnPanic<'_> {
 struct Worker<'a> {
     common: &'a Common<'a>,
     claims: &'a Claims,
+    decisions: &'a Decisions<'a>,
     index: usize,
     expander: Expander<'a>,
     share: Share,
@@ -120,9 +151,15 @@ struct Worker<'a> {
 }
 
 impl<'a> Worker<'a> {
-    fn new(common: &'a Common<'a>, claims: &'a Claims, visited: &Visited, index: usize) -> Self {
+    fn new(
+        common: &'a Common<'a>,
+        claims: &'a Claims,
+        decisions: &'a Decisions<'a>,
+        visited: &Visited,
+        index: usize,
+    ) -> Self {
         let begin = visited.begin(index);
-        let mut expander = Expander::new(common.source).shuffled(common.options.shuffle);
+        let mut expander = Expander::new(common.source).selecting(decisions.selection).shuffled(common.options.shuffle);
         expander.boundary = (!common.skips_boundary).then(|| Boundary::new(&common.conditions));
         let dead_ends = common.conditions.properties.contains(&Kind::Finally).then(DeadEnds::default);
         if dead_ends.is_none() {
@@ -132,6 +169,7 @@ impl<'a> Worker<'a> {
         Worker {
             common,
             claims,
+            decisions,
             index,
             expander,
             share: Share::new(&common.conditions, begin),
@@ -181,10 +219,10 @@ impl<'a> Worker<'a> {
             let end = visited.end(self.index);
             self.claims.offer(self.level + 1, self.index, self.next..end);
             let new = end > self.next;
-            let violated = self.share.has_violation(&self.common.conditions.properties, self.level);
+            self.decisions.add(&self.share);
             let stop = self.common.limit().is_some();
             let decisive = self.is_next_decisive || !self.expander.defers_constraints();
-            let bits = [(new, NEW), (violated, VIOLATED), (stop, STOP), (full, FULL), (decisive, DECISIVE)];
+            let bits = [(new, NEW), (stop, STOP), (full, FULL), (decisive, DECISIVE)];
             let bits = bits.iter().filter(|(is, _)| *is).map(|(_, bit)| bit).sum();
             let all = self.common.barrier.meet(bits)?;
             if all & STOP != 0 {
@@ -193,7 +231,7 @@ impl<'a> Worker<'a> {
             if all & FULL != 0 {
                 return Ok(Stopped::Full);
             }
-            let over = all & VIOLATED != 0 || all & NEW == 0;
+            let over = self.decisions.end_search(self.level) || all & NEW == 0;
             if !over && self.common.options.max_depth.is_some_and(|most| self.level + 1 >= most) {
                 self.common.reach_limit(Limit::Depth);
                 return Ok(Stopped::Over);

@@ -87,6 +87,15 @@ pub(super) trait Source: Sync {
     fn compare(&self, one: &NumberedStep, other: &NumberedStep) -> Ordering;
     /// Returns the trace of a run from the initial state.
     fn trace(&self, run: &[NumberedStep]) -> Trace;
+    /// Returns whether the run that was [traced](Source::trace) last decides a property. A source implements this if
+    /// its traces are performed by other code than the search, or on other values.
+    fn confirms_trace(&self, _property: usize, _loop_start: Option<usize>) -> bool {
+        true
+    }
+    /// Returns whether a state constraint is the boundary of a stateright model.
+    fn has_model_boundary(&self) -> bool {
+        false
+    }
     /// Declares which parts of a state a property reads.
     ///
     /// # Panics

@@ -1,12 +1,20 @@
 //! Builds the readable trace of an interned run.
 
 use super::interned::Interned;
-use super::source::{NumberedStep, Source, Values};
+use super::source::{NumberedStep, Numbers, Source, Values};
 use crate::system::{EnvelopeInWords, LocalInWords, Mark, ProcessInWords, StateIn, Trace, Words, trace};
 
 /// Returns the trace of a run from the initial state.
 pub(super) fn build(source: &dyn Source, values: &dyn Values, run: &[NumberedStep]) -> Trace {
     trace(source.rules(), &mut Interned::new(source), &Told(values), run)
+}
+
+/// Performs a run again, without any reduction, and returns its last state.
+pub(super) fn last_state(source: &dyn Source, run: &[NumberedStep]) -> Numbers {
+    let mut cells = Interned::new(source);
+    let mut state = source.rules().initial(&mut cells);
+    run.iter().for_each(|step| source.rules().perform(&mut cells, &mut state, step));
+    state
 }
 
 struct Told<'s>(&'s dyn Values);

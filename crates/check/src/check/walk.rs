@@ -13,6 +13,7 @@ use super::common::Common;
 use super::expander::Expander;
 use super::report::{Limit, Walked, Walks};
 use super::rows::Row;
+use super::selection::Selection;
 use super::share::{Explored, Share};
 use super::source::NumberedStep;
 use super::visited::{Place, Visited};
@@ -24,12 +25,13 @@ use std::ops::Range;
 const STEPS_BETWEEN_LOOKS: u32 = 1 << 10;
 
 /// Makes the walks. Returns the visited states, in levels, and the report on the walks.
-pub(super) fn walk(common: &Common<'_>, walks: Walks) -> (Explored, Walked) {
+pub(super) fn walk_selected(common: &Common<'_>, selection: &Selection, walks: Walks) -> (Explored, Walked) {
     common.reporter.ignore_growth();
     let seen = Visited::new(1, 0);
     let mut walker = Walker {
         common,
-        expander: Expander::new(common.source),
+        selection,
+        expander: Expander::new(common.source).selecting(selection),
         share: Share::new(&common.conditions, seen.begin(0)),
         seen,
         next: Row::default(),
@@ -41,8 +43,14 @@ pub(super) fn walk(common: &Common<'_>, walks: Walks) -> (Explored, Walked) {
     (walker.in_levels(), walker.walked)
 }
 
+#[cfg(test)]
+pub(super) fn walk(common: &Common<'_>, walks: Walks) -> (Explored, Walked) {
+    walk_selected(common, &Selection::apply(&Default::default(), &mut common.source.conditions()), walks)
+}
+
 struct Walker<'a> {
     common: &'a Common<'a>,
+    selection: &'a Selection,
     expander: Expander<'a>,
     /// The visited states, all in one level.
     seen: Visited,
@@ -112,7 +120,9 @@ impl Walker<'_> {
 
     /// Returns whether a violation was found or a limit reached.
     fn is_over(&self) -> bool {
-        self.common.limit().is_some() || self.share.has_violation(&self.common.conditions.properties, 0)
+        let is_decided = |property: usize| self.share.decided[property].is_some();
+        let has_violation = self.share.has_violation(&self.common.conditions.properties, 0);
+        self.common.limit().is_some() || (has_violation && self.selection.ends_search(&is_decided))
     }
 
     fn look_at_limits(&mut self, depth: usize) {

@@ -14,7 +14,8 @@ use crate::output::Output;
 use std::any::type_name;
 use std::io;
 use std::sync::Arc;
-use synod::check::{AnyModel, Replay};
+use synod::check::{AnyModel, History, Replay, Shareable, actor_navigator};
+use synod::stateright::actor::ActorModel;
 use synod::system::{Kind, NO_PANIC};
 use synod_testkit::run::Move;
 
@@ -24,7 +25,8 @@ const NAME: &str = "model";
 /// the process exits. It prints its URL. There is no authentication.
 ///
 /// The page steps through the model, and runs [`check_model`](synod::check::check_model) on request. It draws the
-/// actors and messages of any model whose states and actions are those of an `ActorModel`.
+/// actors and messages of any model whose states and actions are those of an `ActorModel`. For an `ActorModel` itself,
+/// [`explore_actor_model`] searches faster.
 ///
 /// ```no_run
 /// # use synod::stateright::actor::{ActorModel, Id};
@@ -37,7 +39,29 @@ const NAME: &str = "model";
 ///
 /// Fails if `address` is not `IP:PORT` or `localhost:PORT`, if it is in use, or if the model has no initial state.
 pub fn explore_model<M: AnyModel + Send + 'static>(model: M, address: &str) -> io::Result<()> {
-    let site = ModelSite::new(Arc::new(model), type_name::<M>());
+    let site = ModelSite::new(model.into_navigator(), type_name::<M>());
+    site.serve(address).map_err(|Refusal(why)| io::Error::other(why))
+}
+
+/// Like [`explore_model`], but searches with [`check`](synod::check::check()), which is faster for an `ActorModel`.
+///
+/// ```no_run
+/// # use synod::stateright::actor::{ActorModel, Id};
+/// # let model = ActorModel::new((), ()).actor(vec![(Id::from(0), 7)]);
+/// synod_tool::explore_actor_model(model, "127.0.0.1:3000")?;
+/// # Ok::<(), std::io::Error>(())
+/// ```
+///
+/// # Errors
+///
+/// Fails if `address` is not `IP:PORT` or `localhost:PORT`, or if it is in use.
+pub fn explore_actor_model<A, C, H>(model: ActorModel<A, C, H>, address: &str) -> io::Result<()>
+where
+    A: Shareable + 'static,
+    C: Clone + Send + Sync + 'static,
+    H: History + 'static,
+{
+    let site = ModelSite::new(actor_navigator(model), type_name::<ActorModel<A, C, H>>());
     site.serve(address).map_err(|Refusal(why)| io::Error::other(why))
 }
 
@@ -49,11 +73,11 @@ struct ModelSite {
 }
 
 impl ModelSite {
-    fn new(model: Arc<dyn AnyModel + Send>, type_name: &str) -> Self {
+    fn new(model: Box<dyn AnyModel + Send>, type_name: &str) -> Self {
         let words = type_name.split_inclusive(|letter: char| !letter.is_alphanumeric() && letter != '_');
         let title = words.filter(|word| !word.ends_with(':')).collect();
         let properties = model.property_kinds().into_iter().chain([(NO_PANIC, Kind::Always)]).collect();
-        ModelSite { model, title, properties, searches: Arc::default() }
+        ModelSite { model: model.into(), title, properties, searches: Arc::default() }
     }
 
     fn serve(self, address: &str) -> Result<(), Refusal> {

@@ -2,7 +2,7 @@ use super::*;
 use serde_json::{Value, json};
 use std::time::Duration;
 use synod::stateright::actor::{ActorModel, Envelope, Id, LossyNetwork, Network};
-use synod::stateright::{Model, Property};
+use synod::stateright::{Expectation, Model, Property};
 
 /// Counts up from 0 or 10, within a boundary.
 struct Counter;
@@ -38,7 +38,7 @@ fn frame(site: &ModelSite, path: &[usize]) -> Value {
 
 #[test]
 fn a_check_links_to_its_counterexample() {
-    let site = ModelSite::new(Arc::new(Counter), "a::Counter<b_c::D, u8>");
+    let site = ModelSite::new(Counter.into_navigator(), "a::Counter<b_c::D, u8>");
     assert_eq!(site.title, "Counter<D, u8>");
     assert_eq!(json!(site.status())["verdict"]["words"], "not checked yet");
     site.post(&[NAME, "search"], "").unwrap();
@@ -52,7 +52,7 @@ fn a_check_links_to_its_counterexample() {
 
 #[test]
 fn unknown_runs_and_addresses_are_refused() {
-    let site = ModelSite::new(Arc::new(Counter), "");
+    let site = ModelSite::new(Counter.into_navigator(), "");
     for path in ["other", "model/2", "model/0/2", "model/x", "model/.frame"] {
         assert!(site.get(&Vec::from_iter(path.split('/')), "").is_err(), "{path}");
     }
@@ -66,7 +66,7 @@ fn actors_and_messages_are_recognized_on_every_network() {
     for (network, remaining) in networks.into_iter().zip([3, 3, 4]) {
         let scripts = [vec![(Id::from(1), "a, {")], vec![(Id::from(0), "b"), (Id::from(0), "c")]];
         let model = ActorModel::new((), ()).actors(scripts).init_network(network(outside));
-        let site = ModelSite::new(Arc::new(model.lossy_network(LossyNetwork::Yes).max_crashes(1)), "");
+        let site = ModelSite::new(model.lossy_network(LossyNetwork::Yes).max_crashes(1).into_navigator(), "");
         let after = |kind: &str, from: Value| {
             let choices = frame(&site, &[0])["choices"].take();
             let index = choices.as_array().unwrap().iter().position(|it| it["kind"] == kind && it["from"] == from);
@@ -82,4 +82,26 @@ fn actors_and_messages_are_recognized_on_every_network() {
         assert_eq!(after("lose", json!(0))["messages"].as_array().unwrap().len(), 2);
         assert_eq!(after("crash", Value::Null)["processes"][0]["status"], "down");
     }
+}
+
+#[test]
+fn the_fast_engine_links_to_the_run_of_each_property() {
+    let scripts = [vec![(Id::from(1), 'a')], vec![(Id::from(0), 'b'), (Id::from(0), 'c')]];
+    let model = ActorModel::new((), ())
+        .actors(scripts)
+        .init_network(Network::new_ordered([]))
+        .lossy_network(LossyNetwork::Yes)
+        .property(Expectation::Sometimes, "answered", |_, state| *state.actor_states[1] == 2)
+        .property(Expectation::Eventually, "always answered", |_, state| *state.actor_states[1] == 2);
+    let site = ModelSite::new(actor_navigator(model), "");
+    site.post(&[NAME, "search"], "").unwrap();
+    site.searches.wait(NAME, Duration::from_secs(600));
+    assert!(site.searches.known(NAME).report.unwrap().handler_calls > 0, "only the fast engine counts them");
+    let linked = |query| {
+        let location = site.get(&[NAME], query).unwrap().location.unwrap();
+        frame(&site, &Vec::from_iter(location.split('/').skip(2).map(|index| index.parse().unwrap())))
+    };
+    assert_eq!(linked("run=0")["verdicts"][0], "reached here");
+    let stuck = linked("run=1");
+    assert_eq!((&stuck["verdicts"][1], &stuck["choices"]), (&json!("not here"), &json!([])));
 }

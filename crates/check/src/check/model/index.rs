@@ -21,6 +21,8 @@ pub(super) struct Node {
     pub action: u32,
     /// Where the shard holds the whole state, if it does.
     pub slot: u32,
+    /// The [digest](super::determinism::Digest) of the state's expansion.
+    pub digest: u32,
 }
 
 /// Where to find a state. Most lookups hit the cache, and so need not read the node.

@@ -1,14 +1,16 @@
 //! The breadth-first search of a model, one level at a time.
 
-use super::index::NodeId;
-use super::refuse_nondeterminism;
+use super::determinism::{Digest, refuse_nondeterminism};
+use super::index::{NONE, NodeId};
+use super::space::{Space, Successor};
 use super::store::{Origin, Store};
+use crate::check::hash_order::{creates_hasher, has_hash_map};
 use crate::check::liveness::RunGraph;
 use crate::check::progress::Reporter;
-use crate::check::refused::{refuse, unless_panics};
+use crate::check::refused::refuse;
 use crate::check::{Limit, Options, memory};
 use crate::system::caught;
-use stateright::{Expectation, Model, Property};
+use stateright::{Expectation, Model};
 use std::hash::Hash;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -22,6 +24,8 @@ const MEMORY_INTERVAL: Duration = Duration::from_millis(10);
 const STEPS_PER_RECOMPUTATION: u64 = 8;
 /// Fewer recomputations or evictions than this are not worth a reaction.
 const NEGLIGIBLE: u64 = 1_024;
+/// The search stops looking for hash maps when it has this number of suspects.
+const SUSPECTS: usize = 256;
 
 /// What a thread finds in one level, or a search in all.
 #[derive(Default)]
@@ -32,6 +36,8 @@ pub(super) struct Findings {
     pub graph: RunGraph,
     pub leaves_boundary: bool,
     pub has_terminal_state: bool,
+    /// Some states that seem to contain a hash map, or to create one in a step.
+    pub suspects: Vec<NodeId>,
     next: Vec<NodeId>,
 }
 
@@ -47,6 +53,7 @@ impl Findings {
         self.graph.merge(other.graph);
         self.leaves_boundary |= other.leaves_boundary;
         self.has_terminal_state |= other.has_terminal_state;
+        self.suspects.extend(other.suspects.into_iter().take(SUSPECTS.saturating_sub(self.suspects.len())));
         self.next.append(&mut other.next);
     }
 }
@@ -54,6 +61,8 @@ impl Findings {
 pub(super) struct Outcome {
     pub findings: Findings,
     pub initial: Vec<NodeId>,
+    /// Some of the states that were expanded last.
+    pub last_level: Vec<NodeId>,
     pub totals: Totals,
     pub is_complete: bool,
     pub depth: usize,
@@ -72,12 +81,18 @@ pub(super) struct Totals {
 }
 
 impl Totals {
-    fn new(options: &Options) -> Self {
+    pub fn new(options: &Options) -> Self {
         let (unique, generated, limit, memory) = Default::default();
         Totals { unique, generated, limit, memory, started: Instant::now(), reporter: Reporter::new(options) }
     }
 
-    fn add(&self, unique: usize, generated: usize, depth: usize, options: &Options) {
+    /// Checks the limits during work that finds no new state.
+    pub fn is_within_limits(&self, depth: usize, options: &Options) -> bool {
+        self.add(0, 0, depth, options).is_none()
+    }
+
+    /// Adds to the counters. Returns the limit that is exceeded now, if any.
+    pub fn add(&self, unique: usize, generated: usize, depth: usize, options: &Options) -> Option<Limit> {
         let unique = self.unique.fetch_add(unique as u64, Relaxed) + unique as u64;
         let generated = self.generated.fetch_add(generated as u64, Relaxed) + generated as u64;
         let (due, used) = &mut *self.memory.lock().unwrap_or_else(PoisonError::into_inner);
@@ -87,9 +102,7 @@ impl Totals {
         }
         options.progress.iter().for_each(|progress| progress.tell(unique, generated, depth, *used));
         self.reporter.report_model(elapsed, unique, depth);
-        if let Some(limit) = options.exceeded_limit(unique, *used, self.started) {
-            self.limit.get_or_init(|| limit);
-        }
+        options.exceeded_limit(unique, *used, self.started).inspect(|limit| _ = self.limit.set(*limit))
     }
 }
 
@@ -118,8 +131,7 @@ impl Retention {
 }
 
 struct Search<'a, M: Model> {
-    model: &'a M,
-    properties: Vec<Property<M>>,
+    space: &'a Space<'a, M>,
     store: &'a Store<'a, M>,
     options: &'a Options,
     totals: Totals,
@@ -127,17 +139,22 @@ struct Search<'a, M: Model> {
     level: u32,
 }
 
-pub(super) fn explore<'a, M>(model: &'a M, store: &'a Store<'a, M>, options: &'a Options) -> Outcome
+pub(super) fn explore<'a, M>(space: &'a Space<'a, M>, store: &'a Store<'a, M>, options: &'a Options) -> Outcome
 where
     M: Model<State: Clone + Hash + PartialEq + Send> + Sync,
 {
-    let (properties, totals, threads) = (model.properties(), Totals::new(options), options.thread_count());
-    let mut search = Search { model, properties, store, options, totals, retention: Retention::default(), level: 0 };
+    let threads = options.thread_count();
+    let totals = Totals::new(options);
+    let mut search = Search { space, store, options, totals, retention: Retention::default(), level: 0 };
     let mut findings = search.start();
     let initial = findings.next.clone();
+    let mut last_level = Vec::new();
     let is_complete = loop {
+        last_level.clear();
+        last_level.extend(findings.next.iter().take(BATCH));
         search.expand_level(&mut findings, threads);
-        if search.totals.limit.get().is_some() || search.has_violation(&findings) {
+        let is_decided = |property: usize| findings.decided[property].is_some();
+        if search.totals.limit.get().is_some() || space.selection.ends_search(&is_decided) {
             break false;
         }
         if findings.next.is_empty() {
@@ -150,29 +167,30 @@ where
         search.next_level();
     };
     let depth = search.level as usize + 1;
-    Outcome { findings, initial, totals: search.totals, is_complete, depth, bytes: store.bytes() }
+    Outcome { findings, initial, last_level, totals: search.totals, is_complete, depth, bytes: store.bytes() }
 }
 
 impl<M: Model<State: Clone + Hash + PartialEq + Send> + Sync> Search<'_, M> {
     fn start(&self) -> Findings {
-        let mut findings = Findings { decided: vec![None; self.properties.len() + 1], ..Findings::default() };
-        let mut states = unless_panics("`init_states`", || self.model.init_states());
-        let count = states.len();
-        unless_panics("`within_boundary`", || states.retain(|state| self.model.within_boundary(state)));
+        let no_panic = self.space.properties.len();
+        let mut findings = Findings { decided: vec![None; no_panic + 1], ..Findings::default() };
+        let (Ok((states, leaves_boundary)), has_created_hasher) = creates_hasher(|| caught(|| self.space.initial()))
+        else {
+            findings.decide(no_panic, (0, 0, NONE));
+            return findings;
+        };
         if states.is_empty() {
             refuse("the model has no initial state within its boundary", "");
         }
         let generated = states.len();
         let inserted = states.into_iter().filter_map(|state| self.store.insert(state, Origin::INITIAL, None));
-        findings.next.extend(inserted.filter_map(|(node, is_new)| is_new.then_some(node)));
-        findings.leaves_boundary = generated < count;
+        let mut initial = Vec::from_iter(inserted.filter_map(|(node, hash, is_new)| is_new.then_some((hash, node))));
+        initial.sort_unstable();
+        findings.next.extend(initial.into_iter().map(|(_, node)| node));
+        findings.suspects.extend(findings.next.first().filter(|_| has_created_hasher));
+        findings.leaves_boundary = leaves_boundary;
         self.totals.add(findings.next.len(), generated, 1, self.options);
         findings
-    }
-
-    fn has_violation(&self, findings: &Findings) -> bool {
-        let is_failure = self.properties.iter().map(|it| it.expectation.discovery_is_failure()).chain([true]);
-        is_failure.zip(&findings.decided).any(|(is_failure, state)| is_failure && state.is_some())
     }
 
     fn next_level(&mut self) {
@@ -214,63 +232,84 @@ impl<M: Model<State: Clone + Hash + PartialEq + Send> + Sync> Search<'_, M> {
     }
 
     fn expand_batch(&self, batch: &[NodeId], findings: &mut Findings) {
-        let (known, mut generated) = (findings.next.len(), 0);
-        let (mut actions, mut successors) = (Vec::new(), Vec::new());
-        for node in batch {
-            let (state, hash) = self.store.take(*node, self.retention.levels > 0);
-            actions.clear();
-            successors.clear();
-            match caught(|| self.expand(&state, (self.level, hash, *node), &mut actions, &mut successors, findings)) {
-                Ok(Some(())) => {}
-                Ok(None) => refuse_nondeterminism(),
-                Err(_) => findings.decide(self.properties.len(), (self.level, hash, *node)),
+        let known = findings.next.len();
+        let needs_suspects = findings.suspects.len() < SUSPECTS;
+        let mut contains_hash_map = false;
+        let mut generated = 0;
+        let mut actions = Vec::new();
+        let mut successors = Vec::new();
+        let ((), has_created_hasher) = creates_hasher(|| {
+            for node in batch {
+                let (state, hash) = self.store.take(*node, self.retention.levels > 0);
+                contains_hash_map |= needs_suspects && *node == batch[0] && has_hash_map(&state);
+                actions.clear();
+                successors.clear();
+                let key = (self.level, hash, *node);
+                match caught(|| self.expand(&state, key, &mut actions, &mut successors, findings)) {
+                    Ok(Some(digest)) => self.store.set_digest(*node, digest),
+                    Ok(None) => refuse_nondeterminism(String::new()),
+                    Err(_) => findings.decide(self.space.properties.len(), key),
+                }
+                generated += successors.len();
             }
-            generated += successors.len();
+        });
+        if needs_suspects && (has_created_hasher || contains_hash_map) {
+            findings.suspects.extend(batch);
         }
         self.totals.add(findings.next.len() - known, generated, self.level as usize + 1, self.options);
     }
 
-    /// Checks a state and inserts its successors. Returns `None` if the model is not deterministic.
+    /// Checks a state and inserts its successors, which it lists with their hashes. Returns `None` if the model is not
+    /// deterministic.
     fn expand(
         &self,
         state: &M::State,
         key @ (level, parent_hash, parent): (u32, u32, NodeId),
         actions: &mut Vec<M::Action>,
-        successors: &mut Vec<NodeId>,
+        successors: &mut Vec<(u32, NodeId)>,
         findings: &mut Findings,
-    ) -> Option<()> {
-        let (mut is_pending, mut is_truncated) = (false, false);
-        for (index, property) in self.properties.iter().enumerate() {
+    ) -> Option<Digest> {
+        let mut digest = Digest::default();
+        let mut is_pending = false;
+        let mut is_truncated = false;
+        for (index, property) in self.space.selected() {
             if findings.decided[index].is_some_and(|(earlier, ..)| earlier < level) {
                 continue;
             }
-            match (&property.expectation, (property.condition)(self.model, state)) {
+            match (&property.expectation, (property.condition)(self.space.model, state)) {
                 (Expectation::Always, false) | (Expectation::Sometimes, true) => findings.decide(index, key),
                 (Expectation::Eventually, false) => {
                     findings.graph.mark_pending(index, parent);
+                    digest.add_pending(index);
                     is_pending = true;
                 }
                 _ => {}
             }
         }
-        self.model.actions(state, actions);
+        self.space.model.actions(state, actions);
         for (index, action) in (0..).zip(actions.drain(..)) {
-            let Some(next) = self.model.next_state(state, action) else { continue };
-            if !self.model.within_boundary(&next) {
-                is_truncated = true;
-                continue;
-            }
-            let (node, is_new) = self.store.insert(next, Origin { parent, parent_hash, action: index }, Some(state))?;
-            successors.push(node);
-            if is_new {
-                findings.next.push(node);
+            match self.space.successor(state, action) {
+                Successor::None => {}
+                Successor::Outside => {
+                    digest.add_step(NONE);
+                    is_truncated = true;
+                }
+                Successor::Inside(next) => {
+                    let origin = Origin { parent, parent_hash, action: index };
+                    let (node, hash, is_new) = self.store.insert(next, origin, Some(state))?;
+                    digest.add_step(node);
+                    successors.push((hash, node));
+                    findings.next.extend(is_new.then_some(node));
+                }
             }
         }
         findings.leaves_boundary |= is_truncated;
         findings.has_terminal_state |= successors.is_empty() && !is_truncated;
         if is_pending {
-            findings.graph.add(parent, successors, is_truncated);
+            // The cycle of a counterexample must not depend on the order of the actions.
+            successors.sort_unstable();
+            findings.graph.add(parent, &Vec::from_iter(successors.iter().map(|(_, node)| *node)), is_truncated);
         }
-        Some(())
+        Some(digest)
     }
 }

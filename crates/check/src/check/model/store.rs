@@ -6,15 +6,17 @@
 //!
 //! The cache grows until that is rare, so a model with many long cycles keeps most of its states whole.
 
+use super::determinism::Digest;
 use super::index::{Index, Location, NONE, Node, NodeId, SHARDS};
-use crate::check::hash::Mix;
+use super::space::{Space, Successor};
+use super::states::hash_of;
 use stateright::Model;
-use std::hash::{Hash, Hasher};
+use std::hash::Hash;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub(super) struct Store<'a, M: Model> {
-    model: &'a M,
+    space: &'a Space<'a, M>,
     shards: Vec<Mutex<Shard<M::State>>>,
     /// The level that is being expanded.
     pub level: AtomicU32,
@@ -86,16 +88,14 @@ impl<S> Shard<S> {
 
 /// Returns a state's shard, and its hash within the shard.
 fn locate(state: &impl Hash) -> (usize, u32) {
-    let mut hasher = Mix::default();
-    state.hash(&mut hasher);
-    let hash = hasher.finish();
+    let hash = hash_of(state);
     (hash as usize % SHARDS, (hash >> 32) as u32)
 }
 
 impl<'a, M: Model<State: Clone + Hash + PartialEq>> Store<'a, M> {
-    pub fn new(model: &'a M) -> Self {
+    pub fn new(space: &'a Space<'a, M>) -> Self {
         let shard = |_| Mutex::new(Shard { index: Index::default(), cache: Vec::new(), free: Vec::new() });
-        Store { model, shards: (0..SHARDS).map(shard).collect(), level: 0.into(), recomputed: 0.into() }
+        Store { space, shards: (0..SHARDS).map(shard).collect(), level: 0.into(), recomputed: 0.into() }
     }
 
     /// Returns a node's shard and its position there.
@@ -104,12 +104,12 @@ impl<'a, M: Model<State: Clone + Hash + PartialEq>> Store<'a, M> {
         (shard, node as usize / SHARDS)
     }
 
-    /// Returns the state's node and whether it is new, or `None` if the model is not deterministic. `parent` is the
-    /// state of the origin, which may have left the cache.
-    pub fn insert(&self, state: M::State, origin: Origin, parent: Option<&M::State>) -> Option<(NodeId, bool)> {
+    /// Returns the state's node, its hash and whether it is new, or `None` if the model is not deterministic. `parent`
+    /// is the state of the origin, which may have left the cache.
+    pub fn insert(&self, state: M::State, origin: Origin, parent: Option<&M::State>) -> Option<(NodeId, u32, bool)> {
         let ((number, hash), level) = (locate(&state), self.level.load(Relaxed));
         if hash == origin.parent_hash && parent == Some(&state) {
-            return Some((origin.parent, false));
+            return Some((origin.parent, hash, false));
         }
         let id = |position: usize| (position * SHARDS + number) as NodeId;
         loop {
@@ -123,7 +123,7 @@ impl<'a, M: Model<State: Clone + Hash + PartialEq>> Store<'a, M> {
                 _ => true,
             });
             match location {
-                Some(Location::Cached { slot }) => return Some((id(shard.revisit(slot, origin, level)), false)),
+                Some(Location::Cached { slot }) => return Some((id(shard.revisit(slot, origin, level)), hash, false)),
                 Some(Location::Evicted { position }) => {
                     drop(shard);
                     self.state(id(position))?;
@@ -131,11 +131,45 @@ impl<'a, M: Model<State: Clone + Hash + PartialEq>> Store<'a, M> {
                 None => {
                     let (position, Origin { parent, parent_hash, action }) = (index.nodes.len() as u32, origin);
                     let slot = shard.keep(Cached { state, position, used: level + 1, parent_hash, is_pinned });
-                    shard.index.push(Node { hash, parent, action, slot });
-                    return Some((id(position as usize), true));
+                    shard.index.push(Node { hash, parent, action, slot, digest: 0 });
+                    return Some((id(position as usize), hash, true));
                 }
             }
         }
+    }
+
+    /// Returns the node of a state. An evicted state is recognized by its hash alone.
+    pub fn identify(&self, state: &M::State) -> Option<NodeId> {
+        let (number, hash) = locate(state);
+        let (shard, _) = self.lock(number as NodeId);
+        let is_equal = &mut |slot: usize| shard.cache[slot].as_ref().is_some_and(|other| other.state == *state);
+        let position = match shard.index.find(hash, is_equal)? {
+            Location::Cached { slot } => shard.cache[slot].as_ref()?.position as usize,
+            Location::Evicted { position } => position,
+        };
+        Some((position * SHARDS + number) as NodeId)
+    }
+
+    /// Returns a number above that of every node.
+    pub fn id_limit(&self) -> u64 {
+        let longest = (0..SHARDS as NodeId).map(|number| self.lock(number).0.index.nodes.len()).max();
+        (longest.unwrap_or(0) * SHARDS) as u64
+    }
+
+    /// Returns the parent of a node, or `None` if no node has this number.
+    pub fn parent(&self, node: NodeId) -> Option<NodeId> {
+        let (shard, position) = self.lock(node);
+        Some(shard.index.nodes.get(position)?.parent)
+    }
+
+    pub fn digest(&self, node: NodeId) -> u32 {
+        let (shard, position) = self.lock(node);
+        shard.index.nodes[position].digest
+    }
+
+    pub fn set_digest(&self, node: NodeId, digest: Digest) {
+        let (mut shard, position) = self.lock(node);
+        shard.index.nodes[position].digest = digest.finish();
     }
 
     /// Returns a state of the frontier and its hash.
@@ -173,12 +207,14 @@ impl<'a, M: Model<State: Clone + Hash + PartialEq>> Store<'a, M> {
 
     fn successor(&self, parent: &M::State, id: NodeId, node: Node) -> Option<M::State> {
         let mut actions = Vec::new();
-        self.model.actions(parent, &mut actions);
+        self.space.model.actions(parent, &mut actions);
         if (node.action as usize) < actions.len() {
             actions.swap(0, node.action as usize);
         }
-        let mut successors = actions.into_iter().filter_map(|action| self.model.next_state(parent, action));
-        successors.find(|next| locate(next) == (id as usize % SHARDS, node.hash) && self.model.within_boundary(next))
+        actions.into_iter().find_map(|action| match self.space.successor(parent, action) {
+            Successor::Inside(next) if locate(&next) == (id as usize % SHARDS, node.hash) => Some(next),
+            _ => None,
+        })
     }
 
     /// Evicts the states that were last used before this level. Returns the number of slots examined.
@@ -191,13 +227,10 @@ impl<'a, M: Model<State: Clone + Hash + PartialEq>> Store<'a, M> {
         (0..SHARDS as u32).map(sweep).sum()
     }
 
-    /// Returns a shortest run to a node.
+    /// Returns a shortest run to a node. For [`NONE`], it is empty.
     pub fn ancestry(&self, last: NodeId) -> Vec<NodeId> {
-        let parent = |node: &NodeId| {
-            let (shard, position) = self.lock(*node);
-            Some(shard.index.nodes[position].parent).filter(|parent| *parent != NONE)
-        };
-        let mut run = Vec::from_iter(std::iter::successors(Some(last), parent));
+        let ancestors = std::iter::successors(Some(last), |node| self.parent(*node));
+        let mut run = Vec::from_iter(ancestors.take_while(|node| *node != NONE));
         run.reverse();
         run
     }

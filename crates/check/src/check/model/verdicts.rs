@@ -2,44 +2,47 @@
 
 use super::index::NodeId;
 use super::search::Outcome;
-use super::{AnyModel, refuse_nondeterminism};
 use crate::check::liveness::Goal;
 use crate::check::stateright::{BOUNDARY, PROGRESS};
-use crate::check::{Options, PropertyReport, Report, Undecided, Verdict, overall};
-use crate::system::{Kind, NO_PANIC, counted};
+use crate::check::{Options, PropertyReport, Report, Undecided, Verdict, determinism, overall};
+use crate::system::{Kind, Trace, counted};
 
 /// The nodes of a run, and the step at which its cycle starts.
-type Run = (Vec<NodeId>, Option<usize>);
+pub(super) type Nodes = (Vec<NodeId>, Option<usize>);
 
-/// Returns the report, and the path of each property's run. Every run has its trace.
+/// Returns the report on a property. `trace_of` replays its run, and returns `None` if that reaches a limit.
+pub(super) fn property(
+    outcome: &Outcome,
+    (name, kind): (&'static str, Kind),
+    (verdict, run): (Verdict, Option<Nodes>),
+    trace_of: &mut dyn FnMut(Nodes) -> Option<Trace>,
+) -> PropertyReport {
+    let undecided = (outcome.is_complete && verdict == Verdict::Incomplete).then_some(Undecided::Cut);
+    let (verdict, trace) = match run.map(trace_of) {
+        Some(None) => (Verdict::Incomplete, None),
+        trace => (verdict, trace.flatten()),
+    };
+    let steps = trace.as_ref().map(|trace| trace.steps.len());
+    PropertyReport { name, kind, verdict, undecided, steps, probability: None, trace }
+}
+
+/// Returns the report. `declared` are the assumptions that the user has added to the model.
 pub(super) fn report(
-    model: &dyn AnyModel,
+    outcome: Outcome,
     options: &Options,
-    mut outcome: Outcome,
-    ancestry: &dyn Fn(NodeId) -> Vec<NodeId>,
-    path_of: &dyn Fn(&[NodeId]) -> Option<Vec<usize>>,
-) -> (Report, Vec<Option<Vec<usize>>>) {
-    let (mut properties, mut paths) = (Vec::new(), Vec::new());
-    for (index, (name, kind)) in model.property_kinds().into_iter().chain([(NO_PANIC, Kind::Always)]).enumerate() {
-        let (verdict, run) = decide(&mut outcome, index, kind, ancestry);
-        let replay = |(nodes, loop_start): Run| {
-            let path = path_of(&nodes)?;
-            Some((model.replay(&path)?.trace(loop_start), path))
-        };
-        let (trace, path) = run.map(|run| replay(run).unwrap_or_else(|| refuse_nondeterminism())).unzip();
-        let undecided = (outcome.is_complete && verdict == Verdict::Incomplete).then_some(Undecided::Cut);
-        let steps = trace.as_ref().map(|trace| trace.steps.len());
-        properties.push(PropertyReport { name, kind, verdict, undecided, steps, probability: None, trace });
-        paths.push(path);
-    }
+    properties: Vec<PropertyReport>,
+    declared: Vec<String>,
+    panic: Option<String>,
+) -> Report {
     let Outcome { findings, initial, totals, depth, bytes, .. } = outcome;
     let mut assumptions = vec![counted(initial.len(), "initial state")];
     assumptions.extend(findings.leaves_boundary.then(|| BOUNDARY.to_string()));
     assumptions.extend(properties.iter().any(|it| it.kind == Kind::Eventually).then(|| PROGRESS.to_string()));
-    assumptions.push(crate::check::determinism::ASSUMPTION.to_string());
-    let (unique, limit) = (totals.unique.into_inner(), totals.limit.into_inner());
-    let panicking = paths.last().and_then(|path| model.replay(path.as_ref()?));
-    let report = Report {
+    assumptions.push(determinism::ASSUMPTION.to_string());
+    assumptions.extend(declared);
+    let unique = totals.unique.into_inner();
+    let limit = totals.limit.into_inner();
+    Report {
         verdict: overall(&properties, limit),
         properties,
         unique,
@@ -48,25 +51,25 @@ pub(super) fn report(
         generated: totals.generated.into_inner(),
         depth,
         time: totals.started.elapsed(),
-        bytes_per_state: bytes as f64 / unique as f64,
+        bytes_per_state: bytes as f64 / unique.max(1) as f64,
         threads: options.thread_count(),
         assumptions,
         limit,
         handler_calls: 0,
         cells: [0; 3],
         quiescent: findings.has_terminal_state,
-        panic: panicking.and_then(|mut replay| replay.visits.pop()?.panic),
+        panic,
         walked: None,
-    };
-    (report, paths)
+    }
 }
 
-fn decide(
+/// Returns the verdict on a property, and the run that shows it.
+pub(super) fn decide(
     outcome: &mut Outcome,
     index: usize,
     kind: Kind,
     ancestry: &dyn Fn(NodeId) -> Vec<NodeId>,
-) -> (Verdict, Option<Run>) {
+) -> (Verdict, Option<Nodes>) {
     let run = outcome.findings.decided[index].map(|(.., node)| (ancestry(node), None));
     match (kind, &run) {
         (Kind::Sometimes, Some(_)) => (Verdict::Verified, run),

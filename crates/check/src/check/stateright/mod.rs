@@ -51,7 +51,8 @@
 //! `Eventually` is checked on the complete state graph, so it is correct even where runs merge or cycle. It is violated
 //! by a run that terminates or loops forever without the property ever holding. The only fairness assumption is that a
 //! run continues while it can. A run in which messages are redelivered forever, or actors crash and recover forever, is
-//! therefore a counterexample too.
+//! therefore a counterexample too. If no run violates the property but one leaves the boundary before it holds, the
+//! property is undecided.
 //!
 //! # Cost
 //!
@@ -65,8 +66,10 @@ mod reads;
 mod rebuilt;
 mod trace;
 
-use super::Inside;
+use super::model::{AnyModel, navigator};
+use super::selection::Scope;
 use super::subject::{Form, Subject};
+use super::{Inside, explore};
 use models::Models;
 use stateright::actor::{Actor, ActorModel};
 use std::fmt::Debug;
@@ -112,4 +115,20 @@ impl<A: Shareable, C: Clone + Sync, H: History> Subject for ActorModel<A, C, H> 
     fn inside(&self) -> Inside<'_> {
         Inside(Form::Actors(Box::new(Models::new(self))))
     }
+}
+
+/// Returns the Explorer's access to a model, which searches it with this engine. This is not a stable interface.
+#[doc(hidden)]
+pub fn actor_navigator<A, C, H>(model: ActorModel<A, C, H>) -> Box<dyn AnyModel + Send>
+where
+    A: Shareable + 'static,
+    C: Clone + Send + Sync + 'static,
+    H: History + 'static,
+{
+    navigator(model, |model, options| {
+        let models = Models::new(model);
+        let report = explore(&models, options, &Scope { traces_all: true, ..Scope::default() }, false);
+        let runs = (0..report.properties.len()).map(|property| models.take_run(property)).collect();
+        (report, runs)
+    })
 }

@@ -6,6 +6,7 @@ use super::rebuilt::Rebuilt;
 use super::{History, Shareable};
 use crate::check::conditions::Conditions;
 use crate::check::determinism::Calls;
+use crate::check::model::decides_property;
 use crate::check::pool::Pool;
 use crate::check::source::{Evaluator, NOTHING_SEEN, NumberedStep, Part, Promise, Source};
 use crate::system::{
@@ -13,8 +14,9 @@ use crate::system::{
     counted, readable,
 };
 use stateright::Expectation;
-use stateright::actor::{ActorModel, ActorModelAction, Envelope, Id, LossyNetwork, Network};
+use stateright::actor::{ActorModel, ActorModelAction, ActorModelState, Envelope, Id, LossyNetwork, Network};
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 /// An event that a model's hooks observe.
@@ -55,6 +57,14 @@ pub(super) struct Models<'a, A: Shareable, C, H: History> {
     /// The senders and receivers of messages that are no actors. Their numbers follow those of the actors.
     strangers: Mutex<Vec<Id>>,
     calls: Calls,
+    runs: Mutex<Runs<ActorModelState<A, H>>>,
+}
+
+/// The states of the runs that stateright has performed for traces.
+struct Runs<S> {
+    latest: Vec<S>,
+    /// The runs that decide a property, by its index.
+    confirmed: BTreeMap<usize, Vec<S>>,
 }
 
 impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
@@ -73,10 +83,16 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
             seen: Pool::new(),
             strangers: Mutex::default(),
             calls: Calls::default(),
+            runs: Mutex::new(Runs { latest: Vec::new(), confirmed: BTreeMap::new() }),
         };
         let nothing = models.seen.number(Vec::new());
         assert_eq!(nothing, NOTHING_SEEN);
         models
+    }
+
+    /// Takes the states of a property's trace, if it has one.
+    pub fn take_run(&self, property: usize) -> Option<Vec<ActorModelState<A, H>>> {
+        self.runs.lock().unwrap_or_else(PoisonError::into_inner).confirmed.remove(&property)
     }
 
     /// Performs a step of an actor, on values.
@@ -269,6 +285,10 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
     fn evaluator(&self) -> Evaluator<'_> {
         let mut rebuilt = None;
         Box::new(move |condition, _, state| {
+            // stateright has no such state, so it must neither decide a property nor fall outside the boundary.
+            if state.spent.observer_panicked {
+                return Err("in `record_msg_in` or `record_msg_out`".to_string());
+            }
             let rebuilt = rebuilt.get_or_insert_with(|| Rebuilt::new(self));
             rebuilt.show(self, state)?;
             caught(|| self.judge(condition, rebuilt))
@@ -285,7 +305,22 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
     }
 
     fn trace(&self, run: &[NumberedStep]) -> Trace {
-        super::trace::trace(self.model, run.iter().map(|step| self.lift(step)))
+        let (trace, states) = super::trace::trace(self.model, run.iter().map(|step| self.lift(step)));
+        self.runs.lock().unwrap_or_else(PoisonError::into_inner).latest = states;
+        trace
+    }
+
+    fn confirms_trace(&self, property: usize, loop_start: Option<usize>) -> bool {
+        let mut runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
+        let states = std::mem::take(&mut runs.latest);
+        let decides = |property| caught(|| decides_property(self.model, property, &states, loop_start)) == Ok(true);
+        let is_confirmed = self.model.properties.get(property).is_none_or(decides);
+        runs.confirmed.insert(property, states);
+        is_confirmed
+    }
+
+    fn has_model_boundary(&self) -> bool {
+        self.hooks.within_boundary
     }
 
     fn declare(&mut self, property: &str, reads: Reads) {

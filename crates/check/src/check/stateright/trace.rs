@@ -3,6 +3,7 @@
 use super::cell::{Cell, CellOf, Life, LocalOf, step};
 use super::network::messages;
 use super::{History, Shareable};
+use crate::check::determinism::refuse_unrepeatable;
 use crate::system::{
     Cause, CrashKind, Due, Effects, InFlight, Local, Mark, ProcessInWords, Trace, TraceStep, caught, last_panic,
     readable,
@@ -17,23 +18,25 @@ type ActionOf<A> = ActorModelAction<
     <A as stateright::actor::Actor>::Random,
 >;
 
-/// Returns the trace of a run from the initial state.
+/// Returns the trace of a run from the initial state, and its states before any panic.
 pub(super) fn trace<A: Shareable, C: Clone + Sync, H: History>(
     model: &ActorModel<A, C, H>,
     run: impl Iterator<Item = ActionOf<A>>,
-) -> Trace {
+) -> (Trace, Vec<ActorModelState<A, H>>) {
     // A panic that was caught before belongs to another run.
     last_panic();
     let mut follower = Follower::new(model);
     let mut effects = Effects::new(follower.cells.iter().map(in_words::<A>));
     let steps = (1..).zip(run).map(|(number, action)| follower.follow(number, &action, &mut effects)).collect();
-    Trace {
+    let trace = Trace {
         processes: model.actors.len(),
         steps,
         in_flight: follower.in_flight(),
         state: follower.end(),
         loop_start: None,
-    }
+    };
+    follower.earlier.extend(follower.state.ok());
+    (trace, follower.earlier)
 }
 
 fn in_words<A: Shareable>(cell: &CellOf<A>) -> ProcessInWords {
@@ -60,6 +63,7 @@ struct Follower<'a, A: Shareable, C, H: History> {
     cells: Vec<CellOf<A>>,
     /// The state of stateright, or the message of its panic.
     state: Result<ActorModelState<A, H>, String>,
+    earlier: Vec<ActorModelState<A, H>>,
     /// The messages in flight, with the steps in which they were sent.
     sent: Vec<(Envelope<A::Msg>, usize)>,
 }
@@ -71,6 +75,7 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Follower<'a, A, C, H> {
             model,
             cells: (0..actors).map(|_| Cell::unborn(None)).collect(),
             state: caught(|| model.init_states().remove(0)),
+            earlier: Vec::new(),
             sent: messages(&model.init_network).into_iter().map(|envelope| (envelope, 0)).collect(),
         };
         for id in 0..actors {
@@ -91,7 +96,8 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Follower<'a, A, C, H> {
         }
         if let Ok(state) = &self.state {
             let next = caught(|| model.next_state(state, action.clone()));
-            self.state = next.map(|next| next.expect("what the engine takes for a step is one"));
+            let next = next.map(|next| next.unwrap_or_else(|| refuse_unrepeatable()));
+            self.earlier.extend(std::mem::replace(&mut self.state, next).ok());
         }
         // Only actors have a place in a diagram.
         let sent = sent.into_iter().filter(|envelope| self.is_actor(envelope.dst));
