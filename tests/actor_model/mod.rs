@@ -5,6 +5,7 @@ mod any_model;
 mod arbitrary;
 mod boundary;
 mod crashes;
+mod differential;
 mod eventually;
 mod hash;
 mod history;
