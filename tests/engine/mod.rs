@@ -14,6 +14,7 @@ mod livelock;
 mod premises;
 mod random_protocols;
 mod restrictions;
+mod retrace;
 mod selection;
 mod threads;
 mod verdicts;
