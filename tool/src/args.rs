@@ -64,6 +64,8 @@ Examples:
   synod check NAME/SYSTEM                       one system, with its properties
   synod check NAME --max-memory 2GiB --json     with a memory limit, as JSON
   synod check NAME --set servers=5,terms=2      the systems with these parameters, at that size
+  synod check NAME/SYSTEM --keep-going          every violated property, not only the first
+  synod check NAME --property P                 one property, in the systems that have it
   synod check NAME/SYSTEM --walks 50 --seed 7   reproducible random walks
 
 A system is as expected if all its properties hold, or if the violation it declares is found first,
@@ -77,6 +79,12 @@ pub struct Check {
     /// Include slow systems, which are otherwise checked only when named
     #[arg(long)]
     pub slow: bool,
+    /// Continue after a violation until every property is decided
+    #[arg(long, conflicts_with = "walks")]
+    pub keep_going: bool,
+    /// Check only this property, in the systems that have it; may be repeated
+    #[arg(long = "property", value_name = "P", conflicts_with = "walks")]
+    pub properties: Vec<String>,
     /// Print one row per system on a terminal too, instead of one per algorithm
     #[arg(long)]
     pub verbose: bool,

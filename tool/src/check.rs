@@ -4,6 +4,7 @@ mod joined;
 mod json;
 mod overview;
 mod schedule;
+mod scope;
 mod soak;
 mod table;
 
@@ -19,7 +20,7 @@ use overview::Overview;
 use schedule::Schedule;
 use soak::Soak;
 use std::num::NonZeroUsize;
-use synod::check::{Report, Walks};
+use synod::check::Report;
 use synod_testkit::Algorithm;
 
 /// A system that was checked.
@@ -62,7 +63,7 @@ fn run_for(
         let instead = "add --walks COUNT, or check different systems on each machine";
         return Err(Refusal(format!("--shard {share} requires --walks: {why}; {instead}")));
     }
-    let chosen = select::systems(algorithms, &args.names)?;
+    let chosen = scope::systems_with(&args.properties, select::systems(algorithms, &args.names)?)?;
     let walks = args.walking.walks();
     let is_soak = |chosen: &Chosen<'_>| chosen.case.endless && chosen.case.system.is_soak() && !chosen.by_name;
     let sampled = Vec::from_iter(chosen.iter().copied().filter(|chosen| is_soak(chosen) && walks.is_none()));
@@ -75,15 +76,18 @@ fn run_for(
     let search = Search::new(&effort(args), interrupt, out)?;
     let of = |algorithm: &Algorithm| wanted.iter().filter(|chosen| chosen.algorithm.name == algorithm.name).count();
     let is_overview = is_terminal
-        && !(args.json || args.verbose || walks.is_some() || wanted.iter().any(|chosen| chosen.by_name))
+        && !(args.json || args.verbose || walks.is_some() || scope::is_given(args))
+        && !wanted.iter().any(|chosen| chosen.by_name)
         && wanted.first().is_some_and(|first| of(first.algorithm) < wanted.len());
     let rows = [&wanted[..], &sampled].concat();
     let overview = is_overview.then(|| Overview::begin(&rows, out));
     let table = (!args.json).then(|| table::Table::begin(if is_overview { &[] } else { &rows }, out));
     let (mut done, mut refused, mut soaks) = (Vec::new(), Vec::new(), Vec::new());
     let detailed = table.as_ref().filter(|_| !is_overview);
+    // The schedule runs only ordinary searches.
+    let width = if scope::is_given(args) { 1 } else { schedule::width(&effort(args)) };
     std::thread::scope(|scope| {
-        let mut schedule = Schedule::new(scope, &wanted, search.options(), schedule::width(&effort(args)));
+        let mut schedule = Schedule::new(scope, &wanted, search.options(), width);
         let is_over = |out: &mut Output<'_>| interrupt.has_come() || !out.is_read();
         for algorithm in algorithms {
             let is_own = |chosen: &Chosen<'_>| std::ptr::eq(chosen.algorithm, algorithm);
@@ -94,7 +98,7 @@ fn run_for(
                 if is_over(out) {
                     break;
                 }
-                match check(place, *chosen, walks, &search, &mut schedule) {
+                match check(place, *chosen, args, &search, &mut schedule) {
                     Ok(checked) => {
                         if args.json {
                             let exit = if interrupt.has_come() { Exit::Interrupted } else { checked.judgement.exit };
@@ -143,20 +147,22 @@ fn effort(args: &args::Check) -> Effort {
 fn check<'a>(
     place: usize,
     chosen: Chosen<'a>,
-    walks: Option<Walks>,
+    args: &args::Check,
     search: &Search,
     schedule: &mut Schedule<'_, '_>,
 ) -> Result<Checked<'a>, Refusal> {
     let (name, case) = (chosen.title(), chosen.case);
     let report = match schedule.take(place) {
         Some((progress, wait)) => Search::watch(&name, case.states(), &progress, wait),
-        None => search.run(&name, case.states(), |options| match walks {
+        None => search.run(&name, case.states(), |options| match args.walking.walks() {
             Some(walks) => case.walk(options, walks),
+            None if scope::is_given(args) => scope::search(case, args, options),
             None => case.try_check(options),
         }),
     }?;
     let judgement = match &report.walked {
         Some(walked) => crate::walks::judge(case, &report, walked),
+        None if scope::is_given(args) => scope::judge(case, &report),
         None => judge(case, &report),
     };
     Ok(Checked { name, chosen, report, judgement })

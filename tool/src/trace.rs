@@ -17,7 +17,7 @@ use crate::select::{self, Chosen};
 use crate::text;
 pub use files::Files;
 use serde::Serialize;
-use synod::check::{Limit, Options, PropertyReport, Report, Verdict};
+use synod::check::{Limit, Options, PropertyReport, Refused, Report, Verdict, check};
 use synod::system::{AnySystem, Kind, NO_PANIC, Trace, TraceStep};
 use synod_testkit::run::with_roles;
 use synod_testkit::{Algorithm, Explorable};
@@ -79,9 +79,7 @@ pub fn run(
     }
     let files = Files::open(args.svg.as_deref(), args.itf.as_deref())?;
     let page = files::open_page(args)?;
-    let report = search.run(&subject.title, subject.states, |options| {
-        subject.searched.try_check(&Options { trace: subject.property.clone(), ..options.clone() })
-    })?;
+    let report = search.run(&subject.title, subject.states, |options| decide(&subject, options))?;
     let found = found(&report, &subject);
     if let Some((property, trace)) = found {
         print(&subject, property, trace, args.json, out);
@@ -97,8 +95,29 @@ pub fn run(
         _ if interrupt.has_come() => Exit::Interrupted,
         Some(_) => Exit::Fine,
         None if report.verdict == Verdict::Incomplete => Exit::Incomplete,
+        None if subject.was_asked_for && report.limit.is_some() => Exit::Incomplete,
         None => Exit::NotSo,
     })
+}
+
+/// Searches the system. If another violation ends the search before the requested property is decided, searches again
+/// until it is.
+fn decide(subject: &Subject<'_>, options: &Options) -> Result<Report, Refused> {
+    let options = Options { trace: subject.property.clone(), ..options.clone() };
+    let report = subject.searched.try_check(&options)?;
+    // A panic ends every search, so a second one would get no further.
+    match (subject.property.as_deref(), report.first_violation()) {
+        (Some(wanted), Some(first))
+            if subject.was_asked_for
+                && first.name != NO_PANIC
+                && report.property(wanted).verdict == Verdict::Incomplete =>
+        {
+            // With the earlier violation selected, the search stops as soon as a `sometimes` is reached.
+            let earlier = (report.property(wanted).kind == Kind::Sometimes).then_some(first.name);
+            check(subject.searched).options(options).only(earlier.into_iter().chain([wanted])).keep_going().try_run()
+        }
+        _ => Ok(report),
+    }
 }
 
 fn subject<'a>(args: &args::Trace, algorithms: &'a [Algorithm]) -> Result<Subject<'a>, Refusal> {
@@ -202,11 +221,11 @@ fn why_not(report: &Report, subject: &Subject<'_>) -> String {
     match (property.verdict, report.limit, first) {
         (Verdict::Verified, _, _) => format!("{name} holds in every state: no run violates it"),
         (Verdict::Violated, _, _) => no_run(property),
-        (Verdict::Incomplete, _, Some(first)) => {
+        (Verdict::Incomplete, Some(limit), _) => format!("{name} was not decided: {}", undecided(limit)),
+        (Verdict::Incomplete, None, Some(first)) if property.undecided.is_none() => {
             format!("{name} was not decided, because another was violated first: {}", violation(first))
         }
-        (Verdict::Incomplete, Some(limit), None) => format!("{name} was not decided: {}", undecided(limit)),
-        (Verdict::Incomplete, None, None) => match property.undecided {
+        (Verdict::Incomplete, None, _) => match property.undecided {
             Some(why) => judge::undecided(property, why),
             None => format!("{name} was not decided"),
         },

@@ -8,6 +8,8 @@ fn all() -> args::Check {
     args::Check {
         names: vec![],
         slow: false,
+        keep_going: false,
+        properties: Vec::new(),
         verbose: false,
         json: false,
         walking: Walking::default(),
@@ -39,6 +41,55 @@ fn expected_verdicts_pass() {
     assert!(lines[2].ends_with("  counterexample to delivered at most once in 2 steps (expected)"), "{text}");
     assert!(lines[4].starts_with("2 systems in ") && lines[4].ends_with(": all as expected"), "{text}");
     assert_eq!(lines.len(), 5, "no report of what is as it should be: {text}");
+}
+
+#[test]
+fn keep_going_decides_the_properties_after_a_violation() {
+    let (exit, text, _) = checked(&["flood/fails"], |args| args.keep_going = true);
+    assert_eq!(exit, Exit::Fine);
+    assert!(text.contains("counterexample to delivered at most once in 2 steps (expected)"), "{text}");
+    let (exit, text, _) = checked(&["flood/too_early"], |args| args.keep_going = true);
+    assert_eq!(exit, Exit::NotSo, "{text}");
+
+    let system = samples::flood().always("none").history(|count| *count == 0);
+    let system = system.always("one").history(|count| *count <= 1).always("two").history(|count| *count <= 2);
+    let mut algorithms = samples::algorithms();
+    algorithms[0].systems = vec![synod_testkit::Case::violated("twice", 3, "none", 1, system)];
+    let args = args::Check { names: vec!["flood/twice".into()], keep_going: true, ..all() };
+    let (exit, text, _) = Output::of(|out| run(&args, &algorithms, &Interrupt::default(), out));
+    assert_eq!(exit, Ok(Exit::Fine));
+    for part in
+        ["(expected); also violated: one in 2 steps", "two: verified", "none is violated by", "one is violated by"]
+    {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}
+
+#[test]
+fn a_property_selects_the_systems_that_have_it() {
+    let (exit, text, _) = checked(&["flood"], |args| args.properties = vec!["at rest".into()]);
+    assert_eq!(exit, Exit::NotSo);
+    assert!(text.contains("\n1 system in ") && text.contains("1 unexpected (flood/restless)"), "{text}");
+    for system in ["flood/fails", "flood/broken"] {
+        let (exit, text, _) = checked(&[system], |args| args.properties = vec!["no panic".into()]);
+        assert_eq!(exit, Exit::Fine);
+        assert!(
+            text.contains("only these properties are checked: no panic") && !text.contains("at most once"),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_property_that_no_selected_system_has_is_refused() {
+    let refusal = |name: &str, properties: &[&str]| {
+        let properties = properties.iter().map(ToString::to_string).collect();
+        let args = args::Check { names: vec![name.into()], properties, ..all() };
+        Output::of(|out| run(&args, &samples::algorithms(), &Interrupt::default(), out)).0.unwrap_err().0
+    };
+    assert!(refusal("flood/holds", &["at rest"]).contains("flood/holds property \"at rest\""));
+    assert!(refusal("flood", &["at rst"]).contains("at rest"));
+    assert!(refusal("flood", &["at rest", "delivered once"]).starts_with("no finite system has all of"));
 }
 
 #[test]

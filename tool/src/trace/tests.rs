@@ -57,6 +57,20 @@ fn the_selected_property_or_mutant_is_traced() {
 }
 
 #[test]
+fn a_selected_property_is_traced_although_another_is_violated_first() {
+    let system = samples::flood().always("none").history(|count| *count == 0);
+    let system = system.always("one").history(|count| *count <= 1).sometimes("two").history(|count| *count == 2);
+    let mut algorithms = samples::algorithms();
+    algorithms[0].systems = vec![synod_testkit::Case::violated("twice", 3, "none", 1, system)];
+    for (property, outcome) in [("one", "violated"), ("two", "reached")] {
+        let args = with_property("flood/twice", property);
+        let (exit, text, _) = Output::of(|out| run(&args, &algorithms, &Interrupt::default(), out));
+        assert_eq!(exit, Ok(Exit::Fine));
+        assert!(text.starts_with(&format!("flood/twice: {property} is {outcome} in 2 steps")), "{text}");
+    }
+}
+
+#[test]
 fn without_a_run_the_reason_is_printed() {
     let reason = |args: &args::Trace, exit: Exit, why: &str| {
         assert_eq!(traced(args), Ok((exit, format!("synod: {}: {why}\n", args.name))));
@@ -70,9 +84,7 @@ fn without_a_run_the_reason_is_printed() {
         Exit::NotSo,
         "at rest is vacuous, because no state is quiescent: there is no run to show",
     );
-    let falls_before =
-        "no panic was not decided, because another was violated first: delivered at most once in 2 steps";
-    reason(&with_property("flood/fails", "no panic"), Exit::NotSo, falls_before);
+    reason(&with_property("flood/fails", "no panic"), Exit::NotSo, "no panic holds in every state: no run violates it");
     let mut shallow = with_property("flood/holds", "delivered twice");
     shallow.effort.max_depth = Some(2);
     let (exit, text) = traced(&with_property("flood/unfinished", "delivered twice eventually")).expect("a property");
