@@ -29,7 +29,7 @@ mod http {
     }
 }
 
-pub use model::explore_model;
+pub use model::{explore_actor_model, explore_model};
 
 use crate::args;
 use crate::exit::{Exit, Refusal};

@@ -88,7 +88,7 @@ mod samples;
 pub use {catalog::Course, explore::embedded};
 
 pub use clap;
-pub use explore::explore_model;
+pub use explore::{explore_actor_model, explore_model};
 pub use program::{Algorithms, Tool, main, test};
 pub use synod_console::exit::{Exit, Refusal};
 pub use synod_console::output::Output;
