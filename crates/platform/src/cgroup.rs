@@ -32,7 +32,10 @@ fn listed(list: &str, mount: &Path) -> Vec<Group> {
     groups
 }
 
-/// The page cache counts as used, except for inactive files, which can be reclaimed.
+/// The caches that the kernel reclaims before a group runs out of memory, as `memory.stat` names them. `file` and
+/// `cache` would include tmpfs and shared memory, which stay.
+const RECLAIMABLE: [&str; 3] = ["active_file", "inactive_file", "slab_reclaimable"];
+
 fn read(directory: &Path) -> Option<Group> {
     let number = |file: &str, label: &str| -> Option<u64> {
         let text = fs::read_to_string(directory.join(file)).ok()?;
@@ -40,8 +43,11 @@ fn read(directory: &Path) -> Option<Group> {
     };
     let limit = number("memory.max", "").or_else(|| number("memory.limit_in_bytes", ""))?;
     let used = number("memory.current", "").or_else(|| number("memory.usage_in_bytes", "")).unwrap_or(0);
-    let inactive = number("memory.stat", "total_inactive_file ").or_else(|| number("memory.stat", "inactive_file "));
-    Some(Group { limit, available: limit.saturating_sub(used.saturating_sub(inactive.unwrap_or(0))) })
+    // In version 1, only the totals include nested groups, as the usage does.
+    let stat =
+        |name| number("memory.stat", &format!("total_{name} ")).or_else(|| number("memory.stat", &format!("{name} ")));
+    let reclaimable = RECLAIMABLE.into_iter().filter_map(stat).fold(0, u64::saturating_add);
+    Some(Group { limit, available: limit.saturating_sub(used.saturating_sub(reclaimable)) })
 }
 
 #[cfg(test)]
@@ -67,6 +73,23 @@ mod tests {
             fs::create_dir_all(path.parent().unwrap()).and_then(|()| fs::write(&path, text)).unwrap();
             let expected = Vec::from_iter(expected.iter().map(|&(limit, available)| Group { limit, available }));
             assert_eq!(listed(list, mount.path()), expected, "{file}");
+        }
+    }
+
+    #[test]
+    fn the_page_cache_is_available_but_shared_memory_is_not() {
+        let version_2 = "anon 50\nfile 900\nshmem 200\ninactive_file 300\nactive_file 400\nslab_reclaimable 20\n";
+        let version_1 = "cache 9\nactive_file 4\ninactive_file 3\ntotal_cache 900\ntotal_shmem 200\n\
+                         total_inactive_file 300\ntotal_active_file 400\n";
+        for (limit, usage, stat, available) in [
+            ("memory.max", "memory.current", version_2, 730),
+            ("memory.limit_in_bytes", "memory.usage_in_bytes", version_1, 710),
+        ] {
+            let group = tempfile::tempdir().unwrap();
+            for (file, text) in [(limit, "1000\n"), (usage, "990\n"), ("memory.stat", stat)] {
+                fs::write(group.path().join(file), text).unwrap();
+            }
+            assert_eq!(read(group.path()), Some(Group { limit: 1000, available }), "{limit}");
         }
     }
 }
