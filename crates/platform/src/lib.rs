@@ -2,9 +2,11 @@
 //!
 //! This is an internal package of Synod, and its interface is not stable.
 
+pub mod budget;
 mod cgroup;
 pub mod files;
 pub mod memory;
 pub mod text;
 pub mod time;
 pub mod toml;
+mod ulimit;

@@ -1,6 +1,6 @@
 //! The memory of the machine and of its processes, in bytes.
 
-use crate::cgroup;
+use crate::{cgroup, ulimit};
 use sysinfo::{MemoryRefreshKind, Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
 /// The memory that a machine is assumed to have if its operating system reports none. A browser reports none.
@@ -10,11 +10,11 @@ const ASSUMED: u64 = if cfg!(target_arch = "wasm32") { 2 << 30 } else { 8 << 30 
 /// cgroups, and its resource limits.
 pub fn limit() -> u64 {
     let groups = cgroup::enclosing().into_iter().map(|group| group.limit);
-    groups.chain(resource_limit()).fold(total(&machine()), u64::min)
+    groups.chain(ulimit::least()).fold(total(&machine()), u64::min)
 }
 
-/// Returns the memory that is available to this process now, on the machine and in its cgroups. If the operating
-/// system does not report that, half of the machine's memory counts as available.
+/// Returns the memory that is available to this process now: on the machine, in its cgroups and under its resource
+/// limits. If the operating system does not report the first, half of the machine's memory counts as available.
 pub fn available() -> u64 {
     let machine = machine();
     // macOS also counts the active pages of other programs as available.
@@ -23,7 +23,8 @@ pub fn available() -> u64 {
         false => machine.available_memory(),
     };
     let available = reported(available).unwrap_or_else(|| total(&machine) / 2);
-    cgroup::enclosing().into_iter().map(|group| group.available).fold(available, u64::min)
+    let groups = cgroup::enclosing().into_iter().map(|group| group.available);
+    groups.chain(ulimit::headroom().least()).fold(available, u64::min)
 }
 
 /// Returns the resident memory of this process, if the operating system reports it. On Linux without `/proc`, this is
@@ -57,18 +58,6 @@ fn total(machine: &System) -> u64 {
 /// sysinfo returns zero for what it cannot read.
 fn reported(bytes: u64) -> Option<u64> {
     (bytes > 0).then_some(bytes)
-}
-
-#[cfg(target_os = "linux")]
-fn resource_limit() -> Option<u64> {
-    use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit};
-    let limits = [Resource::RLIMIT_DATA, Resource::RLIMIT_AS].into_iter().flat_map(getrlimit);
-    limits.map(|(soft, _)| soft).filter(|soft| *soft != RLIM_INFINITY).min().map(|soft| soft as _)
-}
-
-#[cfg(not(target_os = "linux"))]
-fn resource_limit() -> Option<u64> {
-    None
 }
 
 /// On Linux, both libraries read `/proc`, which a chroot or systemd's `ProcSubset` may hide.

@@ -1,0 +1,80 @@
+//! The resource limits on memory, `ulimit -d` and `ulimit -v`. They are read only on Linux.
+//!
+//! The kernel compares them with what a process has mapped, which can be far more than what is resident.
+
+/// The bytes that this process may still map, for each limit that is set.
+#[derive(Clone, Copy, Debug)]
+pub struct Headroom {
+    /// Under `ulimit -d`, which counts private writable mappings.
+    pub data: Option<u64>,
+    /// Under `ulimit -v`, which counts all mappings.
+    pub addresses: Option<u64>,
+}
+
+impl Headroom {
+    pub fn least(self) -> Option<u64> {
+        self.data.into_iter().chain(self.addresses).min()
+    }
+}
+
+/// Returns the lower of the two limits.
+pub fn least() -> Option<u64> {
+    system::limits().least()
+}
+
+/// Returns what the limits leave now.
+pub fn headroom() -> Headroom {
+    let limits = system::limits();
+    if limits.least().is_none() {
+        return limits;
+    }
+    let status = std::fs::read("/proc/self/status").unwrap_or_default();
+    // The name of the process need not be UTF-8.
+    let status = String::from_utf8_lossy(&status);
+    let left = |limit: Option<u64>, label| {
+        let mapped = field(&status, label).or_else(crate::memory::resident).unwrap_or(0);
+        limit.map(|limit| limit.saturating_sub(mapped))
+    };
+    Headroom { data: left(limits.data, "VmData:"), addresses: left(limits.addresses, "VmSize:") }
+}
+
+/// Returns an amount of `/proc/self/status` in bytes.
+fn field(status: &str, label: &str) -> Option<u64> {
+    let amount = status.lines().find_map(|line| line.strip_prefix(label))?;
+    amount.trim().strip_suffix(" kB")?.parse::<u64>().ok()?.checked_mul(1024)
+}
+
+#[cfg(target_os = "linux")]
+mod system {
+    use super::Headroom;
+    use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit};
+
+    /// Returns the headroom of a process that has mapped nothing.
+    pub fn limits() -> Headroom {
+        let soft = |resource| getrlimit(resource).ok().map(|(soft, _)| soft).filter(|soft| *soft != RLIM_INFINITY);
+        let bytes = |resource| soft(resource).map(|soft| soft as _);
+        Headroom { data: bytes(Resource::RLIMIT_DATA), addresses: bytes(Resource::RLIMIT_AS) }
+    }
+}
+
+#[cfg(not(target_os = "linux"))]
+mod system {
+    use super::Headroom;
+
+    pub fn limits() -> Headroom {
+        Headroom { data: None, addresses: None }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn amounts_are_read_in_bytes() {
+        let status = "Name:\tVmData:\nVmSize:\t    8512 kB\nVmData:\t     360 kB\n";
+        assert_eq!(field(status, "VmSize:"), Some(8512 << 10));
+        assert_eq!(field(status, "VmData:"), Some(360 << 10));
+        assert_eq!(field(status, "VmStk:"), None);
+    }
+}
