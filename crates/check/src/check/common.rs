@@ -6,11 +6,13 @@ use super::conditions::Conditions;
 use super::memory;
 use super::progress::Reporter;
 use super::report::Limit;
+use super::rows::Quad;
 use super::share::Share;
 use super::source::Source;
 use super::visited::Visited;
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
+use synod_platform::budget::Budget;
 use synod_platform::time::Instant;
 
 /// The number of new states after which the OS is queried again for memory usage.
@@ -33,6 +35,7 @@ pub(super) struct Common<'a> {
     limit: AtomicU8,
     /// The state count at the last query of memory usage, and its result.
     answer: Mutex<(usize, Option<u64>)>,
+    budget: Budget,
     started: Instant,
     pub reporter: Reporter,
 }
@@ -52,6 +55,7 @@ impl<'a> Common<'a> {
             generated: AtomicU64::new(0),
             limit: AtomicU8::new(0),
             answer: Mutex::default(),
+            budget: options.budget(),
             started: Instant::now(),
             reporter: Reporter::new(options),
         }
@@ -67,6 +71,8 @@ impl<'a> Common<'a> {
         self.generated.store(share.generated, Ordering::Relaxed);
         self.watch_limits(visited, depth);
         self.allows(visited.bytes());
+        // The table of a walk grows unasked, and so do the table and the arena of the second copy.
+        self.compare_with_budget(2 * (visited.bytes() + visited.growth()) as u64);
     }
 
     /// Ends the search with this limit, unless another limit has ended it already.
@@ -77,7 +83,18 @@ impl<'a> Common<'a> {
     /// Returns whether the limits allow the search to continue and to allocate `bytes` bytes.
     pub fn allows(&self, bytes: usize) -> bool {
         self.compare_with_limits(self.bytes_used() + bytes as u64);
+        self.compare_with_budget(bytes as u64);
         self.limit().is_none()
+    }
+
+    /// Returns whether the memory budget allows the search to continue. This is cheap enough to ask every few states,
+    /// which matters if states are large.
+    pub fn has_memory(&self, visited: &Visited) -> bool {
+        if self.budget.is_due() {
+            self.record_size(visited);
+            self.compare_with_budget(0);
+        }
+        self.limit() != Some(Limit::Memory)
     }
 
     /// Compares what the search has used with the limits.
@@ -91,6 +108,23 @@ impl<'a> Common<'a> {
         }
         self.reporter.look(self.source, self.started.elapsed(), visited.count(), depth);
         self.compare_with_limits(used);
+        self.record_size(visited);
+        self.compare_with_budget(0);
+    }
+
+    /// Tells the budget the size of the visited set. Its table asks before it grows, but an arena doubles unasked when
+    /// its length reaches a power of two.
+    fn record_size(&self, visited: &Visited) {
+        let lengths = (0..visited.threads()).map(|thread| visited.quads(thread));
+        let doubling: usize = lengths.filter(|quads| *quads > quads.next_power_of_two() / 4 * 3).sum();
+        let size = visited.bytes();
+        self.budget.record(size as u64, size.saturating_sub(doubling * size_of::<Quad>()) as u64);
+    }
+
+    fn compare_with_budget(&self, bytes: u64) {
+        if !self.budget.allows(bytes) {
+            self.reach_limit(Limit::Memory);
+        }
     }
 
     /// Returns the bytes in use: the resident set size if the OS reports it, or else the search's own allocations.

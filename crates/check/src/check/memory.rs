@@ -7,9 +7,8 @@ pub fn resident() -> Option<u64> {
     memory::resident()
 }
 
-/// Returns the bytes of memory available to this process: the machine's available memory or the remaining allowance of
-/// an enclosing cgroup, whichever is less. It is never `None`: if the operating system reports neither, it is an
-/// estimate.
+/// Returns the bytes of memory available to this process: the least of the machine's available memory and of what
+/// its cgroups and ulimits leave. It is never `None`: if the operating system reports nothing, it is an estimate.
 pub fn available() -> Option<u64> {
     Some(memory::available())
 }

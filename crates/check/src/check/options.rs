@@ -6,16 +6,20 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
+use synod_platform::budget::{self, Budget};
 use synod_platform::time::Instant;
 
 /// The options of a check.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// The number of threads; by default, the number of cores.
+    /// The number of threads; by default, the number of cores. A search uses fewer if a ulimit leaves no room for them.
     pub threads: Option<NonZeroUsize>,
     /// Stops the search after it finds more than this many states. Checked every few thousand states.
     pub max_states: Option<u64>,
-    /// Ends the search when this process uses this number of bytes.
+    /// Ends the search when this process uses this number of bytes. By default, the process may grow by three quarters
+    /// of the [available memory](super::available_memory).
+    ///
+    /// In either case, the search ends before an allocation could exceed `ulimit -d` or `ulimit -v`.
     pub max_memory: Option<u64>,
     /// Stops the search after checking all states up to this depth. Depth counts states, including the initial one, so
     /// it is one more than [`Options::max_steps`].
@@ -41,7 +45,12 @@ impl Options {
 
     pub(super) fn thread_count(&self) -> usize {
         let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
-        self.threads.unwrap_or_else(cores).get().min(THREADS_MAX)
+        self.threads.unwrap_or_else(cores).get().min(THREADS_MAX).min(budget::max_threads())
+    }
+
+    /// Creates the memory budget of one search, which applies in addition to [`Options::exceeded_limit`].
+    pub(super) fn budget(&self) -> Budget {
+        if self.max_memory.is_some() { Budget::without_default_limit() } else { Budget::default() }
     }
 
     /// Returns the limit that ends a search with this number of states and this memory usage, if there is one.
