@@ -312,7 +312,7 @@ impl<'a> Worker<'a> {
     fn look_around(&mut self, visited: &Visited) -> bool {
         self.until_look -= 1;
         if self.until_look > 0 {
-            return false;
+            return self.until_look.is_multiple_of(NOTICED) && !self.common.has_memory(visited);
         }
         self.until_look = ROUND_STATES;
         self.look_at_limits(visited);

@@ -121,6 +121,7 @@ impl Walker<'_> {
             self.until_look = STEPS_BETWEEN_LOOKS;
         }
         self.until_look -= 1;
+        self.common.has_memory(&self.seen);
     }
 
     /// Arranges the visited states in levels, each by the shortest run through visited states.

@@ -13,11 +13,16 @@ use std::hash::Hash;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;
+use synod_platform::budget::Budget;
 use synod_platform::time::Instant;
 
 /// The number of states that a thread claims at once.
 const BATCH: usize = 128;
 const MEMORY_INTERVAL: Duration = Duration::from_millis(10);
+/// The number of states between two questions to the memory budget. It is small, because states may be large.
+const BUDGET_STATES: usize = 8;
+/// The least memory of a state, in bytes.
+const STATE_BYTES: u64 = 32;
 /// The cache grows if more than one state is recomputed for this many steps.
 const STEPS_PER_RECOMPUTATION: u64 = 8;
 /// Fewer recomputations or evictions than this are not worth a reaction.
@@ -68,13 +73,15 @@ pub(super) struct Totals {
     pub started: Instant,
     /// When memory is next measured, and the last result.
     memory: Mutex<(Duration, u64)>,
+    budget: Budget,
     reporter: Reporter,
 }
 
 impl Totals {
     fn new(options: &Options) -> Self {
         let (unique, generated, limit, memory) = Default::default();
-        Totals { unique, generated, limit, memory, started: Instant::now(), reporter: Reporter::new(options) }
+        let budget = options.budget();
+        Totals { unique, generated, limit, memory, budget, started: Instant::now(), reporter: Reporter::new(options) }
     }
 
     fn add(&self, unique: usize, generated: usize, depth: usize, options: &Options) {
@@ -90,6 +97,16 @@ impl Totals {
         if let Some(limit) = options.exceeded_limit(unique, *used, self.started) {
             self.limit.get_or_init(|| limit);
         }
+        self.budget.record(unique * STATE_BYTES, 0);
+        self.has_memory();
+    }
+
+    /// Returns whether the memory budget allows the search to continue.
+    fn has_memory(&self) -> bool {
+        if !self.budget.allows(0) {
+            self.limit.get_or_init(|| Limit::Memory);
+        }
+        self.limit.get() != Some(&Limit::Memory)
     }
 }
 
@@ -216,7 +233,7 @@ impl<M: Model<State: Clone + Hash + PartialEq + Send> + Sync> Search<'_, M> {
     fn expand_batch(&self, batch: &[NodeId], findings: &mut Findings) {
         let (known, mut generated) = (findings.next.len(), 0);
         let (mut actions, mut successors) = (Vec::new(), Vec::new());
-        for node in batch {
+        for node in batch.chunks(BUDGET_STATES).take_while(|_| self.totals.has_memory()).flatten() {
             let (state, hash) = self.store.take(*node, self.retention.levels > 0);
             actions.clear();
             successors.clear();
