@@ -1,5 +1,12 @@
 //! The memory limit stops a search before the OOM killer does. The limit is per process, hence the separate binary.
 
+#[cfg(target_os = "linux")]
+#[path = "engine_memory/default_limit.rs"]
+mod default_limit;
+#[cfg(target_os = "linux")]
+#[path = "engine_memory/ulimit.rs"]
+mod ulimit;
+
 use synod::check::{Limit, Verdict, check, resident_memory};
 use synod::system::System;
 use synod_tests::Toy;

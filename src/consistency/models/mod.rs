@@ -167,7 +167,7 @@ pub enum Finding {
     Satisfied,
     /// The history violates the model.
     Violated(Violation),
-    /// The search reached its limit.
+    /// The search reached its limit on states, or the default limit on memory.
     Undecided {
         /// The limit on search states.
         positions: u64,
@@ -249,7 +249,7 @@ pub fn check_history_within<O: Object>(
 }
 
 /// Like [`check_history_within`], but does not look for the conflicting operations, which often takes longer than the
-/// verdict. Returns `None` if the search exceeds `max_states`.
+/// verdict. Returns `None` if the search exceeds `max_states` or the default limit on memory.
 ///
 /// # Errors
 ///

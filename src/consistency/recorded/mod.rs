@@ -60,7 +60,7 @@ pub enum Judgement<K> {
     Linearizable,
     /// The history is not linearizable.
     Violated(Violation<K>),
-    /// The search reached its limit on a key, and found no violation on any key.
+    /// The search of a key reached its limit on states or the default limit on memory, and found no violation on any key.
     Undecided {
         /// The smallest key that reached the limit.
         key: K,
@@ -153,7 +153,7 @@ pub fn linearizable_within<K: Clone + Ord, V: Eq + Hash, T: Eq + Hash>(
 }
 
 /// Like [`linearizable_within`], but does not look for the conflicting operations, which often takes longer than the
-/// verdict. Returns `None` if a key exceeds `configurations` and no key has a violation.
+/// verdict. Returns `None` if a key exceeds `configurations` or the memory limit, and no key has a violation.
 ///
 /// # Errors
 ///

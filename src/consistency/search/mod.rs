@@ -23,10 +23,14 @@ pub(super) use order::{Entry, Order, Precedence};
 use sparing::Sparing;
 use std::hash::Hash;
 use std::vec;
+use synod_platform::budget::Budget;
 use visited::Visited;
 
 /// The budget of search states per operation in the first attempt on a history with pending operations.
 const ATTEMPT: u64 = 4;
+
+/// The number of positions between two questions to the memory budget.
+const MEMORY_INTERVAL: usize = 16;
 
 /// The result of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,7 +39,7 @@ pub(super) enum Found {
     Order,
     /// There is none.
     None,
-    /// The search has exceeded its budget.
+    /// The search has exceeded its budget of search states, or the memory budget.
     Exceeded,
 }
 
@@ -111,8 +115,9 @@ pub(super) fn search<S: Specification>(
 ) -> Found {
     let operations = order.entries.len();
     let has_pending = order.is_real_time && order.rest().any(|operation| order.is_optional(operation));
+    let visited = Visited::new(operations);
     let mut search =
-        Search { specification, visited: Visited::new(operations), order, forks: Vec::new(), positions: 0 };
+        Search { specification, visited, order, forks: Vec::new(), positions: 0, memory: Budget::default() };
     if has_pending && !search.specification.repeats_pending() {
         let attempt = ATTEMPT * (operations as u64 + 1000);
         match within(attempt, allowance, |allowance| search.explore(first.clone(), allowance, None)) {
@@ -145,6 +150,7 @@ struct Search<'a, 'b, S: Specification> {
     forks: Vec<Fork<S::State>>,
     visited: Visited,
     positions: usize,
+    memory: Budget,
 }
 
 impl<S: Specification> Search<'_, '_, S> {
@@ -157,7 +163,7 @@ impl<S: Specification> Search<'_, '_, S> {
                 if self.order.is_complete() {
                     return Found::Order;
                 }
-                if *allowance == 0 {
+                if *allowance == 0 || !self.has_memory() {
                     return Found::Exceeded;
                 }
                 *allowance = allowance.saturating_sub(1 + self.visited.take_cost());
@@ -185,6 +191,17 @@ impl<S: Specification> Search<'_, '_, S> {
                 None => _ = self.forks.pop(),
             }
         }
+    }
+
+    /// Returns whether the memory budget allows another position.
+    fn has_memory(&self) -> bool {
+        let allocation = self.visited.next_allocation();
+        if allocation == 0 && !self.positions.is_multiple_of(MEMORY_INTERVAL) {
+            return true;
+        }
+        let table = self.visited.table_bytes();
+        self.memory.record(table + size_of_val(&self.forks[..]) as u64, table);
+        self.memory.allows(allocation)
     }
 
     /// Takes a step from the last fork, unless it is wrong or redundant. Returns the state, and whether it is optional.

@@ -37,6 +37,16 @@ impl Visited {
         (self.positions, self.visits) = (HashMap::new(), Vec::new());
     }
 
+    /// Returns the bytes of the table of positions.
+    pub(super) fn table_bytes(&self) -> u64 {
+        (self.positions.capacity() / 7 * 8 * (size_of::<([u32; 4], u32)>() + 1)) as u64
+    }
+
+    /// Returns the bytes that the table allocates for the next position.
+    pub(super) fn next_allocation(&self) -> u64 {
+        if self.positions.len() == self.positions.capacity() { 2 * self.table_bytes() } else { 0 }
+    }
+
     /// Notes that an operation was applied, or that the last one was undone.
     pub(super) fn note(&mut self, operation: u32, is_optional: bool, is_applied: bool) {
         if !is_optional {
