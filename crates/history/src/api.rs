@@ -5,6 +5,7 @@ use super::error::Error;
 use super::explanation::Explanation;
 use super::graph::Index;
 use super::input::{self, Options};
+use super::memory;
 use super::model::{Consistency, NAMES};
 use super::operation::{self, Ignored, Operation};
 use super::verdict::{self, Limit};
@@ -15,6 +16,7 @@ use std::fmt::{self, Debug, Display, Formatter};
 use std::io::Read;
 use std::str::FromStr;
 use std::sync::Arc;
+use synod_platform::budget;
 
 /// The operations of all clients of a store, with their responses. Clones share the data.
 ///
@@ -27,7 +29,7 @@ impl History {
     ///
     /// # Errors
     ///
-    /// Fails if the input cannot be read, is malformed, or has no operations or too many.
+    /// Fails if the input cannot be read, is malformed, has no operations or too many, or does not fit into memory.
     pub fn read(input: impl Read, options: &Options) -> Result<Self, Error> {
         let history = input::read(input, options).map_err(Error)?;
         debug_assert!(history.operations.is_sorted_by_key(|operation| operation.called));
@@ -36,6 +38,7 @@ impl History {
     }
 
     /// Checks the history against a model. Each search visits at most `max_states` states, of about 30 bytes each.
+    /// The verdict is also unknown if the check reaches the default limit on memory.
     ///
     /// # Errors
     ///
@@ -51,9 +54,14 @@ impl History {
     ///
     /// See [`check`](Self::check).
     pub fn check_with(&self, model: Model, max_states: u64, on_violation: impl FnOnce()) -> Result<Verdict, Error> {
+        if !memory::allows_graph(&self.0) {
+            return Ok(Verdict::Unknown(Limit::AvailableMemory));
+        }
         let index = Index::new(&self.0);
-        Ok(match check::check(&index, model.0, max_states).map_err(Error)? {
+        let (verdict, lacked_memory) = budget::with_refusal(|| check::check(&index, model.0, max_states));
+        Ok(match verdict.map_err(Error)? {
             verdict::Verdict::Satisfied => Verdict::Satisfied,
+            verdict::Verdict::Unknown(_) if lacked_memory => Verdict::Unknown(Limit::AvailableMemory),
             verdict::Verdict::Unknown(limit) => Verdict::Unknown(limit),
             verdict::Verdict::Violated(explain) => {
                 on_violation();

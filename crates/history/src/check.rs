@@ -6,7 +6,7 @@ use super::operation::History;
 use super::value::Value;
 use super::verdict::{Limit, Verdict, attempt};
 use super::witness::Witness;
-use super::{eventual, groups, intervals, lock, queue, search, views};
+use super::{eventual, groups, intervals, lock, memory, queue, search, views};
 use synod::consistency::models::Model;
 
 /// Checks a history. Each search visits at most `max_states` states.
@@ -141,13 +141,17 @@ pub fn rests_on_nil_reads(history: &History, witness: &Witness, model: Consisten
     if model != Consistency::Ordered(Model::Linearizable) || !history.nil_reads().iter().any(is_blamed) {
         return false;
     }
+    if !memory::allows_copy(history.operations.iter()) {
+        return false;
+    }
     let mut history = history.clone();
     history.ignore_nil_reads();
     is_soon_satisfied(&history, model, max_states)
 }
 
 fn is_soon_satisfied(history: &History, model: Consistency, max_states: u64) -> bool {
-    matches!(check(&Index::new(history), model, attempt(history, max_states)), Ok(Verdict::Satisfied))
+    memory::allows_graph(history)
+        && matches!(check(&Index::new(history), model, attempt(history, max_states)), Ok(Verdict::Satisfied))
 }
 
 /// Returns an initial value with which the history would satisfy the model, if the witness suggests one.
@@ -164,6 +168,10 @@ pub fn better_initial(history: &History, witness: &Witness, model: Consistency, 
         });
         !is_written && **value != history.initial && value.elements().is_none() && !history.has_locks
     });
-    let history = History { initial: candidates.next()?.2.clone(), ..history.clone() };
+    let (.., initial) = candidates.next()?;
+    if !memory::allows_copy(history.operations.iter()) {
+        return None;
+    }
+    let history = History { initial: initial.clone(), ..history.clone() };
     is_soon_satisfied(&history, model, max_states).then_some(history.initial)
 }

@@ -5,12 +5,15 @@ use super::model::Consistency;
 use super::store::Store;
 use super::verdict::{Limit, Verdict, attempt};
 use super::witness::Witness;
-use super::{groups, search};
+use super::{groups, memory, search};
 use synod::consistency::models::{Finding, Unjudged, check_eventual, final_reads};
 
 /// Checks each group of keys that transactions connect, and refuses a history that leaves one of them unchecked.
 pub fn check<'a>(index: &'a Index<'a>, max_states: u64) -> Result<Verdict<'a>, String> {
     let history = index.history;
+    if !memory::allows_copy(history.operations.iter()) {
+        return Ok(Verdict::Unknown(Limit::AvailableMemory));
+    }
     let is_final = finals(index)?;
     let (isolation, order) = Consistency::Eventual.edges();
     let mut budget = if index.is_exact() { max_states } else { attempt(history, max_states) };

@@ -51,6 +51,7 @@ mod groups;
 mod input;
 mod intervals;
 mod lock;
+mod memory;
 mod model;
 mod operation;
 mod picture;

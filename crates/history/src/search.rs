@@ -1,6 +1,7 @@
 //! Hands the operations that no polynomial algorithm decides to the library's searches.
 
 use super::graph::Index;
+use super::memory;
 use super::model::Consistency;
 use super::operation::{Access, Action, History};
 use super::store::Store;
@@ -59,6 +60,9 @@ fn one<'a>(
         Some(false) => Verdict::Violated(explain),
         None => Verdict::Unknown(Limit::States),
     };
+    if !memory::allows_copy(group.iter().map(|index| &history.operations[*index])) {
+        return Ok(Verdict::Unknown(Limit::AvailableMemory));
+    }
     let group = group.to_vec();
     if model == Model::Linearizable && is_register(history, &group) {
         let records = register_records(history, &group);

@@ -1,9 +1,10 @@
 //! The values and keys of a history.
 
+use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
 
 /// A value of EDN or JSON.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Value {
     #[default]
     Nil,
@@ -43,6 +44,16 @@ impl Value {
         }
     }
 
+    /// Returns the number of values in this one, counting each element of a collection and each 24 bytes of text.
+    pub fn size(&self) -> usize {
+        1 + match self {
+            Value::Nil | Value::Integer(_) => 0,
+            Value::Text(text) | Value::Literal(text) => text.len() / size_of::<Value>(),
+            Value::List(elements) | Value::Set(elements) => elements.iter().map(Value::size).sum(),
+            Value::Map(entries) => entries.iter().map(|(key, value)| key.size() + value.size()).sum(),
+        }
+    }
+
     /// Returns the value as a name: without quotation marks, but with control characters escaped.
     pub fn name(&self) -> String {
         match self {
@@ -69,18 +80,29 @@ pub fn shortened(text: &str, width: usize) -> String {
 
 impl Display for Value {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let joined = |elements: &[Value]| Vec::from_iter(elements.iter().map(Value::to_string)).join(" ");
         match self {
             Value::Nil => f.write_str("nil"),
             Value::Integer(number) => write!(f, "{number}"),
             Value::Text(text) => write!(f, "{text:?}"),
             Value::Literal(text) => write!(f, "{}", text.escape_debug()),
-            Value::List(elements) => write!(f, "[{}]", joined(elements)),
-            Value::Set(elements) => write!(f, "#{{{}}}", joined(elements)),
+            Value::List(elements) => write_elements(f, "[", elements, "]"),
+            Value::Set(elements) => write_elements(f, "#{", elements, "}"),
             Value::Map(entries) => {
-                let entries = Vec::from_iter(entries.iter().map(|(key, value)| format!("{key} {value}")));
-                write!(f, "{{{}}}", entries.join(", "))
+                f.write_str("{")?;
+                for (index, (key, value)) in entries.iter().enumerate() {
+                    write!(f, "{}{key} {value}", if index == 0 { "" } else { ", " })?;
+                }
+                f.write_str("}")
             }
         }
     }
+}
+
+/// Writes the elements one by one, because a collection may have millions.
+fn write_elements(f: &mut Formatter<'_>, open: &str, elements: &[Value], close: &str) -> fmt::Result {
+    f.write_str(open)?;
+    for (index, element) in elements.iter().enumerate() {
+        write!(f, "{}{element}", if index == 0 { "" } else { " " })?;
+    }
+    f.write_str(close)
 }

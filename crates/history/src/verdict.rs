@@ -25,6 +25,8 @@ pub enum Limit {
     Memory,
     /// An isolation level was to be checked, and reads do not identify their writes.
     Ambiguity,
+    /// The check reached the default limit on memory, which it shares with the model checker.
+    AvailableMemory,
 }
 
 impl Display for Limit {
@@ -33,6 +35,9 @@ impl Display for Limit {
             Limit::States => "the search exceeds the maximum number of states",
             Limit::Memory => "the search would need too much memory; write each value only once",
             Limit::Ambiguity => "this model needs registers, lists or sets to which each value is written once",
+            Limit::AvailableMemory => {
+                "the check reached the memory limit; check a shorter history, or provide more memory"
+            }
         })
     }
 }

@@ -5,11 +5,13 @@
 //! If both do, it reverses the latest guess that the two cycles depend on (conflict-directed backjumping). The search
 //! is complete, and exponential at worst, but real histories need few reversals.
 
+use super::super::memory::growth;
 use super::super::witness::{Dependency, Step};
 use super::dag::{Dag, NONE};
 use super::{Graph, Label, merged};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
+use synod_platform::budget::Budget;
 
 /// The search states charged for ordering two blocks, and the number of followed edges that count as one more.
 const STATES_PER_CHOICE: u64 = 4;
@@ -55,15 +57,21 @@ struct Guess {
     edges: usize,
 }
 
-/// Returns whether an order was found within the budget.
+/// Returns whether an order was found within the budget of search states and the memory budget.
 pub fn solve(graph: Graph, blocks: Vec<Block>, keys: usize, budget: &mut u64) -> Result<bool, Refutation> {
     let agenda = Agenda::new(&graph.dag, blocks, keys);
     let mut solver = Solver { graph, agenda, reasons: Vec::new(), guesses: Vec::new(), reversals: 0 };
     let mut restart_after = FIRST_RESTART;
+    let memory = Budget::default();
     while let Some((first, second)) = solver.agenda.next_overlap(&solver.graph.dag) {
         let work = std::mem::take(&mut solver.graph.dag.work) + std::mem::take(&mut solver.agenda.work);
         let Some(left) = budget.checked_sub(STATES_PER_CHOICE + work / EDGES_PER_STATE) else { return Ok(false) };
         *budget = left;
+        memory.record((size_of_val(&solver.reasons[..]) + size_of_val(&solver.graph.dag.edges[..])) as u64, 0);
+        // Ordering two blocks adds at most three reasons and two edges.
+        if !memory.allows((growth(&solver.reasons, 3) + growth(&solver.graph.dag.edges, 2)) as u64) {
+            return Ok(false);
+        }
         solver.separate(first, second)?;
         if solver.reversals > restart_after {
             solver.restart();

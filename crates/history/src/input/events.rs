@@ -1,9 +1,12 @@
 //! Splits a file into events: the maps of EDN or JSON, or the rows of `history.txt` or `jepsen.log`.
 
+use super::super::memory::{DOES_NOT_FIT, reserve};
 use super::super::value::Value;
 use super::encoding::with_line_feeds;
 use super::syntax::{END, MAX_EVENT_BYTES, Reader, parse, too_large};
+use serde::{Deserialize, Serialize};
 use std::io::{BufRead, BufReader, Cursor, Read};
+use synod_platform::budget::Budget;
 use synod_platform::text::Decoder;
 
 /// The number of bytes from which the format is detected.
@@ -25,9 +28,8 @@ pub enum Format {
     Log,
 }
 
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub struct Event {
-    pub process: Value,
     pub kind: Kind,
     /// In lower case, and empty if there is none.
     pub function: String,
@@ -36,7 +38,7 @@ pub struct Event {
     pub has_error: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
     Invoke,
     Ok,
@@ -44,8 +46,8 @@ pub enum Kind {
     Info,
 }
 
-/// An event, or the reason why a part of the input is none of a client.
-pub type Entry = Result<Event, &'static str>;
+/// A process and its event, or the reason why a part of the input is none of a client.
+pub type Entry = Result<(Value, Event), &'static str>;
 
 const NEMESIS: &str = "nemesis events";
 
@@ -142,7 +144,7 @@ fn event(map: Value) -> Result<Entry, String> {
     let kind =
         known.ok_or_else(|| format!("unknown event type {}; expected invoke, ok, fail or info", kind.brief()))?;
     let function = function.as_ref().map_or(String::new(), function_name);
-    Ok(Ok(Event { process, kind, function, key, value: value.unwrap_or_default(), has_error: error.is_some() }))
+    Ok(Ok((process, Event { kind, function, key, value: value.unwrap_or_default(), has_error: error.is_some() })))
 }
 
 pub fn function_name(function: &Value) -> String {
@@ -172,9 +174,8 @@ fn rows(
     let mut text = Vec::new();
     loop {
         *line += 1;
-        text.clear();
-        let length = input.by_ref().take(MAX_EVENT_BYTES as u64 + 1).read_until(b'\n', &mut text);
-        match length.map_err(|error| error.to_string())? {
+        read_line(&mut input, &mut text)?;
+        match text.len() {
             0 => return Ok(()),
             length if length > MAX_EVENT_BYTES => return Err(too_large()),
             _ if text.trim_ascii().is_empty() => continue,
@@ -187,6 +188,23 @@ fn rows(
             None => Err("lines that are not events"),
         };
         sink(*line, entry)?;
+    }
+}
+
+/// Replaces `text` by the next line. It stops early in a line that is too long.
+fn read_line(input: &mut impl BufRead, text: &mut Vec<u8>) -> Result<(), String> {
+    text.clear();
+    loop {
+        // A long line is read in pieces that double, as the buffer does.
+        let piece = text.len().max(SAMPLE as usize).min(MAX_EVENT_BYTES + 1 - text.len());
+        if !text.is_empty() {
+            reserve(&Budget::default(), piece)?;
+            text.reserve_exact(piece);
+        }
+        let length = input.by_ref().take(piece as u64).read_until(b'\n', text).map_err(|error| error.to_string())?;
+        if length < piece || text.ends_with(b"\n") || text.len() > MAX_EVENT_BYTES {
+            return Ok(());
+        }
     }
 }
 
@@ -215,21 +233,18 @@ fn first_word(text: &[u8]) -> (&[u8], &[u8]) {
 }
 
 /// Reads the columns function, value and error. The error is free text.
-fn row(process: &[u8], kind: Kind, rest: &[u8]) -> Result<Event, String> {
+fn row(process: &[u8], kind: Kind, rest: &[u8]) -> Result<(Value, Event), String> {
     let (function, rest) = first_word(rest);
     let mut reader = Reader::new(rest, false);
     let value = match kind {
         _ if rest.is_empty() => Value::Nil,
         Kind::Invoke | Kind::Ok => reader.event()?,
-        Kind::Fail | Kind::Info => reader.event().unwrap_or_default(),
+        Kind::Fail | Kind::Info => match reader.event() {
+            Err(why) if why == DOES_NOT_FIT => return Err(why),
+            value => value.unwrap_or_default(),
+        },
     };
     let has_error = reader.next_token() != Ok(None) || value == Value::Text("timed-out".into());
-    Ok(Event {
-        process: parse(process)?,
-        kind,
-        function: function_name(&parse(function)?),
-        key: None,
-        value,
-        has_error,
-    })
+    let process = parse(process)?;
+    Ok((process, Event { kind, function: function_name(&parse(function)?), key: None, value, has_error }))
 }

@@ -1,11 +1,16 @@
 //! Interprets the functions and values of calls as operations on registers, lists, sets, counters, queues and locks.
 
+use super::super::memory::{VALUE_BYTES, growth, reserve};
 use super::super::operation::{Access, Action, History, NEVER, Operation, Outcome};
 use super::super::value::Value;
 use super::events::{Event, Kind, function_name};
 use super::{Call, Located, Options};
 use std::collections::HashMap;
 use std::mem::take;
+use synod_platform::budget::Budget;
+
+/// The bytes of an operation with one access and its result, including the room to grow in [`History::operations`].
+const OPERATION_BYTES: usize = 2 * size_of::<Operation>() + size_of::<Access>() + VALUE_BYTES;
 
 /// A call on one key.
 struct Part {
@@ -33,6 +38,10 @@ struct Conventions {
 pub fn interpret(calls: Vec<Call>, options: &Options, history: &mut History) -> Result<(), String> {
     let conventions = Conventions::of(&calls);
     history.initial = conventions.normalized(take(&mut history.initial));
+    let budget = Budget::default();
+    // Every collection that doubles asks first.
+    budget.record(size_of_val(&calls[..]) as u64, u64::MAX);
+    reserve(&budget, calls.len() * size_of::<Operation>())?;
     history.operations.reserve(calls.len());
     let mut keys = HashMap::new();
     for Call { client, invocation, completion } in calls {
@@ -43,6 +52,12 @@ pub fn interpret(calls: Vec<Call>, options: &Options, history: &mut History) -> 
             conventions.check_completion(&invocation, &completion.event).map_err(at_end)?;
         }
         let is_transaction = is_transaction(&invocation.event);
+        // Each value may become part of an access, or be copied as a key or as an argument of `cas`.
+        let values = invocation.event.value.size() + invocation.event.key.as_ref().map_or(0, Value::size);
+        let accesses = if is_transaction { invocation.event.value.elements().map_or(0, <[_]>::len) } else { 1 };
+        let is_full = keys.len() + accesses > keys.capacity();
+        let key_growth = if is_full { 3 * keys.len() * size_of::<(Value, u32)>() } else { 0 };
+        reserve(&budget, key_growth + growth(&history.operations, 1) + values * 2 * VALUE_BYTES)?;
         let parts = conventions.parts(invocation.event, is_transaction, &Value::Nil).map_err(at_start)?;
         let is_mismatch = |event: &Event| {
             options.failed_cas_is_mismatch && !event.has_error && matches!(&parts[..], [one] if one.function == "cas")
@@ -60,7 +75,8 @@ pub fn interpret(calls: Vec<Call>, options: &Options, history: &mut History) -> 
             _ => (Outcome::Unknown, NEVER, Vec::new()),
         };
         let called = invocation.time;
-        let mut operation = Operation { client, accesses: Vec::new(), results, outcome, called, answered, lines };
+        let accesses = Vec::with_capacity(accesses);
+        let mut operation = Operation { client, accesses, results, outcome, called, answered, lines };
         let is_drain = matches!(&parts[..], [one] if one.function == "drain");
         for Part { function, key, value } in parts {
             history.has_locks |= matches!(&*function, "acquire" | "lock" | "release" | "unlock");
@@ -84,6 +100,7 @@ pub fn interpret(calls: Vec<Call>, options: &Options, history: &mut History) -> 
             Outcome::Ok if is_drain => {
                 let drained = take(&mut operation.results[0]);
                 let elements = drained.elements().ok_or_else(|| at_end("a drain must return a list".to_string()))?;
+                reserve(&budget, growth(&history.operations, elements.len() + 1) + drained.size() * OPERATION_BYTES)?;
                 let dequeue = |element: &Value| Operation { results: vec![element.clone()], ..operation.clone() };
                 history.operations.extend(elements.iter().chain([&Value::Nil]).map(dequeue));
                 continue;

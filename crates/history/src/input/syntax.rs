@@ -3,13 +3,17 @@
 //! JSON is read as a dialect of EDN, in which a colon is white space and `null` is `nil`. The reader also accepts what
 //! Clojure prints beyond EDN, such as `#object[…]`, ratios and regular expressions, because exceptions contain them.
 
+use super::super::memory::{growth, reserve};
 use super::super::value::Value;
 use std::io::{BufRead, ErrorKind};
+use synod_platform::budget::Budget;
 
 /// The maximum nesting of collections and tags.
 pub const MAX_DEPTH: usize = 100;
 /// The maximum size of one event or line.
 pub const MAX_EVENT_BYTES: usize = 16 << 20;
+/// The bytes of an event between two questions to the memory budget. Most events are shorter, and never ask.
+const MEMORY_INTERVAL: usize = 16 << 10;
 
 pub struct Reader<R> {
     input: R,
@@ -19,17 +23,26 @@ pub struct Reader<R> {
     /// The bytes consumed since the current event began.
     size: usize,
     token: Vec<u8>,
+    /// The budget of the current event, and the size at which it was last asked.
+    budget: Option<Budget>,
+    asked_at: usize,
 }
 
 impl<R: BufRead> Reader<R> {
     pub fn new(input: R, is_json: bool) -> Self {
-        Reader { input, is_json, line: 1, size: 0, token: Vec::new() }
+        Reader { input, is_json, line: 1, size: 0, token: Vec::new(), budget: None, asked_at: 0 }
     }
 
     /// Reads the next value, as an event of its own.
     pub fn event(&mut self) -> Result<Value, String> {
-        self.size = 0;
+        self.begin_event();
         self.value(0)
+    }
+
+    fn begin_event(&mut self) {
+        self.size = 0;
+        self.budget = None;
+        self.asked_at = 0;
     }
 
     /// Skips white space and comments, and returns the next byte without consuming it.
@@ -53,7 +66,7 @@ impl<R: BufRead> Reader<R> {
     /// Reads a value. Returns `None` for one that `#_` discards.
     pub fn form(&mut self, depth: usize) -> Result<Option<Value>, String> {
         if depth == 0 {
-            self.size = 0;
+            self.begin_event();
         } else if depth > MAX_DEPTH {
             return Err(format!("values are nested more than {MAX_DEPTH} levels deep"));
         }
@@ -107,6 +120,7 @@ impl<R: BufRead> Reader<R> {
     fn sequence(&mut self, close: u8, depth: usize) -> Result<Vec<Value>, String> {
         let mut elements = Vec::new();
         while self.next_token()? != Some(close) {
+            self.reserve(growth(&elements, 1))?;
             elements.extend(self.form(depth + 1)?);
             self.check_size()?;
         }
@@ -116,6 +130,7 @@ impl<R: BufRead> Reader<R> {
 
     fn map(&mut self, depth: usize) -> Result<Value, String> {
         let mut elements = self.sequence(b'}', depth)?.into_iter();
+        self.reserve(size_of_val(elements.as_slice()))?;
         let mut entries = Vec::with_capacity(elements.len() / 2);
         while let Some(key) = elements.next() {
             let value = elements.next().ok_or_else(|| format!("the map has no value for the key {}", key.brief()))?;
@@ -175,16 +190,33 @@ impl<R: BufRead> Reader<R> {
             }
             self.input.consume(length);
             self.size += length;
+            if keeps {
+                // A token doubles, and is then decoded and copied.
+                self.reserve(3 * self.token.len())?;
+            }
             self.check_size()?;
             if is_complete {
                 break;
             }
         }
+        if keeps && self.token.len() > MEMORY_INTERVAL && std::str::from_utf8(&self.token).is_err() {
+            // An invalid byte is decoded as four.
+            self.reserve(4 * 3 * self.token.len())?;
+        }
         Ok(())
     }
 
-    fn check_size(&self) -> Result<(), String> {
-        if self.size > MAX_EVENT_BYTES { Err(too_large()) } else { Ok(()) }
+    fn check_size(&mut self) -> Result<(), String> {
+        if self.size > MAX_EVENT_BYTES { Err(too_large()) } else { self.reserve(0) }
+    }
+
+    /// Asks the budget for `bytes` more. The values of an event can take thirty times the size of its text.
+    fn reserve(&mut self, bytes: usize) -> Result<(), String> {
+        if self.size - self.asked_at < MEMORY_INTERVAL && bytes < MEMORY_INTERVAL {
+            return Ok(());
+        }
+        self.asked_at = self.size;
+        reserve(self.budget.get_or_insert_default(), bytes)
     }
 
     fn byte(&mut self) -> Result<u8, String> {
