@@ -11,6 +11,7 @@
 //! never used. A search therefore also ends when its collections could no longer double.
 
 use crate::memory;
+use crate::status::Status;
 use crate::time::Instant;
 use crate::ulimit::{self, Headroom};
 use std::cell::Cell;
@@ -121,7 +122,7 @@ impl Budget {
         let size = self.size.load(Relaxed);
         let counted = if size == u64::MAX { 0 } else { size };
         Usage {
-            resident: memory::resident().unwrap_or(counted),
+            resident: resident_data().unwrap_or(counted),
             headroom: ulimit::headroom(),
             size,
             stable: self.stable.load(Relaxed),
@@ -132,7 +133,7 @@ impl Budget {
 impl Baseline {
     fn measure() -> Self {
         Baseline {
-            resident: memory::resident().unwrap_or(0),
+            resident: resident_data().unwrap_or(0),
             available: memory::available(),
             headroom: ulimit::headroom(),
         }
@@ -160,6 +161,12 @@ impl Baseline {
         };
         fits(self.headroom.data, usage.headroom.data) && fits(self.headroom.addresses, usage.headroom.addresses)
     }
+}
+
+/// Returns the resident memory, if possible without mapped files. A large program's code becomes resident as it runs,
+/// but that is page cache.
+fn resident_data() -> Option<u64> {
+    Status::read().bytes("RssAnon:").or_else(memory::resident)
 }
 
 /// Returns the most threads with which a search may start: they may take a quarter of what the ulimits leave.

@@ -6,6 +6,7 @@ pub mod budget;
 mod cgroup;
 pub mod files;
 pub mod memory;
+mod status;
 pub mod text;
 pub mod time;
 pub mod toml;

@@ -14,8 +14,14 @@ pub fn limit() -> u64 {
 }
 
 /// Returns the memory that is available to this process now: on the machine, in its cgroups and under its resource
-/// limits. If the operating system does not report the first, half of the machine's memory counts as available.
+/// limits.
 pub fn available() -> u64 {
+    ulimit::headroom().least().into_iter().fold(available_physical(), u64::min)
+}
+
+/// Returns the memory that is available to this process now, on the machine and in its cgroups. If the operating
+/// system does not report that, half of the machine's memory counts as available.
+pub fn available_physical() -> u64 {
     let machine = machine();
     // macOS also counts the active pages of other programs as available.
     let available = match cfg!(target_os = "macos") {
@@ -23,8 +29,7 @@ pub fn available() -> u64 {
         false => machine.available_memory(),
     };
     let available = reported(available).unwrap_or_else(|| total(&machine) / 2);
-    let groups = cgroup::enclosing().into_iter().map(|group| group.available);
-    groups.chain(ulimit::headroom().least()).fold(available, u64::min)
+    cgroup::enclosing().into_iter().map(|group| group.available).fold(available, u64::min)
 }
 
 /// Returns the resident memory of this process, if the operating system reports it. On Linux without `/proc`, this is

@@ -2,6 +2,9 @@
 //!
 //! The kernel compares them with what a process has mapped, which can be far more than what is resident.
 
+use crate::memory;
+use crate::status::Status;
+
 /// The bytes that this process may still map, for each limit that is set.
 #[derive(Clone, Copy, Debug)]
 pub struct Headroom {
@@ -28,20 +31,12 @@ pub fn headroom() -> Headroom {
     if limits.least().is_none() {
         return limits;
     }
-    let status = std::fs::read("/proc/self/status").unwrap_or_default();
-    // The name of the process need not be UTF-8.
-    let status = String::from_utf8_lossy(&status);
+    let status = Status::read();
     let left = |limit: Option<u64>, label| {
-        let mapped = field(&status, label).or_else(crate::memory::resident).unwrap_or(0);
+        let mapped = status.bytes(label).or_else(memory::resident).unwrap_or(0);
         limit.map(|limit| limit.saturating_sub(mapped))
     };
     Headroom { data: left(limits.data, "VmData:"), addresses: left(limits.addresses, "VmSize:") }
-}
-
-/// Returns an amount of `/proc/self/status` in bytes.
-fn field(status: &str, label: &str) -> Option<u64> {
-    let amount = status.lines().find_map(|line| line.strip_prefix(label))?;
-    amount.trim().strip_suffix(" kB")?.parse::<u64>().ok()?.checked_mul(1024)
 }
 
 #[cfg(target_os = "linux")]
@@ -63,18 +58,5 @@ mod system {
 
     pub fn limits() -> Headroom {
         Headroom { data: None, addresses: None }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn amounts_are_read_in_bytes() {
-        let status = "Name:\tVmData:\nVmSize:\t    8512 kB\nVmData:\t     360 kB\n";
-        assert_eq!(field(status, "VmSize:"), Some(8512 << 10));
-        assert_eq!(field(status, "VmData:"), Some(360 << 10));
-        assert_eq!(field(status, "VmStk:"), None);
     }
 }

@@ -60,7 +60,7 @@ pub enum Judgement<K> {
     Linearizable,
     /// The history is not linearizable.
     Violated(Violation<K>),
-    /// The search of a key reached its limit on states or the default limit on memory, and found no violation on any key.
+    /// The search of a key reached its limit on states or on memory, and found no violation on any key.
     Undecided {
         /// The smallest key that reached the limit.
         key: K,
