@@ -43,7 +43,7 @@ use std::thread;
 use std::time::Duration;
 use subject::Subject;
 use synod::system::Trace;
-use synod_platform::memory;
+use synod_platform::budget::Budget;
 use synod_testkit::run::Run;
 use synod_testkit::{Algorithm, Case, showcase};
 
@@ -97,16 +97,13 @@ fn serve_stateright(chosen: Chosen<'_>, address: SocketAddr, out: &mut Output<'_
         thread::sleep(Duration::from_millis(10));
     }
     // stateright's search has no limit and cannot be interrupted, so only ending the process frees its memory.
-    let limit = memory::available() / 4 * 3;
+    let budget = Budget::default();
     while !server.is_finished() {
-        if memory::resident() > Some(limit) {
-            let limit = crate::text::memory(limit);
-            out.remark(format_args!(
-                "stateright's Explorer reached the memory limit of {limit}; choose a smaller system"
-            ));
+        if !budget.allows(0) {
+            out.remark("stateright's Explorer reached the memory limit; choose a smaller system");
             return Ok(Exit::Incomplete);
         }
-        thread::sleep(Duration::from_millis(100));
+        thread::sleep(Duration::from_millis(10));
     }
     server.join().map_err(|_| Refusal(format!("the server on {address} failed: stateright's Explorer panicked")))?;
     Ok(Exit::Fine)

@@ -8,7 +8,8 @@ use crate::{progress, text};
 use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::thread::available_parallelism;
-use synod::check::{Options, Progress, Refused, available_memory};
+use synod::check::{Options, Progress, Refused};
+use synod_platform::memory;
 
 /// The options for all searches of a command.
 pub struct Search {
@@ -22,7 +23,7 @@ impl Search {
         let options = Options {
             threads: effort.threads,
             max_states: effort.max_states,
-            max_memory: memory_budget(effort.max_memory, available_memory(), out),
+            max_memory: memory_budget(effort.max_memory, memory::available_physical(), out),
             max_depth: depth(effort),
             max_time: effort.max_time,
             interrupt: Some(interrupt.flag()),
@@ -91,20 +92,20 @@ fn refuse_too_little_memory(effort: &Effort) -> Result<(), Refusal> {
     }
 }
 
-/// Returns the number of bytes that a search may use: the requested number, if it is available; by default, three
-/// quarters of the available memory.
-fn memory_budget(asked: Option<u64>, available: Option<u64>, out: &mut Output<'_>) -> Option<u64> {
-    let Some(available) = available else { return asked };
+/// Returns the requested limit on resident memory, or a lower one if that much is not available. Without a request, the
+/// checker applies its default.
+fn memory_budget(asked: Option<u64>, available: u64, out: &mut Output<'_>) -> Option<u64> {
+    let asked = asked?;
     // A search notices the limit a little late, and the system kills a process that reaches its own.
     let most = available / 10 * 9;
-    if asked.is_some_and(|asked| asked > most) {
+    if asked > most {
         out.remark(format_args!(
             "--max-memory is too high: only {} is available, so searches will stop at {}",
             text::memory(available),
             text::memory(most)
         ));
     }
-    Some(asked.map_or(available / 4 * 3, |asked| asked.min(most)))
+    Some(asked.min(most))
 }
 
 #[cfg(test)]
@@ -135,11 +136,9 @@ mod tests {
     fn the_budget_stays_below_what_is_available() {
         let budget = |asked, available| Output::of(|out| memory_budget(asked, available, out));
         let silently = |budget: u64| (Some(budget), String::new(), String::new());
-        assert_eq!(budget(None, Some(4000)), silently(3000));
-        assert_eq!(budget(Some(10), Some(4000)), silently(10));
-        assert_eq!(budget(Some(4000), None), silently(4000));
-        assert_eq!(budget(None, None).0, None);
-        let (bytes, _, remark) = budget(Some(8 << 30), Some(1 << 30));
+        assert_eq!(budget(None, 4000).0, None);
+        assert_eq!(budget(Some(10), 4000), silently(10));
+        let (bytes, _, remark) = budget(Some(8 << 30), 1 << 30);
         assert_eq!(bytes, Some((1 << 30) / 10 * 9));
         let why = "--max-memory is too high: only 1.0 GiB is available, so searches will stop at 922 MiB";
         assert_eq!(remark, format!("synod: {why}\n"));

@@ -6,6 +6,8 @@ mod explorer;
 mod exports;
 mod judge;
 mod lessons;
+#[cfg(target_os = "linux")]
+mod memory;
 mod pages;
 mod refusals;
 #[cfg(feature = "replay")]

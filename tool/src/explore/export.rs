@@ -8,7 +8,7 @@ use crate::select::{self, Chosen};
 use crate::{catalog, lessons, text};
 use std::fs;
 use std::path::Path;
-use synod::check::{Options, PropertyReport, Verdict, available_memory};
+use synod::check::{Options, PropertyReport, Verdict};
 use synod::system::AnySystem;
 use synod_testkit::run::Run;
 use synod_testkit::{Algorithm, Expectation, Lesson};
@@ -66,11 +66,11 @@ pub fn run([title, about]: [&str; 2], system: &AnySystem, of: &PropertyReport, h
 fn counterexample(chosen: &Chosen<'_>) -> Result<String, Refusal> {
     let (case, title) = (chosen.case, chosen.title());
     let refusal = |why: &str| Refusal(format!("cannot export {title}: {why}"));
-    let options = Options { max_memory: available_memory().map(|bytes| bytes / 4 * 3), ..Options::default() };
-    let report = case.try_check(&options).map_err(|refused| refusal(&refused.why.to_string()))?;
+    let report = case.try_check(&Options::default()).map_err(|refused| refusal(&refused.why.to_string()))?;
     let Expectation::Violated { property, .. } = case.expects else { return Err(refusal("it expects no violation")) };
     let violated = report.find_property(property).filter(|property| property.verdict == Verdict::Violated);
-    let violated = violated.ok_or_else(|| refusal("the check did not find the expected violation"))?;
+    let why = report.limit.map_or("the check did not find the expected violation", crate::judge::cut);
+    let violated = violated.ok_or_else(|| refusal(why))?;
     run([&title, case.about], &case.system, violated, HOME).ok_or_else(|| refusal("its run cannot be replayed"))
 }
 

@@ -12,7 +12,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
-use synod::check::{Limit, Options, Progress, PropertyReport, Report, available_memory};
+use synod::check::{Limit, Options, Progress, PropertyReport, Report};
 use synod::system::{AnySystem, Kind, NO_PANIC};
 use synod_testkit::Case;
 use synod_testkit::run::{self, Move};
@@ -58,13 +58,7 @@ pub struct Search {
 
 impl Search {
     pub fn options(&self) -> Options {
-        Options {
-            // The default of 'synod check'.
-            max_memory: available_memory().map(|available| available / 4 * 3),
-            interrupt: Some(self.interrupt.clone()),
-            progress: Some(self.progress.clone()),
-            ..Options::default()
-        }
+        Options { interrupt: Some(self.interrupt.clone()), progress: Some(self.progress.clone()), ..Options::default() }
     }
 
     /// Interrupts the search, unless its results were requested since the last call.
