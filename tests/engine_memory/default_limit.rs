@@ -7,6 +7,7 @@ use synod::check::{Limit, Report, Verdict, Walks, available_memory, check, check
 use synod::consistency::Object;
 use synod::consistency::models::{self, Finding, Recorded, check_history_within};
 use synod::system::System;
+use synod_testkit::conformance::{Conformance, value};
 use synod_tests::Toy;
 
 const MEBIBYTES: u64 = 64;
@@ -69,8 +70,8 @@ fn a_higher_explicit_limit_does_not_exceed_a_ulimit() {
 #[test]
 fn small_and_large_local_states_reach_it() {
     under_ulimits(MEBIBYTES, || {
-        assert_reached_limit(check(&endless(4)).run(), 10_000);
-        assert_reached_limit(check(&endless(50_000)).run(), 100);
+        assert_reached_limit(check(&endless(4)).threads(1).run(), 10_000);
+        assert_reached_limit(check(&endless(50_000)).threads(1).run(), 100);
     });
 }
 
@@ -85,6 +86,18 @@ fn small_and_large_states_of_any_model_reach_it() {
     under_ulimits(MEBIBYTES, || {
         assert_reached_limit(check_model(&Tree(0)).run(), 10_000);
         assert_reached_limit(check_model(&Tree(50_000)).run(), 100);
+    });
+}
+
+#[test]
+fn a_conformance_check_reaches_it() {
+    const STILL: &str = "---- MODULE Still ----\nVARIABLE x\nInit == x = 0\nNext == x' = x\n====";
+    under_ulimits(MEBIBYTES / 2, || {
+        let conformance = Conformance::from_modules("Still", &[("Still", STILL)], huge(), |_| {
+            value::variables([("x", value::number(0))])
+        });
+        let error = conformance.try_explore(None).expect_err("the system is too large");
+        assert!(error.is_limit() && error.is_memory_limit(), "{error}");
     });
 }
 

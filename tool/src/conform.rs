@@ -152,6 +152,7 @@ impl Check {
         let (why, exit) = match found.as_ref().map(failure) {
             Ok(None) => (None, Exit::Fine),
             Ok(why) => (why, Exit::NotSo),
+            Err(error) if error.is_memory_limit() => (Some(error.to_string()), Exit::Incomplete),
             Err(error) if error.is_limit() => (Some(format!("{error}; raise --max-states")), Exit::Incomplete),
             Err(error) => return Err(error.to_string()),
         };

@@ -1,6 +1,7 @@
 //! The reasons why a conformance check has no result.
 
 use std::fmt;
+use synod::check::Limit;
 
 /// A conformance check that could not be started or finished. A rejected step is not an error, but a
 /// [`Refusal`](super::Refusal) in the report.
@@ -9,12 +10,12 @@ use std::fmt;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Error {
     message: String,
-    is_limit: bool,
+    limit: Option<Limit>,
 }
 
 impl Error {
     pub(super) fn new(message: String) -> Self {
-        Error { message, is_limit: false }
+        Error { message, limit: None }
     }
 
     pub(super) fn of(error: synod_tla::Error) -> Self {
@@ -22,12 +23,21 @@ impl Error {
     }
 
     pub(super) fn limit(states: u64) -> Self {
-        Error { message: format!("the system has more than {states} states"), is_limit: true }
+        Error { message: format!("the system has more than {states} states"), limit: Some(Limit::States) }
     }
 
-    /// Returns `true` if the search reached its limit on states.
+    pub(super) fn memory_limit() -> Self {
+        Error { message: "the search reached the memory limit".to_string(), limit: Some(Limit::Memory) }
+    }
+
+    /// Returns `true` if the search reached its limit on states or on memory.
     pub fn is_limit(&self) -> bool {
-        self.is_limit
+        self.limit.is_some()
+    }
+
+    /// Returns `true` if the search reached the default limit on memory, which it shares with the model checker.
+    pub fn is_memory_limit(&self) -> bool {
+        self.limit == Some(Limit::Memory)
     }
 }
 

@@ -12,9 +12,12 @@ use std::time::Instant;
 use synod::check::Walks;
 use synod::random::Random;
 use synod::system::{AnyState, AnyStep};
+use synod_platform::budget::Budget;
 
 /// The most states of the spec that may lie within one step.
 const BETWEEN_MAX: usize = 3;
+/// The least memory of a state, in bytes.
+const STATE_BYTES: u64 = 128;
 
 impl Conformance {
     /// Checks every step of the system against the specification, breadth first, up to the first rejected step.
@@ -32,7 +35,8 @@ impl Conformance {
     /// # Errors
     ///
     /// Fails if the specification cannot be read or evaluated, if the mapping's variables or the constants are not the
-    /// specification's, if a handler or the observer panics, or if the system has more states.
+    /// specification's, if a handler or the observer panics, or if the system has more states or
+    /// does not fit into memory.
     pub fn try_explore(&self, max_states: Option<u64>) -> Result<Report, Error> {
         let specification = self.specification()?;
         let mut comparison = Comparison::new(self, &specification)?;
@@ -70,6 +74,7 @@ pub(super) struct Comparison<'c> {
     /// Whether an allowed step changes the specification's state, by all that `between` sees of a step that it does
     /// not replay: the two mapped states, and whether a process crashes after saving.
     allowed: HashMap<(Kept, Kept, bool), bool>,
+    budget: Budget,
     start: Instant,
     states: u64,
     transitions: u64,
@@ -83,6 +88,7 @@ impl<'c> Comparison<'c> {
             conformance,
             judge: Judge::new(specification, conformance.constants(specification)?)?,
             allowed: HashMap::default(),
+            budget: Budget::default(),
             start: Instant::now(),
             states: 0,
             transitions: 0,
@@ -200,6 +206,10 @@ impl<'c> Comparison<'c> {
             return Err(Error::new(format!("{why}\n{state:?}")));
         }
         self.states += 1;
+        self.budget.record(self.states * STATE_BYTES, 0);
+        if !self.budget.allows(0) {
+            return Err(Error::memory_limit());
+        }
         self.judge.keep((self.conformance.map)(state))
     }
 
