@@ -15,11 +15,16 @@ use std::hash::Hash;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;
+use synod_platform::budget::Budget;
 use synod_platform::time::Instant;
 
 /// The number of states that a thread claims at once.
 const BATCH: usize = 128;
 const MEMORY_INTERVAL: Duration = Duration::from_millis(10);
+/// The number of states between two questions to the memory budget. It is small, because states may be large.
+const BUDGET_STATES: usize = 8;
+/// The least memory of a state, in bytes.
+const STATE_BYTES: u64 = 32;
 /// The cache grows if more than one state is recomputed for this many steps.
 const STEPS_PER_RECOMPUTATION: u64 = 8;
 /// Fewer recomputations or evictions than this are not worth a reaction.
@@ -77,13 +82,15 @@ pub(super) struct Totals {
     pub started: Instant,
     /// When memory is next measured, and the last result.
     memory: Mutex<(Duration, u64)>,
+    budget: Budget,
     reporter: Reporter,
 }
 
 impl Totals {
     pub fn new(options: &Options) -> Self {
         let (unique, generated, limit, memory) = Default::default();
-        Totals { unique, generated, limit, memory, started: Instant::now(), reporter: Reporter::new(options) }
+        let budget = options.budget();
+        Totals { unique, generated, limit, memory, budget, started: Instant::now(), reporter: Reporter::new(options) }
     }
 
     /// Checks the limits during work that finds no new state.
@@ -102,7 +109,17 @@ impl Totals {
         }
         options.progress.iter().for_each(|progress| progress.tell(unique, generated, depth, *used));
         self.reporter.report_model(elapsed, unique, depth);
-        options.exceeded_limit(unique, *used, self.started).inspect(|limit| _ = self.limit.set(*limit))
+        self.budget.record(unique * STATE_BYTES, 0);
+        let exceeded = options.exceeded_limit(unique, *used, self.started);
+        exceeded.inspect(|limit| _ = self.limit.set(*limit)).or_else(|| (!self.has_memory()).then_some(Limit::Memory))
+    }
+
+    /// Returns whether the memory budget allows the search to continue.
+    fn has_memory(&self) -> bool {
+        if !self.budget.allows(0) {
+            self.limit.get_or_init(|| Limit::Memory);
+        }
+        self.limit.get() != Some(&Limit::Memory)
     }
 }
 
@@ -239,7 +256,7 @@ impl<M: Model<State: Clone + Hash + PartialEq + Send> + Sync> Search<'_, M> {
         let mut actions = Vec::new();
         let mut successors = Vec::new();
         let ((), has_created_hasher) = creates_hasher(|| {
-            for node in batch {
+            for node in batch.chunks(BUDGET_STATES).take_while(|_| self.totals.has_memory()).flatten() {
                 let (state, hash) = self.store.take(*node, self.retention.levels > 0);
                 contains_hash_map |= needs_suspects && *node == batch[0] && has_hash_map(&state);
                 actions.clear();
