@@ -90,8 +90,9 @@ fn serve_stateright(chosen: Chosen<'_>, address: SocketAddr, out: &mut Output<'_
     let server = thread::spawn(move || showcase::serve(&case, &title, address));
     while !server.is_finished() {
         if TcpStream::connect(reachable(address)).is_ok() {
-            announce(&format!("{} in stateright's Explorer", chosen.name()), address, out);
-            out.remark("choose \"Init 0\" there to see the diagram and the first steps");
+            // The UI's first page has no diagram, so the address leads to the initial state.
+            let url = format!("http://{}/#/steps/0", reachable(address));
+            out.line(format_args!("{} in stateright's Explorer is at {url} (press Ctrl-C to stop)", chosen.name()));
             break;
         }
         thread::sleep(Duration::from_millis(10));

@@ -4,7 +4,7 @@ The runs are listed in manifest.toml, in the directory of the specifications or 
 A manifest has a table [SPEC] for each SPEC.tla beside it, and a table [SPEC.run.NAME] for each run.
 A run inherits every key, and every single constant, that it does not set from its specification's table.
 
-  constants      TLA+ expressions, which may refer to each other; a bare name is a model value
+  constants      TLA+ expressions, which may refer to each other; a and {a, b} are model values
   specification  the formula to check (default: Spec)
   invariants     predicates that must hold in every state
   properties     temporal formulas that must hold for every behavior. Such a run has one worker

@@ -93,7 +93,6 @@ mod state;
 mod stateright;
 mod subject;
 mod trace;
-pub(crate) mod unordered;
 mod vacuity;
 mod validate;
 mod verdicts;
@@ -437,7 +436,7 @@ fn search<'a>(
     let mut common = Common::new(source, options, options.thread_count());
     common.skips_boundary = skips_boundary;
     let selection = Selection::apply(scope, &mut common.conditions);
-    let explored = common.explore_selected(&selection);
+    let explored = common.explore(&selection);
     let report = report(&common, &selection, &explored, started);
     (common, explored, report)
 }
@@ -447,7 +446,7 @@ fn explore_at_random(source: &dyn Source, options: &Options, scope: &Scope, walk
     let started = Instant::now();
     let mut common = Common::new(source, options, 1);
     let selection = Selection::apply(scope, &mut common.conditions);
-    let (explored, walked) = walk::walk_selected(&common, &selection, walks);
+    let (explored, walked) = walk::walk(&common, &selection, walks);
     Report { walked: Some(walked), ..report(&common, &selection, &explored, started) }
 }
 

@@ -159,6 +159,7 @@ mod tests {
     use super::*;
     use crate::check::common::Common;
     use crate::check::pools::Pools;
+    use crate::check::selection::{Scope, Selection};
     use crate::event::{Emit, Event};
     use crate::system::{Network, System};
     use stateright::actor::{Actor, Id, Out};
@@ -194,11 +195,15 @@ mod tests {
         }
     }
 
+    fn all_properties(common: &Common<'_>) -> Selection {
+        Selection::apply(&Scope::default(), &mut common.source.conditions())
+    }
+
     fn remark(system: &System<Ticking>) -> String {
         let options = Options::default().max_steps(200);
         let source = Pools::new(system.erased());
         let common = Common::new(&source, &options, 1);
-        common.explore();
+        common.explore(&all_properties(&common));
         common.reporter.remark(&source, 10, 201, 201)
     }
 
@@ -219,7 +224,11 @@ mod tests {
         let (system, options) = (System::new([Ticking { counts: true }]).firings(200), Options::default());
         let source = Pools::new(system.erased());
         let common = Common::new(&source, &options, 1);
-        crate::check::walk::walk(&common, crate::check::Walks { seed: 0, count: 1, steps: 1000 });
+        crate::check::walk::walk(
+            &common,
+            &all_properties(&common),
+            crate::check::Walks { seed: 0, count: 1, steps: 1000 },
+        );
         assert!(common.reporter.growing(&source).is_some(), "the counter grows along the walk");
         assert_eq!(common.reporter.remark(&source, 10, 201, 201).lines().count(), 1);
     }

@@ -83,7 +83,7 @@ impl Common<'_> {
     /// # Panics
     ///
     /// When a thread panics. Panics of handlers, observers and properties are findings, and do not cause that.
-    pub fn explore_selected(&self, selection: &Selection) -> Explored {
+    pub fn explore(&self, selection: &Selection) -> Explored {
         let levels = (0..=self.conditions.properties.len()).map(|_| AtomicUsize::new(usize::MAX)).collect();
         let decisions = Decisions { selection, levels };
         let mut visited = Visited::new(self.threads, self.options.shuffle.unwrap_or(0));
@@ -96,11 +96,6 @@ impl Common<'_> {
             self.is_full.store(false, Ordering::Relaxed);
         }
         Explored { visited, shares: workers.into_iter().map(Worker::finish).collect() }
-    }
-
-    #[cfg(test)]
-    pub fn explore(&self) -> Explored {
-        self.explore_selected(&Selection::apply(&Default::default(), &mut self.source.conditions()))
     }
 
     /// Lets all threads explore until they stop.

@@ -25,7 +25,7 @@ use std::ops::Range;
 const STEPS_BETWEEN_LOOKS: u32 = 1 << 10;
 
 /// Makes the walks. Returns the visited states, in levels, and the report on the walks.
-pub(super) fn walk_selected(common: &Common<'_>, selection: &Selection, walks: Walks) -> (Explored, Walked) {
+pub(super) fn walk(common: &Common<'_>, selection: &Selection, walks: Walks) -> (Explored, Walked) {
     common.reporter.ignore_growth();
     let seen = Visited::new(1, 0);
     let mut walker = Walker {
@@ -41,11 +41,6 @@ pub(super) fn walk_selected(common: &Common<'_>, selection: &Selection, walks: W
     };
     walker.all();
     (walker.in_levels(), walker.walked)
-}
-
-#[cfg(test)]
-pub(super) fn walk(common: &Common<'_>, walks: Walks) -> (Explored, Walked) {
-    walk_selected(common, &Selection::apply(&Default::default(), &mut common.source.conditions()), walks)
 }
 
 struct Walker<'a> {

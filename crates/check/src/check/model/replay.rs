@@ -6,9 +6,9 @@ use super::run::{panic_of, step};
 use super::space::kinds;
 use super::states::{StateMap, hash_of};
 use crate::check::refused::unless_refused;
-use crate::check::unordered::sort_entries;
 use crate::check::{Options, Refused, Report};
 use crate::system::{Kind, TraceStep, readable};
+use crate::unordered::sort_entries;
 
 use stateright::Model;
 use std::fmt::Debug;

@@ -4,8 +4,8 @@
 //! print alike. If several runs match, the properties decide among them.
 
 use super::model::{AnyState, AnyStep, AnySystem};
-use crate::check::unordered::sort_entries;
 use crate::system::{Kind, Trace, TraceStep, caught, format};
+use crate::unordered::sort_entries;
 use stateright::Model;
 use std::collections::HashSet;
 
