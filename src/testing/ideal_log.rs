@@ -1,8 +1,8 @@
 //! Applies every short log to a state machine, breadth-first.
 
-use super::Invariant;
+use super::{Engines, Invariant, methods};
 use crate::consensus::replicated_log::StateMachine;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet, VecDeque};
 use std::fmt::Debug;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -13,54 +13,73 @@ pub(super) fn length(commands: usize) -> u32 {
     (2..=12).rfind(|length| commands.saturating_pow(*length) <= LOGS_MAX).unwrap_or(2)
 }
 
-/// Returns the number of states, or the first failure with a shortest log.
+/// A state of the machine.
+struct Node<'a, M: StateMachine> {
+    machine: M,
+    /// A shortest log that leads to it.
+    log: Vec<&'a M::Command>,
+    /// The index of the state after each command; empty if the log has the full length.
+    successors: Vec<usize>,
+}
+
+/// Returns the number of states, or the first failure with a log that leads to it.
 pub(super) fn explore<M: StateMachine>(
+    engines: Engines,
     initial: &M,
     commands: &[M::Command],
     invariant: &Invariant<M>,
     length: u32,
 ) -> Result<usize, String> {
-    let mut seen = HashSet::from([initial.clone()]);
-    let mut level = vec![(initial.clone(), Vec::<&M::Command>::new())];
-    while !level.is_empty() {
-        for (machine, log) in std::mem::take(&mut level) {
-            let restored = with_log(&log, || check_state(initial, &machine, invariant))?;
-            for command in commands.iter().filter(|_| log.len() < length as usize) {
-                let log = [&log[..], &[command]].concat();
-                let next = with_log(&log, || apply(machine.clone(), restored.clone(), command))?;
-                if seen.insert(next.clone()) {
-                    level.push((next, log));
-                }
+    let length = length as usize;
+    let mut indices = HashMap::from([(initial.clone(), 0)]);
+    let mut nodes = vec![Node { machine: initial.clone(), log: Vec::new(), successors: Vec::new() }];
+    let mut current = 0;
+    while let Some(node) = nodes.get(current) {
+        let machine = node.machine.clone();
+        let log = node.log.clone();
+        let restored = with_log(&log, || {
+            if !invariant(&machine) {
+                return Err(format!("the invariant is violated\n  state: {machine:?}"));
+            }
+            methods::restore_into_initial(engines, initial, &machine)
+        })?;
+        for command in commands.iter().filter(|_| log.len() < length) {
+            let log = [&log[..], &[command]].concat();
+            let next = with_log(&log, || methods::apply(engines, &machine, &restored, command))?;
+            let index = *indices.entry(next.clone()).or_insert(nodes.len());
+            if index == nodes.len() {
+                nodes.push(Node { machine: next, log, successors: Vec::new() });
+            }
+            nodes[current].successors.push(index);
+        }
+        current += 1;
+    }
+    if engines == Engines::All {
+        (0..nodes.len()).try_for_each(|earlier| restore_later_states(&nodes, earlier, commands, length))?;
+    }
+    Ok(nodes.len())
+}
+
+/// Restores into one state the snapshot of each state that can follow it in a log of this length, including itself.
+///
+/// A later state may have a shorter log of its own, as after a deletion, so the nodes' logs do not show all such pairs.
+fn restore_later_states<M: StateMachine>(
+    nodes: &[Node<'_, M>],
+    earlier: usize,
+    commands: &[M::Command],
+    length: usize,
+) -> Result<(), String> {
+    let mut seen = HashSet::from([earlier]);
+    let mut queue = VecDeque::from([(earlier, nodes[earlier].log.clone())]);
+    while let Some((later, log)) = queue.pop_front() {
+        with_log(&log, || methods::restore_into_earlier(&nodes[earlier].machine, &nodes[later].machine))?;
+        for (command, next) in commands.iter().zip(&nodes[later].successors) {
+            if log.len() < length && seen.insert(*next) {
+                queue.push_back((*next, [&log[..], &[command]].concat()));
             }
         }
     }
-    Ok(seen.len())
-}
-
-/// Returns the machine as restored from its snapshot.
-fn check_state<M: StateMachine>(initial: &M, machine: &M, invariant: &Invariant<M>) -> Result<M, String> {
-    if !invariant(machine) {
-        return Err(format!("the invariant is violated\n  state: {machine:?}"));
-    }
-    let parts = Vec::from_iter(machine.parts());
-    require_equal("`parts` and `snapshot` differ", [("parts", &parts), ("snapshot", &machine.snapshot())])?;
-    let mut restored = initial.clone();
-    restored.restore(parts.iter());
-    require_equal("a snapshot does not restore the machine", [("original", machine), ("restored", &restored)])?;
-    Ok(restored)
-}
-
-/// The second machine comes from a snapshot, because a clone of a hash map would iterate in the same order.
-fn apply<M: StateMachine>(mut one: M, mut other: M, command: &M::Command) -> Result<M, String> {
-    let failure = "`apply` is not deterministic";
-    require_equal(failure, [("one output", &one.apply(command)), ("another", &other.apply(command))])?;
-    require_equal(failure, [("one state", &one), ("another", &other)])?;
-    Ok(one)
-}
-
-fn require_equal<T: Debug + PartialEq>(failure: &str, values: [(&str, &T); 2]) -> Result<(), String> {
-    let [(first, one), (second, other)] = values;
-    if one == other { Ok(()) } else { Err(format!("{failure}\n  {first}: {one:?}\n  {second}: {other:?}")) }
+    Ok(())
 }
 
 fn with_log<T>(log: &dyn Debug, check: impl FnOnce() -> Result<T, String>) -> Result<T, String> {

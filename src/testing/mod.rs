@@ -1,6 +1,7 @@
 //! Checks an application's state machine in one call.
 
 mod ideal_log;
+mod methods;
 mod on_raft;
 
 use crate::consensus::replicated_log::StateMachine;
@@ -11,11 +12,26 @@ pub(crate) const VACUOUS: &str = "no command changes the initial machine, so the
 
 type Invariant<M> = Arc<dyn Fn(&M) -> bool + Send + Sync>;
 
+/// The engines that may run a machine.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Engines {
+    All,
+    /// A replica with a `MemoryStateMachine` only applies commands, and decodes a new machine from one snapshot.
+    #[cfg_attr(not(feature = "nodes"), expect(dead_code))]
+    MemoryReplica,
+}
+
 /// Checks that `machine` can be replicated, and that `invariant` holds in each of its states. Call it in a `#[test]`.
 ///
 /// 1. **On an ideal log, exhaustively.** It applies every sequence of `commands`, with repetitions, up to the greatest
-///    length that has at most 10,000 sequences, but at least 2 and at most 12. In each state the invariant must hold, a
-///    snapshot must restore an equal machine, and two equal machines must get the same result from each command.
+///    length that has at most 10,000 sequences, but at least 2 and at most 12. In each state:
+///    - The invariant must hold, and two equal machines must get the same result from each command.
+///    - `read` must return what `apply` would, for each command, and must change nothing.
+///    - A snapshot must restore an equal machine: from the initial state, as in Raft, and from each earlier state of
+///      the log, as in PBFT.
+///    - Equal machines must have equal snapshots, because PBFT compares them and Multi-Paxos mixes their parts.
+///    - `parts` must yield the snapshot, even if the machine applies a command before the iterator is used.
+///    - No method may panic, including `size`, `weight` and `session_part_bytes`.
 /// 2. **On Raft, as a sample.** It simulates three servers with frequent snapshots, crashes, message loss, duplication
 ///    and reordering, from fixed seeds. The invariant must hold on each server, and the servers must agree.
 ///
@@ -61,18 +77,34 @@ pub fn check_machine<M: StateMachine>(
     commands: impl IntoIterator<Item = M::Command>,
     invariant: impl Fn(&M) -> bool + Send + Sync + 'static,
 ) -> Coverage {
+    check_for(Engines::All, machine, commands, invariant)
+}
+
+/// Like [`check_machine`], for a machine that only these engines run.
+#[track_caller]
+pub(crate) fn check_for<M: StateMachine>(
+    engines: Engines,
+    machine: M,
+    commands: impl IntoIterator<Item = M::Command>,
+    invariant: impl Fn(&M) -> bool + Send + Sync + 'static,
+) -> Coverage {
     let mut commands = Vec::from_iter(commands);
     commands.sort();
     commands.dedup();
-    match run(machine, &commands, Arc::new(invariant)) {
+    match run(engines, machine, &commands, Arc::new(invariant)) {
         Ok(coverage) => coverage,
         Err(failure) => panic!("{failure}"),
     }
 }
 
-fn run<M: StateMachine>(machine: M, commands: &[M::Command], invariant: Invariant<M>) -> Result<Coverage, String> {
+fn run<M: StateMachine>(
+    engines: Engines,
+    machine: M,
+    commands: &[M::Command],
+    invariant: Invariant<M>,
+) -> Result<Coverage, String> {
     let log_length = ideal_log::length(commands.len());
-    let states = ideal_log::explore(&machine, commands, &invariant, log_length)?;
+    let states = ideal_log::explore(engines, &machine, commands, &invariant, log_length)?;
     if states == 1 {
         return Err(VACUOUS.to_string());
     }

@@ -1,11 +1,17 @@
 //! `check_machine` accepts a correct state machine, and names each usual mistake.
 
 use serde::{Deserialize, Serialize};
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
+use std::hash::{Hash, Hasher};
 use std::panic::{UnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 use synod::consensus::replicated_log::StateMachine;
+use synod::replication::primary_backup::arbitration::{self, Arbitration};
+use synod::replication::view::View;
 use synod::runtime::replica::{self, MemoryStateMachine};
+use synod::service::key_value::keyspace::Keyspace;
+use synod::service::key_value::{self, Condition, KeyValue};
 use synod::testing::{Coverage, check_machine};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -64,6 +70,188 @@ fn each_mistake_is_named_with_a_shortest_log() {
 fn raft_reaches_longer_logs() {
     let text = failure(|| check_machine(Sum { total: 0, mistake: "" }, 100..122, |sum| sum.total < 300));
     assert!(text.starts_with("on Raft, \"the invariant\" is violated in "), "{text}");
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Mistake {
+    RestoreKeepsMembers,
+    RestoreIgnoresEmptySnapshot,
+    RestoreTrustsSizeHint,
+    ReadAnswersOtherwise,
+    ReadChangesState,
+    PartsReadLiveState,
+    SnapshotHasArbitraryOrder,
+    SizePanics,
+    WeightPanics,
+}
+
+/// A set of numbers behind a lock, so that `read` and `parts` can make mistakes too.
+#[derive(Debug)]
+struct Members {
+    set: Arc<Mutex<BTreeSet<u8>>>,
+    mistake: Option<Mistake>,
+    /// Like the seed of a hash set, it determines the order of iteration, and is ignored by comparisons.
+    is_reversed: bool,
+}
+
+impl Members {
+    fn new(mistake: Option<Mistake>) -> Self {
+        Members { set: Arc::default(), mistake, is_reversed: false }
+    }
+
+    fn members(&self) -> BTreeSet<u8> {
+        self.set.lock().unwrap().clone()
+    }
+
+    fn makes(&self, mistake: Mistake) -> bool {
+        self.mistake == Some(mistake)
+    }
+}
+
+impl Clone for Members {
+    fn clone(&self) -> Self {
+        Members { set: Arc::new(Mutex::new(self.members())), ..*self }
+    }
+}
+
+impl PartialEq for Members {
+    fn eq(&self, other: &Self) -> bool {
+        self.members() == other.members()
+    }
+}
+
+impl Eq for Members {}
+
+impl Ord for Members {
+    fn cmp(&self, other: &Self) -> std::cmp::Ordering {
+        self.members().cmp(&other.members())
+    }
+}
+
+impl PartialOrd for Members {
+    fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Hash for Members {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.members().hash(hasher);
+    }
+}
+
+impl StateMachine for Members {
+    /// Adds a number, or removes it if it is a member. The output says whether it was one.
+    type Command = (u8, Option<Mistake>);
+    type Output = bool;
+    type Part = u8;
+
+    fn apply(&mut self, (number, _): &Self::Command) -> bool {
+        let mut set = self.set.lock().unwrap();
+        !set.insert(*number) && set.remove(number)
+    }
+
+    fn read(&self, (number, _): &Self::Command) -> bool {
+        let is_member = self.members().contains(number);
+        if self.makes(Mistake::ReadChangesState) {
+            self.set.lock().unwrap().remove(number);
+        }
+        is_member && !self.makes(Mistake::ReadAnswersOtherwise)
+    }
+
+    fn weight((_, mistake): &Self::Command) -> u64 {
+        assert_ne!(*mistake, Some(Mistake::WeightPanics));
+        1
+    }
+
+    fn size(&self) -> u64 {
+        assert!(!self.makes(Mistake::SizePanics) || self.members().len() < 2);
+        0
+    }
+
+    fn snapshot(&self) -> Vec<u8> {
+        let members = self.members().into_iter();
+        if self.is_reversed { members.rev().collect() } else { members.collect() }
+    }
+
+    fn parts(&self) -> Box<dyn Iterator<Item = u8> + Send> {
+        let set = if self.makes(Mistake::PartsReadLiveState) { self.set.clone() } else { self.clone().set };
+        let source = Members { set, ..*self };
+        Box::new(std::iter::once_with(move || source.snapshot()).flatten())
+    }
+
+    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p u8>) {
+        let count = if self.makes(Mistake::RestoreTrustsSizeHint) { parts.size_hint().0 } else { usize::MAX };
+        let mut members = BTreeSet::from_iter(parts.take(count).copied());
+        if self.makes(Mistake::RestoreKeepsMembers)
+            || (self.makes(Mistake::RestoreIgnoresEmptySnapshot) && members.is_empty())
+        {
+            members.extend(self.members());
+        }
+        self.is_reversed = self.makes(Mistake::SnapshotHasArbitraryOrder);
+        self.set = Arc::new(Mutex::new(members));
+    }
+}
+
+#[test]
+fn every_method_is_called_as_the_engines_call_it() {
+    let check = |mistake| check_machine(Members::new(mistake), [(1, mistake), (2, mistake)], |_| true);
+    assert_eq!(check(None).states, 4);
+    for (mistake, cause, commands) in [
+        (Mistake::RestoreKeepsMembers, "`restore` does not replace the state", 2),
+        (Mistake::RestoreIgnoresEmptySnapshot, "`restore` does not replace the state", 2),
+        (Mistake::RestoreTrustsSizeHint, "a snapshot does not restore the machine", 1),
+        (Mistake::ReadAnswersOtherwise, "`read` and `apply` have different outputs", 2),
+        (Mistake::ReadChangesState, "`read` changes the machine", 2),
+        (Mistake::PartsReadLiveState, "`parts` is affected by a later command", 1),
+        (Mistake::SnapshotHasArbitraryOrder, "equal machines have different snapshots", 2),
+        (Mistake::SizePanics, "the machine or the invariant panicked", 2),
+        (Mistake::WeightPanics, "the machine or the invariant panicked", 1),
+    ] {
+        let text = failure(|| check(Some(mistake)));
+        let (_, log) = text.rsplit_once("log: ").unwrap();
+        assert!(text.starts_with(cause) && log.matches("Some").count() == commands, "{mistake:?}: {text}");
+    }
+}
+
+/// No engine restores an older state, so a machine that only grows may merge a snapshot into its state.
+#[test]
+fn a_snapshot_is_restored_only_into_earlier_states() {
+    #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+    struct Seen(BTreeSet<u8>);
+
+    impl StateMachine for Seen {
+        type Command = u8;
+        type Output = bool;
+        type Part = u8;
+
+        fn apply(&mut self, number: &u8) -> bool {
+            self.0.insert(*number)
+        }
+
+        fn snapshot(&self) -> Vec<u8> {
+            self.0.iter().copied().collect()
+        }
+
+        fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p u8>) {
+            self.0.extend(parts);
+        }
+    }
+
+    assert_eq!(check_machine(Seen(BTreeSet::new()), [1, 2, 3], |_| true).states, 8);
+}
+
+#[test]
+fn the_machines_of_the_library_pass() {
+    let put = |key: &str| key_value::Command::Put { key: key.into(), value: "v".into(), condition: Condition::Absent };
+    let delete = key_value::Command::Delete { key: "a".into(), condition: Condition::Present };
+    let commands = [put("a"), put("b"), delete, key_value::Command::Get { key: "a".into() }];
+    check_machine(KeyValue::default(), commands.clone(), |_| true);
+    check_machine(Keyspace::default(), commands.map(Into::into), |_| true);
+
+    let propose = |number, members: [usize; 2]| arbitration::Command::TestAndSet(View::new(number, members));
+    let commands = [propose(1, [1, 2]), propose(2, [2, 0]), arbitration::Command::Joined(2.into(), 1)];
+    check_machine(Arbitration::new(3, View::new(0, [0, 1])).unwrap(), commands, |_| true);
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
