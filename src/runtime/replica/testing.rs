@@ -2,7 +2,7 @@
 
 use super::{MemoryStateMachine, encoding};
 use crate::consensus::replicated_log::StateMachine;
-use crate::testing::{self, Coverage};
+use crate::testing::{self, Coverage, Engines};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::cmp::Ordering;
@@ -56,7 +56,7 @@ where
         next.value.machine != initial.value.machine
     };
     assert!(commands.iter().any(changes_machine), "{}", testing::VACUOUS);
-    testing::check_machine(initial, commands, move |replica| invariant(&replica.value.machine))
+    testing::check_for(Engines::MemoryReplica, initial, commands, move |replica| invariant(&replica.value.machine))
 }
 
 fn encode<T: Serialize + DeserializeOwned>(value: &T) -> Vec<u8> {
