@@ -2,6 +2,7 @@
 
 mod application;
 mod defaults;
+mod determinism;
 mod faults;
 mod kafka;
 mod machines;

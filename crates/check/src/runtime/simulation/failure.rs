@@ -1,15 +1,17 @@
 //! Counterexamples from a simulation, and their shrinking.
 
+use super::repetition::{ADVICE, common_result, twice};
 use super::stepwise::SCRIPTS_FINISH;
 use super::swarm::Plan;
 use super::{Run, Simulation, Summary, scripted};
 use crate::event::{Data, Module};
 use crate::system::{
-    Action, Cells, Kind, Local, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, caught, in_scope,
-    last_panic,
+    Action, Cells, Kind, Local, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, catch_with_location,
+    caught, in_scope, last_panic,
 };
 use stateright::Model;
 use std::fmt;
+use std::hash::Hash;
 
 /// The total number of steps that shrinking may try.
 const EFFORT: usize = 2_000_000;
@@ -17,6 +19,8 @@ const EFFORT: usize = 2_000_000;
 const SOAK_EFFORT: usize = 60_000;
 /// The number of steps after the last request or fault that are shown of a soak run without progress.
 const STUCK_STEPS: usize = 200;
+/// The property of a [`Shrunk`] whose run had different results when it was repeated.
+const DETERMINISM: &str = "steps and properties are deterministic";
 
 /// A simulated run that violates a property.
 pub struct Failure<A: Module, H: Data> {
@@ -38,17 +42,22 @@ pub struct Failure<A: Module, H: Data> {
     bounded: bool,
     scope: Option<Scope>,
     before: Summary,
+    /// Whether the run's seed led to the same violation again.
+    is_reproduced: bool,
+    /// Whether disks lose acknowledged writes. Nothing else lets a deterministic run leave the system.
+    has_lying_disks: bool,
 }
 
 /// A counterexample after shrinking.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shrunk {
-    /// The name of the violated property.
+    /// The name of the violated property. It is "steps and properties are deterministic" if there is no trace because
+    /// the run had different results when it was repeated.
     pub property: &'static str,
     /// The number of steps before shrinking.
     pub from: usize,
-    /// The trace of the shrunk run, or `None` if the system does not allow the run. In that case the driver is at
-    /// fault, not the algorithm: for example, a disk lost acknowledged writes.
+    /// The trace of the shrunk run, or `None` if the run cannot be replayed. Then either the system is not
+    /// deterministic, or a [disk](super::Disk::lies) lost acknowledged writes, which the system does not allow.
     pub trace: Option<Trace>,
 }
 
@@ -63,21 +72,27 @@ struct Search {
 impl<A: Module, H: Data> Failure<A, H> {
     pub(super) fn new(simulation: &Simulation<A, H>, property: &'static str, run: Run<H>, before: Summary) -> Self {
         // The violation may have occurred in a commit, after the last event.
-        let record = simulation.record(run.seed, run.events + 1);
+        // The recording replays its steps, which panics if a handler no longer allows them.
+        let record = caught(|| simulation.record(run.seed, run.events + 1)).ok();
+        let is_reproduced = record.as_ref().is_some_and(|record| record.run.violated() == Some(property));
+        let (reached, steps) = record.map(|record| (record.run.reached, record.steps)).unwrap_or_default();
         let with_place = |message: &String| last_panic().filter(|last| last.ends_with(message));
         let panic = run.panic.as_ref().map(|message| with_place(message).unwrap_or(message.clone()));
+        let (plan, _) = simulation.plan(run.seed);
         Failure {
             property,
-            bounded: matches!(simulation.plan(run.seed).0, Plan::Stepwise(_)),
-            run: Run { reached: record.run.reached, ..run },
+            bounded: matches!(plan, Plan::Stepwise(_)),
+            run: Run { reached, ..run },
             runs_before: before.runs,
             events_before: before.events,
-            steps: record.steps,
+            steps,
             panic,
             system: simulation.system.clone(),
             unscripted: simulation.requests.is_some(),
             scope: simulation.scope.clone(),
             before,
+            is_reproduced,
+            has_lying_disks: matches!(&plan, Plan::Timed(conditions) if conditions.disk.lies > 0.0),
         }
     }
 
@@ -91,19 +106,67 @@ impl<A: Module, H: Data> Failure<A, H> {
     ///
     /// The result is a run of the system that violates the same property. It is not always a shortest one; the [model
     /// checker](crate::check) finds that.
+    ///
+    /// If the same seed or the same steps give different results, the system is not deterministic. The result then says
+    /// so, and has no trace.
     pub fn shrink(&self) -> Shrunk {
-        in_scope(self.scope.as_ref(), || self.minimize())
+        in_scope(self.scope.as_ref(), || {
+            let from = self.steps.len();
+            let not_deterministic = Shrunk { property: DETERMINISM, from, trace: None };
+            // Shrinking assumes that a step has the same result each time, and can panic otherwise.
+            let shrunk = catch_with_location(|| self.minimize().map(|steps| (self.trace(&steps), steps)));
+            match shrunk {
+                Ok(Some((trace, steps))) if self.replay(&steps).is_some_and(|violates| violates || self.is_stuck()) => {
+                    Shrunk { property: self.property, from, trace: Some(trace) }
+                }
+                Ok(Some(_)) => not_deterministic,
+                Ok(None) if !self.has_lying_disks => not_deterministic,
+                _ if !self.is_reproduced || self.replay(&self.steps).is_none() => not_deterministic,
+                Ok(None) => Shrunk { property: self.property, from, trace: None },
+                Err(message) => panic!("{message}"),
+            }
+        })
     }
 
-    fn minimize(&self) -> Shrunk {
-        let is_soak = self.system.rules.soak && self.bounded;
+    /// Returns whether these steps end in a violation, or `None` if their results vary.
+    fn replay(&self, steps: &[Action<A>]) -> Option<bool> {
+        let system = self.system_for(steps);
+        let property = system.properties().iter().find(|property| property.name == self.property);
+        common_result(steps.len(), &|hasher| {
+            let mut state = twice(|| system.rules.initial(&mut Plain(&system)))?;
+            state.hash(hasher);
+            for step in steps {
+                if may_be_enabled::<A, H>(step, &state) && is_enabled(&system, &state, step) {
+                    state = twice(|| {
+                        let mut next = state.clone();
+                        system.rules.perform(&mut Plain(&system), &mut next, step);
+                        next
+                    })?;
+                    state.hash(hasher);
+                }
+            }
+            twice(|| falls(&system, property, &state))
+        })
+    }
+
+    fn is_soak(&self) -> bool {
+        self.system.rules.soak && self.bounded
+    }
+
+    /// Returns whether this is a soak run without progress. No single state of it violates the property.
+    fn is_stuck(&self) -> bool {
         let property = self.system.properties().iter().find(|property| property.name == self.property);
-        if is_soak && property.map_or(self.property == SCRIPTS_FINISH, |property| property.kind != Kind::Always) {
+        self.is_soak() && property.map_or(self.property == SCRIPTS_FINISH, |property| property.kind != Kind::Always)
+    }
+
+    /// Returns the steps of the shrunk run, or `None` if the system does not allow the run.
+    fn minimize(&self) -> Option<Vec<Action<A>>> {
+        let property = self.system.properties().iter().find(|property| property.name == self.property);
+        if self.is_stuck() {
             let end = self.steps.iter().rposition(is_input::<A>).unwrap_or(0) + STUCK_STEPS;
-            let trace = Some(self.trace(&self.steps[..end.min(self.steps.len())]));
-            return Shrunk { property: self.property, from: self.steps.len(), trace };
+            return self.is_reproduced.then(|| self.steps[..end.min(self.steps.len())].to_vec());
         }
-        let mut search = Search { effort: if is_soak { SOAK_EFFORT } else { EFFORT }, is_process_panic: true };
+        let mut search = Search { effort: if self.is_soak() { SOAK_EFFORT } else { EFFORT }, is_process_panic: true };
         let mut steps = if property.is_none() { self.attempt(&self.steps, &mut search) } else { None };
         if steps.is_none() {
             search.is_process_panic = false;
@@ -126,8 +189,7 @@ impl<A: Module, H: Data> Failure<A, H> {
                 },
             }
         }
-        let trace = steps.map(|steps| self.trace(&steps));
-        Shrunk { property: self.property, from: self.steps.len(), trace }
+        steps
     }
 
     /// Returns the trace of a violating run. A property's panic is appended at the end, like a handler's.
@@ -285,10 +347,13 @@ impl<A: Module, H: Data> fmt::Debug for Failure<A, H> {
 impl<A: Module, H: Data> fmt::Display for Failure<A, H> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.run)?;
-        match &self.panic {
-            Some(message) => write!(f, "; {NO_PANIC}: {message}"),
-            None => Ok(()),
+        if let Some(message) = &self.panic {
+            write!(f, "; {NO_PANIC}: {message}")?;
         }
+        if !self.is_reproduced {
+            write!(f, "; the same seed then gave another run, so {ADVICE}")?;
+        }
+        Ok(())
     }
 }
 
@@ -299,6 +364,9 @@ impl fmt::Display for Shrunk {
             Some(trace) => {
                 writeln!(f, "\"{property}\" is violated in {} of {from} steps:", trace.steps.len())?;
                 write!(f, "{trace}")
+            }
+            None if *property == DETERMINISM => {
+                writeln!(f, "the run had different results when it was repeated, so {ADVICE}")
             }
             None => writeln!(
                 f,

@@ -92,6 +92,7 @@ mod mirror;
 mod network;
 mod process;
 mod queue;
+mod repetition;
 mod run;
 mod schedule;
 mod search;
@@ -306,8 +307,13 @@ impl<A: Module, H: Data> Simulation<A, H> {
             }
             Plan::Stepwise(random) => {
                 let run = runner.run(seed, random.clone(), events, reached);
-                if run.violated() == Some(NO_PANIC) && run.panic.is_none() {
-                    return self.record_stepwise(random, seed, events).run;
+                // Only a recording finds the message. If the system is not deterministic, it may miss the panic.
+                if run.violated() == Some(NO_PANIC)
+                    && run.panic.is_none()
+                    && let Ok(record) = caught(|| self.record_stepwise(random, seed, events))
+                    && record.run.violated() == Some(NO_PANIC)
+                {
+                    return record.run;
                 }
                 // The history of the original system is already the type-erased history of this one.
                 let history: &dyn Any = if self.original.is_some() { &run.history } else { &*run.history };
