@@ -42,12 +42,3 @@ fn a_property_that_distinguishes_two_known_local_states_is_refused() {
         refused(System::new([counter(|_| {}), counter(|_| {})]).always("not this pair").that(differs));
     }
 }
-
-#[test]
-fn only_a_sampled_symmetry_is_an_assumption() {
-    for (count, is_sampled) in [(4, false), (5, true)] {
-        let system = System::new((0..count).map(|_| Toy::with_timers([(1, 1..1)]))).interchangeable(0..count);
-        let report = check(&system).verified();
-        assert_eq!(report.assumptions.iter().any(|line| line.contains("validated on a sample")), is_sampled);
-    }
-}

@@ -61,9 +61,10 @@ impl<A: Module, H: Data> System<A, H> {
     /// actors, scripts, faults, partitions, the observer or properties distinguish the processes, or if an ID is not
     /// renamed.
     ///
-    /// With more than 24 permutations (four processes), both use a sample, and the report lists the symmetry as an
-    /// assumption. Each sampled state is compared with images that put every process in every position, so a property
-    /// that names one process is detected there. A property that relates several positions can be missed.
+    /// With more than 24 permutations (four processes), this is complete if the states found represent at most 100,000
+    /// states. Beyond that, or at a limit of time, memory or states, both use a sample, and the report lists the
+    /// symmetry as an assumption. Each sampled state is compared with images that put every process in every position,
+    /// so a property that names one process is detected there. A property that relates several positions can be missed.
     ///
     /// Properties that depend on fairness are rejected, because renaming does not preserve fairness. stateright's
     /// checkers ignore the declaration and explore all states.

@@ -13,7 +13,7 @@ use crate::check::source::{Item, NOTHING_SEEN, Numbers, Part};
 use crate::system::{Cause, Cells, CrashKind, Death, Rules, Sort, Standing};
 
 /// With more than [`PERMUTATIONS_MAX`] permutations, the images of images are compared only until a thread has compared
-/// this many combinations. The report lists such a symmetry as an assumption.
+/// this many combinations during the search. [`orbits`](super::orbits) compares the rest, or reports an assumption.
 const COMPARED_MAX: usize = 1 << 16;
 
 /// The part of a state on which some steps depend.
@@ -45,11 +45,18 @@ pub(super) struct Equivariance<'a> {
     /// Whether the steps in a situation without a history depend on the history.
     is_observed: Map<Situation, bool>,
     compared: Set<Situation>,
+    /// Whether whole orbits are compared, however large they are.
+    is_exhaustive: bool,
 }
 
 impl<'a> Equivariance<'a> {
     pub fn new(rules: &'a Rules) -> Self {
-        Equivariance { rules, is_observed: Map::default(), compared: Set::default() }
+        Equivariance { rules, is_observed: Map::default(), compared: Set::default(), is_exhaustive: false }
+    }
+
+    /// Creates a comparison to which [`COMPARED_MAX`] does not apply.
+    pub fn exhaustive(rules: &'a Rules) -> Self {
+        Equivariance { is_exhaustive: true, ..Equivariance::new(rules) }
     }
 
     /// Compares the steps of a state that are new. Refuses the system if one differs from its image.
@@ -95,7 +102,7 @@ impl<'a> Equivariance<'a> {
         if !self.compared.insert(first) {
             return;
         }
-        let is_complete = classes.members.permutations() <= PERMUTATIONS_MAX;
+        let is_complete = self.is_exhaustive || classes.members.permutations() <= PERMUTATIONS_MAX;
         let mut open = vec![first];
         while let Some(situation) = open.pop() {
             let effects = self.effects(cells, situation);

@@ -5,7 +5,7 @@ use super::images::PERMUTATIONS_MAX;
 use super::normal::NormalForms;
 use super::permutation::Permutation;
 use crate::check::conditions::Conditions;
-use crate::check::hash::Map;
+use crate::check::hash::{Map, Set};
 use crate::check::interned::Interned;
 use crate::check::judge::Judge;
 use crate::check::refused::refuse;
@@ -103,18 +103,38 @@ impl Guard {
                 not_interchangeable(classes, state, to, difference);
             }
         }
-        if !is_sampled {
-            return;
+        if is_sampled {
+            compare_successors(classes, ground, state, &drawn);
         }
-        let steps = futures(ground, state).into_iter();
-        let expected = steps.map(|next| next.map(|next| classes.image(ground.cells, &next, &drawn))).collect();
-        let image = classes.image(ground.cells, state, &drawn);
-        let [expected, found] = [expected, futures(ground, &image)].map(|mut states: Vec<_>| {
-            sort(&mut states);
-            states
-        });
-        if let Some(difference) = different(&expected, &found, classes.renames) {
-            not_interchangeable(classes, state, &drawn, difference);
+    }
+
+    /// Compares a state with every other state of its orbit, and refuses the system when they differ.
+    ///
+    /// The orbit is the closure under a few generators, so the cost depends on its size and not on the number of
+    /// permutations.
+    pub fn orbit(&self, classes: &mut Classes<'_>, ground: &mut Ground<'_, '_>, first: &Numbers) {
+        let has_finally = self.conditions.properties.contains(&Kind::Finally);
+        let quiescent = has_finally && ground.rules.quiescent(ground.cells, first);
+        let verdicts = self.verdicts(ground, first, quiescent);
+        // All other steps belong to one process, and `equivariance` compares them.
+        let has_network_faults = !ground.rules.network.partitions.is_empty() || ground.rules.omissions.possible();
+        let generators = classes.members.generators();
+        let mut seen = Set::from_iter([first.clone()]);
+        let mut open = vec![first.clone()];
+        while let Some(state) = open.pop() {
+            for to in &generators {
+                if has_network_faults {
+                    compare_successors(classes, ground, &state, to);
+                }
+                let image = classes.image(ground.cells, &state, to);
+                if !seen.insert(image.clone()) {
+                    continue;
+                }
+                if let Some(difference) = self.judged_differently(ground, &verdicts, &image, quiescent) {
+                    not_interchangeable(classes, &state, to, difference);
+                }
+                open.push(image);
+            }
         }
     }
 
@@ -186,6 +206,20 @@ impl Guard {
         let is_quiescent = properties.contains(&Kind::Finally) && ground.rules.quiescent(ground.cells, other);
         let differs = properties.contains(&Kind::Finally) && is_quiescent != quiescent;
         differs.then(|| Difference::of("only one of them is quiescent"))
+    }
+}
+
+/// Refuses the system unless the successors of a state's image are the images of its successors.
+fn compare_successors(classes: &mut Classes<'_>, ground: &mut Ground<'_, '_>, state: &Numbers, to: &Permutation) {
+    let steps = futures(ground, state).into_iter();
+    let expected = steps.map(|next| next.map(|next| classes.image(ground.cells, &next, to))).collect();
+    let image = classes.image(ground.cells, state, to);
+    let [expected, found] = [expected, futures(ground, &image)].map(|mut states: Vec<_>| {
+        sort(&mut states);
+        states
+    });
+    if let Some(difference) = different(&expected, &found, classes.renames) {
+        not_interchangeable(classes, state, to, difference);
     }
 }
 

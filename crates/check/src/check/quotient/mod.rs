@@ -3,12 +3,14 @@
 //!
 //! `classes` and `normal` compute a canonical representative, which is the same for all states of a class. The system
 //! declares that equivalent states have equivalent futures. `guard` and `equivariance` test this on the states that the
-//! search reaches, and reject the system if it is false.
+//! search reaches, and reject the system if it is false. With many permutations they test a sample, and `orbits`
+//! completes the validation of a small system after its search.
 //!
 //! States that differ only in dead messages are a class too. `check::dead` drops those messages, `audit` validates
 //! the declaration, and `unsound` explains why it is false.
 //!
-//! `replay` confirms each reported run on the states themselves.
+//! Under a symmetry or hidden dead messages, `replay` confirms on the states themselves that a reported run ends in a
+//! state that decides its property. It does not confirm runs for liveness, livelocks or "no panic".
 
 mod audit;
 mod classes;
@@ -16,6 +18,7 @@ mod equivariance;
 mod guard;
 mod images;
 mod normal;
+mod orbits;
 mod parts;
 mod permutation;
 mod replay;
@@ -23,6 +26,7 @@ mod unsound;
 mod values;
 
 pub(super) use guard::Ground;
+pub(super) use orbits::validate_orbits;
 pub(super) use replay::confirm;
 
 use super::interned::Interned;
@@ -31,18 +35,7 @@ use audit::Auditor;
 use classes::Classes;
 use equivariance::Equivariance;
 use guard::Guard;
-use images::PERMUTATIONS_MAX;
 use normal::NormalForms;
-use permutation::Members;
-
-/// Returns the assumption that the report lists if the declared symmetry is too large to validate completely.
-pub(super) fn assumption(source: &dyn Source) -> Option<String> {
-    let Reduction::Symmetry(renames) = source.reduction() else { return None };
-    let permutations = Members::new(source.rules().processes, renames.groups()).permutations();
-    (permutations > PERMUTATIONS_MAX).then(|| {
-        format!("the declared symmetry holds: with more than {PERMUTATIONS_MAX} renamings it is validated on a sample")
-    })
-}
 
 /// Finds representatives for one thread, and tests the declaration.
 pub(super) struct Quotient<'a> {

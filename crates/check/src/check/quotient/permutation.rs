@@ -84,6 +84,18 @@ impl Members {
         (1..self.ranges().map(|group| group.len()).max().unwrap_or(0)).map(rotation).collect()
     }
 
+    /// Returns permutations that generate all others: for each group, one swap and one rotation.
+    pub fn generators(&self) -> Vec<Permutation> {
+        let mut generators = Vec::new();
+        for group in self.ranges() {
+            generators.push(Permutation::swapping(self.count(), group.start, group.start + 1));
+            let mut rotation = Permutation::identity(self.count());
+            rotation.to[group].rotate_left(1);
+            generators.push(rotation);
+        }
+        generators
+    }
+
     /// Draws a permutation that leaves every member in its group, other than the identity.
     pub fn draw(&self, random: &mut Random) -> Permutation {
         loop {
