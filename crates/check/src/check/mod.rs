@@ -423,7 +423,7 @@ fn report(common: &Common<'_>, explored: &Explored, started: Instant) -> Report 
     let (quiescent, mut assumptions) = (shares.iter().any(|share| share.quiescent), source.assumptions());
     determinism::replay(common.source, &|| common.limit().is_none());
     assumptions.push(determinism::ASSUMPTION.to_string());
-    assumptions.extend(quotient::assumption(*source));
+    assumptions.extend(quotient::validate_orbits(common, explored));
     if findings.is_complete() {
         assumptions.extend(boundary::assumption(conditions, shares.iter().map(|share| &share.boundary)));
         let has_finally = conditions.properties.contains(&Kind::Finally);
