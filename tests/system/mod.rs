@@ -16,6 +16,7 @@ mod history;
 mod ignored;
 mod inclusions;
 mod itself;
+mod livelock;
 mod loss;
 mod network;
 mod omission;

@@ -3,7 +3,9 @@
 //! On fair-loss links, periodic retransmissions must also change nothing when they arrive. So `finally` can show that
 //! retransmission succeeds under unlimited loss, without a step for each loss.
 
+use super::fault::Faults;
 use super::global::{Cells, Duty, Enabled, StateIn, Step};
+use super::limit::Limit;
 use super::rules::Rules;
 
 impl Rules {
@@ -11,8 +13,33 @@ impl Rules {
     pub(crate) fn quiescent<M: Cells>(&self, cells: &mut M, state: &StateIn<M>) -> bool {
         let mut steps = Vec::new();
         self.enabled(cells, state, &mut steps);
-        let mut due = steps.iter().filter(|enabled| enabled.duty == Duty::Due);
-        due.all(|enabled| !self.changes(cells, state, enabled)) && self.nothing_keeps_coming(cells, state, &steps)
+        !steps.iter().any(|enabled| self.is_pending(cells, state, enabled))
+            && self.nothing_keeps_coming(cells, state, &steps)
+    }
+
+    /// Returns whether a step has to happen, and changes the state.
+    pub(crate) fn is_pending<M: Cells>(&self, cells: &mut M, state: &StateIn<M>, enabled: &Enabled<M>) -> bool {
+        enabled.duty == Duty::Due && self.changes(cells, state, enabled)
+    }
+
+    /// Returns the rules of a run in which no further message is lost or omitted.
+    pub(crate) fn without_loss(&self) -> Rules {
+        Rules { network: self.network.clone().loss(Limit::None), omissions: Faults::none(), ..self.clone() }
+    }
+
+    /// Returns whether any number of messages may be lost or omitted, so that some deliveries need not happen.
+    pub(crate) fn has_unlimited_loss(&self) -> bool {
+        self.network.may_lose_all() || self.omissions.total == Limit::Unlimited
+    }
+
+    /// Returns whether a message in flight may stand for one that is lost, because its loss is no step.
+    pub(crate) fn hides_losses(&self) -> bool {
+        self.has_unlimited_loss() && self.staying_is_losing()
+    }
+
+    /// Returns whether [that](Rules::hides_losses) applies to the messages from one process to another.
+    pub(crate) fn hides_loss_between(&self, from: usize, to: usize) -> bool {
+        self.staying_is_losing() && (self.network.may_lose_all() || self.may_omit_for_ever(from, to))
     }
 
     /// Returns whether retransmitted messages change nothing, in a state that no due step changes.

@@ -50,6 +50,8 @@ mod tests;
 pub(super) use unfair::{Goal, RunGraph};
 
 use super::common::Common;
+use super::determinism::refuse_unrepeatable;
+use super::livelock::{self, Livelock};
 use super::report::{Undecided, Verdict};
 use super::share::Explored;
 use crate::check::source::{NumberedStep, Source};
@@ -70,8 +72,8 @@ pub(super) struct Finding {
     pub probability: Option<Probability>,
     /// The run that violates the property.
     run: Option<Run>,
-    /// Whether no quiescent state is reachable after the run.
-    is_livelock: bool,
+    /// The line that explains the last state of the run.
+    note: Option<String>,
 }
 
 #[derive(Clone)]
@@ -88,7 +90,7 @@ impl Finding {
     }
 
     fn verified() -> Self {
-        Finding { verdict: Verdict::Verified, undecided: None, probability: None, run: None, is_livelock: false }
+        Finding { verdict: Verdict::Verified, undecided: None, probability: None, run: None, note: None }
     }
 
     fn vacuous() -> Self {
@@ -107,8 +109,7 @@ impl Finding {
     pub fn trace(&self, source: &dyn Source) -> Option<Trace> {
         let run = self.run.as_ref()?;
         let mut trace = Trace { loop_start: run.goes_back_to, ..source.trace(&run.steps) };
-        if self.is_livelock {
-            let note = "livelock: no quiescent state is reachable from here without a fault";
+        if let Some(note) = &self.note {
             trace.state = format!("{}\n{note}\n", trace.state.trim_end());
         }
         Some(trace)
@@ -116,7 +117,7 @@ impl Finding {
 }
 
 /// Checks the liveness properties on the results of a complete search. Returns a finding for each, by property index.
-/// If the system `may_livelock`, the `finally` properties get findings too.
+/// If a livelock is not [ruled out](livelock::is_ruled_out), the `finally` properties get findings too.
 pub(super) fn judge(common: &Common<'_>, explored: &Explored, may_livelock: bool) -> Vec<Option<Finding>> {
     let conditions = &common.conditions;
     let live: Vec<usize> =
@@ -124,19 +125,23 @@ pub(super) fn judge(common: &Common<'_>, explored: &Explored, may_livelock: bool
     let premises = conditions.premises.iter().filter(|(of, _)| live.contains(of)).map(|(_, index)| *index);
     let asked: Vec<usize> = live.iter().copied().chain(premises).collect();
     let mut findings: Vec<Option<Finding>> = conditions.properties.iter().map(|_| None).collect();
-    let are_goals = !may_livelock && live.iter().all(|property| conditions.properties[*property] == Kind::Eventually);
-    let mut built = Stored::build(common, explored, &asked, are_goals);
     if may_livelock {
-        let livelock = built.as_mut().and_then(|(graph, facts)| out_of_reach(graph, facts, &facts.quiescent));
-        let finding = match livelock {
+        let finding = match livelock::shortest(common, explored) {
             _ if common.limit().is_some() => Finding { verdict: Verdict::Incomplete, ..Finding::verified() },
-            Some(run) => Finding { is_livelock: true, ..Finding::violated(run) },
-            None => Finding::verified(),
+            Some(Livelock { run, note }) => {
+                Finding { note: Some(note), ..Finding::violated(Run { steps: run, goes_back_to: None }) }
+            }
+            // The dead ends have shown that there is one.
+            None => refuse_unrepeatable(),
         };
         let finally = findings.iter_mut().zip(&conditions.properties).filter(|(_, kind)| **kind == Kind::Finally);
         finally.for_each(|(found, _)| *found = Some(finding.clone()));
     }
-    let Some((mut graph, facts)) = built else { return findings };
+    if live.is_empty() {
+        return findings;
+    }
+    let are_goals = live.iter().all(|property| conditions.properties[*property] == Kind::Eventually);
+    let Some((mut graph, facts)) = Stored::build(common, explored, &asked, are_goals) else { return findings };
     let holds = |condition: usize| {
         let place = asked.iter().position(|asked| *asked == condition);
         &facts.holds[place.expect("every condition of a liveness property was asked for")]

@@ -48,7 +48,6 @@ pub(super) struct Facts {
     pub left_out: Bits,
     /// Those in which the step to such a successor is no fault.
     pub exits: Bits,
-    pub quiescent: Bits,
 }
 
 /// Maps the places of states to numbers, and back.
@@ -70,7 +69,6 @@ struct Part {
     may_turn: Bits,
     left_out: Bits,
     exits: Bits,
-    quiescent: Bits,
     holds: Vec<Bits>,
 }
 
@@ -102,7 +100,6 @@ impl<'a> Stored<'a> {
             holds: (0..conditions.len()).map(|condition| whole(&|part| &part.holds[condition])).collect(),
             left_out: whole(&|part| &part.left_out),
             exits: whole(&|part| &part.exits),
-            quiescent: whole(&|part| &part.quiescent),
         };
         let (may_stay, may_turn) = (whole(&|part| &part.may_stay), whole(&|part| &part.may_turn));
         let source = common.source;
@@ -186,7 +183,6 @@ impl<'a> Index<'a> {
             may_turn: none(),
             left_out: none(),
             exits: none(),
-            quiescent: none(),
             holds: conditions.iter().map(|_| none()).collect(),
         };
         part.starts.push(0);
@@ -228,8 +224,7 @@ impl<'a> Index<'a> {
         let Buffers { steps, mail, places, after_faults, loops } = buffers;
         mail.clear();
         loops.clear();
-        let (_, quiescent) = expander.expand_into(mail, |step, fate| steps.push((step.clone(), fate)));
-        part.quiescent.extend(quiescent.then_some(state));
+        expander.expand_into(mail, |step, fate| steps.push((step.clone(), fate)));
         self.visited.find_all(mail, places);
         let mut places = places.iter().enumerate();
         for (step, fate) in steps.drain(..) {
