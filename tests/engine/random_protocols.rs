@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use synod::check::{Verdict, check};
 use synod::random::Random;
 use synod::runtime::simulation::{End, Simulation};
-use synod::system::{Limit, Network, Predicate, Script, System};
+use synod::system::{Faults, Limit, Network, Predicate, Script, System};
 use synod_tests::{Toy, Turn, processes};
 
 /// Two processes with three states each, whose reactions are drawn from `seed`. With one token, there is only one run.
@@ -48,11 +48,15 @@ fn is_violated(system: &System<Toy>) -> bool {
 
 #[test]
 fn more_faults_never_remove_a_violation() {
-    let faults: [fn(System<Toy>) -> System<Toy>; 7] = [
+    let faults: [fn(System<Toy>) -> System<Toy>; 11] = [
         |system| system.crash_stop(1),
         |system| system.omission(1),
         |system| system.byzantine(1, |_| Vec::new()),
         |system| system.network(Network::unordered().loss(1)),
+        |system| system.network(Network::unordered().loss(Limit::Unlimited)),
+        |system| system.network(Network::unordered().fair_loss()),
+        |system| system.network(Network::unordered().fair_loss()).crash_recovery(1),
+        |system| system.omission(Faults::unlimited().among([0])),
         |system| system.network(Network::unordered().duplication(1)),
         |system| system.network(Network::unordered().partition([0], [1])),
         |system| system.network(Network::unordered().loss(2)).crash_stop(2),

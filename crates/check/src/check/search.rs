@@ -124,11 +124,13 @@ impl<'a> Worker<'a> {
         let begin = visited.begin(index);
         let mut expander = Expander::new(common.source).shuffled(common.options.shuffle);
         expander.boundary = (!common.skips_boundary).then(|| Boundary::new(&common.conditions));
-        let dead_ends = common.conditions.properties.contains(&Kind::Finally).then(DeadEnds::default);
+        let dead_ends = common.conditions.properties.contains(&Kind::Finally).then(|| DeadEnds::new(expander.rules));
         if dead_ends.is_none() {
             expander.defer_constraints();
         }
-        expander.skip_commuting_steps(Origins::new(begin, dead_ends.is_some()));
+        if !dead_ends.as_ref().is_some_and(|dead_ends| dead_ends.has_unlimited_loss) {
+            expander.skip_commuting_steps(Origins::new(begin, dead_ends.is_some()));
+        }
         Worker {
             common,
             claims,
@@ -251,12 +253,14 @@ impl<'a> Worker<'a> {
         let first = self.found.len();
         let (taken, quiescent) = self.expander.expand_into(&mut self.found, |step, fate| {
             if let (Some(dead_ends), Fate::Written) = (&mut self.dead_ends, fate) {
-                dead_ends.is_fault.push(step.is_fault());
+                dead_ends.add_step(step);
             }
         });
         match &mut self.dead_ends {
             Some(_) if !quiescent && first == self.found.len() => self.share.dead_ends.push(place),
-            Some(dead_ends) if !quiescent => dead_ends.add(place, first..self.found.len()),
+            Some(dead_ends) if !quiescent || dead_ends.has_unlimited_loss => {
+                dead_ends.add(place, first..self.found.len())
+            }
             _ => {}
         }
         self.share.generated += taken;
