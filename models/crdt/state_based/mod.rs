@@ -37,7 +37,7 @@ systems! {
     /// the workload of `three_processes` on two processes, one of which restarts
     recovers: verified(1_918, recovering(writing(&["a-", "b"])));
     /// two processes write, and send their state only after a probe; one restarts
-    probing_with_restart: verified(103_340, recovering(probing(&["a", "b"])));
+    probing_with_restart: verified(103_340, safety_only(recovering(probing(&["a", "b"]))));
     /// one process writes and probes; messages are lost, and either process restarts: the replicas converge
     probing_liveness: verified(3_113, eventually_identical(restarting(probing(&["a", ""])), |state| &state.copy));
     /// three processes, of which one writes; states are lost, and one process restarts: the replicas converge
@@ -111,6 +111,14 @@ fn writing(words: &[&str]) -> System<StateBased<Map>, Copies> {
 
 fn probing(words: &[&str]) -> System<Probing<Map>, Copies> {
     probing_edits(putting(words))
+}
+
+/// Removes the `finally` properties. If the replies to both kinds of probe are duplicated forever, each one causes
+/// another copy, so the system never becomes quiescent. `probing_liveness` checks convergence.
+fn safety_only(system: System<Probing<Map>, Copies>) -> System<Probing<Map>, Copies> {
+    system
+        .without_property("all live replicas have seen the same edits")
+        .without_property("replicas with the same edits end identical")
 }
 
 fn probing_edits(edits: Edits<Edit>) -> System<Probing<Map>, Copies> {
