@@ -469,7 +469,7 @@ fn report(common: &Common<'_>, selection: &Selection, explored: &Explored, start
     let (quiescent, mut assumptions) = (shares.iter().any(|share| share.quiescent), source.assumptions());
     determinism::replay(common.source, &|| common.limit().is_none());
     assumptions.push(determinism::ASSUMPTION.to_string());
-    assumptions.extend(quotient::assumption(*source));
+    assumptions.extend(quotient::validate_orbits(common, selection, explored));
     assumptions.extend(selection.assumption());
     if findings.is_complete() {
         assumptions.extend(boundary::assumption(conditions, shares.iter().map(|share| &share.boundary)));
