@@ -30,6 +30,12 @@ const THREAD_DATA: u64 = 14 << 20;
 /// The address space that glibc reserves for the heap of each thread.
 const THREAD_HEAP: u64 = 64 << 20;
 
+/// The size of a search that has not recorded one.
+const UNKNOWN: u64 = u64::MAX;
+
+/// The least resident memory at which a search of this process has started.
+static LEAST_RESIDENT: AtomicU64 = AtomicU64::new(u64::MAX);
+
 thread_local! {
     /// The number of times that a budget has ended a search on this thread.
     static REFUSALS: Cell<u64> = const { Cell::new(0) };
@@ -52,6 +58,8 @@ pub struct Budget {
 #[derive(Debug)]
 struct Baseline {
     resident: u64,
+    /// The most that the allocator may have kept of what earlier searches freed.
+    retained: u64,
     available: u64,
     headroom: Headroom,
 }
@@ -72,7 +80,7 @@ impl Default for Budget {
             created: Instant::now(),
             due: AtomicU64::new(INTERVAL_MICROS),
             first: OnceLock::new(),
-            size: AtomicU64::new(u64::MAX),
+            size: AtomicU64::new(UNKNOWN),
             stable: AtomicU64::new(0),
         }
     }
@@ -120,7 +128,7 @@ impl Budget {
 
     fn measure(&self) -> Usage {
         let size = self.size.load(Relaxed);
-        let counted = if size == u64::MAX { 0 } else { size };
+        let counted = if size == UNKNOWN { 0 } else { size };
         Usage {
             resident: resident_data().unwrap_or(counted),
             headroom: ulimit::headroom(),
@@ -132,11 +140,9 @@ impl Budget {
 
 impl Baseline {
     fn measure() -> Self {
-        Baseline {
-            resident: resident_data().unwrap_or(0),
-            available: memory::available(),
-            headroom: ulimit::headroom(),
-        }
+        let resident = resident_data().unwrap_or(0);
+        let retained = resident.saturating_sub(LEAST_RESIDENT.fetch_min(resident, Relaxed));
+        Baseline { resident, retained, available: memory::available(), headroom: ulimit::headroom() }
     }
 
     fn is_small(&self, usage: Usage, bytes: u64) -> bool {
@@ -152,8 +158,16 @@ impl Baseline {
         self.growth(usage).saturating_add(bytes) <= limit
     }
 
+    /// Returns the bytes that the collections of a search allocate if they double.
+    fn doubling(&self, usage: Usage) -> u64 {
+        // A search that fills retained memory does not grow the process, but its collections double all the same. Its
+        // caches may be as large as what it counts.
+        let reused = if usage.size == UNKNOWN { 0 } else { self.retained.min(usage.size.saturating_mul(2)) };
+        (self.growth(usage) + reused).saturating_sub(usage.stable)
+    }
+
     fn is_within_ulimits(&self, usage: Usage, bytes: u64) -> bool {
-        let doubling = if self.is_small(usage, bytes) { 0 } else { self.growth(usage).saturating_sub(usage.stable) };
+        let doubling = if self.is_small(usage, bytes) { 0 } else { self.doubling(usage) };
         let needed = bytes.saturating_add(doubling);
         // The last eighth is for what the search allocates until the next measurement, and for its report.
         let fits = |first: Option<u64>, now: Option<u64>| {
@@ -197,7 +211,7 @@ mod tests {
     #[test]
     fn a_search_may_add_three_quarters_of_the_available_memory_to_a_process_of_any_size() {
         for resident in [0, 1_000_000] {
-            let first = Baseline { resident, available: 800, headroom: UNLIMITED };
+            let first = Baseline { resident, retained: 0, available: 800, headroom: UNLIMITED };
             let grown = |bytes| Usage { resident: resident + bytes, headroom: UNLIMITED, size: 100, stable: 0 };
             assert!(first.is_within_default_limit(grown(600), 0));
             assert!(!first.is_within_default_limit(grown(601), 0));
@@ -208,7 +222,7 @@ mod tests {
     #[test]
     fn a_small_search_outlasts_a_large_one() {
         let headroom = |bytes| Headroom { data: Some(bytes), addresses: None };
-        let first = Baseline { resident: 0, available: 800, headroom: headroom(800) };
+        let first = Baseline { resident: 0, retained: 0, available: 800, headroom: headroom(800) };
         let allows = |resident, size| {
             let usage = Usage { resident, headroom: headroom(800 - resident), size, stable: 0 };
             [first.is_within_default_limit(usage, 0), first.is_within_ulimits(usage, 0)]
@@ -223,13 +237,22 @@ mod tests {
         let data = |bytes| Headroom { data: Some(bytes), addresses: Some(1 << 40) };
         let addresses = |bytes| Headroom { data: None, addresses: Some(bytes) };
         for headroom in [data as fn(u64) -> Headroom, addresses] {
-            let first = Baseline { resident: 50, available: 800, headroom: headroom(800) };
+            let first = Baseline { resident: 50, retained: 0, available: 800, headroom: headroom(800) };
             let usage = |left, stable| Usage { resident: 350, headroom: headroom(left), size: 300, stable };
             assert!(first.is_within_ulimits(usage(400, 0), 0));
             assert!(!first.is_within_ulimits(usage(399, 0), 0));
             assert!(first.is_within_ulimits(usage(200, 250), 50));
             assert!(!first.is_within_ulimits(usage(200, 250), 51));
         }
+    }
+
+    #[test]
+    fn collections_in_the_memory_of_an_earlier_search_need_room_to_double_too() {
+        let headroom = |bytes| Headroom { data: Some(bytes), addresses: None };
+        let first = Baseline { resident: 500, retained: 400, available: 160, headroom: headroom(160) };
+        let usage = |size| Usage { resident: 500, headroom: headroom(160), size, stable: size };
+        assert!(first.is_within_ulimits(usage(140), 0));
+        assert!(!first.is_within_ulimits(usage(141), 0));
     }
 
     #[test]
