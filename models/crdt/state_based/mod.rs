@@ -91,6 +91,10 @@ systems! {
     snapshot_in_parts: verified(4, many_keys::large_multi_value());
     /// as `snapshot_in_parts`, with a last-writer-wins map
     lww_snapshot_in_parts: verified(4, many_keys::large_last_writer());
+    /// two processes write and probe; messages are lost: the replicas converge
+    probing_two_writers: verified(
+        1_538_017, eventually_identical(over_fair_links(probing(&["a", "b"])), |state| &state.copy),
+    ).slow();
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -113,8 +117,8 @@ fn probing(words: &[&str]) -> System<Probing<Map>, Copies> {
     probing_edits(putting(words))
 }
 
-/// Removes the `finally` properties. If the replies to both kinds of probe are duplicated forever, each one causes
-/// another copy, so the system never becomes quiescent. `probing_liveness` checks convergence.
+/// Removes the `finally` properties. If replies to probes are duplicated forever, each one causes another copy, so the
+/// system never becomes quiescent. `probing_liveness` and `probing_two_writers` check that the replicas converge.
 fn safety_only(system: System<Probing<Map>, Copies>) -> System<Probing<Map>, Copies> {
     system
         .without_property("all live replicas have seen the same edits")
