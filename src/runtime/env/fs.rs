@@ -25,6 +25,19 @@ pub enum File {
     Simulated(OpenFile),
 }
 
+/// Unlocks a file when it is dropped. Closing the file would not suffice: a child process that another thread is
+/// starting has a copy of the descriptor until its `exec`, and so holds the lock.
+#[derive(Debug)]
+pub struct Lock(Option<fs::File>);
+
+impl Drop for Lock {
+    fn drop(&mut self) {
+        if let Some(file) = &self.0 {
+            file.unlock().ok();
+        }
+    }
+}
+
 macro_rules! forward {
     ($file:expr, $($call:tt)*) => {
         match $file {
@@ -63,8 +76,15 @@ impl File {
         }
     }
 
-    pub fn try_lock(&self) -> Result<(), TryLockError> {
-        forward!(self, try_lock())
+    /// Locks the file. The caller must keep the result for as long as the file is open.
+    pub fn try_lock(&self) -> Result<Lock, TryLockError> {
+        match self {
+            File::Real(file) => {
+                let duplicate = file.try_clone().map_err(TryLockError::Error)?;
+                file.try_lock().map(|()| Lock(Some(duplicate)))
+            }
+            File::Simulated(file) => file.try_lock().map(|()| Lock(None)),
+        }
     }
 
     /// Returns the file for access at arbitrary positions.

@@ -3,7 +3,7 @@
 
 use super::directory::sync_directory;
 use super::head::{self, Boot};
-use crate::runtime::env::fs::{File, Mode};
+use crate::runtime::env::fs::{File, Lock, Mode};
 use redb::StorageBackend;
 use std::collections::BTreeMap;
 use std::fs;
@@ -36,11 +36,12 @@ pub(super) struct InDirectory {
     file: Box<dyn StorageBackend>,
     directory: PathBuf,
     is_writable: bool,
+    _lock: Option<Lock>,
 }
 
 impl InDirectory {
-    pub fn new(file: File, directory: PathBuf, is_writable: bool) -> Result<Self, redb::Error> {
-        Ok(InDirectory { file: file.into_backend()?, directory, is_writable })
+    pub fn new(file: File, lock: Option<Lock>, directory: PathBuf, is_writable: bool) -> Result<Self, redb::Error> {
+        Ok(InDirectory { file: file.into_backend()?, directory, is_writable, _lock: lock })
     }
 }
 
@@ -80,7 +81,7 @@ impl Ground for InDirectory {
         if wanted {
             sync_directory(&self.directory)?;
         }
-        Ok(Arc::new(InDirectory::new(file, self.directory.clone(), self.is_writable).map_err(io::Error::other)?))
+        Ok(Arc::new(InDirectory::new(file, None, self.directory.clone(), self.is_writable).map_err(io::Error::other)?))
     }
 }
 

@@ -96,6 +96,20 @@ fn a_store_whose_disk_has_failed_to_sync_is_refused_until_the_machine_is_restart
     assert_eq!(Maps::open(&place, &owner()).expect("it opens").start().expect("it can start"), (2, Some(value(1))));
 }
 
+/// A child process has such a copy between its `fork` and its `exec`.
+#[cfg(unix)]
+#[test]
+fn a_closed_store_is_unlocked_although_its_descriptor_has_a_copy() {
+    let directory = made();
+    let place = directory.path().join("store");
+    let file = fs::File::open(place.join(FILE)).expect("it is there");
+    let _copy = file.try_clone().expect("a descriptor");
+    let medium = locked(File::Real(file), &place, false).expect("it is not in use");
+    assert!(matches!(existing(&place, true), Err(Fault::InUse)));
+    drop(medium);
+    existing(&place, true).expect("it is unlocked");
+}
+
 #[test]
 fn a_damaged_store_is_refused() {
     let directory = made();
