@@ -56,6 +56,9 @@ const COMPATIBLE: &[&[&str]] = &[
     // always required both, so every state that can be created keeps them.
     &["impl<M, S> core::marker::Send for ", "::pbft::state::State<M, S>"],
     &["impl<M, S> core::marker::Sync for ", "::pbft::state::State<M, S>"],
+    // Their impl also covers a builder with a bound port. A test in `node::hosted` pins the former paths.
+    &["changed: pub async fn ", "::Builder<A>::open("],
+    &["changed: pub async fn ", "::Builder<A>::open_as<"],
 ];
 
 /// For each selection, the result of [`Workspace::document`].

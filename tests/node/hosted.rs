@@ -9,7 +9,8 @@ use synod::consensus::{Decide, Propose};
 use synod::link::perfect::PerfectLinks;
 use synod::mutex::{Request, central::Central};
 use synod::quorum::Majority;
-use synod::runtime::node::Error;
+use synod::runtime::node::{Builder, Error};
+use synod::runtime::store::disk::Whole;
 use synod::runtime::store::{Disk, Owner};
 use synod::runtime::transport::tcp::{Settings, Tcp, TlsFiles};
 use synod::runtime::{Config, Handle, Node};
@@ -169,4 +170,20 @@ async fn neither_a_bound_port_nor_the_configuration_turns_off_the_others_tls() {
         let error = open_on_port(directory.path(), config, port).await.map(drop).unwrap_err();
         assert!(error.to_string().contains(expected), "{error}");
     }
+}
+
+/// A second impl for bound ports would make these paths ambiguous.
+#[tokio::test]
+async fn open_can_be_called_by_its_path() {
+    type Actor = Paxos<String, Majority>;
+    let directory = tempfile::tempdir().unwrap();
+    let config = configs(1).remove(0);
+    let builder = || Node::builder(Actor::new(Majority::new(1))).config(config.clone());
+
+    let node = Builder::open(builder(), directory.path(), "paxos").await.unwrap();
+    assert_eq!(decide(&node, "tea").await, "tea");
+    node.shutdown().await.unwrap();
+
+    let node = Builder::<Actor>::open_as::<Whole>(builder(), directory.path(), "paxos").await.unwrap();
+    assert_eq!(decide(&node, "coffee").await, "tea");
 }

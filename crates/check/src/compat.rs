@@ -57,3 +57,22 @@ mod simulation {
         }
     }
 }
+
+impl crate::system::AnySystem {
+    /// Like [`serve`](Self::serve), with a title and a property that is listed first. The UI draws its own diagram.
+    #[deprecated(note = "use `serve`")]
+    #[doc(hidden)]
+    #[inline]
+    pub fn serve_as(
+        &self,
+        address: std::net::SocketAddr,
+        title: &str,
+        featured: Option<&str>,
+        _diagram: fn(&Self, &crate::system::Trace) -> String,
+    ) {
+        let mut ui = self.web_ui();
+        ui.title = title.to_string();
+        ui.first.extend(self.properties().into_iter().map(|(name, _)| name).filter(|name| Some(*name) == featured));
+        stateright::Model::checker(ui).serve(address);
+    }
+}
