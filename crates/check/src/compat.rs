@@ -68,7 +68,7 @@ impl crate::system::AnySystem {
         address: std::net::SocketAddr,
         title: &str,
         featured: Option<&str>,
-        _diagram: fn(&Self, &crate::system::Trace) -> String,
+        _diagram: fn(&crate::system::AnySystem, &crate::system::Trace) -> String,
     ) {
         let mut ui = self.web_ui();
         ui.title = title.to_string();
