@@ -1,18 +1,25 @@
 //! The runtime's access to tasks, threads, files, sockets, the date and randomness.
 //!
 //! Each function uses the operating system, unless its caller runs in a [simulated process](simulated::Process).
-//! Monotonic time needs no function here: it is `tokio::time`, which a simulation pauses.
+//! Monotonic time is `tokio::time`, which a simulation pauses, or a [`Clock`] where its rate matters.
 //!
 //! A simulation is deterministic only if the code in it uses nothing else. In particular, every `select!` must be
 //! `biased`, and no effect may depend on the order of a hash map.
 //!
 //! The scheduler is our own, because turmoil runs no threads and cannot run within a test's runtime.
 
+mod clock;
 pub(super) mod fs;
+pub(super) mod invariant;
 pub(super) mod net;
 pub(super) mod simulated;
 pub(super) mod stack;
 pub(super) mod thread;
+mod tunable;
+
+pub(super) use clock::Clock;
+pub(super) use invariant::invariant;
+pub(super) use tunable::Tunable;
 
 use simulated::Process;
 use std::fs::File;
@@ -77,7 +84,19 @@ pub(super) fn random() -> u64 {
 
 /// Returns the time since the Unix epoch.
 pub(super) fn unix_time() -> Duration {
-    Process::current().map_or_else(|| UNIX_EPOCH.elapsed().unwrap_or_default(), |process| process.world().unix_time())
+    match Process::current() {
+        None => UNIX_EPOCH.elapsed().unwrap_or_default(),
+        Some(process) => process.world().unix_time(process.machine()),
+    }
+}
+
+/// Returns a number that changes when the machine restarts. Only Linux has one.
+pub(super) fn boot_id() -> Option<u128> {
+    if let Some(process) = Process::current() {
+        return Some(1000 + u128::from(lock(&process.world().disk).reboots(process.machine())));
+    }
+    let name = std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
+    u128::from_str_radix(&name.trim().replace('-', ""), 16).ok()
 }
 
 /// Returns a checksum of the running executable, or a random number if it cannot be read. The first call blocks.
@@ -93,6 +112,13 @@ pub(super) fn executable() -> u32 {
     }
     static CHECKSUM: LazyLock<u32> = LazyLock::new(|| checksum().unwrap_or_else(|_| random() as u32));
     if Process::current().is_some() { 0 } else { *CHECKSUM }
+}
+
+/// Returns whether the caller runs in a simulated process. Without the feature `simulation` it is always `false`, so
+/// that invariants and tunable constants cost nothing.
+#[inline]
+pub(super) fn is_simulated() -> bool {
+    cfg!(feature = "simulation") && Process::is_entered()
 }
 
 /// Returns `true` while a simulated process winds down after a crash. It must then leave real files alone.

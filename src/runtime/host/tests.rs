@@ -154,7 +154,7 @@ async fn a_start_after_a_killed_one_leaves_a_durable_directory() {
     use crate::runtime::env::simulated::{Process, World, disk::volume};
     use crate::runtime::{Config, store::disk::Whole};
     for (seed, writes) in (0..48).zip((0..6).cycle()) {
-        let world = World::new(seed, true);
+        let world = World::seeded(seed);
         let start = || async {
             let site = Site::new(volume(0).join("app/data"), FILE, Config::new(0, ["a:1"]), "test".into());
             let open = async move {
@@ -163,7 +163,7 @@ async fn a_start_after_a_killed_one_leaves_a_durable_directory() {
             };
             Process::start(&world, 0).run(Box::pin(open)).await.flatten()
         };
-        world.faults(0, |faults| faults.crash_after = Some(writes));
+        world.faults(0, |faults| faults.crash_after_writes = Some(writes));
         assert_eq!(start().await, None);
         let store = start().await.unwrap();
         world.lose_power(0);

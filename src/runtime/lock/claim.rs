@@ -9,7 +9,7 @@ use std::ops::Add;
 use std::pin::pin;
 use std::time::Duration;
 use tokio::sync::{oneshot, watch};
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, sleep};
 
 /// Gets `None` if the lock is taken and the caller does not wait.
 pub(super) type Caller = oneshot::Sender<Result<Option<LeaseGuard>, Error>>;
@@ -30,7 +30,7 @@ pub(super) struct Task<'a> {
 impl Task<'_> {
     pub async fn run(self, mut caller: Caller) {
         while !caller.is_closed() {
-            let (sent, ttl_millis) = (Instant::now(), self.ttl.as_millis() as u64);
+            let (sent, ttl_millis) = (self.monitor.clock.now(), self.ttl.as_millis() as u64);
             let acquire = Command::Acquire { claim: self.claim.clone(), ttl_millis, waits: self.waits };
             let refusal = match self.monitor.replica.propose(acquire).await {
                 Ok(Output::Leased(lease)) => {
@@ -62,7 +62,7 @@ impl Task<'_> {
             let mut renewals = pin!(self.renew(lease, sent, extend));
             let turn = async {
                 self.monitor.turn(&self.claim.name, lease).await;
-                let _ = deadline.wait_for(|deadline| *deadline > Instant::now() + self.ttl / 3).await;
+                let _ = deadline.wait_for(|deadline| *deadline > self.monitor.clock.now() + self.ttl / 3).await;
             };
             tokio::select! {
                 biased;
@@ -70,10 +70,11 @@ impl Task<'_> {
                 () = caller.closed() => {}
                 () = turn => {}
             }
-            drop(caller.send(Ok(Some(LeaseGuard { token: lease, deadline: deadline.clone(), release }))));
+            let clock = self.monitor.clock;
+            drop(caller.send(Ok(Some(LeaseGuard { token: lease, clock, deadline: deadline.clone(), release }))));
             tokio::select! {
                 biased;
-                () = passed(deadline) => {}
+                () = passed(clock, deadline) => {}
                 sender = &mut released => releaser = Some(sender),
                 () = renewals => {}
             }
@@ -93,9 +94,9 @@ impl Task<'_> {
             tokio::select! {
                 biased;
                 _ = self.monitor.replica.stopped() => return,
-                () = sleep_until(renewed + self.ttl / 3) => {}
+                () = self.monitor.clock.sleep_until(renewed + self.ttl / 3) => {}
             }
-            let sent = Instant::now();
+            let sent = self.monitor.clock.now();
             match self.monitor.replica.propose(Command::Renew { lease }).await {
                 Ok(Output::Leased(_)) => {
                     extend.send_replace(deadline(sent, self.ttl));

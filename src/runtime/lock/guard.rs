@@ -1,7 +1,8 @@
 //! The possession of a lock.
 
+use crate::runtime::env::Clock;
 use tokio::sync::{oneshot, watch};
-use tokio::time::{Instant, timeout_at};
+use tokio::time::Instant;
 
 /// The possession of one of the [`Locks`](super::Locks). Its lease is renewed in the background.
 ///
@@ -10,6 +11,7 @@ use tokio::time::{Instant, timeout_at};
 #[must_use = "the lock is released when its guard is dropped"]
 pub struct LeaseGuard {
     pub(super) token: u64,
+    pub(super) clock: Clock,
     /// The time before which the lease cannot expire. The channel is closed when the renewals end.
     pub(super) deadline: watch::Receiver<Instant>,
     /// Dropped to release the lock. A sender that it carries is dropped after the release.
@@ -27,7 +29,7 @@ impl LeaseGuard {
 
     /// Returns `true` until the lock may be [lost](Self::lost).
     pub fn is_held(&self) -> bool {
-        self.deadline.has_changed().is_ok() && Instant::now() < *self.deadline.borrow()
+        self.deadline.has_changed().is_ok() && self.clock.now() < *self.deadline.borrow()
     }
 
     /// Waits until the lock may be lost, because its lease could not be renewed in time or the replica has stopped.
@@ -38,7 +40,7 @@ impl LeaseGuard {
     ///
     /// This method is cancel safe.
     pub async fn lost(&self) {
-        passed(self.deadline.clone()).await;
+        passed(self.clock, self.deadline.clone()).await;
     }
 
     /// Releases the lock, and waits until the cluster has done so. If no majority responds within the replica's
@@ -51,11 +53,18 @@ impl LeaseGuard {
 }
 
 /// Waits until the deadline has passed, or is no longer extended.
-pub(super) async fn passed(mut deadline: watch::Receiver<Instant>) {
+pub(super) async fn passed(clock: Clock, mut deadline: watch::Receiver<Instant>) {
     loop {
         let current = *deadline.borrow_and_update();
-        if Instant::now() >= current || !matches!(timeout_at(current, deadline.changed()).await, Ok(Ok(()))) {
+        if clock.now() >= current {
             return;
+        }
+        tokio::select! {
+            biased;
+            extended = deadline.changed() => if extended.is_err() {
+                return;
+            },
+            () = clock.sleep_until(current) => return,
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::countdown::{Countdowns, Tick};
 use super::table::{Command, Table};
-use crate::runtime::env::{self, lock};
+use crate::runtime::env::{self, Clock, lock};
 use crate::runtime::node;
 use crate::runtime::replica::{Error, Replicated};
 use crate::service::key_value::Key;
@@ -10,13 +10,14 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Duration;
 use tokio::sync::{oneshot, watch};
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{sleep, timeout};
 
 /// The interval at which leases are counted down, and failed calls are retried.
 pub(super) const TICK: Duration = Duration::from_millis(50);
 
 pub(super) struct Monitor {
     pub replica: Replicated<Table>,
+    pub clock: Clock,
     /// A recent copy, with the index of its last command.
     pub table: watch::Sender<(u64, Table)>,
     /// The local waiters of each lock, by lease.
@@ -30,7 +31,7 @@ pub(super) fn is_transient(error: &Error) -> bool {
 
 impl Monitor {
     pub fn new(replica: Replicated<Table>) -> Self {
-        Monitor { replica, table: watch::Sender::default(), waiters: Mutex::default() }
+        Monitor { replica, clock: Clock::current(), table: watch::Sender::default(), waiters: Mutex::default() }
     }
 
     /// Waits until the lease is the first in its queue.
@@ -71,14 +72,14 @@ impl Monitor {
     }
 
     async fn count_down(&self) {
-        let (mut countdowns, mut last) = (Countdowns::default(), Instant::now());
+        let (mut countdowns, mut last) = (Countdowns::default(), self.clock.now());
         loop {
             sleep(TICK).await;
             lock(&self.waiters).retain(|_, waiters| {
                 waiters.retain(|_, waiter| !waiter.is_closed());
                 !waiters.is_empty()
             });
-            let (leases, now) = (self.table.borrow().1.leases.clone(), Instant::now());
+            let (leases, now) = (self.table.borrow().1.leases.clone(), self.clock.now());
             countdowns.retain(|lease| leases.get(lease).is_some());
             // A holder gives up at its own deadline, so unlike the store's clients it needs no extension.
             countdowns.advance(leases.iter(), Tick::Passed(now - std::mem::replace(&mut last, now)));

@@ -52,7 +52,7 @@ pub struct Sandbox {
 impl Sandbox {
     /// Creates the machines of a cluster with this number of founders.
     pub fn new(replicas: usize) -> Self {
-        Sandbox { replicas, world: Arc::new(AssertUnwindSafe(World::new(0, false))) }
+        Sandbox { replicas, world: Arc::new(AssertUnwindSafe(World::scripted())) }
     }
 
     /// Returns the options of replica `id`, which can be adjusted as usual. They treat the cluster as already founded,

@@ -1,5 +1,6 @@
 //! The content of a simulated file, which loses unsynced data as disks under Linux do.
 
+use super::pages::Pages;
 use crate::random::Random;
 use std::io;
 
@@ -9,11 +10,13 @@ const SECTOR: usize = 4096;
 #[derive(Clone, Debug, Default)]
 pub struct Content {
     /// The content that is read: everything that was written.
-    pub image: Vec<u8>,
+    pub image: Pages,
     /// The content that survives a loss of power.
-    durable: Vec<u8>,
+    durable: Pages,
     /// The changes since the last sync.
     unsynced: Vec<Change>,
+    /// Whether a failed sync has lost data, so that the durable content may differ even after a sync.
+    has_lost_data: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -22,38 +25,36 @@ pub enum Change {
     Length(usize),
 }
 
-/// Writes the bytes that lie within the image.
-fn write(image: &mut [u8], at: usize, bytes: &[u8]) {
-    let end = image.len().min(at + bytes.len());
-    if at < end {
-        image[at..end].copy_from_slice(&bytes[..end - at]);
-    }
-}
-
 impl Change {
-    fn apply(&self, image: &mut Vec<u8>) {
+    fn apply(&self, image: &mut Pages) {
         match self {
-            Change::Write(at, bytes) => write(image, *at, bytes),
-            Change::Length(length) if *length <= image.len() => image.truncate(*length),
-            // Unoptimized, `resize` writes one byte at a time.
-            Change::Length(length) => image.extend_from_slice(&vec![0; length - image.len()]),
+            Change::Write(at, bytes) => image.write(*at, bytes),
+            Change::Length(length) => image.resize(*length),
         }
     }
 }
 
 impl Content {
-    pub fn holding(image: Vec<u8>) -> Self {
-        Content { durable: image.clone(), image, unsynced: Vec::new() }
+    pub fn holding(image: Pages) -> Self {
+        Content { durable: image.clone(), image, ..Content::default() }
     }
 
     pub fn read(&self, offset: usize, out: &mut [u8]) -> io::Result<()> {
-        let bytes = self.image.get(offset..).and_then(|rest| rest.get(..out.len()));
-        out.copy_from_slice(bytes.ok_or(io::ErrorKind::UnexpectedEof)?);
+        if offset + out.len() > self.image.len() {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        self.image.read(offset, out);
         Ok(())
+    }
+
+    pub fn is_durable(&self) -> bool {
+        self.unsynced.is_empty() && !self.has_lost_data
     }
 
     pub fn change(&mut self, change: Change) {
         change.apply(&mut self.image);
+        // Nothing is left of the lost data.
+        self.has_lost_data &= self.image.len() > 0;
         self.unsynced.push(change);
     }
 
@@ -62,14 +63,27 @@ impl Content {
     }
 
     /// Loses some unsynced data, which is still read as if it were there. No later sync repairs that.
-    #[cfg(test)]
     pub fn fail_sync(&mut self, random: &mut Random) {
+        self.has_lost_data |= !self.unsynced.is_empty();
         self.durable = self.reached(random);
         self.unsynced.clear();
     }
 
+    /// Flips a bit of the stored data. Returns its offset, unless the file has no data.
+    pub fn flip_bit(&mut self, random: &mut Random) -> Option<usize> {
+        let used = self.image.used();
+        let range = used.get(random.below(used.len().max(1)))?;
+        let offset = range.start + random.below(range.len());
+        let mut byte = [0];
+        self.image.read(offset, &mut byte);
+        byte[0] ^= 1 << random.below(8);
+        self.image.write(offset, &byte);
+        self.durable.write(offset, &byte);
+        Some(offset)
+    }
+
     /// Returns the bytes after a power loss, which `may_tear` whole sectors that were being written.
-    pub fn after_power_loss(&self, may_tear: bool, random: &mut Random) -> Vec<u8> {
+    pub fn after_power_loss(&self, may_tear: bool, random: &mut Random) -> Pages {
         let mut image = self.reached(random);
         if may_tear && random.below(2) == 0 {
             self.tear(&mut image, random);
@@ -78,7 +92,7 @@ impl Content {
     }
 
     /// Returns the content on the disk, in which each unsynced sector may be missing.
-    fn reached(&self, random: &mut Random) -> Vec<u8> {
+    fn reached(&self, random: &mut Random) -> Pages {
         let mut image = self.durable.clone();
         // Often none or nearly all of the sectors are lost, which is where errors are likely.
         let odds = random.below(5);
@@ -88,7 +102,7 @@ impl Content {
                 Change::Length(_) => {}
                 Change::Write(at, bytes) => {
                     for (number, sector) in bytes.chunks(512).enumerate().filter(|_| random.below(4) < odds) {
-                        write(&mut image, at + number * 512, sector);
+                        image.write(at + number * 512, sector);
                     }
                 }
             }
@@ -97,12 +111,12 @@ impl Content {
     }
 
     /// Destroys some of the sectors that an unsynced write touches, including their bytes outside the write.
-    fn tear(&self, image: &mut [u8], random: &mut Random) {
+    fn tear(&self, image: &mut Pages, random: &mut Random) {
         for change in &self.unsynced {
             let Change::Write(at, bytes) = change else { continue };
             for sector in at / SECTOR..(at + bytes.len()).div_ceil(SECTOR) {
                 if random.below(2) == 0 {
-                    write(image, sector * SECTOR, &[[0, 0xa5][random.below(2)]; SECTOR]);
+                    image.write(sector * SECTOR, &[[0, 0xa5][random.below(2)]; SECTOR]);
                 }
             }
         }

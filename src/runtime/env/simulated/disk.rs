@@ -1,6 +1,7 @@
 //! The directory trees of all simulated machines. An entry is durable only once its directory is synced.
 
 use super::content::Content;
+use super::pages::Pages;
 use crate::random::Random;
 use crate::runtime::env::lock;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,8 +37,8 @@ pub(super) struct Inode {
 /// An atomic change of entries in one directory.
 pub(super) type Update = Vec<(PathBuf, Option<Entry>)>;
 
-/// A copy of a volume: the bytes of each file, and `None` for each directory.
-pub type Image = Vec<(PathBuf, Option<Vec<u8>>)>;
+/// A copy of a volume, with relative paths: the bytes of each file, and `None` for each directory.
+pub type Image = Vec<(PathBuf, Option<Pages>)>;
 
 #[derive(Default)]
 pub struct Disk {
@@ -45,6 +46,8 @@ pub struct Disk {
     durable: BTreeMap<PathBuf, Entry>,
     unsynced: Vec<Update>,
     inodes: u64,
+    /// The number of power losses of each machine.
+    reboots: BTreeMap<usize, u64>,
 }
 
 fn apply(entries: &mut BTreeMap<PathBuf, Entry>, update: &Update) {
@@ -61,7 +64,7 @@ impl Disk {
         self.insert_durably(volume(machine), Entry::Directory);
     }
 
-    pub(super) fn new_file(&mut self, bytes: Vec<u8>) -> Arc<Mutex<Inode>> {
+    pub(super) fn new_file(&mut self, bytes: Pages) -> Arc<Mutex<Inode>> {
         self.inodes += 1;
         Arc::new(Mutex::new(Inode { number: self.inodes, content: Content::holding(bytes), lock: Weak::new() }))
     }
@@ -77,19 +80,52 @@ impl Disk {
         }
     }
 
-    /// Each directory keeps some of its earliest unsynced updates, and each file some of its unsynced sectors.
     pub(super) fn lose_power(&mut self, machine: usize, random: &mut Random) {
-        let (volume, mut stopped) = (volume(machine), BTreeSet::new());
-        for update in self.unsynced.extract_if(.., |update| update[0].0.starts_with(&volume)) {
-            let directory = update[0].0.parent().map(PathBuf::from);
+        *self.reboots.entry(machine).or_default() += 1;
+        self.replace(machine, self.after_power_loss(machine, random));
+    }
+
+    /// Each directory keeps some of its earliest unsynced updates, and each file some of its unsynced sectors.
+    pub(super) fn after_power_loss(&self, machine: usize, random: &mut Random) -> Image {
+        let volume = volume(machine);
+        let mut entries = self.durable.clone();
+        let mut stopped = BTreeSet::new();
+        for update in self.unsynced.iter().filter(|update| update[0].0.starts_with(&volume)) {
+            let directory = update[0].0.parent();
             if stopped.contains(&directory) || random.below(3) == 0 {
                 stopped.insert(directory);
             } else {
-                apply(&mut self.durable, &update);
+                apply(&mut entries, update);
             }
         }
-        let survivor = |path: &Path, content: &Content| content.after_power_loss(!path.ends_with(NEVER_TORN), random);
-        self.replace(machine, image(&self.durable, machine, survivor));
+        image(&entries, machine, |path, content| content.after_power_loss(!path.ends_with(NEVER_TORN), random))
+    }
+
+    pub fn reboots(&self, machine: usize) -> u64 {
+        self.reboots.get(&machine).copied().unwrap_or(0)
+    }
+
+    pub(super) fn is_durable(&self, path: &Path) -> bool {
+        let has_durable_name = self.unsynced.iter().flatten().all(|(changed, _)| !path.starts_with(changed));
+        match self.entries.get(path) {
+            Some(Entry::File(inode)) => has_durable_name && lock(inode).content.is_durable(),
+            _ => has_durable_name,
+        }
+    }
+
+    /// Lets everything on a volume reach the disk, and then flips a bit in one of its files. Returns where.
+    pub fn flip_bit(&mut self, machine: usize, random: &mut Random) -> Option<(PathBuf, usize)> {
+        let volume = volume(machine);
+        let mut files = Vec::new();
+        for (path, entry) in self.entries.iter().filter(|(path, _)| path.starts_with(&volume)) {
+            if let Entry::File(inode) = entry {
+                lock(inode).content.sync();
+                files.push((path.clone(), inode));
+            }
+        }
+        let (path, inode) = files.get(random.below(files.len().max(1)))?;
+        let offset = lock(inode).content.flip_bit(random)?;
+        Some((path.clone(), offset))
     }
 
     pub fn copy(&self, machine: usize) -> Image {
@@ -104,6 +140,7 @@ impl Disk {
         self.unsynced.retain(|update| !update[0].0.starts_with(&volume));
         self.mount(machine);
         for (path, bytes) in image {
+            let path = volume.join(path);
             if path.parent().is_some_and(|parent| self.entries.contains_key(parent)) {
                 let entry = bytes.map_or(Entry::Directory, |bytes| Entry::File(self.new_file(bytes)));
                 self.insert_durably(path, entry);
@@ -117,15 +154,15 @@ impl Disk {
     }
 }
 
-fn image(
-    entries: &BTreeMap<PathBuf, Entry>,
-    machine: usize,
-    mut read: impl FnMut(&Path, &Content) -> Vec<u8>,
-) -> Image {
+fn image(entries: &BTreeMap<PathBuf, Entry>, machine: usize, mut read: impl FnMut(&Path, &Content) -> Pages) -> Image {
     let volume = volume(machine);
-    let copy = |(path, entry): (&PathBuf, &Entry)| match entry {
-        Entry::Directory => (path.clone(), None),
-        Entry::File(inode) => (path.clone(), Some(read(path, &lock(inode).content))),
+    let copy = |(path, entry): (&PathBuf, &Entry)| {
+        let relative = path.strip_prefix(&volume).ok().filter(|_| *path != volume)?;
+        let bytes = match entry {
+            Entry::Directory => None,
+            Entry::File(inode) => Some(read(path, &lock(inode).content)),
+        };
+        Some((relative.into(), bytes))
     };
-    entries.iter().filter(|(path, _)| path.starts_with(&volume)).map(copy).collect()
+    entries.iter().filter_map(copy).collect()
 }

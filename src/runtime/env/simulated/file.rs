@@ -2,7 +2,10 @@
 
 use super::content::Change;
 use super::disk::{Disk, Entry, Inode, ROOT};
-use super::{Process, thread};
+use super::faults::is_due;
+use super::pages::{PAGE, Pages};
+use super::{Operation, Process, thread};
+use crate::random::Random;
 use crate::runtime::env::lock;
 use redb::StorageBackend;
 use std::ffi::OsString;
@@ -14,13 +17,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 impl Process {
     /// Must precede each change of the disk. Fails if the process crashes instead, or the bytes do not fit.
     fn begin_write(&self, bytes: usize) -> io::Result<()> {
-        let crashes = !self.is_killed()
-            && self.faults(|faults| {
-                let left = faults.crash_after;
-                faults.crash_after = left.and_then(|left| left.checked_sub(1));
-                left == Some(0)
-            });
-        if crashes || self.is_killed() {
+        if self.is_killed() || self.faults(|faults| is_due(&mut faults.crash_after_writes)) {
             self.kill();
             return Err(io::Error::other("the process was killed"));
         }
@@ -30,6 +27,16 @@ impl Process {
             }
             Ok(())
         })
+    }
+
+    /// Must precede each change other than a sync.
+    fn begin_change(&self, bytes: usize) -> io::Result<()> {
+        self.begin_write(bytes)?;
+        self.faults(|faults| faults.attempt(Operation::Write))
+    }
+
+    fn begin_read(&self) -> io::Result<()> {
+        self.faults(|faults| faults.attempt(Operation::Read))
     }
 
     fn begin_sync(&self) -> io::Result<()> {
@@ -55,7 +62,7 @@ impl<'p> Location<'p> {
             Ok(Entry::Directory) => return Err(ErrorKind::IsADirectory.into()),
             Err(error) if !creates => return Err(error),
             Err(_) => {
-                let inode = self.disk().new_file(Vec::new());
+                let inode = self.disk().new_file(Pages::default());
                 self.create(Entry::File(inode.clone())).map(|()| inode)?
             }
         };
@@ -83,24 +90,27 @@ impl<'p> Location<'p> {
         if self.list().is_ok_and(|names| !names.is_empty()) {
             return Err(ErrorKind::DirectoryNotEmpty.into());
         }
-        self.process.begin_write(0).map(|()| self.disk().update(vec![(self.path.into(), None)]))
+        self.process.begin_change(0).map(|()| self.disk().update(vec![(self.path.into(), None)]))
     }
 
     pub fn rename(&self, to: &Path) -> io::Result<()> {
         let update = vec![(self.path.into(), None), (to.into(), Some(self.entry()?))];
-        self.process.begin_write(0).map(|()| self.disk().update(update))
+        self.process.begin_change(0).map(|()| self.disk().update(update))
     }
 
     pub fn sync_dir(&self) -> io::Result<()> {
         self.entry()?;
-        self.process.begin_sync().map(|()| self.disk().sync(self.path))
+        self.process.begin_sync()?;
+        self.process.faults(|faults| faults.attempt(Operation::Sync))?;
+        self.disk().sync(self.path);
+        Ok(())
     }
 
     fn create(&self, entry: Entry) -> io::Result<()> {
         if !self.path.parent().is_some_and(|parent| self.disk().entries.contains_key(parent)) {
             return Err(ErrorKind::NotFound.into());
         }
-        self.process.begin_write(1).map(|()| self.disk().update(vec![(self.path.into(), Some(entry))]))
+        self.process.begin_change(1).map(|()| self.disk().update(vec![(self.path.into(), Some(entry))]))
     }
 
     fn entry(&self) -> io::Result<Entry> {
@@ -141,32 +151,55 @@ impl StorageBackend for OpenFile {
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        self.process.begin_read()?;
         lock(&self.inode).content.read(offset as usize, out)
     }
 
     fn set_len(&self, length: u64) -> io::Result<()> {
-        self.process.begin_write(0).map(|()| lock(&self.inode).content.change(Change::Length(length as usize)))
+        self.process.begin_change(0).map(|()| lock(&self.inode).content.change(Change::Length(length as usize)))
     }
 
     fn sync_data(&self) -> io::Result<()> {
-        self.process.begin_sync().map(|()| lock(&self.inode).content.sync())
+        self.process.begin_sync()?;
+        let synced = self.process.faults(|faults| faults.attempt(Operation::Sync));
+        let content = &mut lock(&self.inode).content;
+        match synced {
+            Ok(()) => content.sync(),
+            Err(_) => content.fail_sync(&mut Random::new(self.process.world().random())),
+        }
+        synced
     }
 
     fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        self.process.begin_write(bytes.len())?;
-        self.process.world().record(bytes);
-        let (content, end) = (&mut lock(&self.inode).content, offset as usize + bytes.len());
-        if end > content.image.len() {
-            content.change(Change::Length(end));
+        let was_killed = self.process.is_killed();
+        let begun = self.process.begin_change(bytes.len());
+        let world = self.process.world();
+        let bytes = match begun {
+            Ok(()) => bytes,
+            Err(_) if was_killed => return begun,
+            // A write that fails may have written some whole pages.
+            Err(_) => {
+                let end = offset as usize + world.below(bytes.len().max(1));
+                &bytes[..(end - end % PAGE).saturating_sub(offset as usize)]
+            }
+        };
+        if !bytes.is_empty() {
+            world.record(bytes);
+            let content = &mut lock(&self.inode).content;
+            let end = offset as usize + bytes.len();
+            if end > content.image.len() {
+                content.change(Change::Length(end));
+            }
+            content.change(Change::Write(offset as usize, bytes.to_vec()));
         }
-        content.change(Change::Write(offset as usize, bytes.to_vec()));
-        Ok(())
+        begun
     }
 }
 
 impl Read for OpenFile {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let count = lock(&self.inode).content.image.get(self.position as usize..).unwrap_or_default().read(buffer)?;
+        self.process.begin_read()?;
+        let count = lock(&self.inode).content.image.read(self.position as usize, buffer);
         self.position += count as u64;
         Ok(count)
     }

@@ -5,15 +5,20 @@
 // The feature `simulation` adds the scenarios, which inject most of the faults.
 #![cfg_attr(not(feature = "simulation"), allow(dead_code))]
 
+pub mod audit;
 pub mod content;
 pub mod disk;
+mod faults;
 pub mod file;
 pub mod network;
+mod pages;
 pub mod pipe;
 mod process;
 mod scheduler;
 pub mod thread;
+pub mod tuning;
 
+pub use faults::{Faults, Operation};
 pub use process::Process;
 
 use super::lock;
@@ -22,6 +27,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::time::Instant;
+use tuning::Tuning;
 
 /// The date at which every simulation begins.
 const START: Duration = Duration::from_secs(1_800_000_000);
@@ -29,6 +35,7 @@ const START: Duration = Duration::from_secs(1_800_000_000);
 pub struct World {
     /// Whether the scheduler waits for a thread however long it takes. Otherwise a thread may wait for the test.
     is_strict: bool,
+    pub tuning: Tuning,
     random: Mutex<Random>,
     started: OnceLock<Instant>,
     scheduler: scheduler::Scheduler,
@@ -36,32 +43,25 @@ pub struct World {
     pub disk: Mutex<disk::Disk>,
     pub network: Mutex<network::Network>,
     trace: Mutex<crc32fast::Hasher>,
-    /// The first panic of a task, or the evidence that tasks spin.
+    /// The first violated invariant or oracle, panic of a task, or evidence that tasks spin.
     pub failure: OnceLock<String>,
 }
 
-/// The current faults of a machine.
-#[derive(Clone, Copy, Default)]
-pub struct Faults {
-    /// The longest time that a sync takes.
-    pub disk_delay: Duration,
-    /// The longest time that its packets take.
-    pub network_delay: Duration,
-    /// The bytes that can be written before the disk is full.
-    pub free_bytes: Option<usize>,
-    /// The number of writes and syncs after which the process that makes the next one is killed.
-    pub crash_after: Option<usize>,
-    /// Whether a killed process leaves its connections open, as after a power loss.
-    pub loses_power: bool,
-    /// The time until which no task or thread runs.
-    pub paused_until: Option<Instant>,
-}
-
 impl World {
-    pub fn new(seed: u64, is_strict: bool) -> Arc<Self> {
+    /// Creates a world with the constants of production, in which a thread may wait for the test.
+    pub fn scripted() -> Arc<Self> {
+        Self::new(0, false, Tuning::default())
+    }
+
+    /// Creates a world that makes all choices from a seed.
+    pub fn seeded(seed: u64) -> Arc<Self> {
+        Self::new(seed, true, Tuning::new(seed))
+    }
+
+    fn new(seed: u64, is_strict: bool, tuning: Tuning) -> Arc<Self> {
         let (started, scheduler, faults, disk, network, trace, failure) = Default::default();
         let random = Mutex::new(Random::new(seed));
-        Arc::new(World { is_strict, random, started, scheduler, faults, disk, network, trace, failure })
+        Arc::new(World { is_strict, tuning, random, started, scheduler, faults, disk, network, trace, failure })
     }
 
     pub fn random(&self) -> u64 {
@@ -77,12 +77,17 @@ impl World {
         Duration::from_millis(self.random() % (limit.as_millis() as u64 + 1))
     }
 
-    pub fn elapsed(&self) -> Duration {
-        self.started.get_or_init(Instant::now).elapsed()
+    pub fn started(&self) -> Instant {
+        *self.started.get_or_init(Instant::now)
     }
 
-    pub fn unix_time(&self) -> Duration {
-        START + self.elapsed()
+    pub fn elapsed(&self) -> Duration {
+        self.started().elapsed()
+    }
+
+    /// Returns the date that a machine shows.
+    pub fn unix_time(&self, machine: usize) -> Duration {
+        START + self.elapsed() - self.faults(machine, |faults| faults.date_lag)
     }
 
     /// Reads or changes the faults of a machine.

@@ -9,14 +9,25 @@ use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::{Arc, Mutex, Weak};
 use std::task::{Poll, Waker};
+use std::time::Duration;
 use tokio::io::{Join, join};
 use tokio::sync::mpsc;
+use tokio::time::sleep;
+
+/// The time after which Linux gives up on a connection that gets no answer.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(127);
 
 type Stream = Join<Reader, Writer>;
 
 #[derive(Default)]
 pub struct Network {
     addresses: BTreeMap<String, SocketAddr>,
+    /// The number of addresses that were assigned.
+    assigned: u32,
+    /// The names that still resolve to an earlier address.
+    stale: BTreeMap<String, SocketAddr>,
+    /// The addresses that no machine has any more. Nothing answers there.
+    abandoned: BTreeSet<SocketAddr>,
     /// The names that do not resolve at the moment.
     pub unresolved: BTreeSet<String>,
     listeners: BTreeMap<SocketAddr, (Process, mpsc::UnboundedSender<Stream>)>,
@@ -40,6 +51,29 @@ impl Network {
         chosen.filter_map(|(_, pipe)| pipe.upgrade()).for_each(|pipe| lock(&pipe).reset());
     }
 
+    /// Makes the connections on the chosen routes deliver nothing from now on, without an error at either end. That is
+    /// what a firewall does when it forgets them.
+    pub fn silence(&mut self, is_chosen: impl Fn(usize, usize) -> bool) {
+        let chosen = self.pipes.iter().filter(|((from, to), _)| is_chosen(*from, *to));
+        chosen.filter_map(|(_, pipe)| pipe.upgrade()).for_each(|pipe| lock(&pipe).silence());
+    }
+
+    /// Gives an unbound name another address, which may be one that another name has abandoned. The name resolves to
+    /// its old address until it is [published](Self::publish).
+    pub fn readdress(&mut self, name: &str, reuses: bool) {
+        let Some(old) = self.addresses.remove(name) else { return };
+        if let Some(reused) = self.abandoned.first().copied().filter(|_| reuses) {
+            self.abandoned.remove(&reused);
+            self.addresses.insert(name.into(), reused);
+        }
+        self.abandoned.insert(old);
+        self.stale.entry(name.into()).or_insert(old);
+    }
+
+    pub fn publish(&mut self, name: &str) {
+        self.stale.remove(name);
+    }
+
     pub fn is_bound(&self, name: &str) -> bool {
         self.addresses.get(name).is_some_and(|address| self.listeners.contains_key(address))
     }
@@ -55,8 +89,10 @@ impl Network {
     }
 
     fn address(&mut self, name: &str) -> SocketAddr {
-        let next = SocketAddr::from((Ipv4Addr::from(self.addresses.len() as u32), 1));
-        *self.addresses.entry(name.into()).or_insert(next)
+        *self.addresses.entry(name.into()).or_insert_with(|| {
+            self.assigned += 1;
+            SocketAddr::from((Ipv4Addr::from(self.assigned - 1), 1))
+        })
     }
 
     fn pipe(&mut self, from: &Process, to: &Process) -> (Writer, Reader) {
@@ -71,12 +107,16 @@ pub fn resolve(process: &Process, name: &str) -> io::Result<SocketAddr> {
     let mut network = lock(&process.world().network);
     match network.unresolved.contains(name) {
         true => Err(io::Error::new(ErrorKind::NotFound, "the name does not resolve")),
-        false => Ok(network.address(name)),
+        false => Ok(network.stale.get(name).copied().unwrap_or_else(|| network.address(name))),
     }
 }
 
 pub async fn connect(client: Process, address: SocketAddr) -> io::Result<Stream> {
     let network = &client.world().network;
+    if lock(network).abandoned.contains(&address) {
+        sleep(CONNECT_TIMEOUT).await;
+        return Err(ErrorKind::TimedOut.into());
+    }
     let (server, backlog) = lock(network).listeners.get(&address).cloned().ok_or(ErrorKind::ConnectionRefused)?;
     for route in [(client.machine(), server.machine()), (server.machine(), client.machine())] {
         poll_fn(|context| lock(network).poll_route(route, context.waker())).await;

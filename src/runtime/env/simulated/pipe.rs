@@ -1,7 +1,8 @@
 //! One direction of a simulated TCP connection.
 
 use super::Process;
-use crate::runtime::env::lock;
+use super::faults::is_due;
+use crate::runtime::env::{Tunable, lock};
 use std::collections::VecDeque;
 use std::io::{self, ErrorKind};
 use std::pin::Pin;
@@ -11,7 +12,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep, sleep_until};
 
 /// The bytes that may be written and not yet read.
-const WINDOW: usize = 256 << 10;
+const WINDOW: Tunable<usize> = Tunable::new("tcp window", 256 << 10, 16 << 10..=4 << 20);
 
 #[derive(Debug, Default)]
 pub(super) struct Pipe {
@@ -19,11 +20,16 @@ pub(super) struct Pipe {
     packets: VecDeque<(Instant, Vec<u8>)>,
     bytes: usize,
     is_reset: bool,
+    is_silent: bool,
     reader: Option<Waker>,
     writer: Option<Waker>,
 }
 
 impl Pipe {
+    pub fn silence(&mut self) {
+        self.is_silent = true;
+    }
+
     pub fn reset(&mut self) {
         self.is_reset = true;
         self.reader.take().into_iter().chain(self.writer.take()).for_each(Waker::wake);
@@ -56,7 +62,7 @@ impl Writer {
         if pipe.is_reset || self.process.is_killed() {
             return Err(ErrorKind::ConnectionReset.into());
         }
-        let count = match bytes.len().min(WINDOW - pipe.bytes) {
+        let count = match bytes.len().min(WINDOW.get().saturating_sub(pipe.bytes)) {
             0 if bytes.is_empty() => return Ok(0),
             0 => return Err(ErrorKind::WouldBlock.into()),
             // A short write splits a frame at any byte.
@@ -64,6 +70,9 @@ impl Writer {
             count => count,
         };
         self.send(&mut pipe, &bytes[..count]);
+        if self.process.faults(|faults| is_due(&mut faults.crash_after_packets)) {
+            self.process.kill();
+        }
         Ok(count)
     }
 
@@ -116,6 +125,9 @@ impl AsyncRead for Reader {
         }
         pipe.reader = Some(context.waker().clone());
         ready!(route);
+        if pipe.is_silent {
+            return Poll::Pending;
+        }
         let Some((time, packet)) = pipe.packets.front_mut() else { return Poll::Pending };
         if *time > Instant::now() {
             ready!(arrival.insert(Box::pin(sleep_until(*time))).as_mut().poll(context));

@@ -37,6 +37,11 @@ impl Process {
         CURRENT.try_with(|current| current.borrow().clone()).ok()?
     }
 
+    #[inline]
+    pub fn is_entered() -> bool {
+        CURRENT.try_with(|current| current.borrow().is_some()).unwrap_or(false)
+    }
+
     pub fn world(&self) -> &Arc<World> {
         &self.0.world
     }

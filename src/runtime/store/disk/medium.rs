@@ -3,10 +3,10 @@
 
 use super::directory::sync_directory;
 use super::head::{self, Boot};
+use crate::runtime::env;
 use crate::runtime::env::fs::{File, Lock, Mode};
 use redb::StorageBackend;
 use std::collections::BTreeMap;
-use std::fs;
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -69,8 +69,7 @@ impl StorageBackend for InDirectory {
 
 impl Ground for InDirectory {
     fn boot(&self) -> Boot {
-        let name = fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default();
-        u128::from_str_radix(&name.trim().replace('-', ""), 16).map_or(Boot::UNNAMED, Boot)
+        env::boot_id().map_or(Boot::UNNAMED, Boot)
     }
 
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium> {

@@ -71,7 +71,7 @@ impl Simulated {
     }
 
     pub fn content(&self) -> Vec<u8> {
-        self.state().files[self.1].content.image.clone()
+        self.state().files[self.1].content.image.to_vec()
     }
 
     /// Returns the file with this name.
@@ -89,7 +89,7 @@ impl Simulated {
     /// Returns a disk of its own with the same content, all of it durable.
     pub fn at_rest(&self) -> Self {
         let state = self.state();
-        Self::of_files(state.boot, state.files.each_ref().map(|file| file.with(file.content.image.clone())))
+        Self::of_files(state.boot, state.files.each_ref().map(|file| file.with(file.content.image.to_vec())))
     }
 
     /// Returns the number of changes and syncs.
@@ -126,7 +126,7 @@ impl Simulated {
         let boot = if state.boot == Boot::UNNAMED { Boot::UNNAMED } else { Boot(state.boot.0 + 1) };
         let files = NAMES.map(|name| {
             let file = &state.files[place(name)];
-            file.with(file.content.after_power_loss(names.contains(&name), random))
+            file.with(file.content.after_power_loss(names.contains(&name), random).to_vec())
         });
         Self::of_files(boot, files)
     }
@@ -138,7 +138,7 @@ fn place(name: &str) -> usize {
 
 impl File {
     fn holding(image: Vec<u8>) -> Self {
-        File { content: Content::holding(image), exists: true }
+        File { content: Content::holding(image.into()), exists: true }
     }
 
     /// Returns the same file with this durable content.

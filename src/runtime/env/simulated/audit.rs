@@ -1,0 +1,32 @@
+//! Shows what a power loss would leave of a directory, without disturbing its machine.
+
+use super::Process;
+use super::disk::{ROOT, volume};
+use crate::random::Random;
+use crate::runtime::env::lock;
+use std::path::Path;
+
+/// The machine that holds the copies.
+const AUDITOR: usize = usize::MAX;
+
+pub fn is_durable(process: &Process, path: &Path) -> bool {
+    !path.starts_with(&*ROOT) || lock(&process.world().disk).is_durable(path)
+}
+
+/// Returns `None` if this call is not sampled, or the directory is real.
+pub fn after_power_loss(
+    process: &Process,
+    directory: &Path,
+    odds: usize,
+    check: Box<dyn FnOnce(&Path) -> Result<(), String> + '_>,
+) -> Option<Result<(), String>> {
+    let world = process.world();
+    let relative = directory.strip_prefix(volume(process.machine())).ok()?;
+    if !world.is_strict || process.machine() == AUDITOR || world.below(odds) != 0 {
+        return None;
+    }
+    let mut random = Random::new(world.random());
+    let image = lock(&world.disk).after_power_loss(process.machine(), &mut random);
+    lock(&world.disk).replace(AUDITOR, image);
+    Some(Process::start(world, AUDITOR).enter(|| check(&volume(AUDITOR).join(relative))))
+}

@@ -1,0 +1,61 @@
+//! The values that a run chooses for the [tunable constants](crate::runtime::env::Tunable).
+
+use crate::random::Random;
+use crate::runtime::env::lock;
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::sync::Mutex;
+
+#[derive(Default)]
+pub struct Tuning {
+    seed: u64,
+    /// The percentage of the constants that differ from production.
+    percent: usize,
+    /// The value of each constant that was read, with its description, unless it has its default.
+    chosen: Mutex<BTreeMap<&'static str, Option<(u64, String)>>>,
+}
+
+impl Tuning {
+    /// Some runs keep all production values, and some change nearly all.
+    pub fn new(seed: u64) -> Self {
+        let mut random = Random::new(seed.rotate_left(32));
+        let percent = [0, 25, 50, 50, 75, 75, 95, 95][random.below(8)];
+        Tuning { seed: random.next_number(), percent, chosen: Mutex::default() }
+    }
+
+    /// Returns `None` for the default. A value depends only on the seed and the name, so that it stays the same while a
+    /// failure is shrunk.
+    pub fn choose(
+        &self,
+        name: &'static str,
+        range: RangeInclusive<u64>,
+        describe: impl FnOnce(u64) -> String,
+    ) -> Option<u64> {
+        if self.percent == 0 {
+            return None;
+        }
+        let choose = || {
+            let mut random = Random::new(self.seed ^ u64::from(crc32fast::hash(name.as_bytes())));
+            let value = (random.below(100) < self.percent).then(|| any_magnitude(range, &mut random))?;
+            Some((value, describe(value)))
+        };
+        lock(&self.chosen).entry(name).or_insert_with(choose).as_ref().map(|(value, _)| *value)
+    }
+
+    /// Returns `name = value` for each constant that was read and differs from production.
+    pub fn describe(&self) -> Vec<String> {
+        let chosen = lock(&self.chosen);
+        chosen.iter().filter_map(|(name, value)| Some(format!("{name} = {}", value.as_ref()?.1))).collect()
+    }
+}
+
+/// Returns a number from the range, with each power of two equally likely. The lower bound is more likely still.
+pub fn any_magnitude(range: RangeInclusive<u64>, random: &mut Random) -> u64 {
+    let (low, high) = range.into_inner();
+    if random.below(8) == 0 {
+        return low;
+    }
+    let lowest_bit = low.max(1).ilog2();
+    let bit = lowest_bit + random.below((high.max(1).ilog2() - lowest_bit + 1) as usize) as u32;
+    ((1 << bit) + random.next_number() % (1 << bit)).clamp(low, high)
+}
