@@ -1,6 +1,6 @@
 //! Replicas of a machine on disk, and of a checkable one, whose states differ.
 
-use crate::machines::{Chain, FAULTY};
+use crate::chain::{Chain, FAULTY};
 use std::time::Duration;
 use synod::runtime::replica::{Error, Replica, Sandbox};
 use tokio::time::timeout;

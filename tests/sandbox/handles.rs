@@ -2,7 +2,7 @@
 //!
 //! The clients of Spanner and GFS need the real clock, so their servers run here without writes.
 
-use crate::machines::Chain;
+use crate::chain::Chain;
 use std::time::Duration;
 use synod::crdt::or_set::{Edit, OrSet};
 use synod::replication::dynamo::{Context, Dynamo};

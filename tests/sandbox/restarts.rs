@@ -1,6 +1,6 @@
 //! Restarts of PBFT, Viewstamped Replication, Zab and a CRDT on the host.
 
-use crate::machines::Chain;
+use crate::chain::Chain;
 use std::time::Duration;
 use synod::broadcast::durable_causal::DurableCausal;
 use synod::broadcast::{Broadcast, Deliver, viewstamped::Viewstamped, zab::Zab};

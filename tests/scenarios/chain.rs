@@ -1,48 +1,63 @@
 //! A state machine of all three kinds, whose state depends on the order of its commands.
 
 use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use synod::consensus::raft::StateMachine;
-use synod::runtime::replica::{DiskStateMachine, MachineError, MemoryStateMachine, Upgrade};
-use synod::runtime::scenario::Scenario;
-
-pub const SCENARIOS: [(&str, fn() -> Scenario); 8] = [
-    ("in_memory", || Scenario::in_memory(Chain::default, command)),
-    ("checkable", || Scenario::checkable(Chain::default, command)),
-    ("on_disk", || Scenario::on_disk(Chain::default, command)),
-    ("or_set", || Scenario::or_set(|number| number)),
-    ("dynamo", || Scenario::dynamo(|number| (number, "x".repeat(if number % 4 == 0 { 4096 } else { 0 })))),
-    ("upgrade", || {
-        Scenario::in_memory(Chain::default, command).upgrade(Scenario::in_memory(Next::default, edit), upgrade())
-    }),
-    ("upgrade_on_disk", || {
-        Scenario::on_disk(Chain::default, command).upgrade(Scenario::on_disk(Chain::default, command), Upgrade::to(1))
-    }),
-    ("locks", Scenario::locks),
-];
+use synod::runtime::replica::{DiskStateMachine, MachineError, MemoryStateMachine};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Chain {
-    index: u64,
+    pub index: u64,
     hash: u64,
-    /// With the smallest log, a snapshot then has several chunks.
-    last: String,
+    /// The bytes of earlier texts that are kept beside the last one.
+    pub capacity: usize,
+    texts: VecDeque<String>,
 }
 
-fn command(number: u64) -> (u64, String) {
-    (number, "x".repeat([0, 10, 100, 600][number as usize % 4]))
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Part {
+    /// A chain without its texts.
+    Head(Chain),
+    Text(String),
 }
 
 /// Every third application of a command with this text has another effect.
 pub const FAULTY: &str = "faulty";
 
 impl Chain {
-    fn push(&mut self, (number, last): (u64, String)) -> u64 {
+    fn push(&mut self, (number, text): (u64, String)) -> u64 {
         static APPLIED: AtomicU64 = AtomicU64::new(0);
-        let number = number + u64::from(last == FAULTY && APPLIED.fetch_add(1, Relaxed) % 3 == 2);
-        *self = Chain { index: self.index + 1, hash: (self.hash ^ number).wrapping_mul(0x100_0000_01b3), last };
+        let is_faulty = text == FAULTY && APPLIED.fetch_add(1, Relaxed) % 3 == 2;
+        let mut hasher = DefaultHasher::new();
+        (self.hash, number, &text, is_faulty).hash(&mut hasher);
+        self.hash = hasher.finish();
+        self.index += 1;
+        // The state grows, and then shrinks at once.
+        if self.texts.iter().map(|text| text.len() + 8).sum::<usize>() > self.capacity {
+            self.texts.clear();
+        }
+        self.texts.push_back(text);
         self.hash
     }
+
+    fn parts(&self) -> Vec<Part> {
+        let head = Part::Head(Chain { texts: VecDeque::new(), ..*self });
+        std::iter::once(head).chain(self.texts.iter().cloned().map(Part::Text)).collect()
+    }
+
+    fn add(&mut self, part: Part) {
+        match part {
+            Part::Head(head) => *self = head,
+            Part::Text(text) => self.texts.push_back(text),
+        }
+    }
+}
+
+/// Retries then meet both outputs that can be cloned and outputs that cannot.
+fn clone_most(output: &u64) -> Option<u64> {
+    (!output.is_multiple_of(4)).then_some(*output)
 }
 
 impl MemoryStateMachine for Chain {
@@ -56,31 +71,35 @@ impl MemoryStateMachine for Chain {
         self.push(command)
     }
 
+    fn clone_output(output: &u64) -> Option<u64> {
+        clone_most(output)
+    }
+
     fn query(&self, (): ()) {}
 }
 
 impl StateMachine for Chain {
     type Command = (u64, String);
     type Output = u64;
-    type Part = Chain;
+    type Part = Part;
 
     fn apply(&mut self, command: &Self::Command) -> u64 {
         self.push(command.clone())
     }
 
-    fn snapshot(&self) -> Vec<Chain> {
-        vec![self.clone()]
+    fn snapshot(&self) -> Vec<Part> {
+        self.parts()
     }
 
-    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Chain>) {
-        parts.for_each(|part| self.clone_from(part));
+    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Part>) {
+        parts.for_each(|part| self.add(part.clone()));
     }
 }
 
 impl DiskStateMachine for Chain {
     type Command = (u64, String);
     type Output = u64;
-    type Part = Chain;
+    type Part = Part;
 
     fn applied(&self) -> Result<u64, MachineError> {
         Ok(self.index)
@@ -91,7 +110,7 @@ impl DiskStateMachine for Chain {
     }
 
     fn clone_output(output: &u64) -> Option<u64> {
-        Some(*output)
+        clone_most(output)
     }
 
     fn state_digest(&self) -> Result<Option<u64>, MachineError> {
@@ -106,52 +125,15 @@ impl DiskStateMachine for Chain {
         Ok(self.hash)
     }
 
-    fn snapshot(&self) -> Result<Box<dyn Iterator<Item = Result<Chain, MachineError>>>, MachineError> {
-        Ok(Box::new(std::iter::once(Ok(self.clone()))))
+    fn snapshot(&self) -> Result<Box<dyn Iterator<Item = Result<Part, MachineError>>>, MachineError> {
+        Ok(Box::new(self.parts().into_iter().map(Ok)))
     }
 
-    fn restore(
-        &mut self,
-        _: u64,
-        parts: impl Iterator<Item = Result<Chain, MachineError>>,
-    ) -> Result<(), MachineError> {
-        *self = parts.collect::<Result<Vec<_>, _>>()?.remove(0);
+    fn restore(&mut self, _: u64, parts: impl Iterator<Item = Result<Part, MachineError>>) -> Result<(), MachineError> {
+        // A transfer that fails must leave the machine unchanged.
+        for part in parts.collect::<Result<Vec<_>, _>>()? {
+            self.add(part);
+        }
         Ok(())
     }
-}
-
-/// The second release of `Chain`. Its state shows the index at which it was converted.
-#[derive(Default, Serialize, Deserialize)]
-struct Next {
-    converted_at: u64,
-    chain: Chain,
-}
-
-#[derive(Serialize, Deserialize)]
-struct Edit {
-    is_new: bool,
-    command: (u64, String),
-}
-
-fn edit(number: u64) -> Edit {
-    Edit { is_new: number.is_multiple_of(50), command: command(number) }
-}
-
-fn upgrade() -> Upgrade {
-    Upgrade::to(1)
-        .commands(|command| Edit { is_new: false, command }, |edit| (!edit.is_new).then_some(edit.command))
-        .snapshots(|chain: Chain| Next { converted_at: chain.index, chain })
-}
-
-impl MemoryStateMachine for Next {
-    type Command = Edit;
-    type Output = u64;
-    type Query = ();
-    type Answer = ();
-
-    fn apply(&mut self, index: u64, edit: Edit) -> u64 {
-        MemoryStateMachine::apply(&mut self.chain, index, edit.command)
-    }
-
-    fn query(&self, (): ()) {}
 }

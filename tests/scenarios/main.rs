@@ -1,65 +1,75 @@
-//! The runtime in the deterministic simulation.
+//! The runtime in the deterministic simulation. `SYNOD_SEED` is the first seed, and `SYNOD_RUNS` their number.
 
-mod divergence;
-mod encodings;
-mod handles;
-mod locks;
-mod machines;
-mod pbft_types;
-mod restarts;
+mod chain;
+mod services;
 
-use machines::SCENARIOS;
 use serde::{Deserialize, Serialize};
-use std::ops::Range;
+use services::scenario;
+use std::num::NonZeroUsize;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, UNIX_EPOCH};
-use synod::runtime::Encoding;
 use synod::runtime::replica::MemoryStateMachine;
 use synod::runtime::scenario::{Report, Scenario};
 
-/// The seed also selects the service and the encoding.
-fn scenario(seed: u64) -> Scenario {
-    let encoding = if seed % 3 == 2 { Encoding::Postcard } else { Encoding::Cbor };
-    SCENARIOS[seed as usize % SCENARIOS.len()].1().encoding(encoding)
+fn variable(name: &str) -> Option<u64> {
+    std::env::var(name).ok().map(|text| text.parse().expect(name))
 }
 
-async fn check(seeds: Range<u64>) -> Vec<Report> {
-    let mut reports = Vec::new();
-    for seed in seeds {
-        reports.extend(scenario(seed).check([seed]).await);
-    }
+/// Simulates the seeds on all cores. The first failure is shrunk, unless `SYNOD_KEEP_GOING=1` asks for all of them.
+fn check(first: u64, runs: u64) -> Vec<Report> {
+    let first = variable("SYNOD_SEED").unwrap_or(first);
+    let seeds = first..first + variable("SYNOD_RUNS").unwrap_or(runs);
+    let keeps_going = variable("SYNOD_KEEP_GOING") == Some(1);
+    let next = AtomicU64::new(first);
+    let work = async || {
+        let mut reports = Vec::new();
+        while let Some(seed) = Some(next.fetch_add(1, Relaxed)).filter(|seed| seeds.contains(seed)) {
+            let report = scenario(seed).run(seed).await;
+            if report.failure().is_some() {
+                println!("{report}\n");
+                if !keeps_going && next.swap(seeds.end, Relaxed) <= seeds.end {
+                    scenario(seed).check([seed]).await;
+                }
+            }
+            reports.push(report);
+        }
+        reports
+    };
+    let simulate = || {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
+        runtime.unwrap().block_on(work())
+    };
+    let reports: Vec<Report> = std::thread::scope(|scope| {
+        let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
+        let threads = Vec::from_iter((0..cores).map(|_| scope.spawn(simulate)));
+        threads.into_iter().flat_map(|thread| thread.join().unwrap()).collect()
+    });
+    let failed = reports.iter().filter(|report| report.failure().is_some()).count();
+    assert_eq!(failed, 0, "{failed} of the seeds {seeds:?} have failed");
+    let simulated: Duration = reports.iter().map(Report::elapsed).sum();
+    let writes: u64 = reports.iter().map(Report::acknowledged).sum();
+    println!("the seeds {seeds:?} passed, with {writes} writes in {simulated:.0?} of simulated time");
     reports
 }
 
-#[tokio::test(start_paused = true)]
-async fn fixed_seeds_pass() {
-    for report in check(7..15).await {
-        assert!(report.acknowledged() > 10, "{report}");
-    }
+#[test]
+fn fixed_seeds_pass() {
+    let reports = check(0, 200);
+    let idle = reports.iter().filter(|report| report.acknowledged() < 10).count();
+    assert!(idle <= reports.len() / 10, "{idle} runs have hardly any writes");
 }
 
-/// The plan of this seed gives all three founders the wrong engine before any of them is admitted.
-#[tokio::test(start_paused = true)]
-async fn the_operator_does_not_found_a_cluster_with_the_wrong_engine() {
-    let seed = 1_799_061_930_957;
-    let report = scenario(seed).run(seed).await;
-    assert_eq!(report.failure(), None, "{report}");
-    assert!(report.to_string().contains("mistake Engine"), "{report}");
+#[test]
+#[ignore = "takes minutes; .ci/long runs it"]
+fn new_seeds_pass() {
+    check(UNIX_EPOCH.elapsed().unwrap().as_millis() as u64, 1000);
 }
 
 #[tokio::test(start_paused = true)]
 async fn one_seed_gives_one_run() {
-    assert_eq!(check(0..6).await, check(0..6).await);
-}
-
-/// `SYNOD_SEED` is the first seed, and `SYNOD_RUNS` their number.
-#[tokio::test(start_paused = true)]
-#[ignore = "takes minutes; .ci/long runs it"]
-async fn new_seeds_pass() {
-    let number = |name, default| std::env::var(name).map_or(default, |text| text.parse().expect(name));
-    let first = number("SYNOD_SEED", UNIX_EPOCH.elapsed().unwrap().as_millis() as u64);
-    let seeds = first..first + number("SYNOD_RUNS", 1000);
-    let simulated: Duration = check(seeds.clone()).await.iter().map(Report::elapsed).sum();
-    println!("the seeds {seeds:?} passed in {simulated:.0?} of simulated time");
+    for seed in 0..11 {
+        assert_eq!(scenario(seed).run(seed).await, scenario(seed).run(seed).await);
+    }
 }
 
 #[derive(Default, Serialize, Deserialize)]

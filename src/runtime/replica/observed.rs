@@ -15,13 +15,26 @@ use crate::runtime::codec::Digest;
 use crate::runtime::env::{BoxFuture, fs};
 use serde::{Serialize, de::DeserializeOwned};
 use std::any::Any;
+use std::cell::Cell;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 const CHUNK: usize = 1 << 16;
 
+/// The bytes of state that are digested for each command, on average.
+const DIGESTED_BYTES: u64 = 2 << 10;
+
+/// The largest number of commands between two digests.
+const MAX_PERIOD: u64 = 256;
+
 /// A unique number, and the encoding of the application's command.
 pub type Command = (u64, Vec<u8>);
+
+/// The number of a query whose output must have a digest of the state.
+pub const READ_STATE: u64 = 1;
+
+/// The number of a query that panics.
+pub const PANIC: u64 = 2;
 
 /// Opens a replica of a new machine.
 pub type Opener = Arc<dyn Fn(Options, Observer) -> BoxFuture<Result<Replica<Command, Output>, Error>> + Send + Sync>;
@@ -30,8 +43,8 @@ pub type Opener = Arc<dyn Fn(Options, Observer) -> BoxFuture<Result<Replica<Comm
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Output {
     pub index: u64,
-    /// A digest of the state at that index.
-    pub state: u64,
+    /// A digest of the state at that index. A large state has one only at some indices.
+    pub state: Option<u64>,
     /// The version of the program, and its base while it is on trial. States must be equal if this is.
     pub lineage: (u32, Option<u64>),
     /// The version that governed the command.
@@ -83,6 +96,8 @@ struct Observed<A> {
     machine: A,
     observer: Observer,
     upgrades: Upgrades,
+    /// The bytes of the snapshot from which the last digest was computed.
+    state_bytes: Cell<u64>,
 }
 
 impl<A: Application> Observed<A> {
@@ -91,15 +106,29 @@ impl<A: Application> Observed<A> {
         if let Some((header, mut reader)) = Medium(survivor.unwrap_or(&observer.file).clone()).open()? {
             restore(&mut machine, (header.index, header.version), upgrades, &mut reader.chunks())?;
         }
-        Ok(Observed { machine, observer, upgrades: upgrades.clone() })
+        Ok(Observed { machine, observer, upgrades: upgrades.clone(), state_bytes: Cell::new(0) })
     }
 
-    fn output(&self) -> Result<Output, MachineError> {
-        let add = |sum: u64, part: Result<Vec<u8>, _>| part.map(|it| sum.wrapping_add(encoding::unordered_digest(&it)));
-        let state = encoding::parts(self.machine.snapshot(CHUNK, Encoding::Cbor)?).try_fold(0, add)?;
+    fn output(&self, needs_state: bool) -> Result<Output, MachineError> {
+        let index = self.machine.applied()?;
+        // A power of two, so that replicas choose common indices even if their last sizes differ.
+        let period = (self.state_bytes.get() / DIGESTED_BYTES).next_power_of_two().min(MAX_PERIOD);
+        let state = (needs_state || index.is_multiple_of(period)).then(|| self.state_digest()).transpose()?;
         let version = self.upgrades.version();
         let lineage = (version, self.machine.journal().filter(|it| it.version < version).map(|it| it.base));
-        Ok(Output { index: self.machine.applied()?, state, lineage, ..Output::default() })
+        Ok(Output { index, state, lineage, ..Output::default() })
+    }
+
+    fn state_digest(&self) -> Result<u64, MachineError> {
+        let mut digest = 0_u64;
+        let mut bytes = 0;
+        for part in encoding::parts(self.machine.snapshot(CHUNK, Encoding::Cbor)?) {
+            let part = part?;
+            digest = digest.wrapping_add(encoding::unordered_digest(&part));
+            bytes += part.len() as u64;
+        }
+        self.state_bytes.set(bytes);
+        Ok(digest)
     }
 }
 
@@ -148,7 +177,7 @@ impl<A: Application> Application for Observed<A> {
         let (number, inner): Command = encoding::decode(invocation.command)?;
         let command = if A::IS_ON_DISK { &inner } else { invocation.command };
         let has_copy = A::clone_output(&self.machine.apply(Invocation { command, ..invocation })?).is_some();
-        let output = Output { has_copy, version: invocation.version, ..self.output()? };
+        let output = Output { has_copy, version: invocation.version, ..self.output(false)? };
         (self.observer.on_apply)(number, output);
         Ok(output)
     }
@@ -175,8 +204,13 @@ impl<A: Application> Application for Observed<A> {
         self.machine.checkpoint()
     }
 
-    fn read(&self, _: &[u8]) -> Result<Option<Output>, MachineError> {
-        self.output().map(Some)
+    fn read(&self, query: &[u8]) -> Result<Option<Output>, MachineError> {
+        let (number, _): Command = encoding::decode(query)?;
+        if number == PANIC {
+            // Unlike `panic!`, this prints nothing.
+            std::panic::resume_unwind(Box::new("the query is faulty"));
+        }
+        self.output(number == READ_STATE).map(Some)
     }
 
     fn state(&self) -> &dyn Any {

@@ -94,6 +94,7 @@ impl Ledger {
     }
 
     fn compare_states(&mut self, Output { index, lineage, state, .. }: Output) -> Result<(), String> {
+        let Some(state) = state else { return Ok(()) };
         let other = *self.states.entry((index, lineage)).or_insert(state);
         let hint = "check that `apply` is deterministic, and that a snapshot has the whole state";
         if state == other { Ok(()) } else { Err(format!("the states differ: at index {index}; {hint}")) }
@@ -105,7 +106,7 @@ mod tests {
     use super::*;
 
     fn at(index: u64, state: u64) -> Output {
-        Output { index, state, ..Output::default() }
+        Output { index, state: Some(state), ..Output::default() }
     }
 
     #[test]

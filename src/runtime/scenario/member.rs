@@ -2,6 +2,7 @@
 
 use super::cluster::{Cluster, MACHINES};
 use super::service::{Exit, Service};
+use super::settings;
 use crate::runtime::env::lock;
 use crate::runtime::env::simulated::{Process, disk::Image};
 use crate::runtime::{Config, Encoding};
@@ -80,7 +81,7 @@ pub(super) async fn supervise<S: Service>(cluster: Arc<Cluster<S>>, id: usize) {
     let (run, machine) = (&cluster.run, cluster.machine(id));
     loop {
         sleep(run.world.up_to(Duration::from_secs([1, 1, 2, 8][run.world.below(4)]))).await;
-        if run.world.faults(machine, |it| it.crash_after.is_none() && std::mem::take(&mut it.loses_power)) {
+        if run.world.faults(machine, |it| it.crash_after_writes.is_none() && std::mem::take(&mut it.loses_power)) {
             run.world.lose_power(machine);
         }
         if let Some(image) = cluster.member(id, |member| member.next_volume.take()) {
@@ -118,6 +119,7 @@ fn config<S: Service>(cluster: &Cluster<S>, id: usize, mistake: Option<&Mistake>
         let removed = cluster.those(|member| member.is_removed).into_iter().filter(|other| *other != id);
         removed.for_each(|other| config.addresses[other].clear());
     }
+    settings::tune(&mut config);
     config.found = cluster.service.declares_first_start().then(|| !cluster.member(id, |member| member.has_opened));
     // Later members are left to find out that the cluster uses postcard.
     config.encoding = cluster.run.encoding().filter(|encoding| id < founders || *encoding == Encoding::Cbor);

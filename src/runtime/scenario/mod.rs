@@ -39,6 +39,7 @@ mod replica;
 mod run;
 mod service;
 mod set;
+mod settings;
 
 pub use run::Report;
 

@@ -189,14 +189,17 @@ impl<S: Service> Target<S> {
     fn cut_power(&self, id: usize) {
         let cluster = &self.cluster;
         cluster.run.note(format!("cut the power of {}", cluster.name(id)));
-        cluster.run.world.faults(cluster.machine(id), |faults| (faults.loses_power, faults.crash_after) = (true, None));
+        cluster
+            .run
+            .world
+            .faults(cluster.machine(id), |faults| (faults.loses_power, faults.crash_after_writes) = (true, None));
         cluster.member(id, Member::kill);
     }
 
     fn crash_at_write(&mut self) {
         let (writes, loses_power) = (self.scaled(8), self.random.below(3) > 0);
         self.note(&format!("after {writes} writes, {}", if loses_power { "cut the power of" } else { "kill" }));
-        let arm = |faults: &mut Faults| (faults.crash_after, faults.loses_power) = (Some(writes), loses_power);
+        let arm = |faults: &mut Faults| (faults.crash_after_writes, faults.loses_power) = (Some(writes), loses_power);
         self.cluster.run.world.faults(self.cluster.machine(self.id), arm);
     }
 

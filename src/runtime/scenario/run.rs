@@ -22,6 +22,8 @@ pub struct Report {
     seed: u64,
     failure: Option<String>,
     events: Vec<String>,
+    /// The constants and settings that differ from their defaults.
+    tuning: Vec<String>,
     elapsed: Duration,
     acknowledged: u64,
     trace: u32,
@@ -52,7 +54,11 @@ impl Report {
 impl Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "seed {}, after {:.1?}: {}", self.seed, self.elapsed, self.failure().unwrap_or("passed"))?;
-        self.events.iter().try_for_each(|event| write!(f, "\n{event}"))
+        self.events.iter().try_for_each(|event| write!(f, "\n{event}"))?;
+        if !self.tuning.is_empty() {
+            write!(f, "\nsettings of this seed: {}", self.tuning.join(", "))?;
+        }
+        Ok(())
     }
 }
 
@@ -74,7 +80,7 @@ impl Run {
         std::thread::sleep(Duration::from_micros(50));
         assert!(before.elapsed().is_zero(), "a scenario needs a paused clock; use #[tokio::test(start_paused = true)]");
         let (clusters, numbers, acknowledged, events, processes) = Default::default();
-        let world = World::new(seed, true);
+        let world = World::seeded(seed);
         let conversion =
             (encoding == Encoding::Postcard).then(|| Instant::now() + world.up_to(Duration::from_secs(120)));
         let run = Arc::new(Run { conversion, world, clusters, numbers, acknowledged, events, processes });
@@ -150,6 +156,7 @@ impl Run {
             seed,
             failure: self.world.failure.get().cloned(),
             events: lock(&self.events).clone(),
+            tuning: self.world.tuning.describe(),
             elapsed: self.world.elapsed(),
             acknowledged: self.acknowledged.load(Relaxed),
             trace: self.world.trace(),

@@ -1,0 +1,10 @@
+//! The runtime on simulated machines, under faults that each test chooses.
+
+#[path = "../scenarios/chain.rs"]
+mod chain;
+mod divergence;
+mod encodings;
+mod handles;
+mod locks;
+mod pbft_types;
+mod restarts;

@@ -1,0 +1,98 @@
+//! The service that a seed simulates, and the sizes of its commands and its state.
+
+use crate::chain::Chain;
+use serde::{Deserialize, Serialize};
+use std::sync::LazyLock;
+use synod::random::Random;
+use synod::runtime::Encoding;
+use synod::runtime::replica::{COMMAND_LIMIT, MemoryStateMachine, Upgrade};
+use synod::runtime::scenario::Scenario;
+
+pub fn scenario(seed: u64) -> Scenario {
+    let mut random = Random::new(seed ^ 0x5eed);
+    let command = [tiny, tiny, medium, sometimes_large, rarely_at_the_limit][random.below(5)];
+    let value = [tiny, tiny, medium, sometimes_large][random.below(4)];
+    let capacity = [0, 0, 8 << 10, 200 << 10, 3 << 20][random.below(5)];
+    let initial = move || {
+        let mut chain = Chain::default();
+        chain.capacity = capacity;
+        chain
+    };
+    let scenario = match seed % 11 {
+        0 | 1 => Scenario::in_memory(initial, command),
+        2 => Scenario::checkable(initial, command),
+        3 | 4 => Scenario::on_disk(initial, command),
+        5 => Scenario::or_set(value),
+        6 => Scenario::dynamo(value),
+        7 => {
+            let next = move || Next { converted_at: 0, chain: initial() };
+            let edit = move |number: u64| Edit { is_new: number.is_multiple_of(50), command: command(number) };
+            Scenario::in_memory(initial, command).upgrade(Scenario::in_memory(next, edit), upgrade())
+        }
+        8 => Scenario::on_disk(initial, command).upgrade(Scenario::on_disk(initial, command), Upgrade::to(1)),
+        _ => Scenario::locks(),
+    };
+    scenario.encoding(if random.below(4) == 0 { Encoding::Postcard } else { Encoding::Cbor })
+}
+
+fn tiny(number: u64) -> (u64, String) {
+    command(number, [0, 10, 100, 600][number as usize % 4])
+}
+
+fn medium(number: u64) -> (u64, String) {
+    let mut random = Random::new(number);
+    let bound = 2 << random.below(14);
+    command(number, random.below(bound))
+}
+
+fn sometimes_large(number: u64) -> (u64, String) {
+    let mut random = Random::new(number);
+    if random.below(24) == 0 { command(number, random.below(300_000)) } else { tiny(number) }
+}
+
+/// Some of these commands are too large.
+fn rarely_at_the_limit(number: u64) -> (u64, String) {
+    let mut random = Random::new(number);
+    if random.below(100) == 0 { command(number, COMMAND_LIMIT - random.below(100)) } else { tiny(number) }
+}
+
+/// The letters are random, so that a misplaced chunk changes the text.
+fn command(number: u64, length: usize) -> (u64, String) {
+    static LETTERS: LazyLock<String> = LazyLock::new(|| {
+        let mut random = Random::new(0);
+        (0..2 * COMMAND_LIMIT).map(|_| char::from(b'a' + random.below(26) as u8)).collect()
+    });
+    (number, LETTERS[Random::new(!number).below(COMMAND_LIMIT)..][..length].to_string())
+}
+
+/// The second release of `Chain`. Its state shows the index at which it was converted.
+#[derive(Serialize, Deserialize)]
+struct Next {
+    converted_at: u64,
+    chain: Chain,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Edit {
+    is_new: bool,
+    command: (u64, String),
+}
+
+fn upgrade() -> Upgrade {
+    Upgrade::to(1)
+        .commands(|command| Edit { is_new: false, command }, |edit| (!edit.is_new).then_some(edit.command))
+        .snapshots(|chain: Chain| Next { converted_at: chain.index, chain })
+}
+
+impl MemoryStateMachine for Next {
+    type Command = Edit;
+    type Output = u64;
+    type Query = ();
+    type Answer = ();
+
+    fn apply(&mut self, index: u64, edit: Edit) -> u64 {
+        MemoryStateMachine::apply(&mut self.chain, index, edit.command)
+    }
+
+    fn query(&self, (): ()) {}
+}
