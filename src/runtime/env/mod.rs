@@ -93,7 +93,8 @@ pub(super) fn unix_time() -> Duration {
 /// Returns a number that changes when the machine restarts. Only Linux has one.
 pub(super) fn boot_id() -> Option<u128> {
     if let Some(process) = Process::current() {
-        return Some(1000 + u128::from(lock(&process.world().disk).reboots(process.machine())));
+        let reboots = lock(&process.world().disk).reboots(process.machine());
+        return Some((process.machine() as u128) << 64 | u128::from(reboots + 1));
     }
     let name = std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
     u128::from_str_radix(&name.trim().replace('-', ""), 16).ok()

@@ -15,6 +15,7 @@ use crate::runtime::codec::Digest;
 use crate::runtime::env::{BoxFuture, fs};
 use serde::{Serialize, de::DeserializeOwned};
 use std::any::Any;
+use std::borrow::Cow;
 use std::cell::Cell;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -51,11 +52,15 @@ pub struct Output {
     pub version: u32,
     /// Whether the application's output can be cloned.
     pub has_copy: bool,
+    /// In the output of [`READ_STATE`], whether the runtime compares the states of this machine.
+    pub is_compared: bool,
 }
 
 pub struct Observer {
     /// Called with the number and the output of each command that is applied.
     pub on_apply: Box<dyn Fn(u64, Output) + Send>,
+    /// Returns the bytes of a command that is applied instead of the one with this number, to make the state differ.
+    pub substitute: Box<dyn Fn(u64) -> Option<Vec<u8>> + Send>,
     /// The simulated file that stands for the files of a machine on disk.
     pub file: PathBuf,
     /// The file that is read if that one does not exist.
@@ -174,9 +179,16 @@ impl<A: Application> Application for Observed<A> {
     }
 
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Output, MachineError> {
-        let (number, inner): Command = encoding::decode(invocation.command)?;
-        let command = if A::IS_ON_DISK { &inner } else { invocation.command };
-        let has_copy = A::clone_output(&self.machine.apply(Invocation { command, ..invocation })?).is_some();
+        let (number, mut inner): Command = encoding::decode(invocation.command)?;
+        let mut whole = Cow::Borrowed(invocation.command);
+        if let Some(substitute) = (self.observer.substitute)(number) {
+            whole = encoding::encode(&(number, substitute.clone()), Encoding::Cbor)?.into();
+            inner = substitute;
+        }
+        let command: &[u8] = if A::IS_ON_DISK { &inner } else { &whole };
+        // The journal then keeps the difference, as a snapshot would.
+        let stored: &[u8] = if let Cow::Owned(whole) = &whole { whole } else { invocation.stored };
+        let has_copy = A::clone_output(&self.machine.apply(Invocation { command, stored, ..invocation })?).is_some();
         let output = Output { has_copy, version: invocation.version, ..self.output(false)? };
         (self.observer.on_apply)(number, output);
         Ok(output)
@@ -210,7 +222,8 @@ impl<A: Application> Application for Observed<A> {
             // Unlike `panic!`, this prints nothing.
             std::panic::resume_unwind(Box::new("the query is faulty"));
         }
-        self.output(number == READ_STATE).map(Some)
+        let is_compared = number == READ_STATE && self.machine.digest()?.is_some();
+        Ok(Some(Output { is_compared, ..self.output(number == READ_STATE)? }))
     }
 
     fn state(&self) -> &dyn Any {

@@ -1,15 +1,17 @@
 //! The operator's inventory of a cluster.
 
+use super::defect::Defect;
 use super::member::{self, Member};
 use super::run::{OPERATOR, Run};
 use super::service::Service;
 use crate::runtime::env::simulated::{Faults, Process, disk};
-use crate::runtime::env::{fs, lock};
+use crate::runtime::env::{Tunable, fs, lock};
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::time::sleep;
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep};
 
 /// The largest number of machines in a cluster's lifetime.
 pub(super) const MACHINES: usize = 64;
@@ -19,30 +21,58 @@ pub(super) const DELAY: Duration = Duration::from_millis(4);
 
 const RETRY: Duration = Duration::from_millis(500);
 
+/// The time after the last fault within which a cluster must serve.
+const RECOVERY: Duration = Duration::from_secs(90);
+
+/// The longest time between the calls of a client.
+const THINK_TIME: Tunable<Duration> =
+    Tunable::new("clients' pause", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(4));
+
 pub(super) struct Cluster<S: Service> {
     pub run: Arc<Run>,
     pub service: S,
-    number: usize,
+    pub number: usize,
     members: Mutex<Vec<Member<S::Handle>>>,
     /// Runs the clients, and the operator's work on this cluster.
     pub control: Process,
-    /// Whether the faults and the workload have ended.
-    pub is_quiet: AtomicBool,
-    /// The number of clients that are still running.
-    clients: AtomicUsize,
+    /// Whether the workload has ended.
+    is_quiet: AtomicBool,
+    /// Each running client has a receiver.
+    clients: watch::Sender<()>,
+    /// Each running step has a receiver.
+    steps: watch::Sender<()>,
+}
+
+/// Repeats an attempt until it succeeds, or the time is over.
+pub(super) async fn within<F: Future<Output = Result<(), String>>>(
+    limit: Duration,
+    mut attempt: impl FnMut() -> F,
+) -> Result<(), String> {
+    let deadline = Instant::now() + limit;
+    loop {
+        match attempt().await {
+            Err(_) if Instant::now() < deadline => sleep(RETRY).await,
+            verdict => return verdict,
+        }
+    }
 }
 
 impl<S: Service> Cluster<S> {
     pub fn found(run: &Arc<Run>, service: S, clients: usize) -> Arc<Self> {
-        let (number, control) = (run.clusters.fetch_add(1, Relaxed) as usize, run.start(OPERATOR));
-        let (members, is_quiet) = Default::default();
-        let cluster =
-            Cluster { run: run.clone(), service, number, members, control, is_quiet, clients: clients.into() };
-        let cluster = Arc::new(cluster);
+        let cluster = Arc::new(Cluster {
+            run: run.clone(),
+            service,
+            number: run.count_cluster(),
+            members: Mutex::default(),
+            control: run.start(OPERATOR),
+            is_quiet: false.into(),
+            clients: watch::Sender::new(()),
+            steps: watch::Sender::new(()),
+        });
         let founders = Vec::from_iter((0..cluster.service.founders()).map(|_| cluster.name(cluster.provision())));
         run.note(format!("found {} on {}", cluster.service, founders.join(", ")));
         for _ in 0..clients {
-            cluster.control.spawn(Box::pin(cluster.clone().run_client()));
+            cluster.start_client(cluster.clone().run_client());
         }
         cluster
     }
@@ -51,8 +81,17 @@ impl<S: Service> Cluster<S> {
         format!("{}{id}", char::from(b'a' + self.number as u8))
     }
 
-    pub fn address(&self, id: usize) -> String {
+    pub fn first_address(&self, id: usize) -> String {
         format!("{}:7400", self.name(id))
+    }
+
+    pub fn address(&self, id: usize) -> String {
+        let moves = lock(&self.members).get(id).map_or(0, |member| member.moves);
+        self.address_after(id, moves)
+    }
+
+    pub fn address_after(&self, id: usize, moves: usize) -> String {
+        if moves == 0 { self.first_address(id) } else { format!("{}-{moves}:7400", self.name(id)) }
     }
 
     pub fn machine(&self, id: usize) -> usize {
@@ -81,29 +120,58 @@ impl<S: Service> Cluster<S> {
         lock(&self.members).iter().enumerate().filter(|(_, member)| fits(member)).map(|(id, _)| id).collect()
     }
 
-    /// Returns the members that clients may call.
+    /// Returns whether this founder has served, so that all founders know its storage.
+    pub fn has_founded(&self, id: usize) -> bool {
+        id < self.service.founders() && self.member(id, |member| member.has_served)
+    }
+
+    /// Returns the members that clients may call. An old copy accepts calls until a peer reaches it.
     pub fn serving(&self) -> Vec<(usize, S::Handle)> {
-        let ids = self.those(|member| member.is_wanted && member.mistake.is_none() && !member.is_old_copy);
-        ids.into_iter().filter_map(|id| Some((id, self.member(id, |member| member.handle.clone())?))).collect()
+        let members = lock(&self.members);
+        let wanted = members.iter().enumerate().filter(|(_, member)| member.is_wanted && !member.is_old_copy);
+        wanted.filter_map(|(id, member)| Some((id, member.handle.clone()?))).collect()
     }
 
     pub fn pick(&self) -> Option<(usize, S::Handle)> {
         self.run.pick(&self.serving())
     }
 
+    pub fn leader(&self) -> Option<(usize, S::Handle)> {
+        self.serving().into_iter().find(|(_, handle)| S::is_leader(handle))
+    }
+
+    pub fn start_client(&self, client: impl Future<Output = ()> + Send + 'static) {
+        self.start(&self.clients, client);
+    }
+
+    pub fn start_step(&self, step: impl Future<Output = ()> + Send + 'static) {
+        self.start(&self.steps, step);
+    }
+
+    fn start(&self, group: &watch::Sender<()>, task: impl Future<Output = ()> + Send + 'static) {
+        let membership = group.subscribe();
+        self.control.spawn(Box::pin(async move {
+            task.await;
+            drop(membership);
+        }));
+    }
+
+    /// Waits for the end of all steps, and disarms the faults that have not struck yet.
+    pub async fn finish_steps(&self) {
+        self.steps.closed().await;
+        for id in 0..self.size() {
+            self.run.world.faults(self.machine(id), Faults::disarm);
+        }
+    }
+
     /// Starts a new member, and adds it to the cluster in the background.
     pub fn provision(self: &Arc<Self>) -> usize {
         let id = self.size();
         lock(&self.members).push(Member::new(id < self.service.founders()));
-        self.repair_machine(id);
+        self.run.world.faults(self.machine(id), |faults| *faults = self.run.new_machine());
         self.control.spawn(Box::pin(member::supervise(self.clone(), id)));
         self.control.spawn(Box::pin(self.clone().reconcile(id)));
         id
-    }
-
-    pub fn repair_machine(&self, id: usize) {
-        let healthy = Faults { disk_delay: DELAY, network_delay: DELAY, ..Faults::default() };
-        self.run.world.faults(self.machine(id), |faults| *faults = healthy);
     }
 
     /// Stops everything permanently.
@@ -113,23 +181,64 @@ impl<S: Service> Cluster<S> {
             if let Some(process) = self.member(id, |member| member.process.take()) {
                 process.terminate().await;
             }
+            if self.run.world.faults(self.machine(id), |faults| faults.take_power_loss() || faults.has_failed) {
+                self.run.world.lose_power(self.machine(id));
+            }
         }
     }
 
-    /// Fails unless all changes are complete, and all members serve all data.
-    pub async fn verify(&self) -> Result<(), String> {
-        let serving = self.serving();
-        S::verify(self, &serving).await?;
+    /// Fails unless each of these members takes a write.
+    pub async fn probe(&self, ids: &[usize]) -> Result<(), String> {
+        let mut members = self.serving();
+        members.retain(|(id, _)| ids.contains(id));
+        // A member that is missing may need the others to make progress.
+        S::probe(self, &members).await?;
+        match ids.iter().find(|id| members.iter().all(|(serving, _)| serving != *id)) {
+            Some(&id) => {
+                Err(format!("{} does not run: {}", self.name(id), self.member(id, |it| it.last_error.clone())))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// Waits until all changes are complete, and all members serve.
+    pub async fn recover(&self) -> Result<(), String> {
+        // A start verifies the whole directory.
+        for id in self.those(|member| member.corrupted_in_start == Some(member.starts)) {
+            self.member(id, Member::kill);
+        }
+        within(RECOVERY, || self.check_recovery()).await?;
+        for id in self.those(|member| member.is_wanted) {
+            self.member(id, |member| {
+                member.is_damaged = false;
+                member.is_unconfirmed = false;
+            });
+        }
+        Ok(())
+    }
+
+    async fn check_recovery(&self) -> Result<(), String> {
+        let wanted = self.those(|member| member.is_wanted);
+        let served = self.probe(&wanted).await;
+        S::is_settled(self, &self.serving()).await.and(served)?;
         for id in 0..self.size() {
-            let is_serving = serving.iter().any(|(other, _)| *other == id);
+            let name = self.name(id);
             self.member(id, |member| match member.is_wanted {
-                true if !is_serving => Err(format!("{} does not serve", self.name(id))),
-                true if !member.is_added => Err(format!("cannot add {}: {}", self.name(id), member.obstacle)),
-                false if !member.is_removed => Err(format!("cannot remove {}: {}", self.name(id), member.obstacle)),
+                true if !wanted.contains(&id) || member.handle.is_none() => Err(format!("{name} does not run")),
+                true if !member.is_added => Err(format!("cannot add {name}: {}", member.obstacle)),
+                false if !member.is_removed => Err(format!("cannot remove {name}: {}", member.obstacle)),
                 _ => Ok(()),
             })?;
         }
-        if self.clients.load(Relaxed) == 0 { Ok(()) } else { Err("a client still waits".into()) }
+        Ok(())
+    }
+
+    /// Ends the workload, and waits until all members have all data.
+    pub async fn finish(&self) -> Result<(), String> {
+        self.is_quiet.store(true, Relaxed);
+        self.recover().await?;
+        tokio::time::timeout(RECOVERY, self.clients.closed()).await.map_err(|_| "a client still waits")?;
+        within(RECOVERY, || async { S::verify(self, &self.serving()).await }).await
     }
 
     /// Returns whether so much is lost that the documented remedy is a new cluster.
@@ -138,6 +247,9 @@ impl<S: Service> Cluster<S> {
         let has_founder = |fits| self.those(fits).first().is_some_and(|id| *id < self.service.founders());
         let is_founding_broken = has_founder(|member| member.is_wanted && !member.is_damaged && !member.has_served)
             && has_founder(|member| member.is_damaged || !member.is_wanted);
+        if is_founding_broken && self.service.is_orchestrated() && self.run.exposes(Defect::FoundingHangs) {
+            return false;
+        }
         let has_majority = self.those(Member::is_healthy).len() > lost;
         is_founding_broken || lost > 0 && !(has_majority && self.service.can_change_members())
     }
@@ -145,9 +257,8 @@ impl<S: Service> Cluster<S> {
     async fn run_client(self: Arc<Self>) {
         while !self.is_quiet.load(Relaxed) {
             S::call(&self).await;
-            sleep(self.run.world.up_to(Duration::from_secs(1))).await;
+            sleep(self.run.world.up_to(THINK_TIME.get())).await;
         }
-        self.clients.fetch_sub(1, Relaxed);
     }
 
     /// Repeats the calls that add or remove a member until they succeed.
@@ -155,7 +266,7 @@ impl<S: Service> Cluster<S> {
         while !self.member(id, |member| member.is_removed) {
             sleep(RETRY).await;
             // IDs are assigned in order, so even a member that is no longer wanted must be added first.
-            if !self.member(id, |member| member.is_added) && self.change(id, true).await {
+            if !self.member(id, |member| member.is_added || member.is_change_postponed) && self.change(id, true).await {
                 self.member(id, |member| member.is_added = true);
             }
             if !self.member(id, |member| member.is_wanted) && self.change(id, false).await {

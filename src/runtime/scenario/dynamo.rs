@@ -1,11 +1,12 @@
 //! The workload and the oracle of Dynamo: nodes converge, and keep a value until a client that has read it writes.
 
 use super::cluster::Cluster;
-use super::member::Mistake;
+use super::defect::Defect;
+use super::mistakes::Mistake;
 use super::service::{Exit, Service};
 use crate::event::Data;
 use crate::replication::dynamo::{Context, Dynamo};
-use crate::runtime::dynamo::Client;
+use crate::runtime::dynamo::{Client, Error};
 use crate::runtime::env::lock;
 use crate::runtime::{Config, host};
 use serde::{Serialize, de::DeserializeOwned};
@@ -51,6 +52,24 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Store<V>> {
         }
         Ok((values.into_iter().collect(), context))
     }
+
+    /// Returns the context for a write that replaces the values of a read.
+    fn supersede(&self, key: usize, (values, context): (BTreeSet<V>, Context)) -> Context {
+        for old in values {
+            lock(&self.service.writes).entry((key, old)).or_default().may_be_replaced = true;
+        }
+        context
+    }
+
+    async fn put(&self, id: usize, node: &Client<usize, V>, key: usize, context: Context) -> Result<(), Error> {
+        let value = (self.service.value)(self.run.next_number());
+        lock(&self.service.writes).insert((key, value.clone()), Write::default());
+        node.put(key, value.clone(), context).await?;
+        self.run.count_acknowledgment();
+        self.member(id, |member| member.has_served = true);
+        lock(&self.service.writes).entry((key, value)).or_default().is_acknowledged = true;
+        Ok(())
+    }
 }
 
 impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
@@ -59,6 +78,8 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
     const RECORD: &str = host::FILE;
     const ADDRESSES: Option<usize> = Some(NODES);
     const MIN_MEMBERS: usize = 3;
+    const BURST_CALLS: u64 = 128;
+    const DEFECTS: &[Defect] = &[];
 
     fn founders(&self) -> usize {
         FOUNDERS
@@ -67,19 +88,24 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
     /// A write is on two nodes.
     fn tolerates_loss(cluster: &Cluster<Self>, _: usize) -> bool {
         let is_founded = (0..FOUNDERS).all(|id| cluster.member(id, |member| member.has_served));
-        is_founded && cluster.those(|member| member.is_damaged).is_empty()
+        is_founded && cluster.those(|member| member.losses > 0 || !member.is_intact()).is_empty()
     }
 
     fn unrelated(&self) -> Self {
         Store::new(self.value)
     }
 
-    async fn open(cluster: &Cluster<Self>, config: Config, _: Option<Mistake>) -> Result<Self::Handle, Exit> {
-        let (dynamo, directory) = (Dynamo::new(NODES, 0..FOUNDERS, (3, 2, 2)), cluster.directory(config.id));
+    async fn open(
+        cluster: &Cluster<Self>,
+        id: usize,
+        config: Config,
+        _: Option<Mistake>,
+    ) -> Result<Self::Handle, Exit> {
+        let (dynamo, directory) = (Dynamo::new(NODES, 0..FOUNDERS, (3, 2, 2)), cluster.directory(id));
         Ok(Client::open(dynamo.expect("the settings are valid"), config, directory).await?)
     }
 
-    async fn stopped(node: &Self::Handle) -> Exit {
+    async fn watch(_: &Cluster<Self>, _: usize, node: &Self::Handle) -> Exit {
         node.stopped().await.into()
     }
 
@@ -104,22 +130,27 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
     }
 
     async fn call(cluster: &Cluster<Self>) {
-        let (Some((id, node)), Cluster { run, service, .. }) = (cluster.pick(), cluster) else { return };
-        let (key, value) = (run.world.below(KEYS), (service.value)(run.next_number()));
+        let Some((id, node)) = cluster.pick() else { return };
+        let run = &cluster.run;
+        let key = run.world.below(KEYS);
         let Ok(read) = cluster.get(&node, key).await else { return };
-        let (values, context) = if run.one_in(3) { Default::default() } else { read };
-        for old in values {
-            lock(&service.writes).entry((key, old)).or_default().may_be_replaced = true;
-        }
+        let context = if run.one_in(3) { Context::default() } else { cluster.supersede(key, read) };
         if run.one_in(8) {
-            return drop(timeout(run.deadline(), node.delete(key, context)).await);
+            let _ = timeout(run.deadline(), node.delete(key, context)).await;
+        } else {
+            let _ = timeout(run.deadline(), cluster.put(id, &node, key, context)).await;
         }
-        lock(&service.writes).insert((key, value.clone()), Write::default());
-        if let Ok(Ok(())) = timeout(run.deadline(), node.put(key, value.clone(), context)).await {
-            run.count_acknowledgment();
-            cluster.member(id, |member| member.has_served = true);
-            lock(&service.writes).entry((key, value)).or_default().is_acknowledged = true;
+    }
+
+    async fn probe(cluster: &Cluster<Self>, members: &[(usize, Self::Handle)]) -> Result<(), String> {
+        for (id, node) in members {
+            let named = |error| format!("{}: {error}", cluster.name(*id));
+            let key = cluster.run.world.below(KEYS);
+            let read = cluster.get(node, key).await.map_err(named)?;
+            let context = cluster.supersede(key, read);
+            bounded(cluster.put(*id, node, key, context)).await.map_err(named)?;
         }
+        Ok(())
     }
 
     async fn verify(cluster: &Cluster<Self>, members: &[(usize, Self::Handle)]) -> Result<(), String> {

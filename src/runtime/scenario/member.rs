@@ -1,10 +1,11 @@
 //! A member's machine: it restarts the process, and follows the remedy that an error names.
 
 use super::cluster::{Cluster, MACHINES};
+use super::mistakes::Mistake;
 use super::service::{Exit, Service};
 use super::settings;
 use crate::runtime::env::lock;
-use crate::runtime::env::simulated::{Process, disk::Image};
+use crate::runtime::env::simulated::{Faults, Process, disk::Image};
 use crate::runtime::{Config, Encoding};
 use std::io::ErrorKind;
 use std::sync::Arc;
@@ -17,33 +18,40 @@ pub(super) struct Member<H> {
     pub is_wanted: bool,
     pub is_added: bool,
     pub is_removed: bool,
+    /// Whether the operator has made it a learner or mistyped its address, and does not correct that yet.
+    pub is_change_postponed: bool,
+    /// Whether such a change may still be in effect, or take effect later.
+    pub is_unconfirmed: bool,
     /// Whether it is no longer restarted.
     pub is_retired: bool,
+    /// Whether its restart is postponed.
+    pub stays_down: bool,
     has_opened: bool,
     pub has_served: bool,
-    /// Whether its volume was wiped or replaced. Only then may it report lost state.
+    /// Whether it has lost its volume, and not served since. Only then may it report lost state.
     pub is_damaged: bool,
+    /// The number of volumes that it has lost.
+    pub losses: usize,
     pub is_old_copy: bool,
+    /// The start during which a file was damaged, until a later start has accepted the directory.
+    pub corrupted_in_start: Option<u64>,
+    /// Whether its state was made to differ, and it has not noticed yet.
+    pub is_diverged: bool,
     /// Whether it is started with the next release.
     pub is_upgraded: bool,
     pub was_upgraded: bool,
     pub starts: u64,
+    /// The number of times that it has moved to another host name.
+    pub moves: usize,
     /// The last error of its addition or removal.
     pub obstacle: String,
+    /// The last error with which it has stopped.
+    pub last_error: String,
     /// What replaces its volume before the next start.
-    pub next_volume: Option<Image>,
+    next_volume: Option<Image>,
+    /// What is mounted instead of its volume, during [`Mistake::Volume`].
+    pub wrong_volume: Option<Image>,
     pub mistake: Option<Mistake>,
-}
-
-/// A mistake in the options, until the operator corrects it.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) enum Mistake {
-    ClusterName,
-    Engine,
-    /// A later member is started like a founder.
-    NoJoin,
-    /// The peer with this ID has the address of another cluster's node.
-    Address(usize, String),
 }
 
 impl<H> Member<H> {
@@ -54,34 +62,65 @@ impl<H> Member<H> {
             is_wanted: true,
             is_added: is_founder,
             is_removed: false,
+            is_change_postponed: false,
+            is_unconfirmed: false,
             is_retired: false,
+            stays_down: false,
             has_opened: false,
             has_served: false,
             is_damaged: false,
+            losses: 0,
             is_old_copy: false,
+            corrupted_in_start: None,
+            is_diverged: false,
             is_upgraded: false,
             was_upgraded: false,
             starts: 0,
+            moves: 0,
             obstacle: String::new(),
+            last_error: String::new(),
             next_volume: None,
+            wrong_volume: None,
             mistake: None,
         }
     }
 
     pub fn is_healthy(&self) -> bool {
-        self.is_wanted && self.is_added && !self.is_damaged
+        self.is_wanted && self.is_added && !self.is_unconfirmed && self.is_intact()
+    }
+
+    /// Returns whether its volume has everything that it has stored.
+    pub fn is_intact(&self) -> bool {
+        !self.is_damaged && self.corrupted_in_start.is_none()
     }
 
     pub fn kill(&mut self) {
-        self.process.iter().for_each(Process::kill);
+        self.handle = None;
+        if let Some(process) = &self.process {
+            process.kill();
+        }
+    }
+
+    pub fn replace_volume(&mut self, image: Image) {
+        self.lose_volume();
+        self.next_volume = Some(image);
+        self.is_old_copy = false;
+        self.kill();
+    }
+
+    fn lose_volume(&mut self) {
+        self.is_damaged = true;
+        self.losses += 1;
+        self.corrupted_in_start = None;
     }
 }
 
 pub(super) async fn supervise<S: Service>(cluster: Arc<Cluster<S>>, id: usize) {
-    let (run, machine) = (&cluster.run, cluster.machine(id));
+    let run = &cluster.run;
+    let machine = cluster.machine(id);
     loop {
         sleep(run.world.up_to(Duration::from_secs([1, 1, 2, 8][run.world.below(4)]))).await;
-        if run.world.faults(machine, |it| it.crash_after_writes.is_none() && std::mem::take(&mut it.loses_power)) {
+        if run.world.faults(machine, Faults::take_power_loss) {
             run.world.lose_power(machine);
         }
         if let Some(image) = cluster.member(id, |member| member.next_volume.take()) {
@@ -90,66 +129,135 @@ pub(super) async fn supervise<S: Service>(cluster: Arc<Cluster<S>>, id: usize) {
         if cluster.member(id, |member| member.is_retired) {
             return;
         }
-        let (process, mistake) = (run.start(machine), cluster.member(id, |member| member.mistake.clone()));
-        cluster.member(id, |member| (member.process, member.starts) = (Some(process.clone()), member.starts + 1));
-        let exit = process.run(Box::pin(serve(cluster.clone(), id, mistake.clone()))).await;
-        let exit = exit.filter(|_| !process.is_killed()).unwrap_or(Exit::Stopped);
-        process.terminate().await;
-        cluster.member(id, |member| member.handle = None);
-        on_exit(&cluster, id, exit, mistake);
+        if !cluster.member(id, |member| member.stays_down) {
+            run_process(&cluster, id).await;
+        }
     }
 }
 
+async fn run_process<S: Service>(cluster: &Arc<Cluster<S>>, id: usize) {
+    let disk = &cluster.run.world.disk;
+    let machine = cluster.machine(id);
+    let process = cluster.run.start(machine);
+    let (mistake, wrong_volume) = cluster.member(id, |member| {
+        member.process = Some(process.clone());
+        member.starts += 1;
+        member.wrong_volume.take_if(|_| member.mistake != Some(Mistake::Volume));
+        (member.mistake.clone(), member.wrong_volume.clone())
+    });
+    let own_volume = wrong_volume.map(|wrong| lock(disk).swap(machine, wrong));
+    let exit = process.run(Box::pin(serve(cluster.clone(), id, mistake.clone()))).await;
+    let exit = exit.filter(|_| !process.is_killed()).unwrap_or(Exit::Stopped);
+    process.terminate().await;
+    cluster.member(id, |member| member.handle = None);
+    if let Some(own) = own_volume {
+        let wrong = lock(disk).swap(machine, own);
+        cluster.member(id, |member| member.wrong_volume = Some(wrong));
+    }
+    // What a process has stored before it reports an error must be durable too.
+    if !matches!(exit, Exit::Stopped) && cluster.run.one_in(4) {
+        cluster.run.note(format!("reboot {}", cluster.name(id)));
+        cluster.run.world.faults(machine, Faults::cut_power);
+    }
+    on_exit(cluster, id, exit, mistake);
+}
+
 async fn serve<S: Service>(cluster: Arc<Cluster<S>>, id: usize, mistake: Option<Mistake>) -> Exit {
-    match S::open(&cluster, config(&cluster, id, mistake.as_ref()), mistake).await {
+    let mut config = config(&cluster, id);
+    if let Some(mistake) = &mistake {
+        mistake.apply(&mut config);
+    }
+    let has_own_volume = mistake != Some(Mistake::Volume);
+    match S::open(&cluster, id, config, mistake).await {
         Ok(handle) => {
-            cluster.member(id, |member| (member.handle, member.has_opened) = (Some(handle.clone()), true));
-            S::stopped(&handle).await
+            cluster.member(id, |member| {
+                member.handle = Some(handle.clone());
+                member.has_opened = true;
+                member.corrupted_in_start.take_if(|start| has_own_volume && *start < member.starts);
+            });
+            S::watch(&cluster, id, &handle).await
         }
         Err(exit) => exit,
     }
 }
 
 /// A founder keeps its first list. That of a later member may have removed members, and one that is only planned.
-fn config<S: Service>(cluster: &Cluster<S>, id: usize, mistake: Option<&Mistake>) -> Config {
+pub(super) fn config<S: Service>(cluster: &Cluster<S>, id: usize) -> Config {
     let founders = cluster.service.founders();
     let listed = if id < founders { founders } else { MACHINES.min(cluster.size() + cluster.run.world.below(2)) };
-    let mut config = Config::new(id, (0..S::ADDRESSES.unwrap_or(listed)).map(|id| cluster.address(id)));
+    let address =
+        |other| if id < founders && other != id { cluster.first_address(other) } else { cluster.address(other) };
+    let mut config = Config::new(id, (0..S::ADDRESSES.unwrap_or(listed)).map(address));
     if id >= founders && S::ADDRESSES.is_none() && cluster.run.one_in(2) {
         let removed = cluster.those(|member| member.is_removed).into_iter().filter(|other| *other != id);
         removed.for_each(|other| config.addresses[other].clear());
     }
     settings::tune(&mut config);
-    config.found = cluster.service.declares_first_start().then(|| !cluster.member(id, |member| member.has_opened));
+    config.timers.scale /=
+        1.0 + f64::from(cluster.run.world.faults(cluster.machine(id), |it| it.drift_percent)) / 100.0;
+    config.found = cluster.service.found(!cluster.member(id, |member| member.has_opened));
     // Later members are left to find out that the cluster uses postcard.
     config.encoding = cluster.run.encoding().filter(|encoding| id < founders || *encoding == Encoding::Cbor);
-    match mistake {
-        Some(Mistake::ClusterName) => config.cluster = format!("mistyped-{id}"),
-        Some(Mistake::Address(peer, address)) => config.addresses[*peer].clone_from(address),
-        _ => {}
-    }
     config
 }
 
 fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake: Option<Mistake>) {
-    let (run, name) = (&cluster.run, cluster.name(id));
-    let (is_wanted, is_damaged) = cluster.member(id, |member| (member.is_wanted, member.is_damaged));
+    let run = &cluster.run;
+    let name = cluster.name(id);
+    let machine = cluster.machine(id);
+    let (is_wanted, is_damaged, is_corrupt) =
+        cluster.member(id, |member| (member.is_wanted, member.is_damaged, member.corrupted_in_start.is_some()));
+    let has_failed = run.world.faults(machine, |faults| faults.has_failed);
+    if let Exit::Failed(error) | Exit::LostState(error) = &exit {
+        cluster.member(id, |member| member.last_error.clone_from(error));
+    }
     match exit {
         Exit::Stopped => {}
-        Exit::Removed | Exit::LostState(_) if is_damaged && cluster.service.is_orchestrated() => {}
+        Exit::Failed(error) if has_failed && error.contains("restart the machine") => {
+            run.note(format!("reboot {name}, as its error advises"));
+            run.world.faults(machine, Faults::cut_power);
+        }
+        _ if mistake.as_ref().is_some_and(Mistake::may_be_refused) => {}
+        Exit::Removed if is_damaged && cluster.service.is_orchestrated() => {}
         Exit::Removed if is_wanted => run.fail(format!("a healthy node stopped: {name} reports its removal")),
         Exit::Removed => cluster.member(id, |member| member.is_retired = true),
-        Exit::Failed(error) if mistake.is_some() || error.contains(&ErrorKind::StorageFull.to_string()) => {}
+        Exit::Diverged(_) if cluster.member(id, |member| std::mem::take(&mut member.is_diverged)) => {
+            run.note(format!("{name} reports that its state differs"));
+        }
+        Exit::Diverged(evidence) => run.fail(format!("a healthy node stopped: {name}: {evidence}")),
         Exit::Outdated(_) if cluster.service.may_need_next_release() => cluster.member(id, |it| it.is_upgraded = true),
+        Exit::Failed(error) if error.contains(&ErrorKind::StorageFull.to_string()) => {}
+        Exit::Failed(error) if has_failed && error.contains(Faults::DISK_ERROR) => {}
+        Exit::Failed(error) | Exit::LostState(error) | Exit::Outdated(error) if is_corrupt => {
+            run.note(format!("{name} reports the damage: {error}"));
+            cluster.member(id, Member::lose_volume);
+            replace(cluster, id, true);
+        }
         Exit::Outdated(error) => run.fail(format!("a rollback failed: {name}: {error}")),
         Exit::Failed(error) => run.fail(format!("a node failed: {name}: {error}")),
         Exit::LostState(evidence) if !is_damaged => run.fail(format!("a healthy node stopped: {name}: {evidence}")),
         Exit::LostState(_) => {
             run.note(format!("{name} reports lost state"));
-            cluster.member(id, |member| (member.is_wanted, member.is_retired) = (false, true));
-            if is_wanted && cluster.service.can_change_members() && cluster.size() < S::ADDRESSES.unwrap_or(MACHINES) {
-                run.note(format!("replace {name} with {}", cluster.name(cluster.provision())));
-            }
+            replace(cluster, id, cluster.member(id, |member| member.is_old_copy));
         }
+    }
+}
+
+/// Follows the manual for a member that has lost its storage.
+fn replace<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, has_data: bool) {
+    let is_wanted = cluster.member(id, |member| member.is_wanted);
+    if is_wanted && cluster.service.is_orchestrated() {
+        if has_data {
+            cluster.run.note(format!("empty the volume of {}", cluster.name(id)));
+            cluster.member(id, |member| member.replace_volume(Image::new()));
+        }
+        return;
+    }
+    cluster.member(id, |member| {
+        member.is_wanted = false;
+        member.is_retired = true;
+    });
+    if is_wanted && cluster.service.can_change_members() && cluster.size() < S::ADDRESSES.unwrap_or(MACHINES) {
+        cluster.run.note(format!("replace {} with {}", cluster.name(id), cluster.name(cluster.provision())));
     }
 }

@@ -29,10 +29,14 @@
 //! ```
 
 mod cluster;
+mod defect;
+mod deployment;
 mod dynamo;
-mod ledger;
+mod exercises;
+mod faults;
 mod locks;
 mod member;
+mod mistakes;
 mod operator;
 mod plan;
 mod replica;
@@ -48,7 +52,9 @@ use super::env::BoxFuture;
 use super::replica::{DiskStateMachine, MemoryStateMachine, Upgrade, observed};
 use crate::consensus::replicated_log::StateMachine;
 use crate::event::Data;
-use plan::Step;
+use crate::random::Random;
+use defect::Defect;
+use plan::Plan;
 use replica::Release;
 use run::Run;
 use serde::{Serialize, de::DeserializeOwned};
@@ -61,10 +67,13 @@ use std::sync::Arc;
 /// The function that a constructor takes makes a command or a value from a number, which counts up from 1.
 #[must_use]
 pub struct Scenario {
-    operator: Box<dyn Fn(Arc<Run>, Vec<Step>) -> BoxFuture<()> + Send + Sync>,
+    operator: Box<dyn Fn(Arc<Run>, Plan) -> BoxFuture<()> + Send + Sync>,
     encoding: Encoding,
     /// The releases of a replicated state machine.
     releases: Vec<Release>,
+    /// The known defects of this service.
+    defects: &'static [Defect],
+    exposes_defects: bool,
 }
 
 impl Scenario {
@@ -108,7 +117,7 @@ impl Scenario {
     /// Simulates [`Locks`](super::lock::Locks) with holders that crash, pause and are cut off.
     #[inline]
     pub fn locks() -> Self {
-        Self::of(|_| locks::Holders::default())
+        Self::of(locks::Holders::new)
     }
 
     /// Sets the encoding with which clusters are founded. The default is CBOR. With postcard, the operator changes the
@@ -134,6 +143,12 @@ impl Scenario {
         Self::of_releases(vec![first.clone(), Release { opener, is_final, ..next.clone() }]).encoding(self.encoding)
     }
 
+    /// Lets each run also take an action that exposes a known defect of Synod, so that many runs fail.
+    #[doc(hidden)]
+    pub fn exposing_known_defects(self) -> Self {
+        Scenario { exposes_defects: true, ..self }
+    }
+
     /// Simulates each seed, and returns the reports.
     ///
     /// # Panics
@@ -156,21 +171,31 @@ impl Scenario {
     ///
     /// Panics unless tokio's clock is paused, as in a `#[tokio::test(start_paused = true)]`.
     pub async fn run(&self, seed: u64) -> Report {
-        self.run_plan(seed, plan::generate(seed, self.releases.len() > 1)).await
+        self.run_plan(seed, self.plan(seed)).await
     }
 
-    async fn run_plan(&self, seed: u64, plan: Vec<Step>) -> Report {
-        Run::simulate(seed, self.encoding, |run| (self.operator)(run, plan)).await
+    fn defect(&self, seed: u64) -> Option<Defect> {
+        let position = Random::new(seed).below(self.defects.len().max(1));
+        self.defects.get(position).copied().filter(|_| self.exposes_defects)
+    }
+
+    fn plan(&self, seed: u64) -> Plan {
+        Plan::generate(seed, self.releases.len() > 1, self.defect(seed))
+    }
+
+    async fn run_plan(&self, seed: u64, plan: Plan) -> Report {
+        Run::simulate(seed, self.encoding, self.defect(seed), |run| (self.operator)(run, plan)).await
     }
 
     async fn shrink(&self, seed: u64, mut report: Report) -> Report {
-        let mut plan = plan::generate(seed, self.releases.len() > 1);
-        for size in [16, 4, 1] {
-            for start in (0..plan.len()).step_by(size).rev() {
-                let shorter = [&plan[..start], &plan[plan.len().min(start + size)..]].concat();
+        let mut plan = self.plan(seed);
+        for count in [16, 4, 1] {
+            for start in (0..plan.len()).step_by(count).rev() {
+                let shorter = plan.without(start, count);
                 let attempt = self.run_plan(seed, shorter.clone()).await;
                 if attempt.kind() == report.kind() {
-                    (plan, report) = (shorter, attempt);
+                    plan = shorter;
+                    report = attempt;
                 }
             }
         }
@@ -182,6 +207,8 @@ impl Scenario {
             operator: Box::new(move |run, plan| Box::pin(operator::operate(new(&run), run, plan))),
             encoding: Encoding::Cbor,
             releases: Vec::new(),
+            defects: S::DEFECTS,
+            exposes_defects: false,
         }
     }
 

@@ -1,236 +1,195 @@
-//! Carries out a plan, whose steps overlap, and then checks that the cluster recovers.
+//! Carries out a plan, and checks that the cluster recovers.
 
-use super::cluster::{Cluster, DELAY, MACHINES};
-use super::member::{Member, Mistake};
-use super::plan::{Action, Step};
+use super::cluster::{Cluster, MACHINES};
+use super::member::Member;
+use super::plan::{Action, Exercise, Plan};
 use super::run::Run;
 use super::service::Service;
 use crate::random::Random;
-use crate::runtime::env::lock;
-use crate::runtime::env::simulated::Faults;
+use crate::runtime::env::simulated::{Faults, tuning::any_magnitude};
+use std::ops::RangeInclusive;
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, sleep_until};
 
 const CLIENTS: usize = 3;
 
-/// The longest duration of a fault.
+/// The longest duration of a fault that overlaps with others.
 const FAULT: Duration = Duration::from_secs(12);
 
-/// The time after the last fault within which a cluster must serve.
-const RECOVERY: Duration = Duration::from_secs(90);
-
 const MAX_MEMBERS: usize = 5;
-const MAX_CLUSTERS: u64 = 5;
+const MAX_CLUSTERS: usize = 5;
 
-pub(super) async fn operate<S: Service>(service: S, run: Arc<Run>, plan: Vec<Step>) {
-    let (mut cluster, mut foreign, start) = (Cluster::found(&run, service, CLIENTS), None, Instant::now());
-    for Step { time, action, seed } in plan {
-        sleep_until(start + time).await;
-        let (mut random, candidates) = (Random::new(seed), cluster.those(|member| !member.is_retired));
-        let Some(&id) = candidates.get(random.below(candidates.len().max(1))) else { continue };
-        let duration = Duration::from_millis(random.below(FAULT.as_millis() as usize) as u64);
-        let target = Target { cluster: cluster.clone(), id, duration, random };
-        match action {
-            Action::Rebuild if run.clusters.load(Relaxed) < MAX_CLUSTERS => {
-                cluster = rebuild(&cluster).await.unwrap_or(cluster);
-            }
+pub(super) async fn operate<S: Service>(service: S, run: Arc<Run>, plan: Plan) {
+    let start = Instant::now();
+    let mut cluster = Cluster::found(&run, service, CLIENTS);
+    let mut foreign = None;
+    for step in plan.steps {
+        sleep_until(start + step.time).await;
+        let Some(target) = Target::choose(&cluster, step.seed) else { continue };
+        match step.kind {
+            Action::Rebuild if run.clusters() < MAX_CLUSTERS => cluster = rebuild(&cluster).await.unwrap_or(cluster),
             Action::ForeignCluster => {
                 let foreign = foreign.get_or_insert_with(|| Cluster::found(&run, cluster.service.unrelated(), 1));
-                foreign.control.spawn(Box::pin(target.misdirect(foreign.clone())));
+                foreign.start_step(target.misdirect(foreign.clone()));
             }
-            action => cluster.control.spawn(Box::pin(target.perform(action))),
+            action => cluster.start_step(target.perform(action)),
         }
     }
-    sleep(FAULT).await;
-    run.note("the faults end");
-    let mut verdict = settle(&cluster).await;
+    cluster.finish_steps().await;
+    run.end_faults();
+    let mut verdict = cluster.recover().await;
     if verdict.is_err()
         && cluster.is_beyond_repair()
         && let Some(successor) = rebuild(&cluster).await
     {
-        verdict = settle(&successor).await;
+        cluster = successor;
+        verdict = cluster.recover().await;
     }
     run.check(verdict.map_err(|error| format!("the cluster does not recover: {error}")));
     if let Some(foreign) = foreign {
-        run.check(settle(&foreign).await.map_err(|error| format!("the foreign cluster does not recover: {error}")));
+        foreign.finish_steps().await;
+        run.check(foreign.finish().await.map_err(|error| format!("the foreign cluster does not recover: {error}")));
+        foreign.stop().await;
     }
+    for step in plan.exercises {
+        let Some(mut target) = Target::choose(&cluster, step.seed) else { continue };
+        if step.kind == Exercise::Restore {
+            cluster = target.restore().await;
+        } else {
+            target.exercise(step.kind).await;
+        }
+        run.check(cluster.recover().await.map_err(|error| format!("the cluster does not recover: {error}")));
+    }
+    run.check(cluster.finish().await.map_err(|error| format!("the cluster does not converge: {error}")));
 }
 
-async fn rebuild<S: Service>(cluster: &Cluster<S>) -> Option<Arc<Cluster<S>>> {
+pub(super) async fn rebuild<S: Service>(cluster: &Cluster<S>) -> Option<Arc<Cluster<S>>> {
     let successor = S::successor(cluster)?;
     cluster.stop().await;
     Some(Cluster::found(&cluster.run, successor, CLIENTS))
 }
 
-async fn settle<S: Service>(cluster: &Cluster<S>) -> Result<(), String> {
-    cluster.is_quiet.store(true, Relaxed);
-    (0..cluster.size()).for_each(|id| cluster.repair_machine(id));
-    let deadline = Instant::now() + RECOVERY;
-    loop {
-        match cluster.verify().await {
-            Err(_) if Instant::now() < deadline => sleep(Duration::from_secs(1)).await,
-            verdict => return verdict,
-        }
-    }
-}
-
 /// The member that a step affects.
-struct Target<S: Service> {
-    cluster: Arc<Cluster<S>>,
-    id: usize,
-    duration: Duration,
-    random: Random,
+pub(super) struct Target<S: Service> {
+    pub cluster: Arc<Cluster<S>>,
+    pub id: usize,
+    pub duration: Duration,
+    pub random: Random,
 }
 
 impl<S: Service> Target<S> {
+    /// Prefers the leader, whose faults have the most consequences.
+    fn choose(cluster: &Arc<Cluster<S>>, seed: u64) -> Option<Self> {
+        let mut random = Random::new(seed);
+        let candidates = cluster.those(|member| !member.is_retired);
+        let any = *candidates.get(random.below(candidates.len().max(1)))?;
+        let prefers_leader = random.below(3) == 0;
+        let id = cluster.leader().filter(|_| prefers_leader).map_or(any, |(id, _)| id);
+        let duration = Duration::from_millis(random.below(FAULT.as_millis() as usize) as u64);
+        Some(Target { cluster: cluster.clone(), id, duration, random })
+    }
+
+    /// Returns the same step for another member.
+    pub fn on(&mut self, id: usize) -> Self {
+        let random = Random::new(self.random.next_number());
+        Target { cluster: self.cluster.clone(), id, duration: self.duration, random }
+    }
+
     async fn perform(mut self, action: Action) {
-        let (cluster, id) = (self.cluster.clone(), self.id);
-        let (world, machine) = (&cluster.run.world, cluster.machine(id));
+        let cluster = self.cluster.clone();
         match action {
-            Action::Restart => {
-                if let Some(handle) = cluster.member(id, |member| member.handle.clone()) {
-                    self.note("restart");
-                    S::shutdown(&handle).await;
+            Action::Restart => self.restart().await,
+            Action::Kill => self.kill(),
+            Action::PowerLoss => self.cut_power(),
+            Action::PowerLossEverywhere => {
+                for id in cluster.those(|member| !member.is_retired) {
+                    self.on(id).cut_power();
                 }
             }
-            Action::Kill => {
-                self.note("kill");
-                cluster.member(id, Member::kill);
-            }
-            Action::PowerLoss => self.cut_power(id),
-            Action::PowerLossEverywhere => cluster.those(|it| !it.is_retired).iter().for_each(|id| self.cut_power(*id)),
-            Action::CrashAtWrite => {
-                self.sometimes_kill();
-                self.crash_at_write();
-            }
-            Action::FullDisk => {
-                self.sometimes_kill();
-                let free = self.scaled(23);
-                self.degrade(&format!("leave {free} bytes free on"), |it, on| it.free_bytes = on.then_some(free)).await;
-            }
-            Action::SlowDisk => {
-                let slow = DELAY * self.scaled(10) as u32;
-                self.degrade("slow down the disk of", |it, on| it.disk_delay = if on { slow } else { DELAY }).await;
-            }
-            Action::SlowLink => {
-                let slow = DELAY * self.scaled(10) as u32;
-                self.degrade("slow down the link of", |it, on| it.network_delay = if on { slow } else { DELAY }).await;
-            }
-            Action::Pause => {
-                let end = Instant::now() + self.duration;
-                self.degrade("pause", |it, _| it.paused_until = it.paused_until.max(Some(end))).await;
-            }
-            Action::Isolate => self.isolate().await,
-            Action::CutOneWay => {
-                let from = (id + 1 + self.random.below(cluster.size().max(2) - 1)) % cluster.size().max(2);
-                let event = format!("drop the packets from {} to", cluster.name(from));
-                self.cut(&event, vec![(cluster.machine(from), machine)]).await;
-            }
-            Action::ResetConnections => {
-                self.note("reset the connections of");
-                lock(&world.network).reset(|from, _| from == machine);
-            }
-            Action::LateName => {
-                cluster.member(id, Member::kill);
-                self.hide_name().await;
-            }
+            Action::CrashAtWrite => self.crash_at_write(),
+            Action::CrashAtPacket => self.crash_at_packet(),
+            Action::DiskError => self.fail_disk_operation(),
+            Action::Impair(impairment) => self.impair_for_a_while(impairment).await,
+            Action::ResetConnections => self.reset_connections(),
+            Action::SilenceConnections => self.silence_connections(),
+            Action::LateName => self.hide_name().await,
+            Action::NewAddress => self.readdress().await,
+            Action::Burst => self.burst(),
             Action::Grow => _ = self.grow(),
             Action::Shrink => self.shrink(),
             Action::Replace if self.grow() => self.shrink(),
-            Action::Wipe if S::tolerates_loss(&cluster, id) => self.wipe().await,
-            Action::OldCopy | Action::WrongOptions if cluster.service.is_orchestrated() => {}
+            Action::Wipe if S::tolerates_loss(&cluster, self.id) => self.wipe_and_hide().await,
             Action::OldCopy => self.bring_back_old_copy().await,
-            Action::WrongOptions => {
-                let mistake = [Mistake::ClusterName, Mistake::Engine, Mistake::NoJoin][self.random.below(3)].clone();
-                self.misconfigure(mistake).await;
-            }
-            Action::Deploy => S::deploy(&cluster, id, true).await,
-            Action::RollBack => S::deploy(&cluster, id, false).await,
-            Action::DeployEverywhere => {
-                for id in cluster.those(|member| !member.is_retired) {
-                    S::deploy(&cluster, id, true).await;
-                }
-                sleep(self.duration / 2).await;
-                for id in (0..cluster.size()).filter(|_| cluster.run.one_in(2)) {
-                    S::deploy(&cluster, id, false).await;
-                }
-            }
-            Action::Maintain => S::maintain(&cluster).await,
+            Action::WrongVolume => self.mount_wrong_volume().await,
+            Action::Corrupt => self.corrupt(),
+            Action::WrongOptions => self.use_wrong_options().await,
+            Action::Deploy => S::deploy(&cluster, self.id, true).await,
+            Action::RollBack => S::deploy(&cluster, self.id, false).await,
+            Action::DeployEverywhere => self.deploy_everywhere().await,
+            Action::Maintain if self.one_in(3) => S::back_up(&mut self).await,
+            Action::Maintain => S::maintain(&mut self).await,
+            Action::Reconfigure => S::reconfigure(&mut self).await,
             Action::Replace | Action::Wipe | Action::ForeignCluster | Action::Rebuild => {}
         }
     }
 
-    fn note(&self, event: &str) {
+    pub fn note(&self, event: &str) {
         self.cluster.run.note(format!("{event} {}", self.cluster.name(self.id)));
     }
 
     /// Notes the beginning of a fault, and waits for its end.
-    async fn last(&self, event: &str) {
+    pub async fn last(&self, event: &str) {
         self.cluster.run.note(format!("{event} {} for {:.1?}", self.cluster.name(self.id), self.duration));
         sleep(self.duration).await;
     }
 
-    /// Returns a number of up to `bits` bits, with each magnitude equally likely.
-    fn scaled(&mut self, bits: usize) -> usize {
-        let bound = 2 << self.random.below(bits);
-        self.random.below(bound)
+    pub fn one_in(&mut self, odds: usize) -> bool {
+        self.random.below(odds) == 0
     }
 
-    /// Lets the next fault hit the recovery.
-    fn sometimes_kill(&mut self) {
-        if self.random.below(3) == 0 {
-            self.note("kill");
-            self.cluster.member(self.id, Member::kill);
+    pub fn pick<T: Clone>(&mut self, items: &[T]) -> T {
+        items[self.random.below(items.len())].clone()
+    }
+
+    pub fn any_magnitude(&mut self, range: RangeInclusive<u64>) -> usize {
+        any_magnitude(range, &mut self.random) as usize
+    }
+
+    pub fn machine(&self) -> usize {
+        self.cluster.machine(self.id)
+    }
+
+    pub fn member<T>(&self, access: impl FnOnce(&mut Member<S::Handle>) -> T) -> T {
+        self.cluster.member(self.id, access)
+    }
+
+    pub fn handle(&self) -> Option<S::Handle> {
+        self.member(|member| member.handle.clone())
+    }
+
+    pub fn faults<T>(&self, access: impl FnOnce(&mut Faults) -> T) -> T {
+        self.cluster.run.world.faults(self.machine(), access)
+    }
+
+    pub async fn restart(&self) {
+        if let Some(handle) = self.handle() {
+            self.note("restart");
+            S::shutdown(&handle).await;
         }
     }
 
-    fn cut_power(&self, id: usize) {
-        let cluster = &self.cluster;
-        cluster.run.note(format!("cut the power of {}", cluster.name(id)));
-        cluster
-            .run
-            .world
-            .faults(cluster.machine(id), |faults| (faults.loses_power, faults.crash_after_writes) = (true, None));
-        cluster.member(id, Member::kill);
+    pub fn burst(&mut self) {
+        let wanted = self.any_magnitude(S::BURST_CALLS / 64..=S::BURST_CALLS);
+        let calls = self.cluster.run.take_burst(wanted, S::BURST_CALLS as usize);
+        self.cluster.run.note(format!("start {calls} clients at once"));
+        for _ in 0..calls {
+            let cluster = self.cluster.clone();
+            self.cluster.start_client(async move { S::call(&cluster).await });
+        }
     }
 
-    fn crash_at_write(&mut self) {
-        let (writes, loses_power) = (self.scaled(8), self.random.below(3) > 0);
-        self.note(&format!("after {writes} writes, {}", if loses_power { "cut the power of" } else { "kill" }));
-        let arm = |faults: &mut Faults| (faults.crash_after_writes, faults.loses_power) = (Some(writes), loses_power);
-        self.cluster.run.world.faults(self.cluster.machine(self.id), arm);
-    }
-
-    async fn degrade(&self, event: &str, switch: impl Fn(&mut Faults, bool)) {
-        let (world, machine) = (&self.cluster.run.world, self.cluster.machine(self.id));
-        world.faults(machine, |faults| switch(faults, true));
-        self.last(event).await;
-        world.faults(machine, |faults| switch(faults, false));
-    }
-
-    async fn cut(&self, event: &str, routes: Vec<(usize, usize)>) {
-        let network = &self.cluster.run.world.network;
-        lock(network).change_cuts(|cuts| cuts.extend(&routes));
-        self.last(event).await;
-        lock(network).change_cuts(|cuts| routes.iter().for_each(|route| _ = cuts.remove(route)));
-    }
-
-    async fn isolate(&self) {
-        let (cluster, machine) = (&self.cluster, self.cluster.machine(self.id));
-        let others = (0..MACHINES).map(|other| cluster.machine(other));
-        self.cut("isolate", others.flat_map(|other| [(machine, other), (other, machine)]).collect()).await;
-    }
-
-    async fn hide_name(&self) {
-        let (network, address) = (&self.cluster.run.world.network, self.cluster.address(self.id));
-        lock(network).unresolved.insert(address.clone());
-        self.last("restart, and do not resolve the name of").await;
-        lock(network).unresolved.remove(&address);
-    }
-
-    fn grow(&self) -> bool {
+    pub fn grow(&self) -> bool {
         let cluster = &self.cluster;
         // One address is kept for a replacement.
         let has_room = cluster.those(|member| member.is_wanted).len() < MAX_MEMBERS
@@ -242,78 +201,26 @@ impl<S: Service> Target<S> {
         grows
     }
 
-    fn shrink(&self) {
+    pub fn shrink(&self) {
+        let service = &self.cluster.service;
         let remaining = self.cluster.those(Member::is_healthy).into_iter().filter(|id| *id != self.id).count();
         // Under an orchestrator the founders are the contacts, and a member that has yet to join would return.
-        let is_settled =
-            self.id >= self.cluster.service.founders() && self.cluster.member(self.id, |it| it.is_healthy());
-        let may_leave = is_settled || !self.cluster.service.is_orchestrated();
-        if remaining >= S::MIN_MEMBERS && may_leave && self.cluster.service.can_change_members() {
+        let is_settled = self.id >= service.founders() && self.member(|member| member.is_healthy());
+        let may_leave = is_settled || !service.is_orchestrated();
+        if remaining >= S::MIN_MEMBERS && may_leave && service.can_change_members() {
             self.note("remove");
-            self.cluster.member(self.id, |member| member.is_wanted = false);
+            self.member(|member| member.is_wanted = false);
         }
     }
 
-    /// A machine that returns with a new volume is often unreachable at first.
-    async fn wipe(&mut self) {
-        self.note("wipe the volume of");
-        self.cluster.member(self.id, |member| {
-            (member.next_volume, member.is_damaged, member.is_old_copy) = (Some(Vec::new()), true, false);
-            member.kill();
-        });
-        match self.random.below(3) {
-            0 => self.hide_name().await,
-            1 => self.isolate().await,
-            _ => {}
+    async fn deploy_everywhere(&self) {
+        let cluster = &self.cluster;
+        for id in cluster.those(|member| !member.is_retired) {
+            S::deploy(cluster, id, true).await;
         }
-    }
-
-    /// Only a peer that has recorded a later state can detect an old copy, so it returns only if all peers have.
-    async fn bring_back_old_copy(&self) {
-        let (cluster, id) = (&self.cluster, self.id);
-        let copy = lock(&cluster.run.world.disk).copy(cluster.machine(id));
-        let starts = cluster.member(id, |member| member.starts);
-        cluster.member(id, Member::kill);
-        self.last("restart, and keep a copy of").await;
-        let has_seen_later = |peer: &usize| cluster.last_seen(*peer, id) > Some(starts);
-        let peers = Vec::from_iter(cluster.those(|member| !member.is_retired).into_iter().filter(|peer| *peer != id));
-        if !peers.is_empty() && peers.iter().all(has_seen_later) && S::tolerates_loss(cluster, id) {
-            self.note("bring back the old copy of");
-            cluster.member(id, |member| {
-                (member.next_volume, member.is_damaged, member.is_old_copy) = (Some(copy), true, true);
-                member.kill();
-            });
-        }
-    }
-
-    async fn misconfigure(&self, mistake: Mistake) {
-        let restart_with = |mistake| {
-            self.cluster.member(self.id, |member| member.mistake = mistake);
-            self.cluster.member(self.id, Member::kill);
-        };
-        let (cluster, id) = (&self.cluster, self.id);
-        let is_new = !cluster.member(id, |member| member.has_served && !member.is_damaged);
-        // A node that is admitted without its peers would permanently found a cluster with those options.
-        let is_alone = cluster.service.founders() == 1 && id == 0 || S::ADDRESSES.is_some();
-        // So would founders that all have the wrong engine. The first one keeps the right engine to prevent that.
-        let is_witness = id == 0 && mistake == Mistake::Engine;
-        if is_new && (is_alone || is_witness) && !matches!(mistake, Mistake::Address(..)) {
-            return;
-        }
-        restart_with(Some(mistake.clone()));
-        self.last(&format!("make the mistake {mistake:?} in the options of")).await;
-        restart_with(None);
-    }
-
-    /// Gives a node of a running foreign cluster the address of this member.
-    async fn misdirect(mut self, foreign: Arc<Cluster<S>>) {
-        let (count, peer) = (foreign.size(), self.id);
-        let id = self.random.below(count);
-        // At a spare address, the two clusters can be told apart once both have used one ID.
-        let is_spare = S::ADDRESSES.is_some() && peer >= count && self.cluster.last_seen(peer, id).is_some();
-        if foreign.last_seen(id, if is_spare { (id + 1) % count } else { peer }).is_some() {
-            let mistake = Mistake::Address(peer, self.cluster.address(peer));
-            Target { cluster: foreign, id, ..self }.misconfigure(mistake).await;
+        sleep(self.duration / 2).await;
+        for id in (0..cluster.size()).filter(|_| cluster.run.one_in(2)) {
+            S::deploy(cluster, id, false).await;
         }
     }
 }

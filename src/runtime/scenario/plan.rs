@@ -1,9 +1,28 @@
 //! The faults and the operator's actions of a run. They are drawn in advance, so that a failure can be shrunk.
 
+use super::defect::Defect;
 use crate::random::Random;
 use std::time::Duration;
 
 const STEPS: usize = 32;
+const EXERCISES: usize = 4;
+
+#[derive(Clone)]
+pub(super) struct Plan {
+    /// The first part of a run, whose steps overlap.
+    pub steps: Vec<Step<Action>>,
+    /// The second part, whose steps run one at a time on a cluster that has recovered.
+    pub exercises: Vec<Step<Exercise>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Step<K> {
+    /// The time since the start of the run. An exercise has none.
+    pub time: Duration,
+    pub kind: K,
+    /// Chooses the member, the duration and other details.
+    pub seed: u64,
+}
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Action {
@@ -12,22 +31,26 @@ pub(super) enum Action {
     PowerLoss,
     PowerLossEverywhere,
     CrashAtWrite,
-    FullDisk,
-    SlowDisk,
-    SlowLink,
-    Pause,
-    Isolate,
-    CutOneWay,
+    CrashAtPacket,
+    DiskError,
+    Impair(Impairment),
     ResetConnections,
+    SilenceConnections,
     LateName,
+    NewAddress,
+    Burst,
     Grow,
     Shrink,
     Replace,
     Wipe,
     OldCopy,
+    WrongVolume,
+    Corrupt,
     WrongOptions,
     ForeignCluster,
     Maintain,
+    /// Makes an unusual or a wrong change of the members.
+    Reconfigure,
     Rebuild,
     /// Restarts a member with the next release.
     Deploy,
@@ -36,62 +59,141 @@ pub(super) enum Action {
     RollBack,
 }
 
+/// A fault of one machine that lasts until the operator ends it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Impairment {
+    Down,
+    Paused,
+    Isolated,
+    ReceivesNothing,
+    SendsNothing,
+    /// It receives nothing from one peer.
+    CutFromPeer,
+    SlowLink,
+    FullDisk,
+    SlowDisk,
+    HungDisk,
+    HungApplication,
+}
+
+/// A step with an oracle of its own, which no other fault disturbs.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Exercise {
+    /// The majority must serve while a minority is impaired.
+    Outage,
+    /// The cluster must serve after each member is restarted in turn.
+    RollingRestart,
+    /// Every machine is replaced in turn, with its disk.
+    ReplaceMachines,
+    /// A new cluster must serve the data of a backup or a survivor.
+    Restore,
+    /// A second process must be refused the directory of a running one.
+    StartTwice,
+    /// One of the service's own exercises.
+    OfService,
+    Expose(Defect),
+}
+
 /// Each action with its weight.
-const ACTIONS: [(Action, usize); 22] = [
+const ACTIONS: [(Action, usize); 35] = [
     (Action::Restart, 3),
     (Action::Kill, 3),
     (Action::PowerLoss, 3),
-    (Action::PowerLossEverywhere, 2),
+    (Action::PowerLossEverywhere, 3),
     (Action::CrashAtWrite, 8),
-    (Action::FullDisk, 3),
-    (Action::SlowDisk, 3),
-    (Action::SlowLink, 2),
-    (Action::Pause, 2),
-    (Action::Isolate, 4),
-    (Action::CutOneWay, 3),
-    (Action::ResetConnections, 2),
-    (Action::LateName, 3),
-    (Action::Grow, 4),
-    (Action::Shrink, 4),
+    (Action::CrashAtPacket, 3),
+    (Action::DiskError, 8),
+    (Action::Impair(Impairment::Down), 2),
+    (Action::Impair(Impairment::Paused), 3),
+    (Action::Impair(Impairment::Isolated), 5),
+    (Action::Impair(Impairment::ReceivesNothing), 1),
+    (Action::Impair(Impairment::SendsNothing), 1),
+    (Action::Impair(Impairment::CutFromPeer), 3),
+    (Action::Impair(Impairment::SlowLink), 2),
+    (Action::Impair(Impairment::FullDisk), 5),
+    (Action::Impair(Impairment::SlowDisk), 3),
+    (Action::Impair(Impairment::HungDisk), 1),
+    (Action::Impair(Impairment::HungApplication), 2),
+    (Action::ResetConnections, 3),
+    (Action::SilenceConnections, 2),
+    (Action::LateName, 2),
+    (Action::NewAddress, 2),
+    (Action::Burst, 4),
+    (Action::Grow, 3),
+    (Action::Shrink, 2),
     (Action::Replace, 2),
     (Action::Wipe, 2),
-    (Action::OldCopy, 2),
-    (Action::WrongOptions, 2),
+    (Action::OldCopy, 3),
+    (Action::WrongVolume, 2),
+    (Action::Corrupt, 3),
+    (Action::WrongOptions, 5),
     (Action::ForeignCluster, 2),
     (Action::Maintain, 6),
+    (Action::Reconfigure, 3),
     (Action::Rebuild, 1),
 ];
 
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Step {
-    /// The time since the start of the run.
-    pub time: Duration,
-    pub action: Action,
-    /// Chooses the member, the duration and other details.
-    pub seed: u64,
+const WEIGHTED_EXERCISES: [(Exercise, usize); 6] = [
+    (Exercise::Outage, 8),
+    (Exercise::RollingRestart, 1),
+    (Exercise::ReplaceMachines, 1),
+    (Exercise::Restore, 2),
+    (Exercise::StartTwice, 1),
+    (Exercise::OfService, 7),
+];
+
+impl Plan {
+    /// Each run has a random subset of the actions, because some actions mask the effects of others.
+    pub fn generate(seed: u64, deploys: bool, defect: Option<Defect>) -> Self {
+        let mut random = Random::new(!seed);
+        let odds = 2 + random.below(3);
+        let mut actions = weighted(ACTIONS.into_iter().filter(|_| random.below(odds) == 0));
+        actions.push(Action::Kill);
+        let mut steps = Vec::new();
+        let mut time = Duration::ZERO;
+        for _ in 0..STEPS {
+            let longest = [50, 3000, 10_000][random.below(3)];
+            time += Duration::from_millis(random.below(longest) as u64);
+            steps.push(Step::draw(time, &actions, &mut random));
+        }
+        if deploys && defect != Some(Defect::NextReleaseCannotReplace) {
+            let deployments = weighted([(Action::DeployEverywhere, 1), (Action::RollBack, 3), (Action::Deploy, 4)]);
+            for _ in 0..STEPS / 3 {
+                steps.push(Step::draw(steps[random.below(STEPS)].time, &deployments, &mut random));
+            }
+        }
+        steps.sort_by_key(|step| step.time);
+        let kinds = weighted(WEIGHTED_EXERCISES);
+        let mut exercises = Vec::from_iter((0..EXERCISES).map(|_| Step::draw(Duration::ZERO, &kinds, &mut random)));
+        if let Some(defect) = defect {
+            if matches!(defect, Defect::ReplacedBackup | Defect::TokensRepeat) {
+                exercises[0].kind = Exercise::Restore;
+            }
+            exercises[1].kind = Exercise::Expose(defect);
+        }
+        Plan { steps, exercises }
+    }
+
+    pub fn len(&self) -> usize {
+        self.steps.len() + self.exercises.len()
+    }
+
+    /// Returns the plan without `count` steps, where the exercises follow the other steps.
+    pub fn without(&self, start: usize, count: usize) -> Self {
+        let mut kept = (0..).map(|position| !(start..start + count).contains(&position));
+        let mut plan = self.clone();
+        plan.steps.retain(|_| kept.next() == Some(true));
+        plan.exercises.retain(|_| kept.next() == Some(true));
+        plan
+    }
 }
 
-/// Each run has a random subset of the actions, because some actions mask the effects of others.
-pub(super) fn generate(seed: u64, deploys: bool) -> Vec<Step> {
-    let (mut random, mut time, mut actions) = (Random::new(!seed), Duration::ZERO, vec![Action::Kill]);
-    let odds = 2 + random.below(3);
-    for (action, weight) in ACTIONS.into_iter().filter(|_| random.below(odds) == 0) {
-        actions.extend(std::iter::repeat_n(action, weight));
+impl<K: Copy> Step<K> {
+    fn draw(time: Duration, kinds: &[K], random: &mut Random) -> Self {
+        Step { time, kind: kinds[random.below(kinds.len())], seed: random.next_number() }
     }
-    let step = |_| {
-        let longest = [50, 3000, 10_000][random.below(3)];
-        time += Duration::from_millis(random.below(longest) as u64);
-        Step { time, action: actions[random.below(actions.len())], seed: random.next_number() }
-    };
-    let mut plan: Vec<_> = (0..STEPS).map(step).collect();
-    for _ in 0..if deploys { STEPS / 3 } else { 0 } {
-        let action = match random.below(8) {
-            0 => Action::DeployEverywhere,
-            1..4 => Action::RollBack,
-            _ => Action::Deploy,
-        };
-        plan.push(Step { time: plan[random.below(STEPS)].time, action, seed: random.next_number() });
-    }
-    plan.sort_by_key(|step| step.time);
-    plan
+}
+
+fn weighted<K: Clone>(weights: impl IntoIterator<Item = (K, usize)>) -> Vec<K> {
+    weights.into_iter().flat_map(|(kind, weight)| std::iter::repeat_n(kind, weight)).collect()
 }

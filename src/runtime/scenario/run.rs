@@ -1,10 +1,12 @@
 //! One simulated run, and its report.
 
+use super::cluster::DELAY;
+use super::defect::Defect;
 use crate::runtime::Encoding;
-use crate::runtime::env::simulated::{Process, World};
-use crate::runtime::env::{BoxFuture, lock};
+use crate::runtime::env::simulated::{Faults, Process, World};
+use crate::runtime::env::{BoxFuture, Tunable, lock};
 use std::fmt::{self, Display};
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -14,6 +16,9 @@ pub(super) const OPERATOR: usize = 0;
 
 /// The simulated time after which a run counts as hung.
 const LIMIT: Duration = Duration::from_secs(3600);
+
+/// The most by which a clock runs fast. Locks allow a tenth.
+pub(super) const DRIFT_PERCENT: Tunable<u32> = Tunable::new("clock drift in percent", 0, 10..=10);
 
 /// The result of a simulated run. Reports are equal if the runs had the same steps, packets and writes. `Display`
 /// lists the faults and the operator's actions.
@@ -64,7 +69,12 @@ impl Display for Report {
 
 pub(super) struct Run {
     pub world: Arc<World>,
-    pub clusters: AtomicU64,
+    defect: Option<Defect>,
+    /// Whether the first part of the run still goes on, in which faults strike at any time.
+    has_faults: AtomicBool,
+    clusters: AtomicUsize,
+    /// The number of calls that bursts have started.
+    burst_calls: AtomicUsize,
     /// The time at which the configuration changes from postcard to CBOR, unless it names no encoding.
     conversion: Option<Instant>,
     numbers: AtomicU64,
@@ -75,15 +85,33 @@ pub(super) struct Run {
 
 impl Run {
     /// Runs the operator until it is done or an oracle fails.
-    pub async fn simulate(seed: u64, encoding: Encoding, operator: impl FnOnce(Arc<Run>) -> BoxFuture<()>) -> Report {
+    pub async fn simulate(
+        seed: u64,
+        encoding: Encoding,
+        defect: Option<Defect>,
+        operator: impl FnOnce(Arc<Run>) -> BoxFuture<()>,
+    ) -> Report {
         let before = Instant::now();
         std::thread::sleep(Duration::from_micros(50));
         assert!(before.elapsed().is_zero(), "a scenario needs a paused clock; use #[tokio::test(start_paused = true)]");
-        let (clusters, numbers, acknowledged, events, processes) = Default::default();
         let world = World::seeded(seed);
         let conversion =
             (encoding == Encoding::Postcard).then(|| Instant::now() + world.up_to(Duration::from_secs(120)));
-        let run = Arc::new(Run { conversion, world, clusters, numbers, acknowledged, events, processes });
+        let run = Arc::new(Run {
+            world,
+            defect,
+            has_faults: true.into(),
+            clusters: 0.into(),
+            burst_calls: 0.into(),
+            conversion,
+            numbers: 0.into(),
+            acknowledged: 0.into(),
+            events: Mutex::default(),
+            processes: Mutex::default(),
+        });
+        if let Some(defect) = defect {
+            run.note(format!("look for the known defect {defect:?}"));
+        }
         let (operator, watched) = (operator(run.clone()), run.clone());
         let watch = async move {
             tokio::select! {
@@ -106,6 +134,46 @@ impl Run {
         let process = Process::start(&self.world, machine);
         lock(&self.processes).push(process.clone());
         process
+    }
+
+    /// Returns the properties of a new, healthy machine.
+    pub fn new_machine(&self) -> Faults {
+        Faults {
+            disk_delay: DELAY,
+            network_delay: DELAY,
+            drift_percent: if self.one_in(2) { DRIFT_PERCENT.get() } else { 0 },
+            date_lag: self.world.up_to(Duration::from_secs(600)),
+            ..Faults::default()
+        }
+    }
+
+    pub fn has_faults(&self) -> bool {
+        self.has_faults.load(Relaxed)
+    }
+
+    pub fn end_faults(&self) {
+        self.note("the faults end");
+        self.has_faults.store(false, Relaxed);
+    }
+
+    pub fn exposes(&self, defect: Defect) -> bool {
+        self.defect == Some(defect)
+    }
+
+    pub fn clusters(&self) -> usize {
+        self.clusters.load(Relaxed)
+    }
+
+    /// Returns the number of a new cluster.
+    pub fn count_cluster(&self) -> usize {
+        self.clusters.fetch_add(1, Relaxed)
+    }
+
+    /// Returns how many of the `wanted` calls a burst may start, if all bursts together may start `limit`.
+    pub fn take_burst(&self, wanted: usize, limit: usize) -> usize {
+        let calls = wanted.min(limit.saturating_sub(self.burst_calls.load(Relaxed)));
+        self.burst_calls.fetch_add(calls, Relaxed);
+        calls
     }
 
     pub fn note(&self, event: impl Display) {
@@ -139,9 +207,10 @@ impl Run {
         items.get(self.world.below(items.len().max(1))).cloned()
     }
 
-    /// Returns the time after which a client cancels its call. Some are shorter than a call takes.
+    /// Returns the time after which a client cancels its call. Some are shorter than a call takes, and some outlast a
+    /// failure.
     pub fn deadline(&self) -> Duration {
-        self.world.up_to(Duration::from_millis([20, 1000, 4000, 15_000][self.world.below(4)]))
+        self.world.up_to(Duration::from_millis([20, 1000, 4000, 15_000, 40_000][self.world.below(5)]))
     }
 
     async fn failed(&self) {

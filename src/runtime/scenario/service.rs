@@ -1,8 +1,10 @@
 //! What the operator needs of a kind of handle.
 
 use super::cluster::Cluster;
-use super::member::Mistake;
-use crate::runtime::{Config, node};
+use super::defect::Defect;
+use super::mistakes::Mistake;
+use super::operator::Target;
+use crate::runtime::{Config, node, replica};
 use std::fmt::Display;
 
 /// The settings and the oracle of one cluster. `Display` describes the settings.
@@ -18,6 +20,11 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
     /// The number of members below which the operator does not shrink the cluster.
     const MIN_MEMBERS: usize;
 
+    /// The largest number of calls in the bursts of a run.
+    const BURST_CALLS: u64;
+
+    const DEFECTS: &[Defect];
+
     fn founders(&self) -> usize;
 
     /// Returns whether the cluster may have data that only the next release reads.
@@ -29,9 +36,9 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
         true
     }
 
-    /// Returns whether the operator says in the options which start is a member's first.
-    fn declares_first_start(&self) -> bool {
-        true
+    /// Returns the value of [`Config::found`] at a member's first start, or at a later one.
+    fn found(&self, is_first_start: bool) -> Option<bool> {
+        Some(is_first_start)
     }
 
     /// Returns whether the options never change, and members join and replace themselves under IDs of the cluster.
@@ -42,6 +49,10 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
     /// Returns whether the guarantees cover the loss of this member's storage now.
     fn tolerates_loss(cluster: &Cluster<Self>, id: usize) -> bool;
 
+    fn is_leader(_handle: &Self::Handle) -> bool {
+        false
+    }
+
     /// Returns another cluster with the same settings.
     fn unrelated(&self) -> Self;
 
@@ -50,13 +61,16 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
         None
     }
 
+    /// Opens member `id`, whose configuration may name another.
     fn open(
         cluster: &Cluster<Self>,
+        id: usize,
         config: Config,
         mistake: Option<Mistake>,
     ) -> impl Future<Output = Result<Self::Handle, Exit>> + Send;
 
-    fn stopped(handle: &Self::Handle) -> impl Future<Output = Exit> + Send;
+    /// Runs in the process of member `id` until that stops.
+    fn watch(cluster: &Cluster<Self>, id: usize, handle: &Self::Handle) -> impl Future<Output = Exit> + Send;
 
     fn shutdown(handle: &Self::Handle) -> impl Future<Output = ()> + Send;
 
@@ -68,15 +82,43 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
         async {}
     }
 
-    /// Does routine work, such as a backup.
-    fn maintain(_cluster: &Cluster<Self>) -> impl Future<Output = ()> + Send {
+    /// Does routine work, such as a snapshot.
+    fn maintain(_target: &mut Target<Self>) -> impl Future<Output = ()> + Send {
+        async {}
+    }
+
+    fn back_up(_target: &mut Target<Self>) -> impl Future<Output = ()> + Send {
+        async {}
+    }
+
+    /// Makes an unusual or a wrong change of the members.
+    fn reconfigure(_target: &mut Target<Self>) -> impl Future<Output = ()> + Send {
+        async {}
+    }
+
+    /// Checks one of the service's own promises on a healthy cluster, or takes the action that exposes a defect.
+    fn exercise(_target: &mut Target<Self>, _defect: Option<Defect>) -> impl Future<Output = ()> + Send {
         async {}
     }
 
     /// Makes a few calls, and checks their results.
     fn call(cluster: &Cluster<Self>) -> impl Future<Output = ()> + Send;
 
-    /// Fails unless all of these members serve, and have all data.
+    /// Fails unless each of these members takes a write. Clients may be running.
+    fn probe(
+        cluster: &Cluster<Self>,
+        members: &[(usize, Self::Handle)],
+    ) -> impl Future<Output = Result<(), String>> + Send;
+
+    /// Fails unless the deployments and the changes of the members are complete.
+    fn is_settled(
+        _cluster: &Cluster<Self>,
+        _members: &[(usize, Self::Handle)],
+    ) -> impl Future<Output = Result<(), String>> + Send {
+        async { Ok(()) }
+    }
+
+    /// Fails unless all of these members have all data, once the clients have ended.
     fn verify(
         cluster: &Cluster<Self>,
         members: &[(usize, Self::Handle)],
@@ -88,6 +130,7 @@ pub(super) enum Exit {
     Stopped,
     Removed,
     LostState(String),
+    Diverged(String),
     /// The program is older than the data.
     Outdated(String),
     Failed(String),
@@ -98,6 +141,20 @@ impl From<node::Error> for Exit {
         match error {
             node::Error::ShutDown => Exit::Stopped,
             node::Error::LostState(evidence) => Exit::LostState(evidence),
+            error => Exit::Failed(error.to_string()),
+        }
+    }
+}
+
+impl From<replica::Error> for Exit {
+    fn from(error: replica::Error) -> Self {
+        match error {
+            replica::Error::Node(error) => error.into(),
+            replica::Error::Unavailable(_) => Exit::Stopped,
+            replica::Error::Removed => Exit::Removed,
+            replica::Error::LostState(evidence) => Exit::LostState(evidence),
+            replica::Error::Diverged(evidence) => Exit::Diverged(evidence),
+            error if error.to_string().contains("run a newer") => Exit::Outdated(error.to_string()),
             error => Exit::Failed(error.to_string()),
         }
     }

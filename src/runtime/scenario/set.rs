@@ -1,18 +1,24 @@
 //! The workload and the oracle of a CRDT: replicas converge, and keep every acknowledged edit.
 
-use super::cluster::Cluster;
-use super::member::Mistake;
+use super::cluster::{Cluster, within};
+use super::defect::Defect;
+use super::mistakes::Mistake;
 use super::service::{Exit, Service};
 use crate::crdt::or_set::{Edit, OrSet};
 use crate::event::Data;
 use crate::runtime::crdt::Replica;
 use crate::runtime::env::lock;
-use crate::runtime::{Config, host};
+use crate::runtime::lock::Locks;
+use crate::runtime::{Config, Options, host};
 use serde::{Serialize, de::DeserializeOwned};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Mutex;
+use std::time::Duration;
 use tokio::time::timeout;
+
+/// The time that a healthy replica may take for a call, or to get an edit.
+const PROBE: Duration = Duration::from_secs(10);
 
 pub(super) struct Set<V> {
     element: fn(u64) -> V,
@@ -23,8 +29,16 @@ pub(super) struct Set<V> {
 #[derive(Clone, Copy)]
 struct LastEdit {
     adds: bool,
-    /// The member that has acknowledged it, and the number of volumes which that member had lost by then.
-    acknowledged: Option<(usize, usize)>,
+    acknowledged: Option<Acknowledgment>,
+}
+
+#[derive(Clone, Copy)]
+struct Acknowledgment {
+    member: usize,
+    /// The number of volumes that the member had lost by then.
+    losses: usize,
+    /// Orders it with the starts of reads.
+    number: u64,
 }
 
 impl<V> Set<V> {
@@ -34,13 +48,49 @@ impl<V> Set<V> {
 }
 
 impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
-    async fn read(&self, replica: &Replica<OrSet<V>>) -> Result<BTreeSet<V>, String> {
-        let set = timeout(self.run.deadline(), replica.read()).await.map_err(|error| error.to_string())?;
+    /// A replica has every edit that it has acknowledged, also after a restart.
+    async fn read(&self, id: usize, replica: &Replica<OrSet<V>>, limit: Duration) -> Result<BTreeSet<V>, String> {
+        let losses = self.member(id, |member| member.losses);
+        let started = self.run.next_number();
+        let set = timeout(limit, replica.read()).await.map_err(|error| error.to_string())?;
         let set = BTreeSet::from_iter(set.map_err(|error| error.to_string())?.iter().cloned());
-        if let Some(foreign) = set.iter().find(|element| !lock(&self.service.edits).contains_key(element)) {
+        let edits = lock(&self.service.edits);
+        if let Some(foreign) = set.iter().find(|element| !edits.contains_key(element)) {
             self.run.fail(format!("a foreign element was merged: {foreign:?}"));
         }
+        let is_own = |it: Acknowledgment| it.member == id && it.losses == losses && it.number < started;
+        let is_lost = |(element, edit): (&V, &LastEdit)| {
+            edit.acknowledged.is_some_and(is_own) && set.contains(element) != edit.adds
+        };
+        if edits.iter().any(is_lost) {
+            self.run.fail(format!("a replica lacks an edit that it has acknowledged: {}", self.name(id)));
+        }
         Ok(set)
+    }
+
+    /// Removes an element, or else adds a new one. Returns the element.
+    async fn edit(
+        &self,
+        id: usize,
+        replica: &Replica<OrSet<V>>,
+        removed: Option<V>,
+        limit: Duration,
+    ) -> Result<V, String> {
+        let losses = self.member(id, |member| member.losses);
+        let adds = removed.is_none();
+        let element = removed.unwrap_or_else(|| (self.service.element)(self.run.next_number()));
+        lock(&self.service.edits).insert(element.clone(), LastEdit { adds, acknowledged: None });
+        let edit = if adds { Edit::Add(element.clone()) } else { Edit::Remove(element.clone()) };
+        let edited = timeout(limit, replica.edit(edit)).await.map_err(|error| error.to_string());
+        edited
+            .and_then(|it| it.map_err(|error| error.to_string()))
+            .map_err(|error| format!("{}: {error}", self.name(id)))?;
+        self.run.count_acknowledgment();
+        self.member(id, |member| member.has_served = true);
+        if let Some(last) = lock(&self.service.edits).get_mut(&element).filter(|last| last.adds == adds) {
+            last.acknowledged = Some(Acknowledgment { member: id, losses, number: self.run.next_number() });
+        }
+        Ok(element)
     }
 }
 
@@ -50,26 +100,58 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
     const RECORD: &str = host::FILE;
     const ADDRESSES: Option<usize> = Some(6);
     const MIN_MEMBERS: usize = 2;
+    const BURST_CALLS: u64 = 256;
+    const DEFECTS: &[Defect] = &[Defect::OtherInitialValue];
 
     fn founders(&self) -> usize {
         3
     }
 
     fn tolerates_loss(cluster: &Cluster<Self>, _: usize) -> bool {
-        cluster.those(|member| member.is_damaged).is_empty()
+        cluster.those(|member| member.losses > 0 || !member.is_intact()).is_empty()
     }
 
     fn unrelated(&self) -> Self {
         Set::new(self.element)
     }
 
-    async fn open(cluster: &Cluster<Self>, config: Config, _: Option<Mistake>) -> Result<Self::Handle, Exit> {
-        let directory = cluster.directory(config.id);
-        Ok(Replica::open(OrSet::default(), config, directory).await?)
+    async fn open(
+        cluster: &Cluster<Self>,
+        id: usize,
+        config: Config,
+        mistake: Option<Mistake>,
+    ) -> Result<Self::Handle, Exit> {
+        let directory = cluster.directory(id);
+        if mistake == Some(Mistake::Application) {
+            return Err(Locks::open(Options::from_config(directory, config)).await?.replica().stopped().await.into());
+        }
+        let mut initial = OrSet::default();
+        if id == 1 && cluster.run.exposes(Defect::OtherInitialValue) {
+            let element = (cluster.service.element)(0);
+            lock(&cluster.service.edits).entry(element.clone()).or_insert(LastEdit { adds: true, acknowledged: None });
+            initial = OrSet::from_iter([element]);
+        }
+        Ok(Replica::open(initial, config, directory).await?)
     }
 
-    async fn stopped(replica: &Self::Handle) -> Exit {
-        replica.stopped().await.into()
+    /// The version of a replica never decreases while it runs.
+    async fn watch(cluster: &Cluster<Self>, id: usize, replica: &Self::Handle) -> Exit {
+        let mut versions = replica.subscribe();
+        let mut last = versions.borrow_and_update().clone();
+        loop {
+            tokio::select! {
+                biased;
+                error = replica.stopped() => return error.into(),
+                Ok(()) = versions.changed() => {}
+            }
+            let version = versions.borrow_and_update().clone();
+            if (0..cluster.size()).any(|author| version.get(author.into()) < last.get(author.into())) {
+                cluster
+                    .run
+                    .fail(format!("a version has decreased: {version:?} follows {last:?} on {}", cluster.name(id)));
+            }
+            last = version;
+        }
     }
 
     async fn shutdown(replica: &Self::Handle) {
@@ -82,30 +164,44 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
     }
 
     async fn call(cluster: &Cluster<Self>) {
-        let (Some((id, replica)), Cluster { run, service, .. }) = (cluster.pick(), cluster) else { return };
-        let losses = cluster.member(id, |member| member.is_damaged.into());
-        let Ok(set) = cluster.read(&replica).await else { return };
-        let removed = run.pick(&Vec::from_iter(set)).filter(|_| run.one_in(3));
-        let (adds, element) = (removed.is_none(), removed.unwrap_or_else(|| (service.element)(run.next_number())));
-        lock(&service.edits).insert(element.clone(), LastEdit { adds, acknowledged: None });
-        let edit = if adds { Edit::Add(element.clone()) } else { Edit::Remove(element.clone()) };
-        if let Ok(Ok(())) = timeout(run.deadline(), replica.edit(edit)).await {
-            run.count_acknowledgment();
-            cluster.member(id, |member| member.has_served = true);
-            if let Some(last) = lock(&service.edits).get_mut(&element).filter(|last| last.adds == adds) {
-                last.acknowledged = Some((id, losses));
-            }
+        let Some((id, replica)) = cluster.pick() else { return };
+        let run = &cluster.run;
+        let Ok(set) = cluster.read(id, &replica, run.deadline()).await else { return };
+        // The set stays small enough to be read at each call.
+        let odds = if set.len() < 100 { 3 } else { 1 };
+        let removed = run.pick(&Vec::from_iter(set)).filter(|_| run.one_in(odds));
+        let _ = cluster.edit(id, &replica, removed, run.deadline()).await;
+    }
+
+    /// Each member must also get the edits of the others.
+    async fn probe(cluster: &Cluster<Self>, members: &[(usize, Self::Handle)]) -> Result<(), String> {
+        let mut added = Vec::new();
+        for (id, replica) in members {
+            added.push(cluster.edit(*id, replica, None, PROBE).await?);
         }
+        let is_kept = |element: &&V| lock(&cluster.service.edits)[*element].adds;
+        for (id, replica) in members {
+            let has_all = || async {
+                let set = cluster.read(*id, replica, PROBE).await?;
+                match added.iter().filter(is_kept).all(|element| set.contains(element)) {
+                    true => Ok(()),
+                    false => Err(format!("{} lacks an edit", cluster.name(*id))),
+                }
+            };
+            within(PROBE, has_all).await?;
+        }
+        Ok(())
     }
 
     async fn verify(cluster: &Cluster<Self>, members: &[(usize, Self::Handle)]) -> Result<(), String> {
         let mut sets = BTreeSet::new();
-        for (_, replica) in members {
-            sets.insert(cluster.read(replica).await?);
+        for (id, replica) in members {
+            sets.insert(cluster.read(*id, replica, PROBE).await?);
         }
         let set = sets.first().filter(|_| sets.len() == 1).ok_or("the replicas differ")?;
         // An edit is durable on one replica only, and may be lost with that replica's volume.
-        let is_kept = |(id, losses)| cluster.member(id, |member| usize::from(member.is_damaged) == losses);
+        let is_kept =
+            |it: Acknowledgment| cluster.member(it.member, |member| member.losses == it.losses && member.is_intact());
         for (element, LastEdit { adds, acknowledged }) in &*lock(&cluster.service.edits) {
             if acknowledged.is_some_and(is_kept) && set.contains(element) != *adds {
                 return Err(format!("an acknowledged edit of {element:?} is lost"));

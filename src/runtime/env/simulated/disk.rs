@@ -113,19 +113,40 @@ impl Disk {
         }
     }
 
-    /// Lets everything on a volume reach the disk, and then flips a bit in one of its files. Returns where.
+    /// Flips a bit in one of the files of a volume. Returns where.
     pub fn flip_bit(&mut self, machine: usize, random: &mut Random) -> Option<(PathBuf, usize)> {
+        let (path, inode) = self.settle_and_choose(machine, random)?;
+        let offset = lock(&inode).content.flip_bit(random)?;
+        Some((path, offset))
+    }
+
+    /// Deletes one of the files of a volume, and returns its path.
+    pub fn delete_file(&mut self, machine: usize, random: &mut Random) -> Option<PathBuf> {
+        let (path, _) = self.settle_and_choose(machine, random)?;
+        self.update(vec![(path.clone(), None)]);
+        self.sync(path.parent()?);
+        Some(path)
+    }
+
+    /// Chooses a file to damage, after everything on the volume has reached the disk. Damage to the last save before a
+    /// power loss would look like an interrupted save.
+    fn settle_and_choose(&mut self, machine: usize, random: &mut Random) -> Option<(PathBuf, Arc<Mutex<Inode>>)> {
         let volume = volume(machine);
         let mut files = Vec::new();
         for (path, entry) in self.entries.iter().filter(|(path, _)| path.starts_with(&volume)) {
             if let Entry::File(inode) = entry {
                 lock(inode).content.sync();
-                files.push((path.clone(), inode));
+                files.push((path.clone(), inode.clone()));
             }
         }
-        let (path, inode) = files.get(random.below(files.len().max(1)))?;
-        let offset = lock(inode).content.flip_bit(random)?;
-        Some((path.clone(), offset))
+        files.get(random.below(files.len().max(1))).cloned()
+    }
+
+    /// Mounts another volume, and returns what a clean unmount leaves of the present one.
+    pub fn swap(&mut self, machine: usize, image: Image) -> Image {
+        let present = self.copy(machine);
+        self.replace(machine, image);
+        present
     }
 
     pub fn copy(&self, machine: usize) -> Image {

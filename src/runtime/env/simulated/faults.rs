@@ -1,6 +1,7 @@
 //! The faults of a simulated machine.
 
 use std::io;
+use std::path::Path;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -20,8 +21,14 @@ pub struct Faults {
     pub loses_power: bool,
     /// The operation of the disk that fails once, and the number of such operations that succeed before.
     pub failing: Option<(Operation, usize)>,
-    /// Whether an operation has failed since the machine's last start.
+    /// Whether an operation has ever failed.
     pub has_failed: bool,
+    /// The end of the paths that count for `free_bytes`, `crash_after_writes` and `failing`.
+    pub path_suffix: &'static str,
+    /// Whether syncs wait.
+    pub is_disk_hung: bool,
+    /// Whether the state machine of a scenario waits.
+    pub is_application_hung: bool,
     /// The time until which no task or thread runs.
     pub paused_until: Option<Instant>,
     /// The percentage by which its [clock](crate::runtime::env::Clock) runs fast. It must not change.
@@ -38,13 +45,47 @@ pub enum Operation {
 }
 
 impl Faults {
+    /// The text of the error of a failing operation.
+    pub const DISK_ERROR: &str = "input/output error";
+
+    /// Makes the next kill a power loss.
+    pub fn cut_power(&mut self) {
+        self.loses_power = true;
+        self.crash_after_writes = None;
+        self.crash_after_packets = None;
+    }
+
+    /// Returns whether the machine has lost its power, rather than waiting for a crash to come, and restores it.
+    pub fn take_power_loss(&mut self) -> bool {
+        !self.awaits_crash() && std::mem::take(&mut self.loses_power)
+    }
+
+    /// Cancels the faults that have not struck yet.
+    pub fn disarm(&mut self) {
+        self.loses_power &= !self.awaits_crash();
+        self.crash_after_writes = None;
+        self.crash_after_packets = None;
+        self.failing = None;
+    }
+
+    fn awaits_crash(&self) -> bool {
+        self.crash_after_writes.is_some() || self.crash_after_packets.is_some()
+    }
+
+    pub(super) fn affects(&self, path: &Path) -> bool {
+        path.as_os_str().as_encoded_bytes().ends_with(self.path_suffix.as_bytes())
+    }
+
     /// Counts an operation of the disk, and fails if it is the chosen one.
-    pub(super) fn attempt(&mut self, operation: Operation) -> io::Result<()> {
+    pub(super) fn attempt(&mut self, operation: Operation, path: &Path) -> io::Result<()> {
+        if self.failing.is_none() || !self.affects(path) {
+            return Ok(());
+        }
         match &mut self.failing {
             Some((chosen, 0)) if *chosen == operation => {
                 self.failing = None;
                 self.has_failed = true;
-                return Err(io::Error::other("input/output error"));
+                return Err(io::Error::other(Self::DISK_ERROR));
             }
             Some((chosen, left)) if *chosen == operation => *left -= 1,
             _ => {}

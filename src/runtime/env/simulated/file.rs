@@ -11,37 +11,42 @@ use redb::StorageBackend;
 use std::ffi::OsString;
 use std::fs::TryLockError;
 use std::io::{self, ErrorKind, Read, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+/// The interval at which a sync looks whether its disk still hangs.
+const HUNG_POLL: Duration = Duration::from_millis(200);
 
 impl Process {
-    /// Must precede each change of the disk. Fails if the process crashes instead, or the bytes do not fit.
-    fn begin_write(&self, bytes: usize) -> io::Result<()> {
-        if self.is_killed() || self.faults(|faults| is_due(&mut faults.crash_after_writes)) {
+    /// Fails if the process crashes instead of changing the disk.
+    fn survive(&self, path: &Path) -> io::Result<()> {
+        if self.is_killed() || self.faults(|faults| faults.affects(path) && is_due(&mut faults.crash_after_writes)) {
             self.kill();
             return Err(io::Error::other("the process was killed"));
         }
+        Ok(())
+    }
+
+    /// Must precede each change of the disk other than a sync.
+    fn begin_change(&self, path: &Path, bytes: usize) -> io::Result<()> {
+        self.survive(path)?;
         self.faults(|faults| {
-            if let Some(free) = &mut faults.free_bytes {
-                *free = free.checked_sub(bytes).ok_or(ErrorKind::StorageFull)?;
+            if let Some(free) = faults.free_bytes.filter(|_| faults.affects(path)) {
+                faults.free_bytes = Some(free.checked_sub(bytes).ok_or(ErrorKind::StorageFull)?);
             }
-            Ok(())
+            faults.attempt(Operation::Write, path)
         })
     }
 
-    /// Must precede each change other than a sync.
-    fn begin_change(&self, bytes: usize) -> io::Result<()> {
-        self.begin_write(bytes)?;
-        self.faults(|faults| faults.attempt(Operation::Write))
+    fn begin_read(&self, path: &Path) -> io::Result<()> {
+        self.faults(|faults| faults.attempt(Operation::Read, path))
     }
 
-    fn begin_read(&self) -> io::Result<()> {
-        self.faults(|faults| faults.attempt(Operation::Read))
-    }
-
-    fn begin_sync(&self) -> io::Result<()> {
+    fn begin_sync(&self, path: &Path) -> io::Result<()> {
         thread::sleep(self.disk_delay());
-        self.begin_write(0)
+        while self.faults(|faults| faults.is_disk_hung) && thread::sleep(HUNG_POLL) {}
+        self.survive(path)
     }
 }
 
@@ -66,7 +71,7 @@ impl<'p> Location<'p> {
                 self.create(Entry::File(inode.clone())).map(|()| inode)?
             }
         };
-        let file = OpenFile { process: self.process, inode, position: 0, lock: Arc::default() };
+        let file = OpenFile { process: self.process, path: self.path.into(), inode, position: 0, lock: Arc::default() };
         if truncates { file.set_len(0).map(|()| file) } else { Ok(file) }
     }
 
@@ -90,18 +95,18 @@ impl<'p> Location<'p> {
         if self.list().is_ok_and(|names| !names.is_empty()) {
             return Err(ErrorKind::DirectoryNotEmpty.into());
         }
-        self.process.begin_change(0).map(|()| self.disk().update(vec![(self.path.into(), None)]))
+        self.process.begin_change(self.path, 0).map(|()| self.disk().update(vec![(self.path.into(), None)]))
     }
 
     pub fn rename(&self, to: &Path) -> io::Result<()> {
         let update = vec![(self.path.into(), None), (to.into(), Some(self.entry()?))];
-        self.process.begin_change(0).map(|()| self.disk().update(update))
+        self.process.begin_change(self.path, 0).map(|()| self.disk().update(update))
     }
 
     pub fn sync_dir(&self) -> io::Result<()> {
         self.entry()?;
-        self.process.begin_sync()?;
-        self.process.faults(|faults| faults.attempt(Operation::Sync))?;
+        self.process.begin_sync(self.path)?;
+        self.process.faults(|faults| faults.attempt(Operation::Sync, self.path))?;
         self.disk().sync(self.path);
         Ok(())
     }
@@ -110,7 +115,7 @@ impl<'p> Location<'p> {
         if !self.path.parent().is_some_and(|parent| self.disk().entries.contains_key(parent)) {
             return Err(ErrorKind::NotFound.into());
         }
-        self.process.begin_change(1).map(|()| self.disk().update(vec![(self.path.into(), Some(entry))]))
+        self.process.begin_change(self.path, 1).map(|()| self.disk().update(vec![(self.path.into(), Some(entry))]))
     }
 
     fn entry(&self) -> io::Result<Entry> {
@@ -125,6 +130,8 @@ impl<'p> Location<'p> {
 #[derive(Debug)]
 pub struct OpenFile {
     process: Process,
+    /// The path under which it was opened.
+    path: PathBuf,
     inode: Arc<Mutex<Inode>>,
     position: u64,
     lock: Arc<()>,
@@ -151,17 +158,19 @@ impl StorageBackend for OpenFile {
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        self.process.begin_read()?;
+        self.process.begin_read(&self.path)?;
         lock(&self.inode).content.read(offset as usize, out)
     }
 
     fn set_len(&self, length: u64) -> io::Result<()> {
-        self.process.begin_change(0).map(|()| lock(&self.inode).content.change(Change::Length(length as usize)))
+        self.process
+            .begin_change(&self.path, 0)
+            .map(|()| lock(&self.inode).content.change(Change::Length(length as usize)))
     }
 
     fn sync_data(&self) -> io::Result<()> {
-        self.process.begin_sync()?;
-        let synced = self.process.faults(|faults| faults.attempt(Operation::Sync));
+        self.process.begin_sync(&self.path)?;
+        let synced = self.process.faults(|faults| faults.attempt(Operation::Sync, &self.path));
         let content = &mut lock(&self.inode).content;
         match synced {
             Ok(()) => content.sync(),
@@ -172,7 +181,7 @@ impl StorageBackend for OpenFile {
 
     fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let was_killed = self.process.is_killed();
-        let begun = self.process.begin_change(bytes.len());
+        let begun = self.process.begin_change(&self.path, bytes.len());
         let world = self.process.world();
         let bytes = match begun {
             Ok(()) => bytes,
@@ -198,7 +207,7 @@ impl StorageBackend for OpenFile {
 
 impl Read for OpenFile {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.process.begin_read()?;
+        self.process.begin_read(&self.path)?;
         let count = lock(&self.inode).content.image.read(self.position as usize, buffer);
         self.position += count as u64;
         Ok(count)

@@ -61,6 +61,9 @@ impl Network {
     /// Gives an unbound name another address, which may be one that another name has abandoned. The name resolves to
     /// its old address until it is [published](Self::publish).
     pub fn readdress(&mut self, name: &str, reuses: bool) {
+        if self.is_bound(name) {
+            return;
+        }
         let Some(old) = self.addresses.remove(name) else { return };
         if let Some(reused) = self.abandoned.first().copied().filter(|_| reuses) {
             self.abandoned.remove(&reused);
@@ -104,6 +107,7 @@ impl Network {
 }
 
 pub fn resolve(process: &Process, name: &str) -> io::Result<SocketAddr> {
+    let name = &name.to_ascii_lowercase();
     let mut network = lock(&process.world().network);
     match network.unresolved.contains(name) {
         true => Err(io::Error::new(ErrorKind::NotFound, "the name does not resolve")),
@@ -136,6 +140,7 @@ pub struct Listener {
 
 impl Listener {
     pub fn bind(process: Process, name: &str) -> io::Result<Self> {
+        let name = &name.to_ascii_lowercase();
         let mut network = lock(&process.world().network);
         if network.is_bound(name) {
             return Err(ErrorKind::AddrInUse.into());

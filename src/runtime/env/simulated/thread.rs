@@ -141,9 +141,8 @@ pub fn block_on<T>(future: impl Future<Output = T>) -> Option<T> {
 }
 
 /// Lets time pass, if the caller is a dedicated thread. One that panics may be being joined, and must not wait.
-pub fn sleep(duration: Duration) {
+/// Returns whether it has waited to the end.
+pub fn sleep(duration: Duration) -> bool {
     let is_dedicated = CURRENT.with(|current| current.get().is_some_and(|thread| thread.is_dedicated));
-    if is_dedicated && !duration.is_zero() && !std::thread::panicking() {
-        block_on(tokio::time::sleep(duration));
-    }
+    is_dedicated && !duration.is_zero() && !std::thread::panicking() && block_on(tokio::time::sleep(duration)).is_some()
 }

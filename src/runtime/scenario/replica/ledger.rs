@@ -15,6 +15,8 @@ pub(super) struct Ledger {
     commands: BTreeMap<u64, Command>,
     /// The highest index that a finished call has seen.
     pub seen: u64,
+    /// The member whose state is made to differ, and whether it has yet to apply the wrong command.
+    diverging: Option<(usize, bool)>,
 }
 
 #[derive(Clone, Copy)]
@@ -41,6 +43,7 @@ impl Ledger {
             log: self.log.range(..=index).map(|(index, entry)| (*index, *entry)).collect(),
             commands,
             seen: index,
+            diverging: None,
         }
     }
 
@@ -48,7 +51,12 @@ impl Ledger {
         self.commands.insert(number, Command { after: self.seen, index: None, is_refused: false });
     }
 
-    pub fn apply(&mut self, number: u64, output @ Output { index, version, .. }: Output) -> Result<(), String> {
+    pub fn apply(
+        &mut self,
+        member: usize,
+        number: u64,
+        output @ Output { index, version, .. }: Output,
+    ) -> Result<(), String> {
         let command = self.commands.get_mut(&number).ok_or(format!("a foreign command was applied: {number}"))?;
         let (first, (other, other_version)) =
             (*command.index.get_or_insert(index), *self.log.entry(index).or_insert((number, version)));
@@ -63,7 +71,7 @@ impl Ledger {
         } else if version != other_version {
             Err(format!("the versions differ: index {index} has {other_version} and {version}"))
         } else {
-            self.compare_states(output)
+            self.compare_states(member, output)
         }
     }
 
@@ -85,16 +93,44 @@ impl Ledger {
     }
 
     /// A read has returned, which began when `seen` had this value.
-    pub fn read(&mut self, seen: u64, output @ Output { index, .. }: Output) -> Result<(), String> {
+    pub fn read(&mut self, member: usize, seen: u64, output @ Output { index, .. }: Output) -> Result<(), String> {
         if index < seen {
             return Err(format!("a read misses acknowledged commands: it has index {index}, not {seen}"));
         }
         self.seen = self.seen.max(index);
-        self.compare_states(output)
+        self.compare_states(member, output)
     }
 
-    fn compare_states(&mut self, Output { index, lineage, state, .. }: Output) -> Result<(), String> {
-        let Some(state) = state else { return Ok(()) };
+    /// A stream of applied commands has shown this one.
+    pub fn check_entry(&self, index: u64, number: u64) -> Result<(), String> {
+        match self.log.get(&index) {
+            Some((applied, _)) if *applied == number => Ok(()),
+            _ => Err(format!("a stream shows a wrong command: {number} at index {index}")),
+        }
+    }
+
+    /// Lets a member apply a wrong command next, and ignores its state from now on.
+    pub fn diverge(&mut self, member: usize) {
+        self.diverging = Some((member, true));
+    }
+
+    /// Returns `true` once for the member that is to apply a wrong command.
+    pub fn diverges(&mut self, member: usize) -> bool {
+        let is_due = self.diverging == Some((member, true));
+        if is_due {
+            self.diverging = Some((member, false));
+        }
+        is_due
+    }
+
+    pub fn converge(&mut self) {
+        self.diverging = None;
+    }
+
+    pub fn compare_states(&mut self, member: usize, output: Output) -> Result<(), String> {
+        let Output { index, lineage, state, .. } = output;
+        let is_exempt = self.diverging.is_some_and(|(diverging, _)| diverging == member);
+        let Some(state) = state.filter(|_| !is_exempt) else { return Ok(()) };
         let other = *self.states.entry((index, lineage)).or_insert(state);
         let hint = "check that `apply` is deterministic, and that a snapshot has the whole state";
         if state == other { Ok(()) } else { Err(format!("the states differ: at index {index}; {hint}")) }
@@ -111,24 +147,25 @@ mod tests {
 
     #[test]
     fn each_violation_is_reported() {
-        let violations: [(&str, fn(&mut Ledger) -> Result<(), String>); 12] = [
-            ("foreign", |it| it.apply(9, at(6, 0))),
-            ("logs differ", |it| it.apply(2, at(5, 0))),
-            ("twice", |it| it.apply(1, at(6, 0))),
+        let violations: [(&str, fn(&mut Ledger) -> Result<(), String>); 13] = [
+            ("foreign", |it| it.apply(0, 9, at(6, 0))),
+            ("logs differ", |it| it.apply(0, 2, at(5, 0))),
+            ("twice", |it| it.apply(0, 1, at(6, 0))),
             ("refused", |it| it.refuse(1)),
-            ("refused", |it| it.refuse(2).and(it.apply(2, at(6, 0)))),
-            ("linearizable", |it| it.apply(2, at(4, 0))),
-            ("states differ", |it| it.apply(1, at(5, 1))),
-            ("states differ", |it| it.read(5, at(5, 1))),
-            ("versions differ", |it| it.apply(1, Output { version: 1, ..at(5, 0) })),
-            ("misses", |it| it.read(5, at(4, 0))),
+            ("refused", |it| it.refuse(2).and(it.apply(0, 2, at(6, 0)))),
+            ("linearizable", |it| it.apply(0, 2, at(4, 0))),
+            ("states differ", |it| it.apply(0, 1, at(5, 1))),
+            ("states differ", |it| it.read(0, 5, at(5, 1))),
+            ("versions differ", |it| it.apply(0, 1, Output { version: 1, ..at(5, 0) })),
+            ("misses", |it| it.read(0, 5, at(4, 0))),
+            ("stream", |it| it.check_entry(5, 2)),
             ("not applied", |it| it.acknowledge(2, None).map(drop)),
             ("output", |it| it.acknowledge(1, Some(at(4, 0))).map(drop)),
         ];
         for (text, violate) in violations {
             let mut ledger = Ledger::default();
             ledger.propose(1);
-            ledger.apply(1, at(5, 0)).and(ledger.acknowledge(1, Some(at(5, 0)))).unwrap();
+            ledger.apply(0, 1, at(5, 0)).and(ledger.acknowledge(1, Some(at(5, 0)))).unwrap();
             ledger.propose(2);
             assert!(violate(&mut ledger).unwrap_err().contains(text), "{text}");
         }

@@ -1,0 +1,23 @@
+//! The known defects of the runtime. An ordinary run avoids them, and a repair deletes its variant.
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Defect {
+    /// Machines are replaced, with their disks, by the next release. The cluster ignores them and loses its majority.
+    NextReleaseCannotReplace,
+    /// Every replacement uses up one of 64 IDs.
+    IdsRunOut,
+    /// Under an orchestrator, a founder that is wiped during the founding blocks the others.
+    FoundingHangs,
+    /// The option `restore` stays in place, and a later backup replaces its file. No replica restarts.
+    ReplacedBackup,
+    /// A retry has other bytes, as with a timestamp. The error advises to propose it again, which doubles it.
+    RetryDoubles,
+    /// With more clients than sessions, a first attempt has an unknown outcome.
+    FirstAttemptExpires,
+    /// A restored cluster hands out tokens again that the old one has used.
+    TokensRepeat,
+    /// A dead holder keeps its lock while the replicas restart in turn.
+    LockOutlivesRestarts,
+    /// A CRDT replica with another initial value is admitted, and never converges.
+    OtherInitialValue,
+}

@@ -1,0 +1,147 @@
+//! The steps that begin on a healthy cluster. No other fault overlaps with them, so their oracles can demand progress.
+
+use super::cluster::{Cluster, within};
+use super::defect::Defect;
+use super::member::{self, Member};
+use super::mistakes::Mistake;
+use super::operator::{Target, rebuild};
+use super::plan::{Exercise, Impairment};
+use super::service::Service;
+use crate::runtime::env::BoxFuture;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::watch;
+use tokio::time::sleep;
+
+/// The time within which a healthy majority must serve.
+const FAILOVER: Duration = Duration::from_secs(40);
+
+/// The impairments of a minority that the others must tolerate.
+const OUTAGES: [Impairment; 9] = [
+    Impairment::Down,
+    Impairment::Paused,
+    Impairment::Isolated,
+    Impairment::Isolated,
+    Impairment::ReceivesNothing,
+    Impairment::SendsNothing,
+    Impairment::FullDisk,
+    Impairment::HungDisk,
+    Impairment::HungApplication,
+];
+
+impl<S: Service> Target<S> {
+    pub async fn exercise(&mut self, exercise: Exercise) {
+        match exercise {
+            Exercise::Outage => self.outage().await,
+            Exercise::RollingRestart => self.restart_in_turn().await,
+            Exercise::ReplaceMachines => self.replace_machines(1).await,
+            Exercise::StartTwice => self.start_twice().await,
+            Exercise::OfService => S::exercise(self, None).await,
+            Exercise::Expose(Defect::IdsRunOut) if self.cluster.service.is_orchestrated() => {
+                self.replace_machines(24).await;
+            }
+            Exercise::Expose(defect) => S::exercise(self, Some(defect)).await,
+            Exercise::Restore => unreachable!("it replaces the cluster"),
+        }
+    }
+
+    async fn outage(&mut self) {
+        let cluster = self.cluster.clone();
+        let mut healthy = cluster.those(Member::is_healthy);
+        self.random.shuffle(&mut healthy);
+        if let Some((leader, _)) = cluster.leader().filter(|_| self.one_in(2)) {
+            healthy.sort_by_key(|id| *id == leader);
+        }
+        let impaired = healthy.split_off(healthy.len() / 2 + 1);
+        if impaired.is_empty() {
+            return;
+        }
+        let (end, ended) = watch::channel(());
+        for id in impaired {
+            let mut target = self.on(id);
+            let impairment = self.pick(&OUTAGES);
+            let mut ended = ended.clone();
+            cluster.start_step(async move {
+                target.impair(impairment, "until the others serve".into(), async { _ = ended.changed().await }).await;
+            });
+        }
+        if self.one_in(2) {
+            self.burst();
+        }
+        // The first round may succeed before the fault has any effect.
+        for pause in [Duration::from_secs(1), self.duration / 2] {
+            sleep(pause).await;
+            let served = within(FAILOVER, || cluster.probe(&healthy)).await;
+            cluster.run.check(served.map_err(|error| format!("a healthy majority does not serve: {error}")));
+        }
+        if self.one_in(2) {
+            // It must rejoin although a peer that it knows is missing.
+            let restarted = self.pick(&healthy);
+            self.on(restarted).kill();
+            sleep(Duration::from_secs(1)).await;
+            let served = within(FAILOVER, || cluster.probe(&healthy)).await;
+            cluster.run.check(served.map_err(|error| format!("a restarted majority does not serve: {error}")));
+        }
+        drop(end);
+        cluster.finish_steps().await;
+    }
+
+    /// Returns the cluster that has the data afterwards.
+    pub async fn restore(&mut self) -> Arc<Cluster<S>> {
+        S::back_up(self).await;
+        sleep(self.duration / 4).await;
+        if let Some(successor) = rebuild(&self.cluster).await {
+            self.id = self.random.below(successor.size());
+            self.cluster = successor;
+            if self.one_in(2) {
+                let mistake = self.pick(&[Mistake::Restore, Mistake::DamagedBackup]);
+                self.make_mistake(mistake).await;
+            }
+        }
+        self.cluster.clone()
+    }
+
+    async fn restart_in_turn(&mut self) {
+        for id in self.cluster.those(Member::is_healthy) {
+            self.on(id).restart().await;
+            self.must_recover("a restart").await;
+        }
+    }
+
+    async fn replace_machines(&mut self, rounds: usize) {
+        let is_orchestrated = self.cluster.service.is_orchestrated();
+        for _ in 0..rounds {
+            let members = self.cluster.those(Member::is_healthy);
+            for id in &members {
+                let target = self.on(*id);
+                if is_orchestrated && members.len() >= 3 {
+                    target.wipe();
+                } else if !is_orchestrated && target.grow() {
+                    self.must_recover("an addition").await;
+                    target.shrink();
+                }
+                self.must_recover("a replacement").await;
+            }
+        }
+    }
+
+    /// The second process has its own port, so only the lock of the directory can stop it.
+    async fn start_twice(&mut self) {
+        let cluster = self.cluster.clone();
+        let id = self.pick(&cluster.those(Member::is_healthy));
+        self.on(id).note("start a second process on");
+        let mut config = member::config(&cluster, id);
+        config.listen = Some(format!("{}:7401", cluster.name(id)));
+        let process = cluster.run.start(cluster.machine(id));
+        let open: BoxFuture<bool> = Box::pin(async move { S::open(&cluster, id, config, None).await.is_ok() });
+        if process.run(open).await == Some(true) {
+            self.cluster.run.fail(format!("two processes share a directory: on {}", self.cluster.name(id)));
+        }
+        process.terminate().await;
+    }
+
+    pub async fn must_recover(&self, event: &str) {
+        let recovered = self.cluster.recover().await;
+        self.cluster.run.check(recovered.map_err(|error| format!("the cluster does not survive {event}: {error}")));
+    }
+}

@@ -1,0 +1,112 @@
+//! The exercises of locks.
+
+use super::Holders;
+use super::clients::Holder;
+use crate::runtime::scenario::defect::Defect;
+use crate::runtime::scenario::member::Member;
+use crate::runtime::scenario::operator::Target;
+use crate::runtime::scenario::plan::Impairment;
+use crate::runtime::scenario::service::Service;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::oneshot;
+use tokio::time::{Instant, sleep};
+
+const LEASE: Duration = Duration::from_secs(6);
+
+/// The time for a few commits on a healthy cluster.
+const COMMITS: Duration = Duration::from_millis(1500);
+
+/// The time for an election, in addition.
+const ELECTION: Duration = Duration::from_secs(10);
+
+impl Target<Holders> {
+    pub(super) async fn exercise_locks(&mut self, defect: Option<Defect>) {
+        let members = self.cluster.those(Member::is_healthy);
+        self.id = self.pick(&members);
+        let name = format!("exercise {}", self.cluster.run.next_number());
+        let others = Vec::from_iter(members.iter().copied().filter(|id| *id != self.id));
+        match (defect, self.random.below(8)) {
+            (Some(Defect::LockOutlivesRestarts), _) if members.len() >= 3 => {
+                self.outlive_restarts(&name, members).await
+            }
+            (None, 0..4) if members.len() >= 3 => self.lose_holder(&name, &others).await,
+            (None, 0..7) => self.queue_up(&name, &members).await,
+            _ => self.exercise_deployment(defect).await,
+        }
+    }
+
+    async fn acquire(&self, name: &str, lease: Duration, limit: Duration) -> Option<Arc<Holder>> {
+        self.cluster.campaign(self.id, &self.handle()?, name, lease, limit).await
+    }
+
+    /// The lock passes on one lease after its holder has failed.
+    async fn lose_holder(&mut self, name: &str, others: &[usize]) {
+        let cluster = self.cluster.clone();
+        let Some(holder) = self.acquire(name, LEASE, ELECTION).await else { return };
+        holder.keep_until(Instant::now() + self.duration).await;
+        let was_leader = self.handle().is_some_and(|locks| Holders::is_leader(&locks));
+        let limit = LEASE + COMMITS + if was_leader { ELECTION } else { Duration::ZERO };
+        let waiter = self.pick(others);
+        let waiter = self.on(waiter);
+        let take_over = async {
+            tokio::select! {
+                biased;
+                () = holder.keep_until(Instant::now() + 2 * limit) => {}
+                next = waiter.acquire(name, LEASE, limit) => if next.is_none() {
+                    cluster.run.fail(format!("a failed holder keeps its lock: for {limit:?}, with a lease of {LEASE:?}"));
+                },
+            }
+        };
+        let impairment =
+            self.pick(&[Impairment::Down, Impairment::Isolated, Impairment::Paused, Impairment::SendsNothing]);
+        self.impair(impairment, "while it holds a lock".into(), take_over).await;
+    }
+
+    /// A healthy holder keeps its lock. Waiters then get it in order and at once, unless they have left.
+    async fn queue_up(&mut self, name: &str, members: &[usize]) {
+        let cluster = self.cluster.clone();
+        let run = &cluster.run;
+        self.note("queue up behind");
+        let Some(mut holder) = self.acquire(name, LEASE, ELECTION).await else { return };
+        let mut queue = Vec::new();
+        for _ in 0..3 {
+            let waiter = self.pick(members);
+            let waiter = self.on(waiter);
+            let stays = !self.one_in(3);
+            let name = name.to_string();
+            let (sender, turn) = oneshot::channel();
+            cluster.start_client(async move {
+                let limit = if stays { 10 * LEASE } else { COMMITS + LEASE / 6 };
+                drop(sender.send(waiter.acquire(&name, LEASE, limit).await));
+            });
+            queue.extend(stays.then_some(turn));
+            holder.keep_until(Instant::now() + COMMITS).await;
+        }
+        holder.keep_until(Instant::now() + COMMITS + self.duration / 2).await;
+        if !holder.is_held() {
+            return run.fail("a healthy holder has lost its lock".into());
+        }
+        for turn in queue {
+            holder.release().await;
+            let Ok(Ok(Some(next))) = tokio::time::timeout(COMMITS, turn).await else {
+                return run.fail("a released lock does not pass to the next waiter".into());
+            };
+            holder = next;
+        }
+    }
+
+    async fn outlive_restarts(&mut self, name: &str, members: Vec<usize>) {
+        let lease = Duration::from_secs(120);
+        let Some(_holder) = self.acquire(name, lease, ELECTION).await else { return };
+        self.kill();
+        for id in members.iter().cycle().take(20) {
+            sleep(lease / 2 / members.len() as u32).await;
+            self.on(*id).restart().await;
+            self.must_recover("a restart").await;
+        }
+        if self.acquire(name, LEASE, COMMITS).await.is_none() {
+            self.cluster.run.fail("a failed holder keeps its lock: while the replicas restart in turn".into());
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! The calls of clients without a session, and the checks of their results.
+
+use super::{Handle, Replicas};
+use crate::runtime::Encoding;
+use crate::runtime::env::lock;
+use crate::runtime::replica::observed::{self, Command, Output};
+use crate::runtime::replica::{Error, Outcome};
+use crate::runtime::scenario::cluster::Cluster;
+use std::time::Duration;
+use tokio::time::{sleep, timeout};
+
+impl Cluster<Replicas> {
+    pub(super) async fn call(&self) {
+        let Some((id, replica)) = self.pick() else { return };
+        let propose = || timeout(self.run.deadline(), self.propose(id, &replica));
+        match self.run.world.below(32) {
+            0..4 => _ = timeout(self.run.deadline(), self.read(id, &replica, Command::default())).await,
+            4..6 => _ = timeout(self.run.deadline(), self.read_stale(id, &replica)).await,
+            6..9 => _ = timeout(self.run.deadline(), self.read_own_write(id, &replica)).await,
+            9..19 => self.call_in_session(id, &replica).await,
+            19..23 => _ = tokio::join!(propose(), propose(), propose(), propose()),
+            23 => self.ask_faulty_query(&replica).await,
+            // Only the replica's own timeout ends this call.
+            24 => _ = self.propose(id, &replica).await,
+            _ => _ = propose().await,
+        }
+    }
+
+    pub(super) fn new_command(&self, replica: &Handle) -> Command {
+        let number = self.run.next_number();
+        lock(&self.service.ledger).propose(number);
+        (number, self.encode(number, replica))
+    }
+
+    /// Returns the application's command for a number, in the replica's version.
+    pub(super) fn encode(&self, number: u64, replica: &Handle) -> Vec<u8> {
+        let release = &self.service.releases[observed::version(replica) as usize];
+        (release.command)(number, self.run.encoding().unwrap_or(Encoding::Cbor))
+    }
+
+    /// Returns whether the result says that the command was applied.
+    pub(super) fn on_result(&self, id: usize, number: u64, result: Result<&Output, &Error>) -> bool {
+        let is_applied = result.err().is_none_or(|error| error.outcome() == Outcome::Applied);
+        if is_applied {
+            let index = lock(&self.service.ledger).acknowledge(number, result.ok().copied());
+            self.run.check(index.map(|index| self.note_acknowledgment(id, index)));
+        }
+        is_applied
+    }
+
+    pub(super) async fn propose(&self, id: usize, replica: &Handle) -> Result<(), Error> {
+        let command = self.new_command(replica);
+        let number = command.0;
+        let result = replica.propose_indexed(command).await.map(|indexed| self.check_index(indexed));
+        self.on_result(id, number, result.as_ref());
+        if result.as_ref().is_err_and(|error| error.outcome() == Outcome::NotApplied) {
+            self.run.check(lock(&self.service.ledger).refuse(number));
+        }
+        result.map(drop)
+    }
+
+    /// Some commands of a workload may be too large, but not three in a row.
+    pub(super) async fn propose_until_small(&self, id: usize, replica: &Handle) -> Result<(), Error> {
+        for _ in 0..2 {
+            match self.propose(id, replica).await {
+                Err(Error::TooLarge { .. }) => {}
+                result => return result,
+            }
+        }
+        self.propose(id, replica).await
+    }
+
+    pub(super) async fn read(&self, id: usize, replica: &Handle, query: Command) -> Result<Output, Error> {
+        let seen = lock(&self.service.ledger).seen;
+        let output = self.check_index(replica.read_indexed(query).await?);
+        self.run.check(lock(&self.service.ledger).read(id, seen, output));
+        Ok(output)
+    }
+
+    pub(super) async fn read_state(&self, id: usize, replica: &Handle) -> Result<Output, String> {
+        let read = self.read(id, replica, (observed::READ_STATE, Vec::new())).await;
+        read.map_err(|error| format!("{}: {error}", self.name(id)))
+    }
+
+    async fn read_stale(&self, id: usize, replica: &Handle) {
+        if let Ok(indexed) = replica.read_stale(Command::default()).await {
+            let output = self.check_index(indexed);
+            self.run.check(lock(&self.service.ledger).compare_states(id, output));
+        }
+    }
+
+    /// Reads on another replica as soon as a write has returned, while earlier reads are still in flight there.
+    async fn read_own_write(&self, id: usize, replica: &Handle) {
+        let Some((other_id, other)) = self.pick() else { return };
+        let read = async || self.read(other_id, &other, Command::default()).await.is_ok();
+        let earlier = async {
+            sleep(self.run.world.up_to(Duration::from_millis(15))).await;
+            read().await
+        };
+        tokio::join!(earlier, async { self.propose(id, replica).await.is_ok() && read().await });
+    }
+
+    async fn ask_faulty_query(&self, replica: &Handle) {
+        if let Ok(Ok(_)) = timeout(self.run.deadline(), replica.read((observed::PANIC, Vec::new()))).await {
+            self.run.fail("a query that has panicked got an answer".into());
+        }
+    }
+
+    fn check_index(&self, (index, output): (u64, Output)) -> Output {
+        if index != output.index {
+            self.run.fail(format!("a call returned a wrong index: {index} instead of {}", output.index));
+        }
+        output
+    }
+
+    /// Checks the stream of applied commands until the replica stops. It is sometimes read slowly.
+    pub(super) async fn watch_stream(&self, id: usize, replica: &Handle) {
+        lock(&self.service.streamed).remove(&id);
+        if self.run.one_in(2) || self.member(id, |member| member.is_old_copy) {
+            return;
+        }
+        let mut stream = replica.applied();
+        let mut last: Option<u64> = None;
+        while let Some(item) = stream.next().await {
+            last = match item {
+                Ok(entry) => {
+                    if let Some(last) = last.filter(|last| entry.index != last + 1) {
+                        self.run.fail(format!("a stream has an unreported gap: {} follows {last}", entry.index));
+                    }
+                    self.run.check(lock(&self.service.ledger).check_entry(entry.index, entry.command.0));
+                    Some(entry.index)
+                }
+                Err(lagged) => last.map(|last| last + lagged.skipped),
+            };
+            lock(&self.service.streamed).extend(last.map(|last| (id, last)));
+            if self.run.one_in(100) {
+                sleep(self.run.world.up_to(Duration::from_secs(3))).await;
+            }
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! The exercises of a replicated state machine.
+
+use super::Replicas;
+use crate::runtime::env::lock;
+use crate::runtime::replica::Error;
+use crate::runtime::replica::observed::Command;
+use crate::runtime::scenario::cluster::within;
+use crate::runtime::scenario::defect::Defect;
+use crate::runtime::scenario::deployment::TIMEOUT;
+use crate::runtime::scenario::member::Member;
+use crate::runtime::scenario::operator::Target;
+use crate::runtime::scenario::plan::Impairment;
+use crate::runtime::scenario::service::Service;
+use std::time::Duration;
+use tokio::sync::oneshot;
+use tokio::time::{sleep, timeout};
+
+/// The time within which replicas must notice that a state differs.
+const DETECTION: Duration = Duration::from_secs(60);
+
+/// What a call may take beyond its timeout.
+const GRACE: Duration = Duration::from_secs(3);
+
+impl Target<Replicas> {
+    pub(super) async fn exercise_replicas(&mut self, defect: Option<Defect>) {
+        let members = self.cluster.those(Member::is_healthy);
+        self.id = self.pick(&members);
+        match (defect, self.random.below(8)) {
+            (Some(Defect::NextReleaseCannotReplace), _) => self.replace_with_next_release(members).await,
+            (None, 0..2) if members.len() >= 3 => self.diverge().await,
+            (None, 2..4) if members.len() >= 2 => self.call_without_majority().await,
+            (None, 0..6) => self.load().await,
+            _ => self.exercise_deployment(defect).await,
+        }
+    }
+
+    /// One replica applies another command than the others. It alone must stop, and then fetch their state.
+    async fn diverge(&mut self) {
+        let cluster = self.cluster.clone();
+        let id = self.id;
+        let Some(replica) = self.handle() else { return };
+        if !cluster.read_state(id, &replica).await.is_ok_and(|output| output.is_compared) {
+            return;
+        }
+        self.note("apply a wrong command on");
+        self.member(|member| member.is_diverged = true);
+        lock(&cluster.service.ledger).diverge(id);
+        // The wrong command may have had no effect, or a later one may undo it.
+        let noticed = within(DETECTION, || async {
+            let Some(replica) = cluster.member(id, |member| member.handle.clone()) else { return Ok(()) };
+            cluster.propose_until_small(id, &replica).await.map_err(|error| error.to_string())?;
+            let own = cluster.read_state(id, &replica).await?;
+            for (other, peer) in cluster.serving().into_iter().filter(|(other, _)| *other != id) {
+                let theirs = cluster.read_state(other, &peer).await?;
+                if (theirs.index, theirs.state) == (own.index, own.state) {
+                    return Ok(());
+                }
+            }
+            Err("it keeps serving".to_string())
+        });
+        cluster.run.check(noticed.await.map_err(|error| format!("a state that differs is not detected: {error}")));
+        if self.handle().is_none() {
+            lock(&cluster.service.ledger).converge();
+        } else {
+            // Its journal may still have a state that differs, or its peers the digest of one.
+            self.wait_out_detection().await;
+        }
+    }
+
+    async fn wait_out_detection(&self) {
+        sleep(DETECTION / 2).await;
+        self.must_recover("a state that differs").await;
+        lock(&self.cluster.service.ledger).converge();
+    }
+
+    /// Calls on a replica that is cut off must fail, and within its timeout.
+    async fn call_without_majority(&mut self) {
+        let cluster = self.cluster.clone();
+        let id = self.id;
+        let Some(replica) = self.handle() else { return };
+        let calls = async {
+            // Packets that were under way have then arrived, and their commands are applied.
+            sleep(Duration::from_millis(200)).await;
+            let read = async { cluster.read(id, &replica, Command::default()).await.map(drop) };
+            let calls = async { tokio::join!(cluster.propose(id, &replica), read) };
+            match timeout(2 * TIMEOUT.get() + GRACE, calls).await {
+                Ok((Err(_), Err(_))) => {}
+                Ok(_) => cluster.run.fail(format!("a call succeeded without a majority: on {}", cluster.name(id))),
+                Err(_) => cluster.run.fail(format!("a call outlasts its timeout: on {}", cluster.name(id))),
+            }
+        };
+        self.impair(Impairment::Isolated, "until its calls have failed".into(), calls).await;
+    }
+
+    /// On a healthy cluster no call may fail, however many there are.
+    async fn load(&mut self) {
+        let cluster = self.cluster.clone();
+        let wanted = self.any_magnitude(8..=Replicas::BURST_CALLS);
+        let calls = cluster.run.take_burst(wanted, 2 * Replicas::BURST_CALLS as usize);
+        cluster.run.note(format!("make {calls} calls at once"));
+        let mut results = Vec::new();
+        for _ in 0..calls {
+            let (sender, result) = oneshot::channel();
+            let Some((id, replica)) = cluster.pick() else { return };
+            let caller = cluster.clone();
+            cluster.start_client(async move {
+                let result = match caller.run.one_in(4) {
+                    true => caller.read(id, &replica, Command::default()).await.map(drop),
+                    false => caller.propose(id, &replica).await,
+                };
+                let _ = sender.send(result);
+            });
+            results.push(result);
+        }
+        for result in results {
+            match result.await {
+                Ok(Ok(()) | Err(Error::TooLarge { .. } | Error::OutputLost)) | Err(_) => {}
+                Ok(Err(error)) => cluster.run.fail(format!("a call failed on a healthy cluster: {error}")),
+            }
+        }
+    }
+
+    /// An orchestrator moves on a while after each new machine has started.
+    async fn replace_with_next_release(&mut self, members: Vec<usize>) {
+        let service = &self.cluster.service;
+        if !service.is_orchestrated() || service.releases.len() < 2 || members.len() < 3 {
+            return;
+        }
+        for id in members {
+            let target = self.on(id);
+            target.member(|member| member.is_upgraded = true);
+            target.wipe();
+            sleep(Duration::from_secs(60)).await;
+        }
+        self.must_recover("a deployment on new machines").await;
+    }
+}

@@ -1,0 +1,308 @@
+//! The service of a replicated state machine: its releases, and the replicas that report to its oracle.
+
+mod clients;
+mod exercises;
+mod ledger;
+mod sessions;
+
+use super::cluster::Cluster;
+use super::defect::Defect;
+use super::deployment::{Deployment, OnReplicas, Origin};
+use super::mistakes::Mistake;
+use super::operator::Target;
+use super::run::Run;
+use super::service::{Exit, Service};
+use crate::runtime::env::lock;
+use crate::runtime::env::simulated::thread;
+use crate::runtime::lock::Locks;
+use crate::runtime::replica::observed::{Command, Observer, Opener, Output};
+use crate::runtime::replica::{self, Engine, Error, Replica};
+use crate::runtime::{Config, Encoding};
+use ledger::Ledger;
+use sessions::Client;
+use std::collections::{BTreeMap, VecDeque};
+use std::fmt;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+/// The file of a machine on disk, beside the replica's directory.
+const MACHINE: &str = "machine";
+
+pub(super) type Workload = Arc<dyn Fn(u64, Encoding) -> Vec<u8> + Send + Sync>;
+
+type Handle = Replica<Command, Output>;
+
+/// A version of the application.
+#[derive(Clone)]
+pub(super) struct Release {
+    pub opener: Opener,
+    pub command: Workload,
+    pub is_on_disk: bool,
+    /// Whether it converts its own files, and so cannot be rolled back.
+    pub is_final: bool,
+}
+
+pub(super) struct Replicas {
+    releases: Vec<Release>,
+    /// Whether the cluster was founded with the next release.
+    starts_upgraded: bool,
+    /// Whether all members that were sure to count have been started with it at some time.
+    was_deployed: AtomicBool,
+    deployment: Deployment,
+    ledger: Arc<Mutex<Ledger>>,
+    /// The clients with a session that are not in a call.
+    clients: Mutex<VecDeque<Client>>,
+    /// The index that the stream of applied commands has reached on each running member.
+    streamed: Mutex<BTreeMap<usize, u64>>,
+}
+
+impl Replicas {
+    pub fn new(run: &Run, releases: Vec<Release>) -> Self {
+        let founders = [1, 2, 3, 3, 3, 3, 5][run.world.below(7)];
+        Self::of(releases, Deployment::new(run, founders), Ledger::default())
+    }
+
+    fn of(releases: Vec<Release>, deployment: Deployment, ledger: Ledger) -> Self {
+        Replicas {
+            releases,
+            starts_upgraded: false,
+            was_deployed: false.into(),
+            deployment,
+            ledger: Arc::new(Mutex::new(ledger)),
+            clients: Mutex::default(),
+            streamed: Mutex::default(),
+        }
+    }
+}
+
+impl Cluster<Replicas> {
+    fn observer(&self, id: usize, release: &Release) -> Observer {
+        let machine = self.machine(id);
+        // In an old copy the member may be the only voter, and then commits alone until a peer reaches it.
+        let is_checked = !self.member(id, |member| member.is_old_copy);
+        let run = self.run.clone();
+        let ledger = self.service.ledger.clone();
+        let on_apply = Box::new(move |number, output| {
+            if is_checked {
+                run.check(lock(&ledger).apply(id, number, output));
+            }
+            if run.has_faults() && run.one_in(500) {
+                thread::sleep(run.world.up_to(Duration::from_secs(6)));
+            }
+            while run.world.faults(machine, |faults| faults.is_application_hung) {
+                if !thread::sleep(Duration::from_millis(200)) {
+                    break;
+                }
+            }
+        });
+        let ledger = self.service.ledger.clone();
+        let command = release.command.clone();
+        let substitute =
+            Box::new(move |number| lock(&ledger).diverges(id).then(|| command(number + 1, Encoding::Cbor)));
+        let survivor = match &self.service.deployment.origin {
+            Origin::Survivor(directory) if id == 0 => Some(directory.with_file_name(MACHINE)),
+            _ => None,
+        };
+        Observer { on_apply, substitute, file: self.directory(id).with_file_name(MACHINE), survivor }
+    }
+
+    fn note_deployment(&self) {
+        let is_blocked = !self.those(|member| member.is_healthy() && !member.was_upgraded).is_empty();
+        self.service.was_deployed.fetch_or(!is_blocked, Relaxed);
+    }
+}
+
+impl OnReplicas for Replicas {
+    fn deployment(&self) -> &Deployment {
+        &self.deployment
+    }
+
+    fn replica(handle: &Handle) -> &Replica<impl Send + use<>, impl Send + use<>> {
+        handle
+    }
+
+    fn seen(&self) -> u64 {
+        lock(&self.ledger).seen
+    }
+
+    async fn catch_up(replica: &Handle) -> Result<(), Error> {
+        replica.read(Command::default()).await.map(drop)
+    }
+}
+
+impl Service for Replicas {
+    type Handle = Handle;
+
+    const RECORD: &str = replica::RECORD;
+    const ADDRESSES: Option<usize> = None;
+    const MIN_MEMBERS: usize = 1;
+    const BURST_CALLS: u64 = 1500;
+    const DEFECTS: &[Defect] = &[
+        Defect::NextReleaseCannotReplace,
+        Defect::IdsRunOut,
+        Defect::FoundingHangs,
+        Defect::ReplacedBackup,
+        Defect::RetryDoubles,
+        Defect::FirstAttemptExpires,
+    ];
+
+    fn founders(&self) -> usize {
+        self.deployment.founders
+    }
+
+    fn may_need_next_release(&self) -> bool {
+        self.releases.get(1).is_some_and(|next| next.is_final || self.was_deployed.load(Relaxed))
+    }
+
+    fn can_change_members(&self) -> bool {
+        self.deployment.engine == Engine::Raft
+    }
+
+    fn found(&self, is_first_start: bool) -> Option<bool> {
+        self.deployment.found(is_first_start)
+    }
+
+    fn is_orchestrated(&self) -> bool {
+        self.deployment.is_orchestrated()
+    }
+
+    fn tolerates_loss(cluster: &Cluster<Self>, id: usize) -> bool {
+        cluster.tolerates_loss_of(id)
+    }
+
+    fn is_leader(replica: &Handle) -> bool {
+        replica.leader() == Some(replica.id())
+    }
+
+    fn unrelated(&self) -> Self {
+        let deployment = self.deployment.with(self.founders().max(2), Origin::Empty);
+        Replicas {
+            starts_upgraded: self.starts_upgraded,
+            ..Self::of(self.releases.clone(), deployment, Ledger::default())
+        }
+    }
+
+    /// The clients keep their sessions.
+    fn successor(cluster: &Cluster<Self>) -> Option<Self> {
+        let service = &cluster.service;
+        let successor = cluster.plan_successor();
+        let may_have_more = matches!(successor.deployment.origin, Origin::Survivor(_));
+        let ledger = match successor.deployment.origin {
+            Origin::Empty => Ledger::default(),
+            _ => lock(&service.ledger).fork(successor.index, may_have_more),
+        };
+        Some(Replicas {
+            starts_upgraded: service.starts_upgraded || !cluster.those(|member| member.was_upgraded).is_empty(),
+            clients: Mutex::new(std::mem::take(&mut lock(&service.clients))),
+            ..Self::of(service.releases.clone(), successor.deployment, ledger)
+        })
+    }
+
+    async fn open(
+        cluster: &Cluster<Self>,
+        id: usize,
+        config: Config,
+        mistake: Option<Mistake>,
+    ) -> Result<Handle, Exit> {
+        let options = cluster.options(id, config, mistake.as_ref());
+        if mistake == Some(Mistake::Application) {
+            return Err(Locks::open(options).await?.replica().stopped().await.into());
+        }
+        let is_next = cluster.service.starts_upgraded || cluster.member(id, |member| member.is_upgraded);
+        let release = &cluster.service.releases[usize::from(is_next)];
+        cluster.member(id, |member| member.was_upgraded |= is_next);
+        cluster.note_deployment();
+        Ok((release.opener)(options, cluster.observer(id, release)).await?)
+    }
+
+    async fn watch(cluster: &Cluster<Self>, id: usize, replica: &Handle) -> Exit {
+        let (exit, ()) = tokio::join!(cluster.watch_status(id, replica), cluster.watch_stream(id, replica));
+        exit
+    }
+
+    async fn shutdown(replica: &Handle) {
+        let _ = replica.shutdown().await;
+    }
+
+    async fn change(cluster: &Cluster<Self>, id: usize, adds: bool) -> Result<(), String> {
+        cluster.note_deployment();
+        cluster.change_member(id, adds).await
+    }
+
+    async fn deploy(cluster: &Cluster<Self>, id: usize, is_next: bool) {
+        let service = &cluster.service;
+        let may_change = service.releases.len() > 1 && !service.starts_upgraded;
+        if !may_change || cluster.member(id, |it| std::mem::replace(&mut it.is_upgraded, is_next)) == is_next {
+            return;
+        }
+        let handle = cluster.member(id, |member| member.handle.clone()).filter(|_| cluster.run.one_in(2));
+        let stop = if handle.is_some() { "shut down" } else { "kill" };
+        let start = if is_next { "upgrade" } else { "roll back" };
+        cluster.run.note(format!("{stop} and {start} {}", cluster.name(id)));
+        match handle {
+            Some(replica) => Self::shutdown(&replica).await,
+            None => cluster.member(id, |member| member.kill()),
+        }
+    }
+
+    async fn maintain(target: &mut Target<Self>) {
+        target.maintain().await;
+    }
+
+    async fn back_up(target: &mut Target<Self>) {
+        target.back_up().await;
+    }
+
+    async fn reconfigure(target: &mut Target<Self>) {
+        target.reconfigure().await;
+    }
+
+    async fn exercise(target: &mut Target<Self>, defect: Option<Defect>) {
+        target.exercise_replicas(defect).await;
+    }
+
+    async fn call(cluster: &Cluster<Self>) {
+        cluster.call().await;
+    }
+
+    async fn probe(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
+        for (id, replica) in members {
+            let named = |error| format!("{}: {error}", cluster.name(*id));
+            cluster.propose_until_small(*id, replica).await.map_err(named)?;
+            cluster.read(*id, replica, Command::default()).await.map_err(named)?;
+        }
+        Ok(())
+    }
+
+    /// Completes the deployment of the next release.
+    async fn is_settled(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
+        if !cluster.run.exposes(Defect::NextReleaseCannotReplace) {
+            for id in cluster.those(|member| !member.is_retired) {
+                Self::deploy(cluster, id, true).await;
+            }
+            let is_old =
+                |replica: &Handle| replica.status().borrow().version as usize + 1 < cluster.service.releases.len();
+            if let Some((id, _)) = members.iter().find(|(_, replica)| is_old(replica)) {
+                return Err(format!("{}: the next release has not taken effect", cluster.name(*id)));
+            }
+        }
+        cluster.check_members(members)
+    }
+
+    async fn verify(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
+        for (id, replica) in members {
+            let index = cluster.read_state(*id, replica).await?.index;
+            if let Some(streamed) = lock(&cluster.service.streamed).get(id).filter(|streamed| **streamed < index) {
+                return Err(format!("the stream of {} has reached {streamed} of {index}", cluster.name(*id)));
+            }
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Display for Replicas {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.deployment.fmt(f)
+    }
+}

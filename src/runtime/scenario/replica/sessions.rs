@@ -1,0 +1,110 @@
+//! Clients with sessions. They keep them across every event, also a restore, and retry on any replica.
+
+use super::{Handle, Replicas};
+use crate::runtime::env::lock;
+use crate::runtime::replica::observed::{self, Command};
+use crate::runtime::replica::{Error, Session};
+use crate::runtime::scenario::cluster::Cluster;
+use crate::runtime::scenario::defect::Defect;
+use tokio::time::timeout;
+
+/// The number of idle sessions beyond which no further one is opened.
+const MAX_CLIENTS: usize = 24;
+
+pub(super) struct Client {
+    session: Session,
+    /// The number of the cluster that has opened the session.
+    cluster: usize,
+    /// The command whose outcome is unknown, or whose response was lost.
+    pending: Option<Pending>,
+}
+
+struct Pending {
+    command: Command,
+    /// The version in which it is encoded.
+    version: u32,
+}
+
+impl Cluster<Replicas> {
+    pub(super) async fn call_in_session(&self, id: usize, replica: &Handle) {
+        let Some(mut client) = self.take_client(replica).await else { return };
+        if client.cluster != self.number {
+            return self.call_in_foreign_session(id, replica, client).await;
+        }
+        let version = observed::version(replica);
+        let is_first_attempt = client.pending.is_none();
+        // After an unknown outcome, a client retries, skips the command, or goes on without skipping it.
+        let retry = client.pending.take().filter(|pending| pending.version == version && !self.run.one_in(4));
+        if retry.is_none() && self.run.one_in(2) {
+            client.session.skip();
+        }
+        let is_retry = retry.is_some();
+        let mut command = retry.map_or_else(|| self.new_command(replica), |pending| pending.command);
+        let number = command.0;
+        if is_retry && self.run.one_in(4) {
+            // The command has the server's time, for example.
+            command.1 = self.encode(number + 1, replica);
+        }
+        let before = client.session.clone();
+        let result =
+            timeout(self.run.deadline(), replica.propose_once(&mut client.session, command.clone())).await.ok();
+        let is_applied = result.as_ref().is_some_and(|result| self.on_result(id, number, result.as_ref()));
+        match result {
+            Some(Err(Error::SessionExpired)) if is_first_attempt && self.run.exposes(Defect::FirstAttemptExpires) => {
+                return self.run.fail("a first attempt has an unknown outcome: its session has expired".into());
+            }
+            Some(Err(Error::SessionExpired)) => return,
+            Some(Err(Error::NotARetry)) if !is_retry => self.run.check(lock(&self.service.ledger).refuse(number)),
+            // The client follows the advice of the error.
+            Some(Err(Error::NotARetry)) if self.run.exposes(Defect::RetryDoubles) => {
+                client.pending = Some(Pending { command, version });
+            }
+            Some(Err(Error::NotARetry)) => {}
+            Some(Ok(output)) if self.run.one_in(6) => {
+                let retry = replica.propose_once(&mut before.clone(), command).await;
+                if self.on_result(id, number, retry.as_ref()) && retry.is_err() && output.has_copy {
+                    self.run.fail(format!("a retry lost its output: command {number} at {}", self.name(id)));
+                }
+            }
+            // The response is lost, and the retry comes later, on any replica.
+            _ if is_applied && self.run.one_in(4) => {
+                client.session = before;
+                client.pending = Some(Pending { command, version });
+            }
+            _ if is_applied => {}
+            _ => client.pending = Some(Pending { command, version }),
+        }
+        lock(&self.service.clients).push_back(client);
+    }
+
+    /// Takes the client that has waited longest, or the one that was last in a call, or opens a session.
+    async fn take_client(&self, replica: &Handle) -> Option<Client> {
+        let idle = {
+            let mut clients = lock(&self.service.clients);
+            match self.run.world.below(8) {
+                0 if clients.len() < MAX_CLIENTS => None,
+                0..4 => clients.pop_front(),
+                _ => clients.pop_back(),
+            }
+        };
+        if idle.is_some() {
+            return idle;
+        }
+        let session = timeout(self.run.deadline(), replica.open_session()).await.ok()?.ok()?;
+        Some(Client { session, cluster: self.number, pending: None })
+    }
+
+    /// A session of the cluster that this one has replaced must not pass for one of its own.
+    async fn call_in_foreign_session(&self, id: usize, replica: &Handle, mut client: Client) {
+        let command = self.new_command(replica);
+        let number = command.0;
+        self.run.check(lock(&self.service.ledger).refuse(number));
+        match timeout(self.run.deadline(), replica.propose_once(&mut client.session, command)).await {
+            Ok(Err(Error::SessionExpired)) => {}
+            Ok(Ok(_) | Err(Error::OutputLost | Error::NotARetry)) => {
+                self.run.fail(format!("a session has outlived its cluster: command {number} at {}", self.name(id)));
+            }
+            _ => lock(&self.service.clients).push_back(client),
+        }
+    }
+}
