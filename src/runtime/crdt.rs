@@ -12,10 +12,11 @@
 //! # }
 //! ```
 
+use super::env::Tunable;
 use super::node::{self, CallError};
 use super::store::disk;
 use super::{Config, Handle, Node, env, host};
-use crate::broadcast::durable_causal::DurableCausal;
+use crate::broadcast::durable_causal::{self, DurableCausal};
 use crate::crdt::last_writer::LastWriter;
 use crate::crdt::{self, Indication, Mergeable, Put, Refusal, Request};
 use crate::event::Data;
@@ -26,10 +27,19 @@ use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::time::Duration;
 use tokio::sync::watch;
 
 /// The algorithm of a directory whose initial value was renumbered. The logs of others refer to the original IDs.
 const RENUMBERED: &str = "crdt with initial content";
+
+// The settings of the log, which production leaves at their defaults.
+const PERIOD: Tunable<u64> = Tunable::new("CRDT snapshot period", durable_causal::PERIOD, 1..=128);
+const INTERVAL: Tunable<Duration> = Tunable::new(
+    "anti-entropy interval",
+    durable_causal::INTERVAL,
+    Duration::from_millis(50)..=Duration::from_millis(400),
+);
 
 /// The reason why an edit or a read has failed.
 pub type Error = CallError<Refusal>;
@@ -69,7 +79,8 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
             layer = layer.keep_initial_edit_ids();
         }
         let algorithm = if is_renumbered { RENUMBERED } else { "crdt" };
-        let builder = Node::builder(Stack::new(layer, DurableCausal::new(config.addresses.len()))).config(config);
+        let log = DurableCausal::new(config.addresses.len()).period(PERIOD.get()).interval(INTERVAL.get());
+        let builder = Node::builder(Stack::new(layer, log)).config(config);
         let builder = if has_edit_ids { builder.cluster_label(algorithm.into()) } else { builder };
         let node = builder.open_encoded::<(), Either<T::Update, T::Part>>(directory, algorithm, 0);
         let (node, (sender, version)) = (node.await?, watch::channel(VectorClock::default()));

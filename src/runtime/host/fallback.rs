@@ -4,12 +4,14 @@
 //! one in the configuration. That is safe, because the handshake verifies who answers.
 
 use crate::quorum::ProcessSet;
+use crate::runtime::env::Tunable;
 use stateright::actor::Id;
 use std::time::Duration;
 use tokio::time::Instant;
 
 /// The time for which each address is tried.
-const INTERVAL: Duration = Duration::from_secs(3);
+const INTERVAL: Tunable<Duration> =
+    Tunable::new("fallback interval", Duration::from_secs(3), Duration::from_secs(2)..=Duration::from_secs(6));
 
 pub(super) struct Fallback {
     /// The peers that are currently dialed at their configured address.
@@ -21,7 +23,7 @@ pub(super) struct Fallback {
 
 impl Fallback {
     pub fn new(now: Instant) -> Self {
-        Fallback { peers: ProcessSet::default(), replicated: Vec::new(), next_switch: now + INTERVAL }
+        Fallback { peers: ProcessSet::default(), replicated: Vec::new(), next_switch: now + INTERVAL.get() }
     }
 
     /// Returns the addresses to dial now.
@@ -35,7 +37,7 @@ impl Fallback {
     ) -> Vec<String> {
         let is_due = now >= self.next_switch;
         if is_due || has_majority {
-            self.next_switch = now + INTERVAL;
+            self.next_switch = now + INTERVAL.get();
         }
         let before = std::mem::replace(&mut self.replicated, addresses.clone());
         for (id, (address, configured)) in addresses.iter_mut().zip(configured).enumerate() {

@@ -9,6 +9,7 @@ use super::site::{FILE, LOG, failed};
 use super::{Members, blocking, micros};
 use crate::consensus::raft;
 use crate::consensus::replicated_log::Durable;
+use crate::runtime::env::Tunable;
 use crate::runtime::node::Error;
 use crate::runtime::store::disk::{self, Form};
 use crate::runtime::store::{Disk, Owner, Patch};
@@ -23,7 +24,8 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 
 /// The timeout for the leader to commit an entry.
-const COMMIT_TIMEOUT: Duration = Duration::from_secs(10);
+const COMMIT_TIMEOUT: Tunable<Duration> =
+    Tunable::new("export timeout", Duration::from_secs(10), Duration::from_millis(2500)..=Duration::from_secs(20));
 
 /// Follows the log of a member while an export is in progress.
 #[derive(Clone, Default)]
@@ -85,7 +87,7 @@ impl Exporter {
         let is_connected = || node.status().traffic.peers.get(&(lost as u64)).is_some_and(|peer| peer.connected);
         let members = node.host().filter(|_| lost != status.id && !is_connected());
         let members = members.ok_or_else(|| refused("it is running; stop it first"))?;
-        let progress = timeout(COMMIT_TIMEOUT, self.next_commit()).await.ok().flatten();
+        let progress = timeout(COMMIT_TIMEOUT.get(), self.next_commit()).await.ok().flatten();
         let not_leader = format!("node {} does not lead a majority; ask the leader", status.id);
         let Progress { write, .. } = progress.ok_or_else(|| refused(&not_leader))?;
         if is_connected() {

@@ -8,7 +8,7 @@ use super::record::{Record, Stage};
 use super::{Changes, Extension, Members, micros};
 use crate::runtime::Config;
 use crate::runtime::codec::Format;
-use crate::runtime::env::{self, fs, thread};
+use crate::runtime::env::{self, Tunable, fs, thread};
 use crate::runtime::node::{ConfigError, Error};
 use crate::runtime::store::disk::{self, Fault, Form, sync_parent};
 use crate::runtime::store::{Disk, Owner};
@@ -29,7 +29,8 @@ pub const FILE: &str = "synod.members";
 pub(super) const LOG: &str = "log";
 
 /// The timeout for a peer to report whether it knows this node.
-const INQUIRY: Duration = Duration::from_secs(2);
+const INQUIRY: Tunable<Duration> =
+    Tunable::new("inquiry timeout", Duration::from_secs(2), Duration::from_millis(500)..=Duration::from_secs(4));
 
 /// The place and the settings of a node.
 #[derive(Clone)]
@@ -291,7 +292,7 @@ pub async fn knowing_peer(config: &Config) -> Option<usize> {
         let knowing = knowing.clone();
         env::spawn(async move {
             let (own, other) = ((cluster.as_str(), id.into()), (peer.into(), address.as_str()));
-            let knows = Tcp::knows_another(&transport, own, StoreNumber::MIN, other, INQUIRY).await;
+            let knows = Tcp::knows_another(&transport, own, StoreNumber::MIN, other, INQUIRY.get()).await;
             matches!(knows, Ok(true)).then(|| knowing.send(peer))
         });
     }

@@ -5,7 +5,7 @@ use super::fallback::Fallback;
 use super::{Members, Site, lock};
 use crate::quorum::ProcessSet;
 use crate::runtime::Config;
-use crate::runtime::env::{self, fs, thread::spawn_blocking};
+use crate::runtime::env::{self, Tunable, fs, thread::spawn_blocking};
 use crate::runtime::node::Peers;
 use crate::runtime::store::disk;
 use crate::runtime::transport::Counters;
@@ -19,13 +19,16 @@ use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 /// The longest time between two saves of the record, and between two checks of the files.
-const ROUND: Duration = Duration::from_secs(1);
+const ROUND: Tunable<Duration> =
+    Tunable::new("record interval", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(1));
 
 /// The longest time between two updates of the peers.
-const TICK: Duration = Duration::from_millis(200);
+const TICK: Tunable<Duration> =
+    Tunable::new("peer interval", Duration::from_millis(200), Duration::from_millis(100)..=Duration::from_millis(400));
 
 /// The timeout for the last save.
-const CLOSING: Duration = Duration::from_secs(5);
+const CLOSING: Tunable<Duration> =
+    Tunable::new("last save timeout", Duration::from_secs(5), Duration::from_millis(1250)..=Duration::from_secs(10));
 
 /// The losses at which the host stops its node. A program that keeps running must report the loss itself.
 #[derive(Clone, Copy, Debug)]
@@ -115,7 +118,7 @@ impl Supervisor {
             }
             *lock(&members.saved) = None;
         };
-        let _ = timeout(CLOSING, spawn_blocking(close)).await;
+        let _ = timeout(CLOSING.get(), spawn_blocking(close)).await;
     }
 }
 
@@ -136,7 +139,7 @@ async fn follow(members: Arc<Members>, mut current: Vec<String>, peers: Peers, c
             update(&peers, own.into(), &wanted);
             current = wanted;
         }
-        let _ = timeout(TICK, changes.changed()).await;
+        let _ = timeout(TICK.get(), changes.changed()).await;
     }
 }
 
@@ -184,7 +187,7 @@ async fn maintain(members: Arc<Members>) {
             return members.notify();
         }
         files = checked;
-        let _ = timeout(ROUND, changes.changed()).await;
+        let _ = timeout(ROUND.get(), changes.changed()).await;
     }
 }
 

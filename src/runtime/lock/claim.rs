@@ -40,7 +40,7 @@ impl Task<'_> {
                 }
                 Err(error) if self.waits && is_transient(&error) || matches!(error, Error::OutputLost) => {
                     tracing::warn!("still waiting for the lock {:?}: {error}", self.claim.name);
-                    sleep(TICK).await;
+                    sleep(TICK.get()).await;
                     continue;
                 }
                 Ok(Output::NoLease) => Ok(None),
@@ -103,7 +103,7 @@ impl Task<'_> {
                     renewed = sent;
                 }
                 Ok(_) => return,
-                Err(_) => sleep(TICK).await,
+                Err(_) => sleep(TICK.get()).await,
             }
         }
     }

@@ -2,13 +2,15 @@
 //!
 //! Every replica counts down each lease from the moment at which it sees the last renewal, so no lease expires early.
 
+use crate::runtime::env::Tunable;
 use crate::service::key_value::keyspace::Lease;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The time after which the expiry of a lease is proposed again.
-const RETRY: Duration = Duration::from_secs(1);
+const RETRY: Tunable<Duration> =
+    Tunable::new("expiry retry", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
 
 /// The countdowns of a node, by lease ID.
 #[derive(Clone, Debug, Default, PartialEq, Hash, Serialize, Deserialize)]
@@ -61,7 +63,7 @@ impl Countdowns {
     pub fn take_expired(&mut self) -> Vec<(u64, u64)> {
         let expired = self.0.iter_mut().filter(|(_, countdown)| countdown.left.is_zero());
         let retry = |(id, countdown): (&u64, &mut Countdown)| {
-            (countdown.left, countdown.is_extended) = (RETRY, true);
+            (countdown.left, countdown.is_extended) = (RETRY.get(), true);
             (*id, countdown.renewals)
         };
         expired.map(retry).collect()

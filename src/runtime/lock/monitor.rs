@@ -2,7 +2,7 @@
 
 use super::countdown::{Countdowns, Tick};
 use super::table::{Command, Table};
-use crate::runtime::env::{self, Clock, lock};
+use crate::runtime::env::{self, Clock, Tunable, lock};
 use crate::runtime::node;
 use crate::runtime::replica::{Error, Replicated};
 use crate::service::key_value::Key;
@@ -13,7 +13,8 @@ use tokio::sync::{oneshot, watch};
 use tokio::time::{sleep, timeout};
 
 /// The interval at which leases are counted down, and failed calls are retried.
-pub(super) const TICK: Duration = Duration::from_millis(50);
+pub(super) const TICK: Tunable<Duration> =
+    Tunable::new("lock tick", Duration::from_millis(50), Duration::from_millis(25)..=Duration::from_millis(100));
 
 pub(super) struct Monitor {
     pub replica: Replicated<Table>,
@@ -65,7 +66,7 @@ impl Monitor {
                     }
                 }
             }
-            if let Ok(None) = timeout(10 * TICK, applied.next()).await {
+            if let Ok(None) = timeout(10 * TICK.get(), applied.next()).await {
                 return;
             }
         }
@@ -74,7 +75,7 @@ impl Monitor {
     async fn count_down(&self) {
         let (mut countdowns, mut last) = (Countdowns::default(), self.clock.now());
         loop {
-            sleep(TICK).await;
+            sleep(TICK.get()).await;
             lock(&self.waiters).retain(|_, waiters| {
                 waiters.retain(|_, waiter| !waiter.is_closed());
                 !waiters.is_empty()

@@ -274,7 +274,7 @@ mod tests {
     fn forward_to_a_slow_leader<E: Consensus>() {
         let ready = |stored| Readiness { origin: 0, stored, is_hung: false };
         let replica = |stored| {
-            let engine = E::create(StandIn::new(false, 2), 2, Limits { log: 1 << 20 });
+            let engine = E::create(StandIn::new(false, 2), 2, Limits::new(1 << 20));
             Wrapper { engine, is_on_disk: false, initial: ready(stored), backlog_limit: 10_000 }
         };
         let mut cluster = Cluster::new(vec![replica(0), replica(u64::MAX)]);

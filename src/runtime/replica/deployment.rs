@@ -4,6 +4,7 @@ use super::probe::Peers;
 use super::program::{ORIGIN, PROGRAM, Program, vouched_origin};
 use super::shared::Shared;
 use crate::quorum::ProcessSet;
+use crate::runtime::env::Tunable;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering::Relaxed;
@@ -12,7 +13,8 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 /// The longest time for which calls wait for an imminent activation, so that they get the new version's behavior.
-const GRACE: Duration = Duration::from_secs(2);
+const GRACE: Tunable<Duration> =
+    Tunable::new("activation grace", Duration::from_secs(2), Duration::from_millis(500)..=Duration::from_secs(4));
 
 pub(super) struct Deployment {
     pub program: Program,
@@ -33,7 +35,7 @@ impl Deployment {
 
     /// Returns whether calls must wait. It is called only while a leader is known.
     pub fn holds_calls(&mut self, shared: &Shared) -> bool {
-        let mut is_early = || Instant::now() < *self.grace_end.get_or_insert(Instant::now() + GRACE);
+        let mut is_early = || Instant::now() < *self.grace_end.get_or_insert(Instant::now() + GRACE.get());
         let is_imminent =
             shared.is_deployed.load(Relaxed) || shared.journal_version.load(Relaxed) < self.program.common_version;
         self.is_withdrawing || shared.is_replacing.load(Relaxed) || is_imminent && is_early()

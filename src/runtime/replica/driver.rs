@@ -7,7 +7,7 @@
 use super::actor::{Indication, Note, Readiness, Request};
 use super::applier::Applier;
 use super::call::{Action, Call, Committed, Input};
-use super::engine::View;
+use super::engine::{View, WINDOW};
 use super::format::untag;
 use super::leadership::Transfers;
 use super::options::Limits;
@@ -17,7 +17,7 @@ use super::shared::{Senders, Shared};
 use super::stand_in::{Command, Output};
 use super::{Engine, Error};
 use crate::consensus::raft::{self, Refusal};
-use crate::consensus::replicated_log::WINDOW;
+use crate::runtime::env::Tunable;
 use crate::runtime::host::{Reconciler, lock};
 use crate::runtime::{Encoding, Handle, burst, env, node};
 use stateright::actor::Id;
@@ -30,16 +30,19 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
 /// The time after which a refused request is made again.
-const RETRY: Duration = Duration::from_millis(100);
+const RETRY: Tunable<Duration> =
+    Tunable::new("driver retry", Duration::from_millis(100), Duration::from_millis(50)..=Duration::from_millis(200));
 
 /// The time between two announcements of the roster.
-const ROUND: Duration = Duration::from_secs(1);
+const ROUND: Tunable<Duration> =
+    Tunable::new("roster interval", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
 
 /// The longest time for which a leader that shuts down tries to transfer leadership.
-const HANDOVER: Duration = Duration::from_secs(1);
+const HANDOVER: Tunable<Duration> =
+    Tunable::new("handover timeout", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
 
 /// The number of inputs that are taken at once.
-const INPUTS: usize = 4096;
+const INPUTS: Tunable<usize> = Tunable::new("driver inputs", 4096, 1..=64);
 
 pub(super) struct Driver<O> {
     node: Handle<Request, Indication>,
@@ -123,7 +126,7 @@ impl<O: Send + 'static> Driver<O> {
     pub async fn run(mut self, mut inputs: mpsc::UnboundedReceiver<Input<O>>) {
         let reason = self.serve(&mut inputs).await;
         if matches!(reason, Error::Node(node::Error::ShutDown)) {
-            let _ = timeout(HANDOVER, self.hand_over()).await;
+            let _ = timeout(HANDOVER.get(), self.hand_over()).await;
         }
         let stopped = self.node.shutdown().await.map_err(Error::from);
         self.drain();
@@ -146,7 +149,7 @@ impl<O: Send + 'static> Driver<O> {
         let mut members = shared.members.subscribe();
         members.mark_changed();
         view.mark_changed();
-        let (mut retries, mut rounds) = (interval(RETRY), interval(ROUND));
+        let (mut retries, mut rounds) = (interval(RETRY.get()), interval(ROUND.get()));
         retries.set_missed_tick_behavior(MissedTickBehavior::Delay);
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
@@ -181,13 +184,13 @@ impl<O: Send + 'static> Driver<O> {
                         Err(error) => return error.into(),
                     }
                 }
-                count = inputs.recv_many(&mut batch, INPUTS) => {
+                count = inputs.recv_many(&mut batch, INPUTS.get()) => {
                     if count == 0 {
                         return node::Error::ShutDown.into();
                     }
                     if submission.is_none() && batch.iter().any(Input::is_proposal) {
                         burst::gather(|| inputs.len()).await;
-                        batch.extend((count..INPUTS).map_while(|_| inputs.try_recv().ok()));
+                        batch.extend((count..INPUTS.get()).map_while(|_| inputs.try_recv().ok()));
                     }
                     if let Some(reason) = batch.drain(..).find_map(|input| self.on_input(input)) {
                         return reason;
@@ -346,7 +349,7 @@ impl<O: Send + 'static> Driver<O> {
             return requests;
         }
         if let (next, pending @ None) = &mut self.internal
-            && let Some(command) = next.take_if(|_| self.submitted.len() < WINDOW)
+            && let Some(command) = next.take_if(|_| self.submitted.len() < WINDOW.get())
         {
             requests.push(raft::Request::ProposeAll { number: self.number, commands: vec![command] });
             *pending = Some(self.number);
@@ -355,7 +358,7 @@ impl<O: Send + 'static> Driver<O> {
         if self.senders.deployment.holds_calls(&self.shared) {
             return requests;
         }
-        let window = WINDOW - usize::from(self.internal.1.is_some());
+        let window = WINDOW.get() - usize::from(self.internal.1.is_some());
         let needs_postcard = !self.queue.is_empty() && self.shared.members.encoding() == Encoding::Postcard;
         let passed =
             if self.senders.deployment.program.other_builds.is_empty() { u64::MAX } else { self.prober.passed };

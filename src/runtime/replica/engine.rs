@@ -1,16 +1,18 @@
 //! The replica's common interface to Raft and Multi-Paxos.
 
+use super::Engine;
 use super::members::Roster;
 use super::options::Limits;
 use super::stand_in::{Command, Output, Part, StandIn};
 use super::status::{Figures, Role};
 use crate::consensus::multi_paxos::{self, MultiPaxos};
 use crate::consensus::raft::{self, Configuration, Indication, Piece, Raft, Request, snapshot};
-use crate::consensus::replicated_log::DurableOf;
 use crate::consensus::replicated_log::compaction::Compaction;
+use crate::consensus::replicated_log::{self, DurableOf, forwarding, sending};
 use crate::event::Module;
 use crate::patch::Patch;
 use crate::quorum::{Majority, ProcessSet};
+use crate::runtime::env::Tunable;
 use serde::{Serialize, de::DeserializeOwned};
 use stateright::actor::{Actor, Id};
 use std::ops::Range;
@@ -20,10 +22,25 @@ use std::time::Duration;
 /// The time without a leader after which an election begins. A leader must survive a sync of half a second.
 pub(super) const ELECTION_TIMEOUT: Range<Duration> = Duration::from_millis(1000)..Duration::from_millis(2000);
 
-const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
+const HEARTBEAT_INTERVAL: Tunable<Duration> = Tunable::new(
+    "heartbeat interval",
+    Duration::from_millis(100),
+    Duration::from_millis(50)..=Duration::from_millis(200),
+);
 
 /// The number of messages with commands that may be in flight to a follower.
-const FLIGHT: usize = 8;
+const FLIGHT: Tunable<usize> = Tunable::new("messages in flight", 8, 1..=4);
+
+/// The number of requests that the engine accepts from its replica. One place is for the replica's own command.
+pub(super) const WINDOW: Tunable<usize> = Tunable::new("pending requests", replicated_log::WINDOW, 2..=64);
+
+// The engines' own limits, which production leaves at their defaults.
+const RAFT_SESSIONS: Tunable<u64> = Tunable::new("sessions", replicated_log::SESSIONS, 2..=16);
+const MESSAGE_ENTRIES: Tunable<u64> = Tunable::new("entries in a message", raft::BATCH, 1..=16);
+const MESSAGE_BYTES: Tunable<u64> = Tunable::new("bytes in a message", replicated_log::BATCH_BYTES, 256..=64 << 10);
+const FLIGHT_BYTES: Tunable<u64> = Tunable::new("bytes in flight", replicated_log::FLIGHT_BYTES, 1 << 10..=256 << 10);
+const FORWARDED: Tunable<u64> = Tunable::new("forwarded proposals", forwarding::PROPOSALS, 1..=32);
+const STALLED: Tunable<u8> = Tunable::new("stalled heartbeats", sending::STALLED, 20..=100);
 
 /// What a replica knows of its cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -85,6 +102,11 @@ pub(super) fn founding(founders: usize) -> Configuration {
     Configuration::new(ProcessSet::all(founders)).expect("the options are checked")
 }
 
+/// Returns the number of client sessions that a cluster keeps. Multi-Paxos has no setting for it.
+pub(super) fn sessions(engine: Engine) -> u64 {
+    if engine == Engine::Raft { RAFT_SESSIONS.get() } else { replicated_log::SESSIONS }
+}
+
 /// A snapshot takes effect when the entries after it are the ones to retain. Storage then keeps them where they are,
 /// whereas it would have to rewrite retained entries from before the snapshot.
 fn compaction(limits: Limits) -> Compaction {
@@ -108,9 +130,16 @@ impl Consensus for Raft<StandIn> {
         let Compaction { after, keep, ahead } = compaction(limits);
         Raft::new(founding(founders), machine)
             .election_timeout(ELECTION_TIMEOUT)
-            .heartbeat_interval(HEARTBEAT_INTERVAL)
+            .heartbeat_interval(HEARTBEAT_INTERVAL.get())
             .max_message_weight(limits.batch())
-            .max_inflight_messages(FLIGHT)
+            .max_inflight_messages(FLIGHT.get())
+            .max_message_entries(MESSAGE_ENTRIES.get())
+            .max_message_bytes(MESSAGE_BYTES.get())
+            .max_inflight_bytes(FLIGHT_BYTES.get())
+            .max_forwarded_proposals(FORWARDED.get())
+            .max_stalled_heartbeats(STALLED.get())
+            .max_pending_requests(WINDOW.get())
+            .sessions(RAFT_SESSIONS.get())
             .snapshots(after, keep)
             .snapshots_ahead(ahead)
             .check_quorum()
@@ -185,8 +214,13 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
     fn create(machine: StandIn, founders: usize, limits: Limits) -> Self {
         MultiPaxos::new(Majority::new(founders), machine)
             .election_timeout(ELECTION_TIMEOUT)
-            .heartbeat_interval(HEARTBEAT_INTERVAL)
+            .heartbeat_interval(HEARTBEAT_INTERVAL.get())
             .max_message_weight(limits.batch())
+            .max_message_bytes(MESSAGE_BYTES.get())
+            .max_inflight_bytes(FLIGHT_BYTES.get())
+            .max_forwarded_proposals(FORWARDED.get())
+            .max_stalled_heartbeats(STALLED.get())
+            .max_pending_requests(WINDOW.get())
             .snapshots(compaction(limits))
     }
 

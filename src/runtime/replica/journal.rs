@@ -13,17 +13,21 @@ use super::encoding::{self, Blob, OwnedChunks, Unencodable, Values};
 use super::format::{Upgrades, tag, untag};
 use super::state_file::{Header, Medium, Reader, Rewrite, SECTOR};
 use crate::runtime::Encoding;
+use crate::runtime::env::Tunable;
 use std::io::{self, ErrorKind};
 use std::iter;
 
 /// The bytes of a chunk in the file.
-pub(super) const CHUNK: usize = 1 << 20;
+pub(super) const CHUNK: Tunable<usize> = Tunable::new("journal chunk", 1 << 20, 256..=64 << 10);
 
 /// The length of a snapshot up to which writing it costs little more than appending to the file.
-const SMALL: u64 = 64 << 10;
+const SMALL: Tunable<u64> = Tunable::new("small snapshot", 64 << 10, 0..=1 << 20);
 
 /// The bytes of a new file that a flush writes for each byte of commands.
-const PACE: u64 = 8;
+const PACE: Tunable<u64> = Tunable::new("journal pace", 8, 2..=16);
+
+/// The number of flushes within which a new file of the minimum growth is written, even without commands.
+const STEPS: Tunable<u64> = Tunable::new("journal rewrite steps", 16, 4..=256);
 
 /// Takes a snapshot of the machine.
 pub(super) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<OwnedChunks, MachineError>;
@@ -81,7 +85,7 @@ impl Journal {
     }
 
     pub fn is_small(&self) -> bool {
-        self.retry_length == 0 && self.lengths.is_some_and(|(_, snapshot)| snapshot < SMALL)
+        self.retry_length == 0 && self.lengths.is_some_and(|(_, snapshot)| snapshot < SMALL.get())
     }
 
     /// Reads the commands that follow the snapshot. Those after a damaged frame are dropped. If they were flushed, the
@@ -145,7 +149,7 @@ impl Journal {
             None => self.write_snapshot(snapshot),
             Some((length, first)) => {
                 if self.is_rewriting() || added > 0 && !self.is_pinned() && length + added >= self.length_limit(first) {
-                    match self.advance_rewrite(snapshot, (PACE * added).max(self.min_growth / 16)) {
+                    match self.advance_rewrite(snapshot, (PACE.get() * added).max(self.min_growth / STEPS.get())) {
                         Err(error) if self.lengths.is_some() => tracing::error!("{error}; the journal grows instead"),
                         result => result?,
                     }
@@ -178,8 +182,9 @@ impl Journal {
         self.rewrite = None;
         let (header, encoding) = (Header::new(tag(version, self.encoding), index, None), self.encoding);
         let mut commands = self.commands_after(index)?;
-        let mut frames = encoding::frames(&mut commands, CHUNK, encoding);
-        let written = self.file.replace_journal(&header, &mut encoding::rechunk(parts, CHUNK, encoding), &mut frames);
+        let mut frames = encoding::frames(&mut commands, CHUNK.get(), encoding);
+        let written =
+            self.file.replace_journal(&header, &mut encoding::rechunk(parts, CHUNK.get(), encoding), &mut frames);
         let length = match written {
             Ok(length) => length,
             Err(error)

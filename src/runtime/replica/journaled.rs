@@ -83,7 +83,8 @@ impl<S: State> Application for Journaled<S> {
     /// The states are compared in the current encoding, which may differ from the file's.
     fn has_initial_state(&self, file: &Medium, upgrades: &Upgrades, may_convert: bool) -> Result<bool, MachineError> {
         let encoding = self.initial_encoding();
-        let (current_tag, snapshot) = (tag(upgrades.version(), encoding), || self.state.snapshot(CHUNK, encoding));
+        let (current_tag, snapshot) =
+            (tag(upgrades.version(), encoding), || self.state.snapshot(CHUNK.get(), encoding));
         let checksum = |state: &S| {
             let mut hasher = crc32fast::Hasher::new();
             state.hash(&mut hasher, encoding).map(|()| hasher.finalize())
@@ -124,7 +125,7 @@ impl<S: State> Application for Journaled<S> {
         &mut self,
         Invocation { index, version, command, stored }: Invocation<'_>,
     ) -> Result<S::Output, MachineError> {
-        self.journal.push(stored, &|encoding| self.state.snapshot(CHUNK, encoding))?;
+        self.journal.push(stored, &|encoding| self.state.snapshot(CHUNK.get(), encoding))?;
         self.state.apply(index, version, command)
     }
 
@@ -146,11 +147,11 @@ impl<S: State> Application for Journaled<S> {
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {
-        self.journal.flush(&|encoding| self.state.snapshot(CHUNK, encoding))
+        self.journal.flush(&|encoding| self.state.snapshot(CHUNK.get(), encoding))
     }
 
     fn checkpoint(&mut self) -> Result<(), MachineError> {
-        self.journal.checkpoint(&|encoding| self.state.snapshot(CHUNK, encoding))
+        self.journal.checkpoint(&|encoding| self.state.snapshot(CHUNK.get(), encoding))
     }
 
     fn digest(&self) -> Result<Option<Digest>, MachineError> {

@@ -6,6 +6,7 @@ use super::sandbox::Sandbox;
 use super::{COMMAND_LIMIT, Error, Upgrade};
 use crate::consensus::replicated_log::WINDOW;
 use crate::quorum::ProcessSet;
+use crate::runtime::env::Tunable;
 use crate::runtime::node::config::no_address;
 use crate::runtime::{Config, Encoding};
 use std::path::PathBuf;
@@ -64,7 +65,7 @@ impl Options {
             config,
             engine: Engine::Raft,
             timeout: Duration::from_secs(10),
-            limits: Limits { log: 16 << 20 },
+            limits: Limits::new(16 << 20),
             upgrades: Upgrades::default(),
             compares_states: true,
             seed: None,
@@ -138,7 +139,7 @@ impl Options {
     /// that is further behind needs a snapshot. Proposals in flight are limited to half of `bytes`, up to 8 MiB.
     /// A restart interrupts a compaction, so frequent restarts can let the log grow to several times `bytes`.
     pub fn log_bytes(self, bytes: u64) -> Self {
-        Options { limits: Limits { log: bytes }, ..self }
+        Options { limits: Limits::new(bytes), ..self }
     }
 
     /// Declares a version of the application's commands and snapshots, and the step to it from the one before. The
@@ -226,16 +227,26 @@ impl Options {
 
 pub(super) const FIXED_MEMBERS: &str = "Multi-Paxos does not support membership changes; use Raft";
 
+const MAX_IN_FLIGHT: Tunable<u64> = Tunable::new("most bytes of calls", 8 << 20, 2 << 10..=1 << 20);
+const MIN_SPOOL: Tunable<u64> = Tunable::new("smallest spool", 8 << 20, 16 << 10..=1 << 20);
+const MAX_GROWTH: Tunable<u64> = Tunable::new("largest journal growth", u64::MAX, 4 << 10..=256 << 10);
+
 /// The bounds on memory, all of which follow from [`Options::log_bytes`].
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Limits {
     pub log: u64,
+    /// Stored, because callers outside a simulated process must see the same value.
+    in_flight: u64,
 }
 
 impl Limits {
+    pub fn new(log: u64) -> Self {
+        Limits { log, in_flight: (log / 2).min(MAX_IN_FLIGHT.get()) }
+    }
+
     /// Returns the bytes of commands that may be in flight, or wait for the machine.
     pub fn in_flight(self) -> u64 {
-        (self.log / 2).min(8 << 20)
+        self.in_flight
     }
 
     /// Returns the share of [`in_flight`](Self::in_flight) that a call takes. No more calls fit than the engine admits.
@@ -245,12 +256,12 @@ impl Limits {
 
     /// Returns the bytes of commands that may wait for a follower that receives a small state.
     pub fn spool(self) -> u64 {
-        self.log.saturating_mul(4).max(8 << 20)
+        self.log.saturating_mul(4).max(MIN_SPOOL.get())
     }
 
     /// Returns the bytes by which the journal of a small machine in memory grows between two snapshots.
     pub fn journal(self) -> u64 {
-        self.log.saturating_mul(4)
+        self.log.saturating_mul(4).min(MAX_GROWTH.get())
     }
 
     /// Returns the bytes of commands in a message that has several.

@@ -10,6 +10,7 @@ use super::stand_in::Tagged;
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::Encoding;
+use crate::runtime::env::Tunable;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -17,10 +18,12 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The time for which a round waits for a response, or after the start for a connection.
-const GRACE: Duration = Duration::from_secs(1);
+const GRACE: Tunable<Duration> =
+    Tunable::new("probe grace", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
 
 /// The interval between retransmissions doubles up to this, so that they cannot fill a slow link.
-const MAX_BACKOFF: Duration = Duration::from_secs(8);
+const MAX_BACKOFF: Tunable<Duration> =
+    Tunable::new("probe backoff", Duration::from_secs(8), Duration::from_secs(2)..=Duration::from_secs(8));
 
 /// The maximum length of the reason for a refusal, in characters.
 const MAX_REASON: usize = 400;
@@ -105,13 +108,13 @@ impl Prober {
             if peers.connected.contains(peer) {
                 let sent = self.unanswered.get(&peer).copied();
                 since = sent.map_or(now, |(first, _)| first);
-                if sent.is_none_or(|(first, last)| now - last >= (last - first).clamp(GRACE, MAX_BACKOFF)) {
+                if sent.is_none_or(|(first, last)| now - last >= (last - first).clamp(GRACE.get(), MAX_BACKOFF.get())) {
                     let commands = round.commands.iter().map(|(_, command)| command.clone()).collect();
                     send(peer, Probe::Request { round: self.number, commands });
                     self.unanswered.insert(peer, (since, now));
                 }
             }
-            is_waiting |= now - since < GRACE;
+            is_waiting |= now - since < GRACE.get();
         }
         if !is_waiting && peers.configuration.is_quorum(accepting) {
             self.passed = round.last_place;

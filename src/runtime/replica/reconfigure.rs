@@ -8,12 +8,14 @@ use super::stand_in::Command;
 use super::{Engine, Error, Replica};
 use crate::consensus::replicated_log::configuration::has_majority;
 use crate::quorum::ProcessSet;
+use crate::runtime::env::Tunable;
 use crate::runtime::node::config::no_address;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
 /// The time that a running replica may take to connect, with the transport's default backoff.
-const RECONNECTION: Duration = Duration::from_secs(3);
+const RECONNECTION: Tunable<Duration> =
+    Tunable::new("reconnection wait", Duration::from_secs(3), Duration::from_secs(2)..=Duration::from_secs(6));
 
 impl<C, O> Replica<C, O> {
     /// Returns the members of the last committed configuration that this replica knows.
@@ -105,7 +107,7 @@ impl<C, O> Replica<C, O> {
 
     /// Fails if the cluster has a reachable majority, and would have none without the vote of replica `id`.
     async fn check_majority_without(&self, id: usize) -> Result<(), Error> {
-        let deadline = Instant::now() + self.shared.timeout.min(RECONNECTION);
+        let deadline = Instant::now() + self.shared.timeout.min(RECONNECTION.get());
         loop {
             let View { configuration, roster, .. } = self.shared.view.borrow().clone();
             let (voters, reachable) = (configuration.voters(), self.shared.reachable());
@@ -123,7 +125,7 @@ impl<C, O> Replica<C, O> {
                      unreachable; start or remove those first"
                 )));
             }
-            sleep(RECONNECTION / 100).await;
+            sleep(RECONNECTION.get() / 100).await;
         }
     }
 

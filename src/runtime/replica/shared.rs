@@ -13,7 +13,7 @@ use super::status::{Figures, Reporter, Status};
 use super::versions::Participant;
 use super::{Engine, Error, Options};
 use crate::quorum::ProcessSet;
-use crate::runtime::env::{self, simulated::Process};
+use crate::runtime::env::{self, Tunable, simulated::Process};
 use crate::runtime::host::{Comparison, Members, lock};
 use crate::runtime::node;
 use crate::runtime::transport::Counters;
@@ -28,7 +28,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::Instant;
 
 /// The bytes of commands that may wait in a stream of applied commands.
-const STREAM_BYTES: u32 = 16 << 20;
+const STREAM_BYTES: Tunable<u32> = Tunable::new("applied stream", 16 << 20, 1 << 10..=64 << 10);
 
 pub(super) struct Shared {
     pub id: usize,
@@ -124,7 +124,7 @@ impl Shared {
             process: Process::current(),
             members,
             counters,
-            subscribers: Isolated(Subscribers::new(STREAM_BYTES)),
+            subscribers: Isolated(Subscribers::new(STREAM_BYTES.get())),
             room: Arc::new(Semaphore::new(options.limits.in_flight() as usize)),
             view: view.subscribe(),
             figures: Arc::default(),
@@ -166,7 +166,7 @@ impl Shared {
     /// Waits until a call has timed out. A snapshot of a large state may take longer than the timeout.
     pub async fn stalled(&self, is_read: bool, admitted: &OnceLock<Instant>) {
         let mut waited = Duration::ZERO;
-        while waited.is_zero() || waited < HUNG_IN_SNAPSHOT && self.is_saving.load(Relaxed) {
+        while waited.is_zero() || waited < HUNG_IN_SNAPSHOT.get() && self.is_saving.load(Relaxed) {
             self.progress.stalled(self.timeout, is_read, admitted).await;
             waited = waited.saturating_add(self.timeout.max(Duration::from_secs(1)));
         }

@@ -6,15 +6,19 @@ use super::join::Join;
 use super::members::{Role, Roster};
 use super::retries::LastCommands;
 use super::versions::{Report, Versions};
-use crate::consensus::replicated_log::StateMachine;
 use crate::consensus::replicated_log::operations::fitting;
+use crate::consensus::replicated_log::{BATCH_BYTES, StateMachine};
+use crate::runtime::env::Tunable;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::iter;
 use std::sync::Arc;
 
 /// The bytes of a part of a snapshot.
-const CHUNK: u64 = 512 << 10;
+const CHUNK: Tunable<u64> = Tunable::new("backlog part", 512 << 10, 128..=16 << 10);
+
+/// The bytes of a part with client sessions.
+const SESSION_PART: Tunable<u64> = Tunable::new("session part", BATCH_BYTES, 16..=256);
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub(super) enum Command {
@@ -214,6 +218,10 @@ impl StateMachine for StandIn {
         command.weight()
     }
 
+    fn session_part_bytes() -> u64 {
+        SESSION_PART.get()
+    }
+
     fn snapshot(&self) -> Vec<Part> {
         let (index, roster, mut backlog) = (self.index, self.roster.clone(), self.backlog.clone());
         let head = if self.is_on_disk {
@@ -224,7 +232,7 @@ impl StateMachine for StandIn {
         let chunks =
             self.image.clone().map_or_else(|| Vec::from_iter(self.last_commands.encode()), |image| image.chunks);
         let backlog = iter::from_fn(|| {
-            let count = fitting(CHUNK, backlog.iter(), |command| command.bytes.weight()).count();
+            let count = fitting(CHUNK.get(), backlog.iter(), |command| command.bytes.weight()).count();
             let is_plain = backlog.range(..count).all(Tagged::is_plain);
             (count > 0).then(|| match is_plain {
                 true => Part::Backlog(backlog.drain(..count).map(|command| command.bytes).collect()),

@@ -1,7 +1,7 @@
 //! Answers to calls, which go to the runtime in batches. Waking each task from another thread would cost more than
 //! most commands do.
 
-use crate::runtime::env::Spawner;
+use crate::runtime::env::{Spawner, Tunable};
 use crate::runtime::replica::call::{Call, Reply};
 use crate::runtime::replica::shared::Shared;
 use std::sync::Arc;
@@ -9,7 +9,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The time after which a batch is sent although more answers follow.
-const DELAY: Duration = Duration::from_millis(1);
+const DELAY: Tunable<Duration> =
+    Tunable::new("answer delay", Duration::from_millis(1), Duration::from_millis(0)..=Duration::from_millis(8));
 
 pub(super) struct Answers<O: Send + 'static> {
     batch: Vec<(Call<O>, Reply<O>)>,
@@ -34,7 +35,7 @@ impl<O: Send + 'static> Answers<O> {
     }
 
     pub fn send_if_due(&mut self) {
-        if !self.batch.is_empty() && self.since.elapsed() > DELAY {
+        if !self.batch.is_empty() && self.since.elapsed() > DELAY.get() {
             self.send();
         }
     }

@@ -5,7 +5,7 @@
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::codec::Digest;
-use crate::runtime::env::{self, lock};
+use crate::runtime::env::{self, Tunable, lock};
 use crate::runtime::host::Comparison;
 use crate::runtime::replica::Error;
 use crate::runtime::replica::shared::Shared;
@@ -22,10 +22,11 @@ use tokio::time::Instant;
 pub(super) const DIVERGED: &str = "diverged";
 
 /// The minimum time between two markers, within which the peers get a digest.
-const INTERVAL: Duration = Duration::from_secs(3);
+const INTERVAL: Tunable<Duration> =
+    Tunable::new("comparison interval", Duration::from_secs(3), Duration::from_secs(2)..=Duration::from_secs(6));
 
 /// The number of markers whose digests are kept, for a replica that lags.
-const ROUNDS: usize = 64;
+const ROUNDS: Tunable<usize> = Tunable::new("comparison rounds", 64, 2..=8);
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(super) struct Sample {
@@ -75,7 +76,7 @@ impl Auditor {
 
     pub fn record(&mut self, sample: Option<Sample>, cost: Duration) {
         self.next_digest = Instant::now() + 10 * cost;
-        self.next_marker = Instant::now() + Comparison::interval(INTERVAL, cost);
+        self.next_marker = Instant::now() + Comparison::interval(INTERVAL.get(), cost);
         self.publish((self.latest[&self.shared.id].0, sample));
     }
 
@@ -97,7 +98,7 @@ impl Auditor {
         let samples = || self.latest.iter().filter(|(id, _)| reachable.contains(Id::from(**id))).map(|(_, it)| it.1);
         let is_due = samples().count() > 1 && samples().any(|sample| sample.is_none_or(|it| it.index != applied));
         Ok(is_due.then(|| {
-            self.next_marker = Instant::now() + INTERVAL;
+            self.next_marker = Instant::now() + INTERVAL.get();
             Command::COMPARE
         }))
     }
@@ -114,7 +115,7 @@ impl Auditor {
         if let Some(sample) = sample {
             self.rounds.entry(sample.index).or_default().insert(id, sample);
         }
-        if self.rounds.len() > ROUNDS {
+        if self.rounds.len() > ROUNDS.get() {
             self.rounds.pop_first();
         }
     }
@@ -141,7 +142,9 @@ impl Auditor {
             return Ok(());
         };
         // Without a majority, the others need this replica's digest to decide.
-        if !configuration.is_quorum(group) && Instant::now() < *self.stop_at.get_or_insert(Instant::now() + INTERVAL) {
+        if !configuration.is_quorum(group)
+            && Instant::now() < *self.stop_at.get_or_insert(Instant::now() + INTERVAL.get())
+        {
             return Ok(());
         }
         self.shared.members.set(DIVERGED, true);

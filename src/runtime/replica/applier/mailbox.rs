@@ -36,7 +36,7 @@ pub(super) struct Mailbox<O> {
 
 impl<O> Mailbox<O> {
     pub fn new(inbox: Receiver<Work<O>>, driver: UnboundedSender<Input<O>>, shared: Arc<Shared>) -> Self {
-        Mailbox { inbox, deferred: VecDeque::new(), driver, shared, switch_timeout: TIMEOUT }
+        Mailbox { inbox, deferred: VecDeque::new(), driver, shared, switch_timeout: TIMEOUT.get() }
     }
 
     pub fn send(&self, input: Input<O>) {

@@ -18,7 +18,7 @@ use super::call::{Call, Committed, Input};
 use super::error::catch_panic;
 use super::shared::Shared;
 use super::transfer::Transfer;
-use crate::runtime::env;
+use crate::runtime::env::{self, Tunable};
 use answers::Answers;
 use mailbox::{Mailbox, Work};
 use stateright::actor::Id;
@@ -29,11 +29,13 @@ use tokio::sync::{mpsc::UnboundedSender, oneshot};
 use tokio::time::Instant;
 
 /// The time after which a machine that applies none of its pending commands counts as hung.
-const HUNG: Duration = Duration::from_secs(3);
+const HUNG: Tunable<Duration> =
+    Tunable::new("hung machine", Duration::from_secs(3), Duration::from_millis(750)..=Duration::from_secs(6));
 
 /// That time while a machine in memory takes a snapshot. The other replicas take theirs at about the same command, so
 /// an election would gain nothing.
-pub(super) const HUNG_IN_SNAPSHOT: Duration = Duration::from_secs(60);
+pub(super) const HUNG_IN_SNAPSHOT: Tunable<Duration> =
+    Tunable::new("hung snapshot", Duration::from_secs(60), Duration::from_secs(6)..=Duration::from_secs(30));
 
 /// The driver's end of the thread.
 pub(super) struct Applier<O> {
@@ -123,7 +125,7 @@ impl<O: Send + 'static> Applier<O> {
         if applied >= self.committed || applied != self.progress.0 || was_saving && !self.is_saving {
             self.progress = (applied, Instant::now());
         }
-        self.progress.1.elapsed() > if self.is_saving { HUNG_IN_SNAPSHOT } else { HUNG }
+        self.progress.1.elapsed() > if self.is_saving { HUNG_IN_SNAPSHOT.get() } else { HUNG.get() }
     }
 
     /// Finishes the work that was handed over, and closes the machine.

@@ -1,28 +1,31 @@
 //! The output of each session's last command, for a retry.
 
-use crate::consensus::replicated_log::SESSIONS;
+use crate::runtime::env::Tunable;
 use crate::runtime::replica::application::Application;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;
 
 /// A replay that takes longer than this is repeated only so often that it has a tenth of the machine's time.
-const SLOW_REPLAY: Duration = Duration::from_secs(1);
+const SLOW_REPLAY: Tunable<Duration> =
+    Tunable::new("slow replay", Duration::from_secs(1), Duration::from_millis(0)..=Duration::from_secs(1));
 
 pub(super) struct Outputs<A: Application> {
     /// Each session's index, and its output unless a caller has taken the only copy.
     sessions: BTreeMap<u64, (u64, Option<A::Output>)>,
+    /// The number of sessions that the engine keeps.
+    limit: u64,
     next_replay: Instant,
 }
 
 impl<A: Application> Outputs<A> {
-    pub fn new() -> Self {
-        Outputs { sessions: BTreeMap::new(), next_replay: Instant::now() }
+    pub fn new(limit: u64) -> Self {
+        Outputs { sessions: BTreeMap::new(), limit, next_replay: Instant::now() }
     }
 
     pub fn keep(&mut self, session: u64, index: u64, output: Option<A::Output>) {
         self.sessions.insert(session, (index, output));
-        if self.sessions.len() as u64 > SESSIONS {
+        if self.sessions.len() as u64 > self.limit {
             let oldest = self.sessions.iter().min_by_key(|(_, (index, _))| *index).map(|(session, _)| *session);
             self.sessions.remove(&oldest.expect("there are some"));
         }
@@ -54,7 +57,7 @@ impl<A: Application> Outputs<A> {
             }
         });
         replayed.unwrap_or_else(|error| tracing::warn!("cannot recompute the output of a retry: {error}"));
-        if start.elapsed() > SLOW_REPLAY {
+        if start.elapsed() > SLOW_REPLAY.get() {
             self.next_replay = start + 10 * start.elapsed();
         }
     }

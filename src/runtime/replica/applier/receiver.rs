@@ -1,7 +1,7 @@
 //! The receiving side of a state transfer.
 
 use super::mailbox::{Mailbox, Work};
-use crate::runtime::env;
+use crate::runtime::env::{self, Tunable};
 use crate::runtime::replica::call::Input;
 use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
 use stateright::actor::Id;
@@ -9,11 +9,15 @@ use std::sync::mpsc::RecvTimeoutError;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The interval at which the request for an item is repeated. It doubles, up to the second value.
-const RETRY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(8));
+/// The interval at which the request for an item is repeated. It doubles, up to [`MAX_RETRY`].
+const RETRY: Tunable<Duration> =
+    Tunable::new("fetch retry", Duration::from_secs(2), Duration::from_millis(500)..=Duration::from_secs(2));
+const MAX_RETRY: Tunable<Duration> =
+    Tunable::new("longest fetch retry", Duration::from_secs(8), Duration::from_secs(2)..=Duration::from_secs(8));
 
 /// The time without an item after which a transfer from an unreachable peer is given up.
-pub(super) const TIMEOUT: Duration = Duration::from_secs(14);
+pub(super) const TIMEOUT: Tunable<Duration> =
+    Tunable::new("fetch timeout", Duration::from_secs(14), Duration::from_secs(4)..=Duration::from_secs(20));
 
 pub(super) struct Receiver {
     peer: Id,
@@ -35,7 +39,7 @@ impl Receiver {
         if self.cursor.item == 0 {
             self.request(mailbox);
         }
-        let (start, mut interval) = (Instant::now(), RETRY.0);
+        let (start, mut interval) = (Instant::now(), RETRY.get());
         let mut retry = start + interval;
         loop {
             match mailbox.receive(retry.saturating_duration_since(Instant::now())) {
@@ -54,12 +58,12 @@ impl Receiver {
                 Ok(work) => mailbox.defer(work),
                 Err(RecvTimeoutError::Timeout) => {
                     if start.elapsed()
-                        >= if mailbox.shared.reachable().contains(self.peer) { self.limit } else { TIMEOUT }
+                        >= if mailbox.shared.reachable().contains(self.peer) { self.limit } else { TIMEOUT.get() }
                     {
                         return None;
                     }
                     self.request(mailbox);
-                    interval = RETRY.1.min(2 * interval);
+                    interval = MAX_RETRY.get().min(2 * interval);
                     retry = Instant::now() + interval;
                 }
                 Err(RecvTimeoutError::Disconnected) => return None,

@@ -2,6 +2,7 @@
 
 use super::spool::Spool;
 use crate::runtime::Encoding;
+use crate::runtime::env::Tunable;
 use crate::runtime::replica::MachineError;
 use crate::runtime::replica::encoding::{self, Blob, Chunks, Values};
 use crate::runtime::replica::format::tag;
@@ -10,7 +11,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The time without a request after which a transfer to an unreachable peer is given up.
-const IDLE: Duration = Duration::from_secs(60);
+const IDLE: Tunable<Duration> =
+    Tunable::new("idle transfer timeout", Duration::from_secs(60), Duration::from_secs(2)..=Duration::from_secs(20));
 
 /// A snapshot, and the commands that the machine has applied since.
 pub(super) struct Source {
@@ -52,7 +54,7 @@ impl Sender {
     }
 
     pub fn is_idle(&self) -> bool {
-        self.requested.elapsed() > IDLE
+        self.requested.elapsed() > IDLE.get()
     }
 
     /// Records a command that the machine has applied. Returns whether the transfer can go on.

@@ -1,5 +1,6 @@
 //! A bounded queue of commands in temporary files. It has several, so that space is freed while it is read.
 
+use crate::runtime::env::Tunable;
 use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::replica::encoding::Blob;
 use stateright::actor::Id;
@@ -11,7 +12,7 @@ const PREFIX: &str = "transfer-";
 const SUFFIX: &str = ".tmp";
 
 /// The number of files that a full spool has.
-const SEGMENTS: u64 = 4;
+const SEGMENTS: Tunable<u64> = Tunable::new("spool segments", 4, 1..=8);
 
 pub(super) struct Spool {
     directory: PathBuf,
@@ -62,7 +63,7 @@ impl Spool {
                 format!("replica {peer} is over {limit} bytes of commands behind; it is slower than the writes");
             return Err(io::Error::other(reason));
         }
-        if self.segments.back().is_none_or(|last| last.bytes >= limit / SEGMENTS) {
+        if self.segments.back().is_none_or(|last| last.bytes >= limit / SEGMENTS.get()) {
             let path = self.directory.join(format!("{PREFIX}{peer}-{}{SUFFIX}", self.created));
             self.segments.push_back(Segment::create(path)?);
             self.created += 1;
@@ -136,7 +137,7 @@ mod tests {
         for number in 0..1000 {
             assert_eq!(spool.pop(1).unwrap(), [command(number)]);
             spool.push(&command(number + 100), 0).unwrap();
-            assert!(files() <= SEGMENTS + 1);
+            assert!(files() <= SEGMENTS.get() + 1);
         }
         assert_eq!(spool.pop(u64::MAX).unwrap(), Vec::from_iter((1000..1100).map(command)));
         assert!(spool.is_empty() && files() == 0);

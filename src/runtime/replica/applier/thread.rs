@@ -10,7 +10,7 @@ use super::outputs::Outputs;
 use super::sender::Sender;
 use super::spool;
 use crate::runtime::Encoding;
-use crate::runtime::env::{self, lock};
+use crate::runtime::env::{self, Tunable, lock};
 use crate::runtime::replica::application::{Application, Invocation, NoSpace};
 use crate::runtime::replica::call::{Action, Call, Committed, Export, Input, Task};
 use crate::runtime::replica::encoding::{Blob, Chunks, Unencodable};
@@ -19,7 +19,7 @@ use crate::runtime::replica::format::untag;
 use crate::runtime::replica::journal::Journal;
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::transfer::Transfer;
-use crate::runtime::replica::{Error, MachineError};
+use crate::runtime::replica::{Error, MachineError, engine};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::iter;
@@ -30,13 +30,15 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The time without commands after which the machine is flushed, and after which a flush to a full disk is repeated.
-const IDLE: Duration = Duration::from_secs(1);
+const IDLE: Tunable<Duration> =
+    Tunable::new("idle flush", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
 
 /// The minimum time between two rounds of periodic work.
-const POLL: Duration = Duration::from_millis(100);
+const POLL: Tunable<Duration> =
+    Tunable::new("machine poll", Duration::from_millis(100), Duration::from_millis(50)..=Duration::from_millis(200));
 
 /// The bytes of a chunk of a backup.
-const EXPORTED: usize = 1 << 20;
+const EXPORTED: Tunable<usize> = Tunable::new("backup chunk", 1 << 20, 256..=64 << 10);
 
 pub(super) struct Thread<A: Application> {
     /// The outgoing transfers and the backups. They hold snapshots, which are dropped before the machine.
@@ -61,11 +63,12 @@ pub(super) struct Thread<A: Application> {
 
 impl<A: Application> Thread<A> {
     pub fn new(machine: A, mailbox: Mailbox<A::Output>, answers: Answers<A::Output>) -> Self {
-        let (shared, outputs, (senders, exports)) = (mailbox.shared.clone(), Outputs::new(), Default::default());
+        let shared = mailbox.shared.clone();
+        let outputs = Outputs::new(engine::sessions(shared.engine));
         let applied = shared.applied.load(Relaxed);
         Thread {
-            senders,
-            exports,
+            senders: BTreeMap::new(),
+            exports: Vec::new(),
             machine,
             applied,
             unflushed: 0,
@@ -89,7 +92,7 @@ impl<A: Application> Thread<A> {
             let version = self.machine.journal().map_or(self.shared.upgrades.version(), |journal| journal.version);
             self.shared.journal_version.store(version, Relaxed);
             self.shared.is_replacing.store(false, Relaxed);
-            let timeout = if self.is_upgrading() || self.is_rewriting() { POLL } else { IDLE };
+            let timeout = if self.is_upgrading() || self.is_rewriting() { POLL.get() } else { IDLE.get() };
             match self.mailbox.deferred.pop_front().map_or_else(|| self.mailbox.receive(timeout), Ok) {
                 Ok(Work::Committed(committed)) => self.on_committed(committed)?,
                 Ok(Work::Local(call)) => self.perform(call).map_err(Error::machine)?,
@@ -111,12 +114,12 @@ impl<A: Application> Thread<A> {
     }
 
     fn poll(&mut self) -> Result<(), Error> {
-        self.next_poll = Instant::now() + POLL;
+        self.next_poll = Instant::now() + POLL.get();
         if self.full_since.is_some() || self.is_rewriting() {
             self.flush().map_err(Error::machine)?;
             // On a slow disk, commands must get their turn too.
-            self.next_poll = Instant::now() + POLL;
-        } else if self.unflushed > 0 && self.progress.1.elapsed() >= IDLE {
+            self.next_poll = Instant::now() + POLL.get();
+        } else if self.unflushed > 0 && self.progress.1.elapsed() >= IDLE.get() {
             let is_cheap = |journal: &Journal| journal.is_small() && !self.outputs.need_journal(journal.base);
             let takes_snapshot = self.machine.journal().is_some_and(is_cheap);
             if takes_snapshot { self.checkpoint() } else { self.flush() }.map_err(Error::machine)?;
@@ -225,7 +228,7 @@ impl<A: Application> Thread<A> {
                 *lock(&export.chunk) = Some(Err("the replica has caught up from a snapshot meanwhile".into()));
                 return Ok(());
             }
-            let chunks = match self.saving(|machine| machine.snapshot(EXPORTED, export.encoding)) {
+            let chunks = match self.saving(|machine| machine.snapshot(EXPORTED.get(), export.encoding)) {
                 Err(error) if is_harmless(&error) => Box::new(iter::once(Err(error))),
                 chunks => chunks?,
             };
@@ -303,7 +306,7 @@ impl<A: Application> Thread<A> {
 
     /// While the disk is full, the engine keeps the commands, and accepts no more once its backlog is full too.
     fn flush(&mut self) -> Result<(), MachineError> {
-        if self.full_since.is_some_and(|since| since.elapsed() < IDLE) {
+        if self.full_since.is_some_and(|since| since.elapsed() < IDLE.get()) {
             return Ok(());
         }
         match self.saving(A::flush) {

@@ -1,7 +1,7 @@
 //! The joining replica's side of a join.
 
 use super::{Join, Membership};
-use crate::runtime::env;
+use crate::runtime::env::{self, Tunable};
 use crate::runtime::host::{Members, Site, blocking};
 use crate::runtime::replica::directory::RECORD;
 use crate::runtime::replica::{Error, Options};
@@ -11,7 +11,8 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 
-const RETRY: Duration = Duration::from_millis(500);
+const RETRY: Tunable<Duration> =
+    Tunable::new("join retry", Duration::from_millis(500), Duration::from_millis(125)..=Duration::from_secs(1));
 
 /// Returns the options with the ID that the replica's directory has, or else with one from the cluster. They are
 /// unchanged for a founder that finds no running cluster.
@@ -46,7 +47,7 @@ pub(in crate::runtime::replica) async fn resolve(options: &Options) -> Result<Op
 /// Returns an error if a replica waits for its admission under an ID that the cluster has replaced.
 pub(in crate::runtime::replica) async fn watch(options: &Options, members: &Members) -> Option<Error> {
     loop {
-        sleep(4 * RETRY).await;
+        sleep(4 * RETRY.get()).await;
         if members.is_admitted() {
             return None;
         }
@@ -86,7 +87,7 @@ async fn join(options: &Options, lost: Option<usize>) -> Result<Options, Error> 
                 return Err(Error::Unavailable(format!("cannot join the cluster: {reason}")));
             }
             Err(_) => {
-                sleep(RETRY).await;
+                sleep(RETRY.get()).await;
                 continue;
             }
         };

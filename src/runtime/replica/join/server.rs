@@ -1,7 +1,7 @@
 //! The member's side of a join.
 
 use super::{Join, Membership};
-use crate::runtime::env::BoxFuture;
+use crate::runtime::env::{BoxFuture, Tunable};
 use crate::runtime::replica::call::{Action, Task};
 use crate::runtime::replica::handle::Inputs;
 use crate::runtime::replica::members::Role;
@@ -17,7 +17,8 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 /// The time after which the caller learns why there is no progress. It is below the default timeout of a handshake.
-const TIMEOUT: Duration = Duration::from_secs(3);
+const TIMEOUT: Tunable<Duration> =
+    Tunable::new("join timeout", Duration::from_secs(3), Duration::from_millis(750)..=Duration::from_secs(3));
 
 /// A handle that does not keep the replica running.
 pub(in crate::runtime::replica) struct Server<O>(pub Weak<Inputs<O>>, pub Weak<Shared>);
@@ -29,7 +30,7 @@ impl<O: Send + 'static> JoinHandler for Server<O> {
             let (inputs, shared) = parts.ok_or("the replica is stopping")?;
             let join = serde_json::from_slice(&request).map_err(|error| format!("invalid request: {error}"))?;
             let replica = Replica { inputs, shared, command: PhantomData };
-            let response = timeout(TIMEOUT, serve(&replica, join)).await;
+            let response = timeout(TIMEOUT.get(), serve(&replica, join)).await;
             response.unwrap_or_else(|_| Err(replica.shared.unavailable())).map_err(|error| error.to_string())
         };
         Box::pin(async { serde_json::to_vec(&response.await).expect("it is plain data") })

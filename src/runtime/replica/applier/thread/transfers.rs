@@ -138,14 +138,14 @@ impl<A: Application> Thread<A> {
                     return Ok(true);
                 }
             }
-            self.mailbox.pause(IDLE / 4)?;
+            self.mailbox.pause(IDLE.get() / 4)?;
         }
     }
 
     /// Tries to replace the state with the peer's snapshot of at least this version, and the later commands in the own
     /// journal.
     pub(super) fn adopt(&mut self, peer: Id, version: u32) -> Result<bool, MachineError> {
-        let mut receiver = Receiver::new(peer, HUNG_IN_SNAPSHOT);
+        let mut receiver = Receiver::new(peer, HUNG_IN_SNAPSHOT.get());
         let is_reachable = self.shared.reachable().contains(peer);
         let Some((index, tag)) = is_reachable.then(|| self.begin(&mut receiver)).flatten() else { return Ok(false) };
         let journal = self.machine.journal().filter(|it| it.is_complete() && it.version == untag(tag).0);

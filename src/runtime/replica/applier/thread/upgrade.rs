@@ -122,7 +122,7 @@ impl<A: Application> Thread<A> {
                 }
             }
         }
-        self.upgrade.last = Some((step, Instant::now() + IDLE));
+        self.upgrade.last = Some((step, Instant::now() + IDLE.get()));
         Ok(())
     }
 }
