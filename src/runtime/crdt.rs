@@ -12,7 +12,7 @@
 //! # }
 //! ```
 
-use super::env::Tunable;
+use super::env::{Tunable, invariant};
 use super::node::{self, CallError};
 use super::store::disk;
 use super::{Config, Handle, Node, env, host};
@@ -88,7 +88,10 @@ impl<T: Mergeable<Update: Serialize + DeserializeOwned, Part: Serialize + Deseri
         env::spawn(async move {
             while let Some(indication) = indications.next().await {
                 match indication {
-                    Indication::Changed { version, .. } => _ = sender.send_replace(version),
+                    Indication::Changed { version, .. } => {
+                        invariant!(sender.borrow().at_most(&version), "a replica must not go back to {version:?}");
+                        sender.send_replace(version);
+                    }
                     Indication::Error(error) => tracing::error!("{error}"),
                     _ => {}
                 }

@@ -10,6 +10,7 @@ use super::{Changes, lock};
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::Encoding;
+use crate::runtime::env::{fs, invariant};
 use crate::runtime::node::config::no_address;
 use crate::runtime::store::{Moment, Owner};
 use crate::runtime::transport::tcp::{JoinHandler, PeerRegistry, StoreNumber};
@@ -34,6 +35,8 @@ pub struct Members {
     /// Whether the configuration alone lists the members, as it does for every node but a replica.
     pub(super) is_static: bool,
     pub(super) directory: PathBuf,
+    /// The record's file, for invariants, which must not wait for `saved`.
+    pub(super) file: PathBuf,
     pub(super) owner: Owner,
     pub(super) extension: Option<&'static dyn Extension>,
     record: Mutex<Record>,
@@ -133,6 +136,7 @@ impl Members {
             saved: Mutex::new(Some(Saved { file: file.into(), record: saved })),
             is_static: false,
             directory: file.parent().unwrap_or(Path::new(".")).into(),
+            file: file.into(),
             owner,
             extension: None,
             live: Mutex::new(Live { is_admitted: record.stage == Stage::Admitted, ..Live::default() }),
@@ -381,9 +385,13 @@ impl Members {
 
 fn write(saved: &mut Option<Saved>, record: Record) -> io::Result<()> {
     if let Some(saved) = saved.as_mut().filter(|saved| saved.record.as_ref() != Some(&record)) {
+        if let Some(before) = &saved.record {
+            record.check_succeeds(before);
+        }
         // After a failure it is unknown which record the file has.
         saved.record = None;
         record.write(&saved.file)?;
+        invariant!(!fs::exists(&saved.file) || invariant::is_durable(&saved.file), "a saved record must be durable");
         saved.record = Some(record);
     }
     Ok(())
@@ -404,7 +412,10 @@ impl PeerRegistry for Members {
             tracing::error!("cannot connect to node {peer}: {error}");
             return false;
         }
-        self.record().stores.insert(peer, store);
+        let is_new = self.record().stores.insert(peer, store).is_none();
+        if is_new {
+            self.audit("the storage of a peer that it has met", |saved| saved.stores.get(&peer) == Some(&store));
+        }
         true
     }
 

@@ -56,6 +56,7 @@ mod decisions;
 mod encoding;
 mod fallback;
 mod identity;
+mod invariants;
 mod members;
 #[cfg(all(test, checkers))]
 mod model;

@@ -3,6 +3,7 @@
 use crate::consensus::replicated_log::Configuration;
 use crate::consensus::replicated_log::configuration::has_majority;
 use crate::quorum::ProcessSet;
+use crate::runtime::env::invariant;
 use stateright::actor::Id;
 
 /// A leader's work on one version of the desired membership. It must be dropped when the leadership ends.
@@ -42,6 +43,18 @@ impl Reconciler {
         let caught_up = matched.iter().filter(|(_, index)| *index >= self.commit).map(|(id, _)| *id);
         let ready = ProcessSet::from_iter(caught_up.chain([self.leader])).intersection(reachable());
         let next = next_configuration(current, self.voters, self.members, ready)?;
+        let promoted = next.voters().difference(current.voters());
+        let demoted = current.voters().difference(next.voters());
+        invariant!(
+            promoted.difference(self.voters.intersection(ready)).is_empty()
+                && demoted.intersection(self.voters).is_empty(),
+            "{next:?} must lead from {current:?} towards the voters {:?}, and promote only {ready:?}",
+            self.voters
+        );
+        invariant!(
+            next.voters() == current.voters() || next.is_quorum(ready),
+            "the voters must not change to {next:?} while only {ready:?} are ready"
+        );
         (self.requested.replace(next) != Some(next)).then_some(next)
     }
 

@@ -214,7 +214,9 @@ impl Site {
         let mut record = members.record();
         record.stage = record.stage.max(if self.must_wait(&record) { Stage::Waiting } else { Stage::Admitted });
         drop(record);
-        members.save().map_err(failed)
+        members.save().map_err(failed)?;
+        members.audit("the identity, encoding and program of this start", |saved| *saved == *members.record());
+        Ok(())
     }
 
     /// Takes the founders from corrected settings, for a node that has never voted or stored anything. The storage ID

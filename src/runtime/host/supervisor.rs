@@ -2,6 +2,7 @@
 //! files.
 
 use super::fallback::Fallback;
+use super::record::Stage;
 use super::{Members, Site, lock};
 use crate::quorum::ProcessSet;
 use crate::runtime::Config;
@@ -86,6 +87,7 @@ impl Supervisor {
         while !self.members.live().is_admitted {
             let _ = changes.changed().await;
         }
+        self.members.audit("the admission", |saved| saved.stage == Stage::Admitted);
     }
 
     /// Waits until the node must stop because it has lost data, and returns the evidence.

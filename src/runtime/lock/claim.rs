@@ -3,6 +3,7 @@
 use super::guard::{LeaseGuard, passed};
 use super::monitor::{Monitor, TICK, is_transient};
 use super::table::{Claim, Command, Output};
+use crate::runtime::env::invariant;
 use crate::runtime::replica::Error;
 use crate::service::key_value::keyspace::LEASES;
 use std::ops::Add;
@@ -68,7 +69,10 @@ impl Task<'_> {
                 biased;
                 () = &mut renewals => return Some(caller),
                 () = caller.closed() => {}
-                () = turn => {}
+                () = turn => invariant!(
+                    self.monitor.table.borrow().1.holder(&self.claim.name).is_some_and(|holder| holder.token() == lease),
+                    "lease {lease} must be the first in its queue when its caller gets the lock"
+                ),
             }
             let clock = self.monitor.clock;
             drop(caller.send(Ok(Some(LeaseGuard { token: lease, clock, deadline: deadline.clone(), release }))));
@@ -102,7 +106,13 @@ impl Task<'_> {
                     extend.send_replace(deadline(sent, self.ttl));
                     renewed = sent;
                 }
-                Ok(_) => return,
+                Ok(_) => {
+                    invariant!(
+                        self.monitor.clock.now() >= *extend.borrow(),
+                        "lease {lease} must last until its deadline"
+                    );
+                    return;
+                }
                 Err(_) => sleep(TICK.get()).await,
             }
         }

@@ -2,7 +2,7 @@
 
 use super::countdown::{Countdowns, Tick};
 use super::table::{Command, Table};
-use crate::runtime::env::{self, Clock, Tunable, lock};
+use crate::runtime::env::{self, Clock, Tunable, invariant, lock};
 use crate::runtime::node;
 use crate::runtime::replica::{Error, Replicated};
 use crate::service::key_value::Key;
@@ -59,6 +59,7 @@ impl Monitor {
             // A new stream has no backlog, so one read covers any number of commands.
             let mut applied = self.replica.applied();
             if let Ok((index, table)) = self.replica.read_stale(()).await {
+                invariant!(index >= self.table.borrow().0, "the copy of the table must not go back to {index}");
                 self.table.send_replace((index, table.clone()));
                 for (name, waiters) in &mut *lock(&self.waiters) {
                     if let Some(waiter) = table.holder(name).and_then(|holder| waiters.remove(&holder.token())) {
@@ -74,6 +75,8 @@ impl Monitor {
 
     async fn count_down(&self) {
         let (mut countdowns, mut last) = (Countdowns::default(), self.clock.now());
+        // The time at which each lease was first seen with its number of renewals, for an invariant alone.
+        let mut seen = BTreeMap::new();
         loop {
             sleep(TICK.get()).await;
             lock(&self.waiters).retain(|_, waiters| {
@@ -81,11 +84,21 @@ impl Monitor {
                 !waiters.is_empty()
             });
             let (leases, now) = (self.table.borrow().1.leases.clone(), self.clock.now());
+            if invariant::is_checked() {
+                let renewals = leases.iter().map(|(id, lease)| (id, lease.renewals));
+                seen = renewals.map(|renewal| (renewal, seen.get(&renewal).copied().unwrap_or(now))).collect();
+            }
             countdowns.retain(|lease| leases.get(lease).is_some());
             // A holder gives up at its own deadline, so unlike the store's clients it needs no extension.
             countdowns.advance(leases.iter(), Tick::Passed(now - std::mem::replace(&mut last, now)));
             if self.replica.leader() == Some(self.replica.id()) {
                 for (lease, renewals) in countdowns.take_expired() {
+                    invariant!(
+                        seen.get(&(lease, renewals))
+                            .zip(leases.get(lease))
+                            .is_some_and(|(since, current)| { now - *since >= Duration::from_millis(current.ttl) }),
+                        "lease {lease} must not expire before its time has passed since renewal {renewals}"
+                    );
                     let replica = self.replica.clone();
                     env::spawn(async move { replica.propose(Command::Expire { lease, renewals }).await });
                 }

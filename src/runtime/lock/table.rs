@@ -4,6 +4,7 @@
 //! stays first until it ends, so even an outdated copy of the table shows when a live lease holds its lock.
 
 use crate::runtime::MemoryStateMachine;
+use crate::runtime::env::invariant;
 use crate::service::key_value::Key;
 use crate::service::key_value::keyspace::{Leases, Reply, Term};
 use imbl::{OrdMap, OrdSet};
@@ -74,6 +75,19 @@ impl Table {
         self.queues.insert((claim.name.clone(), term.lease));
         self.by_claim.insert(claim.clone(), term.lease);
         self.claims.insert(term.lease, claim);
+        self.check_invariants(term.lease);
+    }
+
+    /// Holds after a change of this lease.
+    fn check_invariants(&self, lease: u64) {
+        invariant!(
+            self.by_claim.len() == self.claims.len() && self.queues.len() == self.claims.len(),
+            "each claim must have one lease, and one place in a queue"
+        );
+        invariant!(
+            self.leases.get(lease).is_some() == self.claims.contains_key(&lease),
+            "lease {lease} must exist exactly while it has a claim"
+        );
     }
 
     fn renew(&mut self, lease: u64) -> Output {
@@ -86,6 +100,7 @@ impl Table {
             self.by_claim.remove(&claim);
             self.queues.remove(&(claim.name, lease));
         }
+        self.check_invariants(lease);
         Output::NoLease
     }
 }
@@ -103,6 +118,10 @@ impl MemoryStateMachine for Table {
                 None if !waits && self.holder(&claim.name).is_some() => Output::NoLease,
                 None if !self.leases.has_room() => Output::Full,
                 None => {
+                    invariant!(
+                        self.claims.get_max().is_none_or(|(last, _)| *last < index),
+                        "lease {index} must queue behind all others, and have a larger token"
+                    );
                     self.add(Term { lease: index, ttl: ttl_millis, renewals: 0 }, claim);
                     Output::Leased(index)
                 }

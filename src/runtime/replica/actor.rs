@@ -22,6 +22,7 @@ use super::transfer::Transfer;
 use crate::consensus::raft;
 use crate::event::{Emit, Event, Module};
 use crate::quorum::ProcessSet;
+use crate::runtime::env::invariant;
 use crate::size;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{self, Actor, Id, Out};
@@ -226,9 +227,16 @@ impl<E: Consensus> Wrapper<E> {
         out: &mut Out<Self>,
         handler: impl FnOnce(&mut Cow<E::State>, &mut Out<E>),
     ) {
+        let released = E::machine(state.engine.as_mut().expect("no step is in progress")).released();
         let (mut engine, mut effects) = (Cow::Owned(state.engine.take().expect("no step is in progress")), Out::new());
         handler(&mut engine, &mut effects);
-        state.engine = Some(engine.into_owned());
+        let machine = E::machine(state.engine.insert(engine.into_owned()));
+        let stored = state.readiness.stored;
+        invariant!(
+            machine.image.is_some() || machine.released() <= released.max(stored),
+            "a snapshot without the commands up to {} must wait for the machine, which has stored {stored}",
+            machine.released()
+        );
         self.pass_on(id, state, effects, out);
     }
 
@@ -251,6 +259,7 @@ impl<E: Consensus> Wrapper<E> {
             }
         }
         let machine = E::machine(state.engine.as_mut().expect("no step is in progress"));
+        invariant!(machine.index >= state.indicated, "the committed command {} must not be undone", state.indicated);
         if machine.index > state.indicated || !answers.is_empty() || !machine.updates.is_empty() {
             let commands = machine.commands_after(state.indicated);
             let first = machine.index + 1 - commands.len() as u64;
@@ -259,7 +268,9 @@ impl<E: Consensus> Wrapper<E> {
             out.indicate(id, Indication::Step { first, image, commands, answers, last_commands, updates });
             state.indicated = machine.index;
         }
+        let released = machine.released().max(state.readiness.stored);
         machine.release(state.readiness.stored);
+        invariant!(machine.released() <= released, "the commands after {released} must be kept until they are stored");
     }
 }
 

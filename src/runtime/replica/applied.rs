@@ -2,6 +2,7 @@
 
 use super::MachineError;
 use super::encoding::Blob;
+use crate::runtime::env::invariant;
 use futures_core::Stream;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -123,6 +124,7 @@ impl Subscribers {
     /// Publishes an applied command. Never waits.
     pub fn publish(&self, index: u64, command: &Blob) {
         let mut state = self.state();
+        invariant!(index == state.last + 1, "command {index} must follow {}, or a reported gap", state.last);
         state.last = index;
         state.streams.retain_mut(|stream| {
             // A full stream starts a gap. It is reported when it ends, which bounds the number of queued reports.

@@ -15,9 +15,9 @@ use crate::consensus::replicated_log::snapshot::Header as SnapshotHeader;
 use crate::consensus::replicated_log::{
     Ballot, Durable, DurableOf, Log, Payload, Piece, Position, Sessions, Snapshot, StateMachine, compaction,
 };
-use crate::runtime::env;
 use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::env::thread::{blocking_recv, spawn_blocking};
+use crate::runtime::env::{self, invariant};
 use crate::runtime::host::{Members, Site, lock};
 use crate::runtime::store::disk::{Changes, owner_of};
 use crate::runtime::store::{Disk, Owner};
@@ -101,6 +101,7 @@ impl<C, O> Replica<C, O> {
             self.call(Action::Local(Task::Export(export.clone()))).await?;
         }
         writer.await.map_err(|error| failed(&error))?.map_err(|error| failed(&error))?;
+        check_backup(&file, index);
         Ok(index)
     }
 
@@ -115,6 +116,21 @@ fn open_backup(file: &Path) -> Result<(Header, Provenance, Reader), MachineError
     let (header, reader) = Reader::open(Box::new(BufReader::new(File::open(file, Mode::Read)?)))?;
     let provenance = header.backup.clone().ok_or("it is a replica's state file, not a backup")?;
     Ok((header, provenance, reader))
+}
+
+/// Checks that a power loss now leaves a whole backup at this index.
+fn check_backup(file: &Path, index: u64) {
+    invariant!(invariant::is_durable(file), "the backup at {index} must be durable");
+    let (Some(directory), Some(name)) = (file.parent(), file.file_name()) else { return };
+    let read = |copy: &Path| -> Result<u64, MachineError> {
+        let (header, _, mut reader) = open_backup(&copy.join(name))?;
+        super::encoding::parts(reader.chunks()).try_for_each(|part| part.map(drop))?;
+        Ok(header.index)
+    };
+    invariant::audit(directory, 1, |copy| match read(copy) {
+        Ok(found) if found == index => Ok(()),
+        found => Err(format!("the backup must have index {index}, but has {found:?}")),
+    });
 }
 
 impl Seed {

@@ -121,6 +121,10 @@ impl Claim {
         !self.0.swap(true, SeqCst)
     }
 
+    pub fn is_taken(&self) -> bool {
+        self.0.load(SeqCst)
+    }
+
     /// Gives up the driver's claim: the call was refused, and had no effect.
     pub fn release(&self) {
         self.0.store(false, SeqCst);

@@ -135,7 +135,12 @@ pub(super) fn open<E: Consensus, A: Application>(
     match machine.flush() {
         // Opening the journal has synced it.
         Err(error) if error.is::<Unencodable>() && first_log.is_none() => tracing::error!("{error}"),
-        flushed => flushed.map_err(Error::machine)?,
+        flushed => {
+            flushed.map_err(Error::machine)?;
+            if let Some(journal) = machine.journal() {
+                journal.check_durable(journal.index);
+            }
+        }
     }
     if let Some(log) = first_log {
         store.save(&log.into()).map_err(Error::store)?;

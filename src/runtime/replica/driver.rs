@@ -4,6 +4,8 @@
 //! A call is resubmitted only after a refusal, which means that it had no effect. Once the engine has accepted a
 //! proposal, the engine itself carries it across leader changes and applies it once.
 
+mod invariants;
+
 use super::actor::{Indication, Note, Readiness, Request};
 use super::applier::Applier;
 use super::call::{Action, Call, Committed, Input};
@@ -17,7 +19,7 @@ use super::shared::{Senders, Shared};
 use super::stand_in::{Command, Output};
 use super::{Engine, Error};
 use crate::consensus::raft::{self, Refusal};
-use crate::runtime::env::Tunable;
+use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::host::{Reconciler, lock};
 use crate::runtime::{Encoding, Handle, burst, env, node};
 use stateright::actor::Id;
@@ -157,6 +159,7 @@ impl<O: Send + 'static> Driver<O> {
                 return failure;
             }
             submission = submission.or_else(|| self.submit());
+            self.check_invariants();
             let durable = async {
                 match &mut submission {
                     Some(submission) => submission.await,
@@ -238,7 +241,11 @@ impl<O: Send + 'static> Driver<O> {
                 self.arrivals += 1;
                 self.queue.insert(self.arrivals, call);
             }
-            Input::Stored(index) => self.readiness.stored = index,
+            Input::Stored(index) => {
+                let stored = self.readiness.stored;
+                invariant!(index >= stored, "the durable index must not fall from {stored} to {index}");
+                self.readiness.stored = index;
+            }
             Input::Propose(command) => self.internal.0 = Some(command),
             Input::Withdrawn => self.senders.deployment.is_withdrawing = false,
             Input::Send(to, message) => self.notes.push_back((to, Note::Transfer(message))),
@@ -249,6 +256,7 @@ impl<O: Send + 'static> Driver<O> {
     }
 
     fn on_tick(&mut self) {
+        self.check_calls();
         self.is_paused = false;
         self.applier.release();
         self.readiness.is_hung = self.applier.is_hung();
@@ -462,6 +470,7 @@ impl<O: Send + 'static> Driver<O> {
 
     fn on_step(&mut self, mut committed: Committed<O>, answers: Vec<raft::Indication<Output>>, last: &LastCommands) {
         for answer in answers {
+            self.check_answer(&answer, &committed);
             if self.reconfiguring.take_if(|number| *number == answer.number()).is_some() {
                 self.reconciler.iter_mut().for_each(Reconciler::on_response);
                 self.is_paused |= matches!(answer, raft::Indication::Refused { .. });

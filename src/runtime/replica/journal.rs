@@ -7,13 +7,15 @@
 //! Commands wait for a flush, so each flush writes only a share of a large snapshot. Until the new file is complete,
 //! commands go to both files.
 
+mod invariants;
+
 use super::MachineError;
 use super::application::NoSpace;
 use super::encoding::{self, Blob, OwnedChunks, Unencodable, Values};
 use super::format::{Upgrades, tag, untag};
-use super::state_file::{Header, Medium, Reader, Rewrite, SECTOR};
+use super::state_file::{Header, Medium, OVERHEAD, Reader, Rewrite, SECTOR};
 use crate::runtime::Encoding;
-use crate::runtime::env::Tunable;
+use crate::runtime::env::{Tunable, invariant};
 use std::io::{self, ErrorKind};
 use std::iter;
 
@@ -142,6 +144,12 @@ impl Journal {
     }
 
     pub fn flush(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        invariant!(
+            split(&self.pending).count() as u64 == self.index - self.flushed,
+            "each command between {} and {} must be pending once",
+            self.flushed,
+            self.index
+        );
         let added = self.pending.len() as u64;
         match self.lengths {
             None if self.index == 0 => Ok(()),
@@ -222,6 +230,7 @@ impl Journal {
 
     /// Returns the commands after this index, in the journal's version.
     pub fn commands_after(&self, index: u64) -> Result<Values, MachineError> {
+        invariant!(index >= self.base, "the commands after {index} must not be in the snapshot at {}", self.base);
         let encoding = self.encoding;
         let pending = split(&self.pending).map(move |command| Ok(encoding.embed(command?)));
         if index >= self.flushed {
@@ -252,6 +261,7 @@ impl Journal {
 
     /// Writes about `bytes` of the next file. If the state is [`Unencodable`], the present file stays usable.
     fn advance_rewrite(&mut self, snapshot: Snapshot<'_>, bytes: u64) -> Result<(), MachineError> {
+        invariant!(!self.is_pinned(), "a pinned journal must keep the snapshot of the previous program");
         let rewrite = if let Some(mut rewrite) = self.rewrite.take() {
             rewrite.frames.push_back(self.pending[..].into());
             Ok(rewrite)
@@ -279,6 +289,7 @@ impl Journal {
     }
 
     fn on_written(&mut self, length: u64, snapshot: u64) {
+        invariant!(length % SECTOR < OVERHEAD, "the next write, at {length}, must touch no sector with durable data");
         (self.lengths, self.flushed) = (Some((length, snapshot)), self.index);
         self.pending.clear();
     }

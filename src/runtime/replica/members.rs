@@ -4,6 +4,7 @@
 use super::join::Join;
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
+use crate::runtime::env::invariant;
 use crate::runtime::host::{Changes, View};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
@@ -94,6 +95,7 @@ impl Roster {
         }
         self.version += 1;
         self.changes.insert(id, (self.version, role));
+        invariant!(!self.voters().is_empty(), "a change of replica {id} must leave a voter");
         Ok(())
     }
 

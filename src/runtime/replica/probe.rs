@@ -10,7 +10,7 @@ use super::stand_in::Tagged;
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::Encoding;
-use crate::runtime::env::Tunable;
+use crate::runtime::env::{Tunable, invariant};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -92,6 +92,7 @@ impl Prober {
 
     /// Starts a round for the calls up to `last_place`, which have these commands.
     pub fn begin(&mut self, commands: Vec<(u64, Tagged)>, last_place: u64) {
+        invariant!(self.is_idle() && last_place > self.passed, "rounds must cover the queue in order, one at a time");
         self.number = self.number.wrapping_add(1);
         self.round = Some(Round { commands, last_place, responded: ProcessSet::new() });
     }

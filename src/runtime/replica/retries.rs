@@ -4,6 +4,7 @@ use super::encoding::{Blob, unordered_digest};
 use super::format::Upgrades;
 use super::stand_in::Tagged;
 use crate::consensus::replicated_log::SESSIONS;
+use crate::runtime::env::invariant;
 use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +23,10 @@ struct Digest {
 impl LastCommands {
     pub fn record(&mut self, index: u64, Tagged { bytes, version, session }: &Tagged) {
         let (ordered, unordered) = (crc32fast::hash(bytes.bytes()), unordered_digest(bytes.bytes()));
+        invariant!(
+            self.0.get(session).is_none_or(|last| last.index < index),
+            "command {index} must be the latest of session {session}"
+        );
         self.0.insert(*session, Digest { index, version: *version, ordered, unordered });
         // The engine also counts a retry as a use of its session, so more sessions are kept than it has.
         if self.0.len() as u64 > 4 * SESSIONS {

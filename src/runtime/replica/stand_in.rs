@@ -8,7 +8,7 @@ use super::retries::LastCommands;
 use super::versions::{Report, Versions};
 use crate::consensus::replicated_log::operations::fitting;
 use crate::consensus::replicated_log::{BATCH_BYTES, StateMachine};
-use crate::runtime::env::Tunable;
+use crate::runtime::env::{Tunable, invariant};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::iter;
@@ -163,11 +163,36 @@ impl StandIn {
         self.backlog.range(self.backlog.len() - count..).cloned().collect()
     }
 
+    /// Returns the index of the last command before the backlog.
+    pub fn released(&self) -> u64 {
+        self.index.saturating_sub(self.backlog.len() as u64)
+    }
+
     /// Removes what a machine that has stored this index no longer needs.
     pub fn release(&mut self, index: u64) {
         self.image.take_if(|image| image.index <= index);
         let count = (self.backlog.len() as u64).saturating_sub(self.index.saturating_sub(index)) as usize;
         self.backlog_bytes -= self.backlog.drain(..count).map(|command| command.bytes.weight()).sum::<u64>();
+        if count > 0 {
+            self.check_invariants();
+        }
+    }
+
+    fn check_invariants(&self) {
+        invariant!(
+            self.backlog_bytes == self.backlog.iter().map(|command| command.bytes.weight()).sum::<u64>(),
+            "{} bytes must be the weight of the backlog",
+            self.backlog_bytes
+        );
+        invariant!(self.backlog.len() as u64 <= self.index, "the backlog must not exceed the {} commands", self.index);
+    }
+
+    /// Returns whether these parts restore everything that is replicated.
+    fn is_restored_by(&self, parts: &[Part]) -> bool {
+        let mut restored = StandIn::new(self.is_on_disk, 0);
+        restored.restore(parts.iter());
+        restored.updates = self.updates.clone();
+        restored == *self
     }
 
     fn push(&mut self, command: Tagged) {
@@ -241,7 +266,14 @@ impl StateMachine for StandIn {
         });
         // Earlier releases cannot read this part.
         let versions = (*self.versions != Versions::default()).then(|| Part::Versions(self.versions.clone()));
-        iter::once(head).chain(versions).chain(chunks.into_iter().map(Part::Chunk)).chain(backlog).collect()
+        let parts =
+            Vec::from_iter(iter::once(head).chain(versions).chain(chunks.into_iter().map(Part::Chunk)).chain(backlog));
+        // An image takes the place of the last commands.
+        invariant!(
+            self.image.is_some() || self.is_restored_by(&parts),
+            "the snapshot at {index} must restore its state"
+        );
+        parts
     }
 
     fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Part>) {
@@ -269,6 +301,7 @@ impl StateMachine for StandIn {
             .and_then(|it| postcard::from_bytes(it.bytes()).ok())
             .unwrap_or_default();
         self.image = has_image.then(|| Image { index: self.index - self.backlog.len() as u64, chunks });
+        self.check_invariants();
     }
 }
 

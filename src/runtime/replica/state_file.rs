@@ -12,6 +12,7 @@ use super::encoding::{Blob, OwnedChunks};
 use super::format::{Format, untag};
 use crate::runtime::Encoding;
 use crate::runtime::env::fs::{self, File, Mode};
+use crate::runtime::env::invariant;
 use crate::runtime::store::disk::{Draft, replace_file, sync_parent};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -25,7 +26,7 @@ const MAGIC: &[u8] = b"synod state\n";
 const FORMATS: [u32; 2] = [1, 2];
 
 /// The bytes of a frame before its content.
-const OVERHEAD: u64 = 8;
+pub(super) const OVERHEAD: u64 = 8;
 
 /// The bytes that an interrupted write may destroy together.
 pub(super) const SECTOR: u64 = 4096;
@@ -228,6 +229,7 @@ impl Medium {
     ) -> io::Result<u64> {
         let mut length = 0;
         replace_file(&self.0, &mut |file| write(file, header, chunks, commands).map(|it| length = it))?;
+        invariant!(!fs::exists(&self.0) || invariant::is_durable(&self.0), "{:?} must be durable", self.0);
         Ok(length)
     }
 

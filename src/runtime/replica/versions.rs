@@ -14,6 +14,7 @@
 mod model;
 
 use crate::quorum::ProcessSet;
+use crate::runtime::env::invariant;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -56,6 +57,12 @@ impl Versions {
         if report.version > self.active() && (is_agreed || index == 0) {
             self.activations.push(Activation { version: report.version, index, base });
         }
+        invariant!(
+            self.activations
+                .is_sorted_by(|earlier, later| earlier.version < later.version && earlier.index <= later.index),
+            "versions must take effect once, and in order: {:?}",
+            self.activations
+        );
     }
 
     pub fn active(&self) -> u32 {

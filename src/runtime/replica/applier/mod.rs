@@ -18,7 +18,7 @@ use super::call::{Call, Committed, Input};
 use super::error::catch_panic;
 use super::shared::Shared;
 use super::transfer::Transfer;
-use crate::runtime::env::{self, Tunable};
+use crate::runtime::env::{self, Tunable, invariant};
 use answers::Answers;
 use mailbox::{Mailbox, Work};
 use stateright::actor::Id;
@@ -79,6 +79,13 @@ impl<O: Send + 'static> Applier<O> {
 
     /// Commands without a pending call are buffered, which saves a follower most wakeups of the thread.
     pub fn committed(&mut self, mut committed: Committed<O>) {
+        invariant!(committed.first > self.committed, "command {} must be indicated once", committed.first);
+        invariant!(
+            self.held.as_ref().is_none_or(|(held, _)| {
+                held.proposals.is_empty() && held.reads.is_empty() && held.updates.is_empty()
+            }),
+            "only commands may be held back, because a merge keeps nothing else"
+        );
         let is_contiguous = committed.first == self.committed + 1 && committed.image.is_none();
         self.committed = committed.first + committed.commands.len() as u64 - 1;
         let mut bytes: u64 = committed.commands.iter().map(|command| command.bytes.weight()).sum();

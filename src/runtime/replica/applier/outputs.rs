@@ -1,6 +1,6 @@
 //! The output of each session's last command, for a retry.
 
-use crate::runtime::env::Tunable;
+use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::application::Application;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -24,10 +24,15 @@ impl<A: Application> Outputs<A> {
     }
 
     pub fn keep(&mut self, session: u64, index: u64, output: Option<A::Output>) {
+        invariant!(
+            self.sessions.get(&session).is_none_or(|(kept, _)| *kept < index),
+            "output {index} must not replace a later one of session {session}"
+        );
         self.sessions.insert(session, (index, output));
         if self.sessions.len() as u64 > self.limit {
             let oldest = self.sessions.iter().min_by_key(|(_, (index, _))| *index).map(|(session, _)| *session);
             self.sessions.remove(&oldest.expect("there are some"));
+            invariant!(self.sessions.contains_key(&session), "the newest output, {index}, must not be evicted");
         }
     }
 

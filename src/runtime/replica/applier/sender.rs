@@ -2,7 +2,7 @@
 
 use super::spool::Spool;
 use crate::runtime::Encoding;
-use crate::runtime::env::Tunable;
+use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::MachineError;
 use crate::runtime::replica::encoding::{self, Blob, Chunks, Values};
 use crate::runtime::replica::format::tag;
@@ -74,7 +74,9 @@ impl Sender {
     pub fn item(&mut self, cursor: Cursor, size: u64) -> Result<Option<Item>, MachineError> {
         self.requested = Instant::now();
         if cursor.item == self.last.0.item + 1 {
-            self.last = (cursor, self.next(size)?);
+            let item = self.next(size)?;
+            invariant!(may_follow(&self.last.1, &item, size), "{item:?} must not follow {:?}", self.last.1);
+            self.last = (cursor, item);
         }
         Ok((cursor == self.last.0).then(|| self.last.1.clone()))
     }
@@ -107,5 +109,17 @@ impl Sender {
                 Item::End
             }
         })
+    }
+}
+
+/// Returns whether a transfer with chunks of at most `size` bytes may have these two items in a row.
+fn may_follow(last: &Item, next: &Item, size: u64) -> bool {
+    let is_in_snapshot = matches!(last, Item::Begin(_) | Item::BeginVersion(..) | Item::Chunk(_));
+    match next {
+        Item::Chunk(chunk) => is_in_snapshot && (1..=size).contains(&(chunk.bytes().len() as u64)),
+        Item::EndOfSnapshot => is_in_snapshot,
+        Item::Commands(_) => matches!(last, Item::EndOfSnapshot | Item::Commands(_)),
+        Item::End => !is_in_snapshot,
+        Item::Begin(_) | Item::BeginVersion(..) | Item::Unknown => false,
     }
 }

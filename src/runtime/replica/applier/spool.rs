@@ -1,7 +1,7 @@
 //! A bounded queue of commands in temporary files. It has several, so that space is freed while it is read.
 
-use crate::runtime::env::Tunable;
 use crate::runtime::env::fs::{self, File, Mode};
+use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::encoding::Blob;
 use stateright::actor::Id;
 use std::collections::VecDeque;
@@ -84,6 +84,10 @@ impl Spool {
             self.bytes -= command.weight();
             commands.push(command);
         }
+        invariant!(
+            self.is_empty() == self.segments.is_empty(),
+            "a spool must have files exactly while it has commands"
+        );
         Ok(commands)
     }
 }

@@ -1,5 +1,6 @@
 //! The loop of the machine's thread.
 
+mod invariants;
 mod transfers;
 mod upgrade;
 
@@ -10,7 +11,7 @@ use super::outputs::Outputs;
 use super::sender::Sender;
 use super::spool;
 use crate::runtime::Encoding;
-use crate::runtime::env::{self, Tunable, lock};
+use crate::runtime::env::{self, Tunable, invariant, lock};
 use crate::runtime::replica::application::{Application, Invocation, NoSpace};
 use crate::runtime::replica::call::{Action, Call, Committed, Export, Input, Task};
 use crate::runtime::replica::encoding::{Blob, Chunks, Unencodable};
@@ -46,6 +47,8 @@ pub(super) struct Thread<A: Application> {
     exports: Vec<(Weak<Export>, Chunks<'static>)>,
     machine: A,
     applied: u64,
+    /// The last index that was reported as durable.
+    stored: u64,
     /// The bytes of commands since the last flush.
     unflushed: u64,
     /// The applied index, and the time when it last changed.
@@ -71,6 +74,7 @@ impl<A: Application> Thread<A> {
             exports: Vec::new(),
             machine,
             applied,
+            stored: applied,
             unflushed: 0,
             progress: (applied, Instant::now()),
             full_since: None,
@@ -102,6 +106,7 @@ impl<A: Application> Thread<A> {
                 Err(RecvTimeoutError::Disconnected) if env::is_killed() => return Ok(()),
                 Err(RecvTimeoutError::Disconnected) => return self.checkpoint().map_err(Error::machine),
             }
+            self.check_invariants();
             self.answers.send();
             if self.progress.0 != self.applied {
                 self.progress = (self.applied, Instant::now());
@@ -157,6 +162,7 @@ impl<A: Application> Thread<A> {
             let (applied, stored) = (self.applied, first - 1);
             return Err(Error::LostState(format!("its machine had stored {stored} commands, and now has {applied}")));
         }
+        let last = first + commands.len() as u64 - 1;
         // A retry in a session has the index of its first attempt.
         proposals.sort_by_key(|(index, _)| *index);
         let mut proposals = proposals.into_iter().peekable();
@@ -169,6 +175,7 @@ impl<A: Application> Thread<A> {
                 continue;
             }
             let output = self.apply(command.version, &command.bytes).map_err(Error::machine)?;
+            invariant!(self.applied == index, "command {index} must not be applied as {}", self.applied);
             let is_awaited = |call: &Call<_>| command.session == 0 || !call.reply.is_closed();
             match proposals.next_if(|(proposed, call)| *proposed == index && is_awaited(call)) {
                 Some((_, call)) => {
@@ -187,11 +194,13 @@ impl<A: Application> Thread<A> {
         proposals.for_each(|(index, call)| self.answer_retry(index, call));
         self.answers.send();
         self.between_commands(&mut updates.marker)?;
+        invariant!(self.applied >= last, "reads must wait for command {last}, but the machine is at {}", self.applied);
         reads.into_iter().try_for_each(|call| self.perform(call)).map_err(Error::machine)
     }
 
     /// Answers a proposal whose command was applied earlier.
     fn answer_retry(&mut self, index: u64, call: Call<A::Output>) {
+        invariant!(index <= self.applied, "command {index} must be applied before it is answered");
         let session = match call.action {
             Action::ProposeOnce { session, .. } if !call.reply.is_closed() => Some(session),
             _ => None,
@@ -241,6 +250,11 @@ impl<A: Application> Thread<A> {
     fn apply(&mut self, tag: u32, command: &Blob) -> Result<A::Output, MachineError> {
         let current = self.shared.upgrades.command(tag, command)?;
         let version = self.version_for(untag(tag).0);
+        invariant!(
+            self.upgrade.versions.at(self.applied).is_none_or(|activation| activation.version <= version),
+            "version {version} must not govern the command after {}, once a later one has taken effect",
+            self.applied
+        );
         let is_old = version < self.shared.upgrades.version();
         let old = is_old.then(|| self.shared.upgrades.command_in(version, tag, command)).transpose()?;
         let (index, stored) = (self.applied + 1, old.as_ref().unwrap_or(&current));
@@ -317,6 +331,8 @@ impl<A: Application> Thread<A> {
             flushed => {
                 flushed?;
                 (self.unflushed, self.full_since) = (0, None);
+                self.check_durable();
+                self.stored = self.applied;
                 self.mailbox.send(Input::Stored(self.applied));
             }
         }

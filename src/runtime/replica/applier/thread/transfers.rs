@@ -1,6 +1,7 @@
 //! Sends the machine's state to a peer, and replaces it with a peer's.
 
 use super::{IDLE, Thread, is_harmless};
+use crate::runtime::env::invariant;
 use crate::runtime::replica::application::{Application, restore};
 use crate::runtime::replica::applier::HUNG_IN_SNAPSHOT;
 use crate::runtime::replica::applier::auditor::DIVERGED;
@@ -193,6 +194,10 @@ impl<A: Application> Thread<A> {
     }
 
     fn on_restored(&mut self, index: u64) {
+        invariant!(
+            self.senders.is_empty() && self.exports.is_empty(),
+            "no transfer or backup may outlive its state, or it would skip the commands up to {index}"
+        );
         self.advance_to(index);
         self.shared.subscribers.skip_to(index);
         self.auditor.reset();

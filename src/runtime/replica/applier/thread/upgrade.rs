@@ -106,6 +106,7 @@ impl<A: Application> Thread<A> {
                 if !members.is_durable(REPORTED) {
                     return Ok(());
                 }
+                members.audit_field(REPORTED);
                 self.mailbox.send(Input::Propose(Command::Report(report.into())));
             }
             Step::Forget => {

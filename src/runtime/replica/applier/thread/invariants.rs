@@ -1,0 +1,38 @@
+//! What must hold on the machine's thread.
+
+use super::Thread;
+use crate::runtime::env::invariant;
+use crate::runtime::replica::application::Application;
+use std::sync::atomic::Ordering::Relaxed;
+
+impl<A: Application> Thread<A> {
+    /// Holds after each piece of work.
+    pub(super) fn check_invariants(&self) {
+        if !invariant::is_checked() {
+            return;
+        }
+        let Thread { applied, stored, unflushed, .. } = *self;
+        let is_full = self.full_since.is_some();
+        invariant!(self.shared.applied.load(Relaxed) == applied, "the driver must see the applied index, {applied}");
+        invariant!(applied >= self.progress.0, "the applied index must not fall from {} to {applied}", self.progress.0);
+        invariant!(
+            stored == applied || unflushed > 0 || is_full,
+            "a flush must be due for the commands between {stored} and {applied}"
+        );
+        invariant!(
+            unflushed <= self.shared.limits.in_flight() / 2 || is_full,
+            "{unflushed} unflushed bytes must leave the engine room for further commands"
+        );
+        if let Some(journal) = self.machine.journal() {
+            invariant!(journal.index == applied, "the journal is at {}, and must be at {applied}", journal.index);
+            journal.check_invariants();
+        }
+    }
+
+    /// Checks that the engine may discard the applied commands. A machine on disk has files of its own.
+    pub(super) fn check_durable(&self) {
+        if let Some(journal) = self.machine.journal() {
+            journal.check_durable(self.applied);
+        }
+    }
+}
