@@ -294,3 +294,57 @@ fn an_ordinary_machine_may_have_hash_maps_but_not_depend_on_their_order() {
     assert!(failure(|| check(Command::AnyKey)).starts_with("`apply` is not deterministic"));
     assert!(failure(|| check(Command::Select('a'))).starts_with("a snapshot does not restore the machine"));
 }
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Versioned(u64);
+
+/// An output that says how it is copied.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+enum Copying {
+    Faithfully,
+    Never,
+    Wrongly,
+    WithPanic,
+}
+
+impl MemoryStateMachine for Versioned {
+    type Command = Copying;
+    type Output = Copying;
+    type Query = ();
+    type Answer = ();
+
+    fn apply(&mut self, _: u64, _: Copying) -> Copying {
+        unreachable!("a replica calls only `apply_version`")
+    }
+
+    fn apply_version(&mut self, index: u64, version: u32, command: Copying) -> Copying {
+        self.0 += 1;
+        assert_eq!((index, version), (self.0, 0));
+        command
+    }
+
+    fn query(&self, (): ()) {}
+
+    fn clone_output(output: &Copying) -> Option<Copying> {
+        match output {
+            Copying::Faithfully | Copying::Wrongly => Some(Copying::Faithfully),
+            Copying::Never => None,
+            Copying::WithPanic => panic!("this output has no copy"),
+        }
+    }
+}
+
+#[test]
+fn an_ordinary_machine_gets_its_commands_through_apply_version() {
+    assert_eq!(replica::check_machine(Versioned(0), [Copying::Faithfully], |_| true).log_length, 12);
+    let text = failure(|| replica::check_machine(Versioned(0), [Copying::Never], |machine| machine.0 < 3));
+    assert!(text.starts_with("the invariant is violated") && text.ends_with("log: [Never, Never, Never]"), "{text}");
+}
+
+#[test]
+fn clone_output_must_return_a_copy_without_a_panic() {
+    for command in [Copying::Wrongly, Copying::WithPanic] {
+        let text = failure(|| replica::check_machine(Versioned(0), [Copying::Faithfully, command], |_| true));
+        assert!(text.contains("panicked") && text.ends_with(&format!("log: [{command:?}]")), "{text}");
+    }
+}

@@ -8,9 +8,23 @@ use serde::de::DeserializeOwned;
 use std::cmp::Ordering;
 use std::fmt::{self, Debug};
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::iter;
+
+/// The version that is in effect on a replica without upgrades.
+const VERSION: u32 = 0;
 
 /// Runs [`testing::check_machine`] on a [`MemoryStateMachine`]. Commands and snapshots pass through the encoding of a
 /// replica. The derives that it needs can be under `#[cfg_attr(test, …)]`.
+///
+/// | method | is called |
+/// | --- | --- |
+/// | [`apply_version`](MemoryStateMachine::apply_version) | for each command with version 0, as on a replica without upgrades |
+/// | [`apply`](MemoryStateMachine::apply) | only through `apply_version`, as on a replica |
+/// | [`clone_output`](MemoryStateMachine::clone_output) | on each output and on its copy; a copy must equal the output |
+/// | [`query`](MemoryStateMachine::query) | never, because no query is given; call it in `invariant` |
+///
+/// Later versions are not checked, because the [options](super::Options::upgrade) declare them, and not the machine.
+/// [`Scenario::upgrade`](crate::runtime::scenario::Scenario::upgrade) runs them.
 ///
 /// ```
 /// use std::collections::HashMap;
@@ -50,13 +64,20 @@ where
         commands.into_iter().map(|command| Encoded { text: format!("{command:?}"), bytes: encode(&command) });
     let initial = Compared { hash: 0, value: Replica { index: 0, machine } };
     let commands = Vec::from_iter(commands);
-    let changes_machine = |command| {
-        let mut next = initial.clone();
-        next.apply(command);
-        next.value.machine != initial.value.machine
+    let changes_machine = |command: &Encoded| {
+        let mut next = initial.value.machine.clone();
+        next.apply_version(1, VERSION, decode(&command.bytes));
+        next != initial.value.machine
     };
     assert!(commands.iter().any(changes_machine), "{}", testing::VACUOUS);
     testing::check_for(Engines::MemoryReplica, initial, commands, move |replica| invariant(&replica.value.machine))
+}
+
+/// A replica keeps a copy of an output, and answers each retry with a copy of that copy.
+fn check_copies<M: MemoryStateMachine<Output: Debug + PartialEq>>(output: &M::Output) {
+    for copy in iter::successors(M::clone_output(output), M::clone_output).take(2) {
+        assert!(copy == *output, "`clone_output` does not return a copy\n  output: {output:?}\n  copy: {copy:?}");
+    }
 }
 
 fn encode<T: Serialize + DeserializeOwned>(value: &T) -> Vec<u8> {
@@ -135,7 +156,9 @@ where
         let mut hasher = DefaultHasher::new();
         (self.hash, command).hash(&mut hasher);
         (self.hash, self.value.index) = (hasher.finish(), self.value.index + 1);
-        Compared { value: self.value.machine.apply(self.value.index, decode(&command.bytes)), hash: 0 }
+        let output = self.value.machine.apply_version(self.value.index, VERSION, decode(&command.bytes));
+        check_copies::<M>(&output);
+        Compared { value: output, hash: 0 }
     }
 
     fn snapshot(&self) -> Vec<Self::Part> {
