@@ -102,15 +102,21 @@ impl Segment {
         self.bytes += command.weight();
         self.unread += 1;
         self.writer.write_all(&(command.bytes().len() as u32).to_le_bytes())?;
+        self.writer.write_all(&crc32fast::hash(command.bytes()).to_le_bytes())?;
         self.writer.write_all(command.bytes())
     }
 
     fn pop(&mut self) -> io::Result<Blob> {
         self.writer.flush()?;
-        let mut length = [0; 4];
-        self.reader.read_exact(&mut length)?;
-        let mut command = vec![0; u32::from_le_bytes(length) as usize];
-        self.reader.read_exact(&mut command)?;
+        let mut head = [[0; 4]; 2];
+        self.reader.read_exact(head.as_flattened_mut())?;
+        let [length, checksum] = head.map(u32::from_le_bytes);
+        let mut command = Vec::new();
+        self.reader.by_ref().take(length.into()).read_to_end(&mut command)?;
+        // The receiver would apply a damaged command, and diverge.
+        if command.len() != length as usize || crc32fast::hash(&command) != checksum {
+            return Err(io::Error::other(format!("{} is damaged", self.path.display())));
+        }
         self.unread -= 1;
         Ok(Blob::from(command.as_slice()))
     }
@@ -148,6 +154,22 @@ mod tests {
         assert_eq!((0..).find(|number| spool.push(&command(*number), 200 * weight).is_err()), Some(200));
         drop(spool);
         assert_eq!(files(), 0);
+    }
+
+    #[test]
+    fn a_damaged_command_is_an_error() {
+        // The length, the checksum and the command.
+        for offset in 0..16 {
+            let directory = tempfile::tempdir().unwrap();
+            let mut spool = Spool::new(directory.path(), Id::from(1), 1 << 20);
+            spool.push(&command(7), 0).unwrap();
+            let segment = &mut spool.segments[0];
+            segment.writer.flush().unwrap();
+            let mut bytes = fs::read(&segment.path).unwrap();
+            bytes[offset] ^= 1;
+            fs::write(&segment.path, bytes).unwrap();
+            assert!(spool.pop(1).unwrap_err().to_string().ends_with("is damaged"));
+        }
     }
 
     #[test]
