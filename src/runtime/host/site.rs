@@ -214,6 +214,8 @@ impl Site {
         let mut record = members.record();
         record.stage = record.stage.max(if self.must_wait(&record) { Stage::Waiting } else { Stage::Admitted });
         drop(record);
+        // An unchanged record is not written again, and its writer may have been killed before it synced the name.
+        sync_parent(&self.file).map_err(failed)?;
         members.save().map_err(failed)?;
         members.audit("the identity, encoding and program of this start", |saved| *saved == *members.record());
         Ok(())

@@ -184,6 +184,7 @@ fn load(
         ));
     }
     if let Some(journal) = machine.journal_mut() {
+        state.sync_or_rewrite().map_err(|error| Error::machine(state.named(error.into())))?;
         *journal = Journal::new(state, options.upgrades.clone(), options.limits.journal());
     }
     machine.load().map_err(Error::machine)

@@ -211,6 +211,16 @@ impl Medium {
         Reader::open(Box::new(BufReader::new(file))).map(Some)
     }
 
+    /// Syncs what a crashed process has left in the page cache, before the file is first used.
+    ///
+    /// After a failed sync, reads still return data that no later sync writes. A copy then replaces the file.
+    pub fn sync_or_rewrite(&self) -> io::Result<()> {
+        match File::open(&self.0, Mode::Write) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            file => file?.sync_data().or_else(|_| self.copy_to(&self.0)),
+        }
+    }
+
     /// Replaces the file atomically and durably, and returns its length.
     pub fn replace(
         &self,
