@@ -3,6 +3,7 @@
 use super::guard::{LeaseGuard, passed};
 use super::monitor::{Monitor, TICK, is_transient};
 use super::table::{Claim, Command, Output};
+use crate::runtime::env::invariant;
 use crate::runtime::replica::Error;
 use crate::service::key_value::keyspace::LEASES;
 use std::ops::Add;
@@ -40,7 +41,7 @@ impl Task<'_> {
                 }
                 Err(error) if self.waits && is_transient(&error) || matches!(error, Error::OutputLost) => {
                     tracing::warn!("still waiting for the lock {:?}: {error}", self.claim.name);
-                    sleep(TICK).await;
+                    sleep(TICK.get()).await;
                     continue;
                 }
                 Ok(Output::NoLease) => Ok(None),
@@ -68,7 +69,10 @@ impl Task<'_> {
                 biased;
                 () = &mut renewals => return Some(caller),
                 () = caller.closed() => {}
-                () = turn => {}
+                () = turn => invariant!(
+                    self.monitor.table.borrow().1.holder(&self.claim.name).is_some_and(|holder| holder.token() == lease),
+                    "lease {lease} must be the first in its queue when its caller gets the lock"
+                ),
             }
             let clock = self.monitor.clock;
             drop(caller.send(Ok(Some(LeaseGuard { token: lease, clock, deadline: deadline.clone(), release }))));
@@ -102,8 +106,14 @@ impl Task<'_> {
                     extend.send_replace(deadline(sent, self.ttl));
                     renewed = sent;
                 }
-                Ok(_) => return,
-                Err(_) => sleep(TICK).await,
+                Ok(_) => {
+                    invariant!(
+                        self.monitor.clock.now() >= *extend.borrow(),
+                        "lease {lease} must last until its deadline"
+                    );
+                    return;
+                }
+                Err(_) => sleep(TICK.get()).await,
             }
         }
     }

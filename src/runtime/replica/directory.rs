@@ -135,7 +135,12 @@ pub(super) fn open<E: Consensus, A: Application>(
     match machine.flush() {
         // Opening the journal has synced it.
         Err(error) if error.is::<Unencodable>() && first_log.is_none() => tracing::error!("{error}"),
-        flushed => flushed.map_err(Error::machine)?,
+        flushed => {
+            flushed.map_err(Error::machine)?;
+            if let Some(journal) = machine.journal() {
+                journal.check_durable(journal.index);
+            }
+        }
     }
     if let Some(log) = first_log {
         store.save(&log.into()).map_err(Error::store)?;
@@ -179,6 +184,7 @@ fn load(
         ));
     }
     if let Some(journal) = machine.journal_mut() {
+        state.sync_or_rewrite().map_err(|error| Error::machine(state.named(error.into())))?;
         *journal = Journal::new(state, options.upgrades.clone(), options.limits.journal());
     }
     machine.load().map_err(Error::machine)

@@ -7,23 +7,29 @@
 //! Commands wait for a flush, so each flush writes only a share of a large snapshot. Until the new file is complete,
 //! commands go to both files.
 
+mod invariants;
+
 use super::MachineError;
 use super::application::NoSpace;
 use super::encoding::{self, Blob, OwnedChunks, Unencodable, Values};
 use super::format::{Upgrades, tag, untag};
-use super::state_file::{Header, Medium, Reader, Rewrite, SECTOR};
+use super::state_file::{Header, Medium, OVERHEAD, Reader, Rewrite, SECTOR};
 use crate::runtime::Encoding;
+use crate::runtime::env::{Tunable, invariant};
 use std::io::{self, ErrorKind};
 use std::iter;
 
 /// The bytes of a chunk in the file.
-pub(super) const CHUNK: usize = 1 << 20;
+pub(super) const CHUNK: Tunable<usize> = Tunable::new("journal chunk", 1 << 20, 256..=64 << 10);
 
 /// The length of a snapshot up to which writing it costs little more than appending to the file.
-const SMALL: u64 = 64 << 10;
+const SMALL: Tunable<u64> = Tunable::new("small snapshot", 64 << 10, 0..=1 << 20);
 
 /// The bytes of a new file that a flush writes for each byte of commands.
-const PACE: u64 = 8;
+const PACE: Tunable<u64> = Tunable::new("journal pace", 8, 2..=16);
+
+/// The number of flushes within which a new file of the minimum growth is written, even without commands.
+const STEPS: Tunable<u64> = Tunable::new("journal rewrite steps", 16, 4..=256);
 
 /// Takes a snapshot of the machine.
 pub(super) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<OwnedChunks, MachineError>;
@@ -81,7 +87,7 @@ impl Journal {
     }
 
     pub fn is_small(&self) -> bool {
-        self.retry_length == 0 && self.lengths.is_some_and(|(_, snapshot)| snapshot < SMALL)
+        self.retry_length == 0 && self.lengths.is_some_and(|(_, snapshot)| snapshot < SMALL.get())
     }
 
     /// Reads the commands that follow the snapshot. Those after a damaged frame are dropped. If they were flushed, the
@@ -138,6 +144,12 @@ impl Journal {
     }
 
     pub fn flush(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        invariant!(
+            split(&self.pending).count() as u64 == self.index - self.flushed,
+            "each command between {} and {} must be pending once",
+            self.flushed,
+            self.index
+        );
         let added = self.pending.len() as u64;
         match self.lengths {
             None if self.index == 0 => Ok(()),
@@ -145,7 +157,7 @@ impl Journal {
             None => self.write_snapshot(snapshot),
             Some((length, first)) => {
                 if self.is_rewriting() || added > 0 && !self.is_pinned() && length + added >= self.length_limit(first) {
-                    match self.advance_rewrite(snapshot, (PACE * added).max(self.min_growth / 16)) {
+                    match self.advance_rewrite(snapshot, (PACE.get() * added).max(self.min_growth / STEPS.get())) {
                         Err(error) if self.lengths.is_some() => tracing::error!("{error}; the journal grows instead"),
                         result => result?,
                     }
@@ -178,8 +190,9 @@ impl Journal {
         self.rewrite = None;
         let (header, encoding) = (Header::new(tag(version, self.encoding), index, None), self.encoding);
         let mut commands = self.commands_after(index)?;
-        let mut frames = encoding::frames(&mut commands, CHUNK, encoding);
-        let written = self.file.replace_journal(&header, &mut encoding::rechunk(parts, CHUNK, encoding), &mut frames);
+        let mut frames = encoding::frames(&mut commands, CHUNK.get(), encoding);
+        let written =
+            self.file.replace_journal(&header, &mut encoding::rechunk(parts, CHUNK.get(), encoding), &mut frames);
         let length = match written {
             Ok(length) => length,
             Err(error)
@@ -217,6 +230,7 @@ impl Journal {
 
     /// Returns the commands after this index, in the journal's version.
     pub fn commands_after(&self, index: u64) -> Result<Values, MachineError> {
+        invariant!(index >= self.base, "the commands after {index} must not be in the snapshot at {}", self.base);
         let encoding = self.encoding;
         let pending = split(&self.pending).map(move |command| Ok(encoding.embed(command?)));
         if index >= self.flushed {
@@ -247,6 +261,7 @@ impl Journal {
 
     /// Writes about `bytes` of the next file. If the state is [`Unencodable`], the present file stays usable.
     fn advance_rewrite(&mut self, snapshot: Snapshot<'_>, bytes: u64) -> Result<(), MachineError> {
+        invariant!(!self.is_pinned(), "a pinned journal must keep the snapshot of the previous program");
         let rewrite = if let Some(mut rewrite) = self.rewrite.take() {
             rewrite.frames.push_back(self.pending[..].into());
             Ok(rewrite)
@@ -274,6 +289,7 @@ impl Journal {
     }
 
     fn on_written(&mut self, length: u64, snapshot: u64) {
+        invariant!(length % SECTOR < OVERHEAD, "the next write, at {length}, must touch no sector with durable data");
         (self.lengths, self.flushed) = (Some((length, snapshot)), self.index);
         self.pending.clear();
     }

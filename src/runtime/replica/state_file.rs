@@ -12,6 +12,7 @@ use super::encoding::{Blob, OwnedChunks};
 use super::format::{Format, untag};
 use crate::runtime::Encoding;
 use crate::runtime::env::fs::{self, File, Mode};
+use crate::runtime::env::invariant;
 use crate::runtime::store::disk::{Draft, replace_file, sync_parent};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -25,7 +26,7 @@ const MAGIC: &[u8] = b"synod state\n";
 const FORMATS: [u32; 2] = [1, 2];
 
 /// The bytes of a frame before its content.
-const OVERHEAD: u64 = 8;
+pub(super) const OVERHEAD: u64 = 8;
 
 /// The bytes that an interrupted write may destroy together.
 pub(super) const SECTOR: u64 = 4096;
@@ -210,6 +211,16 @@ impl Medium {
         Reader::open(Box::new(BufReader::new(file))).map(Some)
     }
 
+    /// Syncs what a crashed process has left in the page cache, before the file is first used.
+    ///
+    /// After a failed sync, reads still return data that no later sync writes. A copy then replaces the file.
+    pub fn sync_or_rewrite(&self) -> io::Result<()> {
+        match File::open(&self.0, Mode::Write) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            file => file?.sync_data().or_else(|_| self.copy_to(&self.0)),
+        }
+    }
+
     /// Replaces the file atomically and durably, and returns its length.
     pub fn replace(
         &self,
@@ -228,6 +239,7 @@ impl Medium {
     ) -> io::Result<u64> {
         let mut length = 0;
         replace_file(&self.0, &mut |file| write(file, header, chunks, commands).map(|it| length = it))?;
+        invariant!(!fs::exists(&self.0) || invariant::is_durable(&self.0), "{:?} must be durable", self.0);
         Ok(length)
     }
 

@@ -2,6 +2,7 @@
 
 use super::spool::Spool;
 use crate::runtime::Encoding;
+use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::MachineError;
 use crate::runtime::replica::encoding::{self, Blob, Chunks, Values};
 use crate::runtime::replica::format::tag;
@@ -10,7 +11,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The time without a request after which a transfer to an unreachable peer is given up.
-const IDLE: Duration = Duration::from_secs(60);
+const IDLE: Tunable<Duration> =
+    Tunable::new("idle transfer timeout", Duration::from_secs(60), Duration::from_secs(2)..=Duration::from_secs(20));
 
 /// A snapshot, and the commands that the machine has applied since.
 pub(super) struct Source {
@@ -52,7 +54,7 @@ impl Sender {
     }
 
     pub fn is_idle(&self) -> bool {
-        self.requested.elapsed() > IDLE
+        self.requested.elapsed() > IDLE.get()
     }
 
     /// Records a command that the machine has applied. Returns whether the transfer can go on.
@@ -72,7 +74,9 @@ impl Sender {
     pub fn item(&mut self, cursor: Cursor, size: u64) -> Result<Option<Item>, MachineError> {
         self.requested = Instant::now();
         if cursor.item == self.last.0.item + 1 {
-            self.last = (cursor, self.next(size)?);
+            let item = self.next(size)?;
+            invariant!(may_follow(&self.last.1, &item, size), "{item:?} must not follow {:?}", self.last.1);
+            self.last = (cursor, item);
         }
         Ok((cursor == self.last.0).then(|| self.last.1.clone()))
     }
@@ -105,5 +109,17 @@ impl Sender {
                 Item::End
             }
         })
+    }
+}
+
+/// Returns whether a transfer with chunks of at most `size` bytes may have these two items in a row.
+fn may_follow(last: &Item, next: &Item, size: u64) -> bool {
+    let is_in_snapshot = matches!(last, Item::Begin(_) | Item::BeginVersion(..) | Item::Chunk(_));
+    match next {
+        Item::Chunk(chunk) => is_in_snapshot && (1..=size).contains(&(chunk.bytes().len() as u64)),
+        Item::EndOfSnapshot => is_in_snapshot,
+        Item::Commands(_) => matches!(last, Item::EndOfSnapshot | Item::Commands(_)),
+        Item::End => !is_in_snapshot,
+        Item::Begin(_) | Item::BeginVersion(..) | Item::Unknown => false,
     }
 }

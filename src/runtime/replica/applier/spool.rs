@@ -1,6 +1,7 @@
 //! A bounded queue of commands in temporary files. It has several, so that space is freed while it is read.
 
 use crate::runtime::env::fs::{self, File, Mode};
+use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::encoding::Blob;
 use stateright::actor::Id;
 use std::collections::VecDeque;
@@ -11,7 +12,7 @@ const PREFIX: &str = "transfer-";
 const SUFFIX: &str = ".tmp";
 
 /// The number of files that a full spool has.
-const SEGMENTS: u64 = 4;
+const SEGMENTS: Tunable<u64> = Tunable::new("spool segments", 4, 1..=8);
 
 pub(super) struct Spool {
     directory: PathBuf,
@@ -62,7 +63,7 @@ impl Spool {
                 format!("replica {peer} is over {limit} bytes of commands behind; it is slower than the writes");
             return Err(io::Error::other(reason));
         }
-        if self.segments.back().is_none_or(|last| last.bytes >= limit / SEGMENTS) {
+        if self.segments.back().is_none_or(|last| last.bytes >= limit / SEGMENTS.get()) {
             let path = self.directory.join(format!("{PREFIX}{peer}-{}{SUFFIX}", self.created));
             self.segments.push_back(Segment::create(path)?);
             self.created += 1;
@@ -83,6 +84,10 @@ impl Spool {
             self.bytes -= command.weight();
             commands.push(command);
         }
+        invariant!(
+            self.is_empty() == self.segments.is_empty(),
+            "a spool must have files exactly while it has commands"
+        );
         Ok(commands)
     }
 }
@@ -97,15 +102,21 @@ impl Segment {
         self.bytes += command.weight();
         self.unread += 1;
         self.writer.write_all(&(command.bytes().len() as u32).to_le_bytes())?;
+        self.writer.write_all(&crc32fast::hash(command.bytes()).to_le_bytes())?;
         self.writer.write_all(command.bytes())
     }
 
     fn pop(&mut self) -> io::Result<Blob> {
         self.writer.flush()?;
-        let mut length = [0; 4];
-        self.reader.read_exact(&mut length)?;
-        let mut command = vec![0; u32::from_le_bytes(length) as usize];
-        self.reader.read_exact(&mut command)?;
+        let mut head = [[0; 4]; 2];
+        self.reader.read_exact(head.as_flattened_mut())?;
+        let [length, checksum] = head.map(u32::from_le_bytes);
+        let mut command = Vec::new();
+        self.reader.by_ref().take(length.into()).read_to_end(&mut command)?;
+        // The receiver would apply a damaged command, and diverge.
+        if command.len() != length as usize || crc32fast::hash(&command) != checksum {
+            return Err(io::Error::other(format!("{} is damaged", self.path.display())));
+        }
         self.unread -= 1;
         Ok(Blob::from(command.as_slice()))
     }
@@ -136,13 +147,29 @@ mod tests {
         for number in 0..1000 {
             assert_eq!(spool.pop(1).unwrap(), [command(number)]);
             spool.push(&command(number + 100), 0).unwrap();
-            assert!(files() <= SEGMENTS + 1);
+            assert!(files() <= SEGMENTS.get() + 1);
         }
         assert_eq!(spool.pop(u64::MAX).unwrap(), Vec::from_iter((1000..1100).map(command)));
         assert!(spool.is_empty() && files() == 0);
         assert_eq!((0..).find(|number| spool.push(&command(*number), 200 * weight).is_err()), Some(200));
         drop(spool);
         assert_eq!(files(), 0);
+    }
+
+    #[test]
+    fn a_damaged_command_is_an_error() {
+        // The length, the checksum and the command.
+        for offset in 0..16 {
+            let directory = tempfile::tempdir().unwrap();
+            let mut spool = Spool::new(directory.path(), Id::from(1), 1 << 20);
+            spool.push(&command(7), 0).unwrap();
+            let segment = &mut spool.segments[0];
+            segment.writer.flush().unwrap();
+            let mut bytes = fs::read(&segment.path).unwrap();
+            bytes[offset] ^= 1;
+            fs::write(&segment.path, bytes).unwrap();
+            assert!(spool.pop(1).unwrap_err().to_string().ends_with("is damaged"));
+        }
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The loop of the machine's thread.
 
+mod invariants;
 mod transfers;
 mod upgrade;
 
@@ -10,7 +11,7 @@ use super::outputs::Outputs;
 use super::sender::Sender;
 use super::spool;
 use crate::runtime::Encoding;
-use crate::runtime::env::{self, lock};
+use crate::runtime::env::{self, Tunable, invariant, lock};
 use crate::runtime::replica::application::{Application, Invocation, NoSpace};
 use crate::runtime::replica::call::{Action, Call, Committed, Export, Input, Task};
 use crate::runtime::replica::encoding::{Blob, Chunks, Unencodable};
@@ -19,7 +20,7 @@ use crate::runtime::replica::format::untag;
 use crate::runtime::replica::journal::Journal;
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::transfer::Transfer;
-use crate::runtime::replica::{Error, MachineError};
+use crate::runtime::replica::{Error, MachineError, engine};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::iter;
@@ -30,13 +31,15 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The time without commands after which the machine is flushed, and after which a flush to a full disk is repeated.
-const IDLE: Duration = Duration::from_secs(1);
+const IDLE: Tunable<Duration> =
+    Tunable::new("idle flush", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
 
 /// The minimum time between two rounds of periodic work.
-const POLL: Duration = Duration::from_millis(100);
+const POLL: Tunable<Duration> =
+    Tunable::new("machine poll", Duration::from_millis(100), Duration::from_millis(50)..=Duration::from_millis(200));
 
 /// The bytes of a chunk of a backup.
-const EXPORTED: usize = 1 << 20;
+const EXPORTED: Tunable<usize> = Tunable::new("backup chunk", 1 << 20, 256..=64 << 10);
 
 pub(super) struct Thread<A: Application> {
     /// The outgoing transfers and the backups. They hold snapshots, which are dropped before the machine.
@@ -44,6 +47,8 @@ pub(super) struct Thread<A: Application> {
     exports: Vec<(Weak<Export>, Chunks<'static>)>,
     machine: A,
     applied: u64,
+    /// The last index that was reported as durable.
+    stored: u64,
     /// The bytes of commands since the last flush.
     unflushed: u64,
     /// The applied index, and the time when it last changed.
@@ -61,13 +66,15 @@ pub(super) struct Thread<A: Application> {
 
 impl<A: Application> Thread<A> {
     pub fn new(machine: A, mailbox: Mailbox<A::Output>, answers: Answers<A::Output>) -> Self {
-        let (shared, outputs, (senders, exports)) = (mailbox.shared.clone(), Outputs::new(), Default::default());
+        let shared = mailbox.shared.clone();
+        let outputs = Outputs::new(engine::sessions(shared.engine));
         let applied = shared.applied.load(Relaxed);
         Thread {
-            senders,
-            exports,
+            senders: BTreeMap::new(),
+            exports: Vec::new(),
             machine,
             applied,
+            stored: applied,
             unflushed: 0,
             progress: (applied, Instant::now()),
             full_since: None,
@@ -89,7 +96,7 @@ impl<A: Application> Thread<A> {
             let version = self.machine.journal().map_or(self.shared.upgrades.version(), |journal| journal.version);
             self.shared.journal_version.store(version, Relaxed);
             self.shared.is_replacing.store(false, Relaxed);
-            let timeout = if self.is_upgrading() || self.is_rewriting() { POLL } else { IDLE };
+            let timeout = if self.is_upgrading() || self.is_rewriting() { POLL.get() } else { IDLE.get() };
             match self.mailbox.deferred.pop_front().map_or_else(|| self.mailbox.receive(timeout), Ok) {
                 Ok(Work::Committed(committed)) => self.on_committed(committed)?,
                 Ok(Work::Local(call)) => self.perform(call).map_err(Error::machine)?,
@@ -99,6 +106,7 @@ impl<A: Application> Thread<A> {
                 Err(RecvTimeoutError::Disconnected) if env::is_killed() => return Ok(()),
                 Err(RecvTimeoutError::Disconnected) => return self.checkpoint().map_err(Error::machine),
             }
+            self.check_invariants();
             self.answers.send();
             if self.progress.0 != self.applied {
                 self.progress = (self.applied, Instant::now());
@@ -111,12 +119,12 @@ impl<A: Application> Thread<A> {
     }
 
     fn poll(&mut self) -> Result<(), Error> {
-        self.next_poll = Instant::now() + POLL;
+        self.next_poll = Instant::now() + POLL.get();
         if self.full_since.is_some() || self.is_rewriting() {
             self.flush().map_err(Error::machine)?;
             // On a slow disk, commands must get their turn too.
-            self.next_poll = Instant::now() + POLL;
-        } else if self.unflushed > 0 && self.progress.1.elapsed() >= IDLE {
+            self.next_poll = Instant::now() + POLL.get();
+        } else if self.unflushed > 0 && self.progress.1.elapsed() >= IDLE.get() {
             let is_cheap = |journal: &Journal| journal.is_small() && !self.outputs.need_journal(journal.base);
             let takes_snapshot = self.machine.journal().is_some_and(is_cheap);
             if takes_snapshot { self.checkpoint() } else { self.flush() }.map_err(Error::machine)?;
@@ -154,6 +162,7 @@ impl<A: Application> Thread<A> {
             let (applied, stored) = (self.applied, first - 1);
             return Err(Error::LostState(format!("its machine had stored {stored} commands, and now has {applied}")));
         }
+        let last = first + commands.len() as u64 - 1;
         // A retry in a session has the index of its first attempt.
         proposals.sort_by_key(|(index, _)| *index);
         let mut proposals = proposals.into_iter().peekable();
@@ -166,6 +175,7 @@ impl<A: Application> Thread<A> {
                 continue;
             }
             let output = self.apply(command.version, &command.bytes).map_err(Error::machine)?;
+            invariant!(self.applied == index, "command {index} must not be applied as {}", self.applied);
             let is_awaited = |call: &Call<_>| command.session == 0 || !call.reply.is_closed();
             match proposals.next_if(|(proposed, call)| *proposed == index && is_awaited(call)) {
                 Some((_, call)) => {
@@ -184,11 +194,13 @@ impl<A: Application> Thread<A> {
         proposals.for_each(|(index, call)| self.answer_retry(index, call));
         self.answers.send();
         self.between_commands(&mut updates.marker)?;
+        invariant!(self.applied >= last, "reads must wait for command {last}, but the machine is at {}", self.applied);
         reads.into_iter().try_for_each(|call| self.perform(call)).map_err(Error::machine)
     }
 
     /// Answers a proposal whose command was applied earlier.
     fn answer_retry(&mut self, index: u64, call: Call<A::Output>) {
+        invariant!(index <= self.applied, "command {index} must be applied before it is answered");
         let session = match call.action {
             Action::ProposeOnce { session, .. } if !call.reply.is_closed() => Some(session),
             _ => None,
@@ -225,7 +237,7 @@ impl<A: Application> Thread<A> {
                 *lock(&export.chunk) = Some(Err("the replica has caught up from a snapshot meanwhile".into()));
                 return Ok(());
             }
-            let chunks = match self.saving(|machine| machine.snapshot(EXPORTED, export.encoding)) {
+            let chunks = match self.saving(|machine| machine.snapshot(EXPORTED.get(), export.encoding)) {
                 Err(error) if is_harmless(&error) => Box::new(iter::once(Err(error))),
                 chunks => chunks?,
             };
@@ -238,6 +250,11 @@ impl<A: Application> Thread<A> {
     fn apply(&mut self, tag: u32, command: &Blob) -> Result<A::Output, MachineError> {
         let current = self.shared.upgrades.command(tag, command)?;
         let version = self.version_for(untag(tag).0);
+        invariant!(
+            self.upgrade.versions.at(self.applied).is_none_or(|activation| activation.version <= version),
+            "version {version} must not govern the command after {}, once a later one has taken effect",
+            self.applied
+        );
         let is_old = version < self.shared.upgrades.version();
         let old = is_old.then(|| self.shared.upgrades.command_in(version, tag, command)).transpose()?;
         let (index, stored) = (self.applied + 1, old.as_ref().unwrap_or(&current));
@@ -303,7 +320,7 @@ impl<A: Application> Thread<A> {
 
     /// While the disk is full, the engine keeps the commands, and accepts no more once its backlog is full too.
     fn flush(&mut self) -> Result<(), MachineError> {
-        if self.full_since.is_some_and(|since| since.elapsed() < IDLE) {
+        if self.full_since.is_some_and(|since| since.elapsed() < IDLE.get()) {
             return Ok(());
         }
         match self.saving(A::flush) {
@@ -314,6 +331,8 @@ impl<A: Application> Thread<A> {
             flushed => {
                 flushed?;
                 (self.unflushed, self.full_since) = (0, None);
+                self.check_durable();
+                self.stored = self.applied;
                 self.mailbox.send(Input::Stored(self.applied));
             }
         }

@@ -1,6 +1,7 @@
 //! Sends the machine's state to a peer, and replaces it with a peer's.
 
 use super::{IDLE, Thread, is_harmless};
+use crate::runtime::env::invariant;
 use crate::runtime::replica::application::{Application, restore};
 use crate::runtime::replica::applier::HUNG_IN_SNAPSHOT;
 use crate::runtime::replica::applier::auditor::DIVERGED;
@@ -138,14 +139,14 @@ impl<A: Application> Thread<A> {
                     return Ok(true);
                 }
             }
-            self.mailbox.pause(IDLE / 4)?;
+            self.mailbox.pause(IDLE.get() / 4)?;
         }
     }
 
     /// Tries to replace the state with the peer's snapshot of at least this version, and the later commands in the own
     /// journal.
     pub(super) fn adopt(&mut self, peer: Id, version: u32) -> Result<bool, MachineError> {
-        let mut receiver = Receiver::new(peer, HUNG_IN_SNAPSHOT);
+        let mut receiver = Receiver::new(peer, HUNG_IN_SNAPSHOT.get());
         let is_reachable = self.shared.reachable().contains(peer);
         let Some((index, tag)) = is_reachable.then(|| self.begin(&mut receiver)).flatten() else { return Ok(false) };
         let journal = self.machine.journal().filter(|it| it.is_complete() && it.version == untag(tag).0);
@@ -193,6 +194,10 @@ impl<A: Application> Thread<A> {
     }
 
     fn on_restored(&mut self, index: u64) {
+        invariant!(
+            self.senders.is_empty() && self.exports.is_empty(),
+            "no transfer or backup may outlive its state, or it would skip the commands up to {index}"
+        );
         self.advance_to(index);
         self.shared.subscribers.skip_to(index);
         self.auditor.reset();

@@ -106,6 +106,7 @@ impl<A: Application> Thread<A> {
                 if !members.is_durable(REPORTED) {
                     return Ok(());
                 }
+                members.audit_field(REPORTED);
                 self.mailbox.send(Input::Propose(Command::Report(report.into())));
             }
             Step::Forget => {
@@ -122,7 +123,7 @@ impl<A: Application> Thread<A> {
                 }
             }
         }
-        self.upgrade.last = Some((step, Instant::now() + IDLE));
+        self.upgrade.last = Some((step, Instant::now() + IDLE.get()));
         Ok(())
     }
 }
