@@ -2,6 +2,7 @@
 
 use super::{BYTE_ARRAY, Error, SOME};
 use crate::copies;
+use crate::runtime::env::Tunable;
 use crate::runtime::env::stack::StackLimit;
 use crate::signature::is_hash_container;
 use minicbor::data::Tag;
@@ -11,7 +12,7 @@ use std::mem::take;
 use std::ops::Range;
 
 /// The bytes that are collected for a sink.
-const BLOCK: usize = 32 << 10;
+const BLOCK: Tunable<usize> = Tunable::new("codec block", 32 << 10, 16..=4096);
 
 type Encoder = minicbor::Encoder<Buffer>;
 
@@ -31,6 +32,8 @@ impl minicbor::encode::Write for Buffer {
 pub(super) struct Writer<'s> {
     encoder: Encoder,
     sink: Option<&'s mut dyn FnMut(&[u8])>,
+    /// The value of [`BLOCK`], which each item needs.
+    block: usize,
     /// The number of `Some`s around the next item.
     somes: usize,
     /// The length of a sequence that is held back, because its elements so far are the `u8`s in `held`.
@@ -48,6 +51,7 @@ impl<'s> Writer<'s> {
         let (encoder, limit) = (Encoder::new(Buffer(buffer)), StackLimit::for_writing());
         Writer {
             encoder,
+            block: if sink.is_some() { BLOCK.get() } else { 0 },
             sink,
             somes: 0,
             held_length: None,
@@ -77,7 +81,7 @@ impl<'s> Writer<'s> {
 
     fn drain(&mut self, threshold: usize) {
         if let Some(sink) = self.sink.as_mut().filter(|_| self.encoder.writer().0.len() > threshold) {
-            self.encoder.writer().0.chunks(2 * BLOCK).for_each(sink);
+            self.encoder.writer().0.chunks(2 * self.block).for_each(sink);
             self.encoder.writer_mut().0.clear();
         }
     }
@@ -100,7 +104,7 @@ impl<'s> Writer<'s> {
             };
             self.held.drain(..).try_for_each(|byte| self.encoder.u8(byte).map(drop))?;
         }
-        self.drain(BLOCK);
+        self.drain(self.block);
         Ok(())
     }
 

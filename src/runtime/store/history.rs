@@ -5,12 +5,15 @@
 //! contain. Each incarnation has a random mark, so a copy cannot hide the rollback by reaching the same number of
 //! writes.
 
-use crate::runtime::env;
+use crate::runtime::env::{self, Tunable};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// The number of incarnations that are remembered. Of earlier ones only the order counts.
 pub(super) const REMEMBERED: usize = 32;
+
+/// A simulation remembers fewer, so that its runs forget some.
+const KEPT: Tunable<usize> = Tunable::new("store remembered incarnations", REMEMBERED, 3..=8);
 
 /// A position in the history of a node's storage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -49,7 +52,7 @@ impl History {
         // Drop any earlier start that never became durable: no peer has seen it.
         past.beginnings.retain(|before| before.incarnation < incarnation);
         past.beginnings.push(Moment { incarnation, mark: env::random() as u32, record });
-        let forgotten = past.beginnings.len().saturating_sub(REMEMBERED);
+        let forgotten = past.beginnings.len().saturating_sub(KEPT.get());
         past.beginnings.drain(..forgotten);
         past.beginnings.clone()
     }

@@ -6,17 +6,17 @@
 
 use super::head;
 use super::medium::{self, Medium};
-use crate::runtime::env::lock;
+use crate::runtime::env::{Tunable, lock};
 use redb::StorageBackend;
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Mutex;
 
 /// Longer writes are not held back.
-const MAX_BYTES: usize = 32 << 10;
+const MAX_BYTES: Tunable<usize> = Tunable::new("store longest held write", 32 << 10, 1 << 10..=16 << 10);
 
 /// The number of writes that may be held back.
-const MAX_WRITES: usize = 256;
+const MAX_WRITES: Tunable<usize> = Tunable::new("store held writes", 256, 1..=16);
 
 #[derive(Debug)]
 pub(super) struct Body {
@@ -64,7 +64,7 @@ impl StorageBackend for Body {
         let (start, mut held) = (behind_head(offset)?, lock(&self.held));
         let before = held.range(..start.saturating_add(data.len() as u64)).next_back();
         let overlaps = before.is_some_and(|(other, bytes)| start.saturating_sub(*other) < bytes.len() as u64);
-        if overlaps || held.len() == MAX_WRITES || !(1..=MAX_BYTES).contains(&data.len()) {
+        if overlaps || held.len() == MAX_WRITES.get() || !(1..=MAX_BYTES.get()).contains(&data.len()) {
             drop(held);
             return self.flushed()?.write(start, data);
         }

@@ -3,13 +3,14 @@
 use super::Fault;
 use super::body::Body;
 use super::medium::{Medium, Rehearsal};
+use crate::runtime::env::Tunable;
 use redb::{Builder, Database};
 use std::ops::Deref;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 /// The size of the database's cache, in bytes. A store is read once, when it is opened.
-const CACHE: usize = 4 << 20;
+const CACHE: Tunable<usize> = Tunable::new("store cache", 4 << 20, 16 << 10..=1 << 20);
 
 /// A database whose panics are caught, also when it is closed.
 pub(super) struct Contained(Option<Database>);
@@ -31,7 +32,7 @@ impl Contained {
 
     fn open_with(builder: &mut Builder, medium: Medium) -> Result<Self, Fault> {
         let body = Body::new(medium);
-        let database = guarded(|| Ok(builder.set_cache_size(CACHE).create_with_backend(body)?))?;
+        let database = guarded(|| Ok(builder.set_cache_size(CACHE.get()).create_with_backend(body)?))?;
         Ok(Contained(Some(database)))
     }
 }

@@ -4,11 +4,12 @@
 //!
 //! `Builder::open` needs them, because requiring `Patch` there would break released programs.
 
+use crate::runtime::env::Tunable;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 
 /// Shorter values fit into one sector of the log, and are written whole.
-pub(super) const MIN_LENGTH: usize = 4000;
+pub(super) const MIN_LENGTH: Tunable<usize> = Tunable::new("store shortest value for deltas", 4000, 64..=1024);
 
 const BLOCK: usize = 64;
 const FACTOR: u64 = 0x9e37_79b9_7f4a_7c15;

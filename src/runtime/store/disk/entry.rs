@@ -2,6 +2,7 @@
 
 use super::Fault;
 use super::record::{Kind, Sealed};
+use crate::runtime::env::Tunable;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Display;
@@ -9,6 +10,9 @@ use std::fmt::Display;
 /// The maximum record body, in bytes. The database gives each large record its own allocation, whose size is a power of
 /// two and which is held in memory at once. This length just fills 256 KiB.
 pub(super) const LONGEST: usize = (1 << 18) - 64;
+
+/// The length at which an entry is split. A reader accepts parts of any length.
+const PART: Tunable<usize> = Tunable::new("store record", LONGEST, 512..=32 << 10);
 
 /// The tag of self-described CBOR. It begins a whole value in that encoding, which applies to the changes after it.
 /// In postcard, a whole value begins with 0 or 1.
@@ -18,10 +22,10 @@ pub(super) const CBOR: [u8; 3] = [0xd9, 0xd9, 0xf7];
 pub(super) const ENTRY: usize = 64;
 
 /// Changes below this weight are never compacted, however small the value.
-const LIGHT: usize = 1 << 16;
+const LIGHT: Tunable<usize> = Tunable::new("store uncompacted weight", 1 << 16, 256..=16 << 10);
 
 /// Changes below this weight to a value in pieces are never compacted: it usually gets new pieces first.
-const HEAVY: usize = 64 << 20;
+const HEAVY: Tunable<usize> = Tunable::new("store uncompacted weight after pieces", 64 << 20, 4 << 10..=1 << 20);
 
 /// The position and the weight of the journal, which are known without reading it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -41,7 +45,7 @@ pub(super) struct Extent {
 impl Extent {
     /// Returns whether the next save has to write a whole value.
     pub fn is_long(&self) -> bool {
-        self.weights.1 > self.weights.0.max(if self.settled > 0 { HEAVY } else { LIGHT })
+        self.weights.1 > self.weights.0.max(if self.settled > 0 { HEAVY.get() } else { LIGHT.get() })
     }
 
     /// Returns whether there are replaced entries.
@@ -101,7 +105,7 @@ impl Entry {
 
     /// Returns the number of records before the last.
     fn parts(&self) -> usize {
-        self.body.len().saturating_sub(1) / LONGEST
+        self.body.len().saturating_sub(1) / PART.get()
     }
 
     /// Returns the number of the last record.
@@ -111,8 +115,8 @@ impl Entry {
 
     /// Returns the records of the entry.
     pub fn records(&self) -> impl Iterator<Item = Sealed> {
-        let (parts, rest) = self.body.split_at(self.parts() * LONGEST);
-        let bodies = parts.chunks(LONGEST).map(|part| (Kind::Part, part)).chain([(self.kind, rest)]);
+        let (parts, rest) = self.body.split_at(self.parts() * PART.get());
+        let bodies = parts.chunks(PART.get()).map(|part| (Kind::Part, part)).chain([(self.kind, rest)]);
         let numbered = (self.first..=self.last()).zip(bodies);
         numbered.map(|(number, (kind, body))| Sealed::new(number, kind, self.incarnation, body))
     }

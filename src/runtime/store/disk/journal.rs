@@ -21,6 +21,7 @@ use super::pieces::Place;
 #[cfg(doc)]
 use super::record::Record;
 use super::record::{Kind, Sealed};
+use crate::runtime::env::Tunable;
 use redb::{Database, Table, TableDefinition, WriteTransaction};
 
 pub(super) const TABLE: TableDefinition<'_, u64, &[u8]> = TableDefinition::new("journal");
@@ -32,7 +33,7 @@ pub(super) const IN_PIECES: TableDefinition<'_, u64, &[u8]> = TableDefinition::n
 pub(super) const LOG: TableDefinition<'_, (), Name> = TableDefinition::new("log");
 
 /// The number of bytes of replaced entries that a save removes, besides twice as many as it writes.
-const REMOVED: usize = LONGEST;
+const REMOVED: Tunable<usize> = Tunable::new("store removed bytes", LONGEST, 1..=4096);
 
 /// Creates an empty journal.
 pub(super) fn create(database: &Database) -> Result<(), Fault> {
@@ -137,7 +138,7 @@ fn add(transaction: &WriteTransaction, extent: &mut Extent, entry: &Entry) -> Re
         table.insert(record.number, record.bytes.as_slice())?;
     }
     *extent = extent.with(entry);
-    remove(&mut table, extent, REMOVED + 2 * entry.body().len())
+    remove(&mut table, extent, REMOVED.get() + 2 * entry.body().len())
 }
 
 fn remove(table: &mut Table<'_, u64, &[u8]>, extent: &mut Extent, bytes: usize) -> Result<(), redb::Error> {

@@ -23,10 +23,14 @@ use super::Fault;
 use super::entry::Entry;
 use super::medium::{self, LOG_FILE, Medium};
 use super::record::{Kind, Record, Sealed};
+use crate::runtime::env::{Tunable, invariant};
 use std::io;
 
-/// The length of a new log in bytes. One that is there keeps its length.
-const LENGTH: u64 = 4 << 20;
+/// The length of a new log in sectors: 4 MiB. One that is there keeps its length.
+const SECTORS: Tunable<u64> = Tunable::new("store log sectors", 1024, 2..=256);
+
+/// A checkpoint takes the log's length divided by this.
+const CHECKPOINT_DIVISOR: Tunable<u64> = Tunable::new("store checkpoint divisor", 16, 1..=256);
 
 /// The number of bytes that an interrupted write may destroy together.
 const SECTOR: u64 = 4096;
@@ -57,7 +61,7 @@ impl Log {
     pub fn begin(store: &Medium, key: u64, is_named: bool) -> Result<Self, Fault> {
         let medium = store.beside(LOG_FILE, true)?;
         if medium.len()? == 0 {
-            medium.set_len(LENGTH)?;
+            medium.set_len(SECTORS.get() * SECTOR)?;
         }
         if !is_named {
             // Preallocate by writing, so that no later sync has to wait for block allocation.
@@ -134,6 +138,11 @@ impl Log {
         bytes.extend(record.number.to_le_bytes());
         bytes.extend((record.bytes.len() as u32).to_le_bytes());
         bytes.extend(&record.bytes);
+        invariant!(
+            self.waiting.last().is_none_or(|last| last.number + 1 == record.number),
+            "record {} does not follow the last one in the log",
+            record.number
+        );
         self.medium.write(self.end, &bytes)?;
         medium::sync(&self.medium, &self.store)?;
         self.end += padded(&record, SECTOR);
@@ -152,9 +161,10 @@ impl Log {
 
     /// Returns the next records to checkpoint. They are few, because the next save waits for the checkpoint.
     pub fn first(&self) -> &[Sealed] {
+        let limit = self.name.1 / CHECKPOINT_DIVISOR.get();
         let mut before = 0;
         let count = self.waiting.iter().take_while(|record| {
-            let is_first = before < self.name.1 / 16;
+            let is_first = before < limit;
             before += padded(record, OLD_SECTOR);
             is_first
         });
@@ -165,6 +175,18 @@ impl Log {
     pub fn taken(&mut self, count: usize) {
         self.waiting.drain(..count);
         self.begin_anew_if_empty();
+    }
+
+    /// Checks the log of a store whose last record has this number.
+    pub fn check_invariants(&self, last: u64) {
+        let Log { end, waiting, name: (_, length), .. } = self;
+        let count = waiting.len() as u64;
+        invariant!(end.is_multiple_of(SECTOR) && end <= length, "the next record is at byte {end} of {length}");
+        invariant!((*end == 0) == (count == 0), "the log has {count} records before byte {end}");
+        invariant!(
+            waiting.first().is_none_or(|first| first.number + count == last + 1),
+            "the {count} records of the log do not end with record {last}"
+        );
     }
 
     fn begin_anew_if_empty(&mut self) {

@@ -3,8 +3,8 @@
 
 use super::directory::sync_directory;
 use super::head::{self, Boot};
-use crate::runtime::env;
 use crate::runtime::env::fs::{File, Lock, Mode};
+use crate::runtime::env::{self, Tunable};
 use redb::StorageBackend;
 use std::collections::BTreeMap;
 use std::io;
@@ -96,7 +96,7 @@ pub(super) fn sync(medium: &Medium, store: &Medium) -> io::Result<()> {
 }
 
 /// The number of bytes that are rewritten at once.
-const CHUNK: usize = 64 << 10;
+const CHUNK: Tunable<usize> = Tunable::new("store rewrite chunk", 64 << 10, 8 << 10..=32 << 10);
 
 /// Writes the whole store once more, and waits until it is on the disk. Then everything that can be read is on the
 /// disk, and not in memory alone.
@@ -118,9 +118,9 @@ pub(super) fn renew(store: &Medium) -> io::Result<()> {
 
 /// Writes all of a medium once more.
 pub(super) fn write_again(medium: &Medium) -> io::Result<()> {
-    let (len, mut bytes) = (medium.len()?, vec![0; CHUNK]);
-    for offset in (0..len).step_by(CHUNK) {
-        let piece = &mut bytes[..(len - offset).min(CHUNK as u64) as usize];
+    let (len, mut bytes) = (medium.len()?, vec![0; CHUNK.get()]);
+    for offset in (0..len).step_by(CHUNK.get()) {
+        let piece = &mut bytes[..(len - offset).min(CHUNK.get() as u64) as usize];
         medium.read(offset, piece)?;
         medium.write(offset, piece)?;
     }

@@ -62,6 +62,7 @@ mod entry;
 mod error;
 mod form;
 mod head;
+mod invariants;
 mod journal;
 mod log;
 mod medium;
@@ -84,9 +85,11 @@ pub use form::{Changes, Form, Whole};
 use super::{History, Store};
 use crate::runtime::Encoding;
 use crate::runtime::env::fs::{File, Mode};
+use crate::runtime::env::invariant;
 use database::Contained;
 use entry::Extent;
 use head::Boot;
+use invariants::{Event, Events};
 use log::Log;
 use medium::{InDirectory, Medium};
 use pieces::{Pieces, Place};
@@ -190,6 +193,8 @@ pub struct Disk<S, F = Whole> {
     ahead: usize,
     /// The number of saves since the store was opened.
     saves: u64,
+    /// Counted only in a simulation.
+    events: Events,
     /// Whether the values have only Synod's own types, so that not every save needs a round trip.
     pub(in crate::runtime) has_own_types: bool,
     /// The encoding of the stored value.
@@ -212,7 +217,9 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     pub fn create(directory: impl AsRef<Path>, owner: &Owner) -> Result<Self, Error> {
         let directory = directory.as_ref();
         let created = creation::create(directory, owner, |medium| Self::open_on(medium, directory, owner));
-        created.map_err(|fault| Error { folder: directory.into(), fault })
+        let mut store = created.map_err(|fault| Error { folder: directory.into(), fault })?;
+        store.check_invariants(Event::Creation, None);
+        Ok(store)
     }
 
     /// Opens this node's existing storage, and verifies all of it. The storage stays locked until it is dropped.
@@ -271,6 +278,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
             coming: None,
             ahead: 0,
             saves: 0,
+            events: Events::new(),
             has_own_types: false,
             encoding,
             writes_deltas: false,
@@ -338,7 +346,13 @@ impl<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>> Store<S> for 
     }
 
     fn save(&mut self, value: &S) -> Result<(), Error> {
-        self.try_with(|store, database| store.save_value(database, value))
+        let settled = self.extent.settled;
+        let is_reopened = self.database.is_none();
+        self.try_with(|store, database| store.save_value(database, value))?;
+        if invariant::is_checked() {
+            self.check_save(value, settled, is_reopened);
+        }
+        Ok(())
     }
 
     fn catch_up(&mut self) -> Result<bool, Error> {

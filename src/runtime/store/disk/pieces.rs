@@ -6,8 +6,9 @@
 
 use super::Fault;
 use super::medium::{self, Medium, PIECES_FILE};
+use crate::runtime::env::invariant;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 /// Pieces begin at multiples of this, in bytes.
@@ -126,6 +127,21 @@ impl Pieces {
             first = *before;
         }
         self.free.insert(first, end);
+    }
+
+    /// Checks that each block is either free or in exactly one of the pieces that are `used`.
+    pub fn check_invariants<'p>(&self, used: impl Iterator<Item = &'p Place>) {
+        // Equal pieces may share a place.
+        let used = BTreeSet::from_iter(used.filter(|place| place.length > 0));
+        let mut ranges = Vec::from_iter(used.iter().map(|place| (place.block, place.end())));
+        ranges.extend(self.free.iter().map(|(first, end)| (*first, *end)));
+        ranges.sort_unstable();
+        let mut next = 0;
+        for (first, end) in ranges {
+            invariant!(first >= next, "block {first} of the pieces has two uses");
+            invariant!(first <= next, "block {next} of the pieces is leaked");
+            next = end;
+        }
     }
 }
 

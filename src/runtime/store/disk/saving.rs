@@ -2,12 +2,14 @@
 
 use super::entry::{CBOR, Entry, Extent, encode, unwritable};
 use super::form::Form;
+use super::invariants::Event;
 use super::log::Log;
 use super::pieces::{Pieces, Place};
 use super::record::{Kind, Sealed};
 use super::writing::{self, Writing};
 use super::{Disk, Fault, delta, head, journal, medium, read};
-use crate::runtime::env;
+use crate::runtime::env::invariant::is_durable;
+use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::{Encoding, codec, round_trip};
 use redb::Database;
 use serde::Serialize;
@@ -17,14 +19,17 @@ use serde::de::DeserializeOwned;
 /// them.
 pub(super) const UNIT: usize = 1 << 20;
 
-/// The number of bytes of announced pieces that are written for each byte of a change: enough to finish them in time.
-const PACE: usize = 16;
+/// [`UNIT`], or less in a simulation. The other amounts of deferred work are multiples of it.
+const STEP: Tunable<usize> = Tunable::new("store deferred bytes", UNIT, 16..=64 << 10);
 
-/// The largest number of bytes of announced pieces that are written between two saves, however large the changes are.
-const MOST: usize = 32 * UNIT;
+/// The number of bytes of announced pieces that are written for each byte of a change: enough to finish them in time.
+const PACE: Tunable<usize> = Tunable::new("store pace of pieces", 16, 1..=32);
+
+/// The largest number of units of announced pieces that are written between two saves, however large the changes are.
+const MOST: usize = 32;
 
 /// The weight below which a value is compacted without a check of how much that would remove.
-const SMALL: usize = 1 << 20;
+const SMALL: Tunable<usize> = Tunable::new("store small value", 1 << 20, 256..=64 << 10);
 
 impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Writes an entry durably: to the log if it qualifies, and otherwise to the database.
@@ -33,6 +38,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         if !self.append(&entry)? {
             return self.write_through(database, &entry);
         }
+        invariant!(is_durable(&self.directory.join(medium::LOG_FILE)), "record {} is not durable", entry.first);
         self.extent = self.extent.with(&entry);
         self.reached()
     }
@@ -81,7 +87,8 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         if self.is_crowded || !self.extent.has_settled() {
             return Ok(false);
         }
-        self.extent = journal::remove_settled(database, self.extent, 4 * UNIT)?;
+        self.extent = journal::remove_settled(database, self.extent, 4 * STEP.get())?;
+        self.check_invariants(Event::Removal, None);
         Ok(self.extent.has_settled())
     }
 
@@ -92,6 +99,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         journal::take_over(database, logged)?;
         log.taken(logged.len());
         self.reached()?;
+        self.check_invariants(Event::Checkpoint, None);
         Ok(self.log.as_ref().is_some_and(Log::is_long))
     }
 
@@ -120,11 +128,13 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         };
         self.write_through(database, &entry)?;
         self.begin_log(database)?;
+        self.check_invariants(Event::Start, value.as_ref());
         Ok((incarnation, value))
     }
 
     /// Starts a log that has no records of the previous incarnation.
     fn begin_log(&mut self, database: &Database) -> Result<(), Fault> {
+        invariant!(self.logged().is_empty(), "a new log replaces records that the journal lacks");
         self.note_format(head::WITHOUT_DELTAS)?;
         let key = env::random();
         let log = Log::begin(&self.medium, key, self.log.is_some())?;
@@ -159,7 +169,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     /// If so, a long journal is normal, and a start must not need the space to compact it.
     fn may_skip_compaction(&self) -> bool {
-        F::SUPPORTS_CBOR && self.extent.settled == 0 && self.extent.weights.0 >= SMALL
+        F::SUPPORTS_CBOR && self.extent.settled == 0 && self.extent.weights.0 >= SMALL.get()
     }
 
     /// Returns whether a journal of this extent must be replaced by its value. If the changes have mostly added to the
@@ -237,12 +247,13 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Returns the delta to write in place of a whole value, unless it saves little or the journal is too long.
     fn shorten(&mut self, whole: &Entry) -> Result<Option<Entry>, Fault> {
         let (old, new) = (self.encoded.take(), whole.body());
-        if !self.writes_deltas || new.len() < delta::MIN_LENGTH {
+        if !self.writes_deltas || new.len() < delta::MIN_LENGTH.get() {
             return Ok(None);
         }
         self.encoded = Some(new.to_vec());
         let Some(old) = old else { return Ok(None) };
         let entry = self.extent.next(Kind::Delta, self.extent.incarnation, ())?.with_body(delta::between(&old, new));
+        invariant!(delta::apply(&old, &[entry.body().into()]).as_deref() == Some(new), "a delta yields another value");
         if entry.body().len() > new.len() / 2 || self.extent.with(&entry).is_long() {
             return Ok(None);
         }
@@ -261,6 +272,10 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
 
     /// Replaces the entries that a value includes by the value, whose pieces are written, and writes the next entry.
     fn settle(&mut self, database: &Database, whole: &Writing<S>, entry: Option<&Entry>) -> Result<(), Fault> {
+        invariant!(
+            whole.is_whole() && is_durable(&self.directory.join(medium::PIECES_FILE)),
+            "the journal is to name pieces that are not durable"
+        );
         self.note_format(head::WITHOUT_DELTAS)?;
         let after = self.extent.weights.1 - whole.before;
         let value = (whole.last, after, whole.places());
@@ -281,10 +296,13 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Writes some of the announced pieces, and returns whether there were any.
     fn do_some(&mut self) -> Result<bool, Fault> {
         if let Some(mut coming) = self.coming.take_if(|coming| !coming.is_whole()) {
-            let bytes = (PACE * self.ahead).clamp(UNIT, MOST);
-            self.ahead = self.ahead.saturating_sub(bytes / PACE);
+            let bytes = (PACE.get() * self.ahead).clamp(STEP.get(), MOST * STEP.get());
+            self.ahead = self.ahead.saturating_sub(bytes / PACE.get());
             let written = self.write_pieces(&mut coming, bytes);
             self.coming = Some(coming);
+            if written.is_ok() {
+                self.check_invariants(Event::AnnouncedPieces, None);
+            }
             return match written {
                 // The next save will need the room and report the error.
                 Err(Fault::Full(_)) => Ok(false),
