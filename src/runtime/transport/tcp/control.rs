@@ -7,6 +7,7 @@
 
 use super::Settings;
 use super::frame::CHUNK;
+use crate::runtime::env::Tunable;
 
 const PREFIX: [u8; 2] = [0x80, 0];
 
@@ -18,6 +19,9 @@ pub(super) const LIMIT_MIN: usize = 16;
 
 /// The size of the largest message, as a multiple of `frame_limit`.
 const FRAMES_MAX: usize = 256;
+
+/// The length of the longest frame with a fragment.
+const FRAGMENT: Tunable<usize> = Tunable::new("tcp fragment", CHUNK, 1 << 10..=32 << 10);
 
 /// The content of a control frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,7 +75,7 @@ impl Settings {
 
     /// Returns the number of bytes of a message that one fragment carries.
     pub(super) fn fragment(&self) -> usize {
-        self.frame_limit.clamp(LIMIT_MIN, CHUNK) - HEAD
+        self.frame_limit.clamp(LIMIT_MIN, FRAGMENT.get()) - HEAD
     }
 }
 

@@ -11,6 +11,7 @@
 
 use super::in_flight::Key;
 use crate::copies;
+use crate::runtime::env::Tunable;
 use crate::runtime::transport::size_on_wire;
 use crate::runtime::{codec, round_trip};
 use postcard::ser_flavors::Flavor;
@@ -25,6 +26,9 @@ pub const HEADER: usize = 4;
 
 /// The number of bytes that are read or written at once, if available.
 pub const CHUNK: usize = 64 << 10;
+
+/// The size of the buffer for short frames.
+const READ: Tunable<usize> = Tunable::new("tcp read chunk", CHUNK, 64..=16 << 10);
 
 /// The keepalive: a frame without a message.
 #[doc(alias = "keepalive")]
@@ -84,13 +88,14 @@ impl Frames {
     /// beyond the buffer's capacity.
     pub fn room(&mut self) -> &mut Vec<u8> {
         self.bytes.drain(..mem::take(&mut self.start));
-        let frame = self.announced().map_or(CHUNK, |length| HEADER + length.min(self.limit));
-        if self.bytes.is_empty() && self.bytes.capacity() > CHUNK {
+        let chunk = READ.get();
+        let frame = self.announced().map_or(chunk, |length| HEADER + length.min(self.limit));
+        if self.bytes.is_empty() && self.bytes.capacity() > chunk {
             self.bytes = Vec::new();
         }
         if self.bytes.len() == self.bytes.capacity() {
             // Memory follows what has arrived, not what was announced.
-            let capacity = (2 * self.bytes.len()).min(frame).max(CHUNK).max(self.bytes.len() + 1);
+            let capacity = (2 * self.bytes.len()).min(frame).max(chunk).max(self.bytes.len() + 1);
             self.bytes.reserve_exact(capacity - self.bytes.len());
         }
         &mut self.bytes

@@ -4,16 +4,17 @@
 //! flight until the peer [confirms](super::control) it, the queue drops it, or the connection closes. If the peer does
 //! not send confirmations, a message is in flight until it is written.
 
+use crate::runtime::env::{Tunable, invariant};
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasherDefault, Hasher};
 
 /// The bytes that must be in flight, up to the end of an earlier copy, before a message from a timer is dropped. An
 /// equal message is not always a retransmission: heartbeats must pass on a link that keeps up.
-pub(super) const BACKLOG: u64 = 8 << 10;
+pub(super) const BACKLOG: Tunable<u64> = Tunable::new("tcp backlog", 8 << 10, 512..=16 << 10);
 
 /// The number of written messages that are remembered, for a peer that reads and never confirms.
-const WRITTEN_MAX: usize = 1 << 20;
+const WRITTEN_MAX: Tunable<usize> = Tunable::new("tcp unconfirmed messages", 1 << 20, 4..=256);
 
 /// The length and the checksum of a message. A collision loses a message that its sender is going to repeat.
 pub(super) type Key = u64;
@@ -58,7 +59,7 @@ impl InFlight {
     pub(super) fn add(&mut self, key: Key, repeats: Repeats, length: usize) -> Option<Sent> {
         let latest = self.latest.entry(key);
         if let Entry::Occupied(earlier) = &latest {
-            let is_backlog = earlier.get().saturating_sub(self.settled) >= BACKLOG;
+            let is_backlog = earlier.get().saturating_sub(self.settled) >= BACKLOG.get();
             if repeats == Repeats::Yes || repeats == Repeats::Perhaps && is_backlog {
                 return None;
             }
@@ -87,9 +88,14 @@ impl InFlight {
 
     /// Notes that a message has left the queue, and whether a confirmation may come.
     pub(super) fn write(&mut self, sent: Sent, is_confirmed: bool) {
+        invariant!(
+            sent.end > self.written.back().map_or(self.settled, |last| last.end),
+            "the message that ends at {} is written twice or out of order",
+            sent.end
+        );
         self.dequeue(sent);
         self.written.push_back(sent);
-        if !is_confirmed || self.written.len() > WRITTEN_MAX {
+        if !is_confirmed || self.written.len() > WRITTEN_MAX.get() {
             self.settle(sent.end);
         }
     }
@@ -107,6 +113,20 @@ impl InFlight {
     pub(super) fn lose(&mut self, sent: Sent) {
         self.dequeue(sent);
         self.forget(sent);
+    }
+
+    /// Returns the number of written messages that wait for their confirmation.
+    pub(super) fn unconfirmed(&self) -> usize {
+        self.written.len()
+    }
+
+    /// Compares the bookkeeping with the messages that are `queued`.
+    pub(super) fn check_invariants(&self, queued: &[Sent]) {
+        let once = || queued.iter().map(|sent| sent.once).filter(|length| *length > 0);
+        invariant!(self.once == (once().count(), once().sum()), "the congestion count {:?} is wrong", self.once);
+        // A key without its message would suppress all retransmissions.
+        let known = queued.iter().chain(&self.written).filter(|sent| self.latest.get(&sent.key) == Some(&sent.end));
+        invariant!(known.count() == self.latest.len(), "a message that is gone counts as in flight");
     }
 
     fn dequeue(&mut self, sent: Sent) {
@@ -164,12 +184,12 @@ mod tests {
     fn equal_messages_pass_unless_a_timer_repeats_them_behind_a_backlog() {
         let mut flight = InFlight::default();
         assert!((0..3).all(|_| flight.add(7, Repeats::Perhaps, 10).is_some()));
-        flight.add(8, Repeats::No, BACKLOG as usize);
+        flight.add(8, Repeats::No, BACKLOG.get() as usize);
         assert!(flight.add(7, Repeats::Perhaps, 10).is_some(), "the earlier copy is ahead of the backlog");
         assert!(flight.add(7, Repeats::Perhaps, 10).is_none());
         let equal = flight.add(7, Repeats::No, 10).expect("it is a message of its own");
-        assert_eq!(flight.queued_once(), (2, BACKLOG as usize + 10));
+        assert_eq!(flight.queued_once(), (2, BACKLOG.get() as usize + 10));
         flight.lose(equal);
-        assert_eq!(flight.queued_once(), (1, BACKLOG as usize));
+        assert_eq!(flight.queued_once(), (1, BACKLOG.get() as usize));
     }
 }

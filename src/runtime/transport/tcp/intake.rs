@@ -1,6 +1,7 @@
 //! Tracks how many of a peer's messages the node has handled, to send confirmations and to bound the inbox in bytes.
 
 use super::queue::Queue;
+use crate::runtime::env::invariant;
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::Notify;
@@ -56,6 +57,7 @@ impl Intake {
     /// Notes that the node has handled the first `handled` messages.
     pub(super) fn advance(&self, handled: u64, queue: &Queue) {
         let mut progress = self.lock();
+        invariant!(handled >= progress.handled, "{handled} messages are handled after {}", progress.handled);
         progress.handled = handled;
         progress.apply(queue);
         drop(progress);
@@ -88,5 +90,12 @@ impl Progress {
         if let Some(position) = asked {
             queue.confirm(position);
         }
+        self.check_invariants();
+    }
+
+    fn check_invariants(&self) {
+        let bytes = |(_, mark): &(u64, Mark)| if let Mark::Bytes(bytes) = mark { *bytes } else { 0 };
+        invariant!(self.marks.iter().map(bytes).sum::<usize>() == self.bytes, "{} bytes are not unhandled", self.bytes);
+        invariant!(self.marks.iter().all(|(before, _)| *before > self.handled), "a mark that is due has no effect");
     }
 }

@@ -7,8 +7,8 @@ use super::half_open::HalfOpen;
 use super::handshake::{self, Failure, Hello};
 use super::peers::{Peer, Shared};
 use super::{introduction, join};
-use crate::runtime::env;
 use crate::runtime::env::net::{TcpListener, TcpStream};
+use crate::runtime::env::{self, Tunable};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
@@ -20,7 +20,11 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 /// The delay after a failed `accept`, which usually means that file descriptors have run out.
-const BREATH: Duration = Duration::from_millis(100);
+const BREATH: Tunable<Duration> = Tunable::new(
+    "tcp pause after a failed accept",
+    Duration::from_millis(100),
+    Duration::from_millis(25)..=Duration::from_millis(200),
+);
 
 /// Accepts connections until the transport stops. The port is released before the inbox is dropped, which is how the
 /// node learns that it is free.
@@ -36,7 +40,7 @@ pub(super) async fn accept<W: DeserializeOwned + Send + 'static>(shared: Arc<Sha
                 if worth_telling(times) {
                     tracing::error!(node = shared.identity.number(), times, "cannot accept a connection: {error}");
                 }
-                sleep(BREATH).await;
+                sleep(BREATH.get()).await;
             }
         }
     }

@@ -4,6 +4,7 @@ use super::frame::{self, HEADER};
 use super::in_flight::Repeats;
 use super::peers::{Peer, Shared};
 use super::{dial, handshake};
+use crate::runtime::env::invariant;
 use crate::runtime::transport::counters::worth_telling;
 use crate::runtime::transport::{Addresses, Outbox};
 use serde::{Serialize, de::DeserializeOwned};
@@ -119,6 +120,8 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Outbox<W> for TcpOutbox<W
         }
         for (from, &handled) in letters {
             if let Some(recipient) = self.peers.get_mut(from).filter(|recipient| recipient.handled < handled) {
+                let received = &recipient.peer.line.received;
+                invariant!(handled <= received.messages(), "{handled} of {} messages are handled", received.messages());
                 recipient.handled = handled;
                 recipient.peer.intake.advance(handled, &recipient.peer.queue);
             }

@@ -7,7 +7,7 @@ use super::handshake::{Failure, number};
 use super::intake::Intake;
 use super::queue::Queue;
 use super::storage_ids::Known;
-use crate::runtime::env::{Spawner, thread};
+use crate::runtime::env::{Spawner, invariant, thread};
 use crate::runtime::transport::counters::{Line, Refusal, worth_telling};
 use crate::runtime::transport::{Addresses, Counters, Identity, Inbound};
 use stateright::actor::Id;
@@ -250,6 +250,7 @@ pub(super) struct Holds<'a>(&'a AtomicBool);
 
 impl<'a> Holds<'a> {
     pub(super) fn new(fact: &'a AtomicBool) -> Self {
+        invariant!(!fact.load(Relaxed), "two connections carry a peer's messages in the same direction");
         fact.store(true, Relaxed);
         Holds(fact)
     }

@@ -12,11 +12,14 @@
 //! have a separate limit, so that large and small messages do not evict each other. A retransmission of a message that
 //! is still [in flight](super::in_flight) is not queued.
 
+mod invariants;
+
 use super::Settings;
 use super::control::Control;
 use super::frame::{CHUNK, HEADER};
 use super::in_flight::{BACKLOG, InFlight, Key, Repeats, Sent};
 use crate::runtime::env::net::OwnedWriteHalf;
+use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::transport::counters::{Line, worth_telling};
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering::Relaxed;
@@ -29,6 +32,9 @@ const LARGE_SHARE: usize = 4;
 /// The number of large messages that may wait whatever their size.
 const LARGE_MIN: usize = 2;
 
+/// The bytes of a full write.
+const WRITE: Tunable<usize> = Tunable::new("tcp write chunk", CHUNK, 64..=16 << 10);
+
 /// Frames on their way to one peer.
 #[derive(Debug)]
 pub(super) struct Queue {
@@ -37,6 +43,7 @@ pub(super) struct Queue {
     messages: usize,
     bytes: usize,
     fragment: usize,
+    chunk: usize,
     line: Arc<Line>,
 }
 
@@ -73,6 +80,8 @@ struct Waiting {
     lent: Option<OwnedWriteHalf>,
     /// The rest of a frame that was partially written to it.
     cut: Option<Cut>,
+    /// The bytes of an incomplete message that this connection has carried. Counted only in a simulation.
+    reassembled: usize,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -112,7 +121,7 @@ impl Queue {
     /// An empty queue with the bounds of `settings`, counted on `line`.
     pub(super) fn new(settings: &Settings, line: Arc<Line>) -> Self {
         let (messages, bytes, fragment) = (settings.queue_messages, settings.queue_bytes, settings.fragment());
-        Queue { waiting: Mutex::default(), flushed: Notify::new(), messages, bytes, fragment, line }
+        Queue { waiting: Mutex::default(), flushed: Notify::new(), messages, bytes, fragment, chunk: WRITE.get(), line }
     }
 
     /// Appends a frame, which must fit into an empty queue, and returns the number of messages dropped for it. A queue
@@ -135,7 +144,7 @@ impl Queue {
         waiting.frames.push_back(Entry { length: frame.len(), sent, is_message: true });
         waiting.messages += 1;
         self.count(&waiting);
-        if before < CHUNK && waiting.bytes.len() >= CHUNK {
+        if before < self.chunk && waiting.bytes.len() >= self.chunk {
             self.flushed.notify_one();
         }
         if dropped > 0 {
@@ -166,7 +175,7 @@ impl Queue {
     pub(super) fn flush(&self) {
         let mut waiting = self.lock();
         let unqueried = waiting.flight.end() - waiting.queried;
-        if unqueried >= BACKLOG / 2 || unqueried > 0 && waiting.has_dropped_copy {
+        if unqueried >= BACKLOG.get() / 2 || unqueried > 0 && waiting.has_dropped_copy {
             waiting.query(&self.line);
         }
         waiting.has_dropped_copy = false;
@@ -200,6 +209,7 @@ impl Queue {
     /// Notes what the present connection can carry.
     pub(super) fn open(&self, carries: Carries) {
         let mut waiting = self.lock();
+        invariant!(waiting.carries == Carries::Unknown, "a connection opens before the previous one is closed");
         waiting.carries = carries;
         if !waiting.is_confirmed() {
             waiting.flight.settle(u64::MAX);
@@ -213,6 +223,7 @@ impl Queue {
     pub(super) fn close(&self, is_broken: bool) {
         let waiting = &mut *self.lock();
         waiting.carries = Carries::Unknown;
+        waiting.reassembled = 0;
         self.line.queried.store(0, Relaxed);
         waiting.flight.settle(u64::MAX);
         match waiting.large.front_mut().filter(|large| large.next > HEADER) {
@@ -235,6 +246,8 @@ impl Queue {
             }
             waiting.frames.retain(|entry| entry.is_message);
         }
+        invariant!(!waiting.flight.is_waiting(), "messages of a closed connection count as in flight");
+        invariant!(waiting.lent.is_none(), "a closed connection is still lent");
         self.count(waiting);
     }
 
@@ -259,8 +272,10 @@ impl Queue {
     /// Moves the oldest frames, up to [`CHUNK`] bytes but at least one if there is one, to the end of `buffer`.
     pub(super) fn take(&self, buffer: &mut Vec<u8>) -> Taken {
         let mut waiting = self.lock();
+        invariant!(waiting.lent.is_none(), "the queue and the connection's task both write");
+        let start = buffer.len();
         let (mut taken, mut bytes) = (Taken::default(), 0);
-        while let Some(entry) = waiting.next_frame().filter(|entry| bytes == 0 || bytes + entry.length <= CHUNK) {
+        while let Some(entry) = waiting.next_frame().filter(|entry| bytes == 0 || bytes + entry.length <= self.chunk) {
             waiting.pop_written(&mut taken);
             bytes += entry.length;
         }
@@ -271,6 +286,9 @@ impl Queue {
         waiting.bytes.drain(..bytes);
         if bytes == 0 && waiting.has_fragment() {
             taken = waiting.take_fragment(self.fragment, buffer);
+        }
+        if invariant::is_checked() {
+            waiting.check_taken(&buffer[start..]);
         }
         waiting.shrink();
         self.count(&waiting);
@@ -285,6 +303,9 @@ impl Queue {
     }
 
     fn count(&self, waiting: &Waiting) {
+        if invariant::is_checked() {
+            self.check_invariants(waiting);
+        }
         let (messages, bytes) = (waiting.messages + waiting.large.len(), waiting.bytes.len() + waiting.large_bytes);
         self.line.queued.set(messages, bytes);
         // Timers may keep a queue full for ever, which must not keep requests out.
@@ -433,7 +454,7 @@ impl Waiting {
 
     /// Frees the memory of a large backlog once it has drained.
     fn shrink(&mut self) {
-        if self.bytes.is_empty() && self.bytes.capacity() > 16 * CHUNK {
+        if self.bytes.is_empty() && self.bytes.capacity() > 16 * WRITE.get() {
             (self.bytes, self.frames) = Default::default();
         }
     }

@@ -7,6 +7,7 @@ use super::frame::{self, Frames, HEADER};
 use super::handshake::life;
 use super::intake::Mark;
 use super::peers::{Peer, Shared};
+use crate::runtime::env::invariant;
 use crate::runtime::transport::Inbound;
 use crate::runtime::transport::counters::Refusal;
 use serde::de::DeserializeOwned;
@@ -25,6 +26,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
     mut reader: impl AsyncRead + Unpin,
     knows_control: &watch::Sender<Option<bool>>,
 ) -> Ended {
+    let is_latest = move || *peer.latest.borrow() <= incarnation;
     let incarnation = life(incarnation);
     let mut frames = Frames::new(shared.settings.frame_limit.max(control::LIMIT_MIN));
     let mut fragments = Vec::new();
@@ -84,6 +86,8 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
                     Err(_) => return Ended::Closed,
                 },
             };
+            invariant!(is_latest(), "a message of incarnation {incarnation} is delivered after a later one was seen");
+            invariant!(!shared.is_refused(), "a message is delivered to a node whose storage was rejected");
             place.send(Inbound { from: peer.id, incarnation, number, message });
             peer.line.received.add(1, bytes);
             unmarked += bytes;

@@ -11,6 +11,7 @@
 use super::handshake::{self, BELOW, Failure, life, number};
 use super::peers::Shared;
 use super::{Error, Fingerprints, Introductions, Tcp};
+use crate::runtime::env::invariant;
 use crate::runtime::env::net::TcpStream;
 use crate::runtime::store::{History, Moment};
 use crate::runtime::transport::Identity;
@@ -82,6 +83,7 @@ pub(super) struct Known {
 
 /// Packs the storage ID and the incarnation number into the handshake's incarnation field.
 pub(super) fn incarnation(store: StoreNumber, life: u64) -> u64 {
+    invariant!(life >> BELOW == 0, "incarnation {life} overlaps the storage ID");
     u64::from(store.get()) << BELOW | life
 }
 
@@ -105,7 +107,10 @@ impl Known {
     /// the position that every history contains.
     pub(super) fn position(&self) -> Option<Moment> {
         let is_waiting = self.host.as_ref().is_some_and(|host| host.is_waiting());
-        self.history.now().map(|now| if is_waiting { Moment { incarnation: 0, mark: 0, record: 0 } } else { now })
+        let now = self.history.now()?;
+        let position = if is_waiting { Moment { incarnation: 0, mark: 0, record: 0 } } else { now };
+        invariant!(self.history.contains(&position), "a peer that records {position:?} would suspect a rollback");
+        Some(position)
     }
 
     /// Records that a peer has rejected this node's storage.
