@@ -3,13 +3,14 @@
 //! tokio runs a task that was just woken before those that were ready earlier. Of many callers that were answered
 //! together, the first would thus get a batch of its own, and all others would wait for its sync.
 
+use crate::runtime::env::Tunable;
 use tokio::task::yield_now;
 
-const MAX_YIELDS: usize = 4;
+const MAX_YIELDS: Tunable<usize> = Tunable::new("burst yields", 4, 0..=8);
 
 /// Lets the ready tasks run while they raise the number of `queued` inputs. It never waits for time to pass.
 pub(super) async fn gather(queued: impl Fn() -> usize) {
-    for _ in 0..MAX_YIELDS {
+    for _ in 0..MAX_YIELDS.get() {
         let before = queued();
         yield_now().await;
         if queued() == before {

@@ -9,6 +9,7 @@ use super::error::{Error, said};
 use super::handle::{Handle, Outcome, Shared};
 use super::inbox::Inbox;
 use super::indications::Queue;
+use super::ledger::{Ledger, PromiseCheck, Reporting};
 use super::meters::{Meters, TrafficMeters};
 use super::peers::Peers;
 use super::process::{Early, Process, Watcher};
@@ -21,7 +22,7 @@ use super::volatile::Volatile;
 use crate::crash_stop;
 use crate::event::Module;
 use crate::random::Random;
-use crate::runtime::env;
+use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::host::{Members, Policy, Site, Supervisor, blocking};
 use crate::runtime::record::{Saving, Scribe, Tape};
 use crate::runtime::store::Owner;
@@ -41,7 +42,8 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tracing::Instrument;
 
 /// The time between two reports of the transport's counters to the `metrics` facade.
-const ROUND: Duration = Duration::from_secs(1);
+const ROUND: Tunable<Duration> =
+    Tunable::new("node metrics interval", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
 
 /// The default maximum request size: 64 MiB. [`Builder::request_limit`] changes it.
 pub const REQUEST_LIMIT: u64 = 64 << 20;
@@ -67,6 +69,7 @@ struct Parts<A: Module> {
     scribe: Option<Scribe<A>>,
     watcher: Option<Watcher<A>>,
     early: Option<Arc<MayPrecedeSave<A>>>,
+    check_promise: Option<PromiseCheck<A>>,
     expected: usize,
     allows_restart: bool,
     is_replaceable: bool,
@@ -87,6 +90,7 @@ impl<A: Module> Builder<A> {
             scribe: None,
             watcher: None,
             early: None,
+            check_promise: None,
             expected: 0,
             allows_restart: false,
             // Released programs start these nodes without a builder of their own.
@@ -260,6 +264,12 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self
     }
 
+    /// Makes a simulation check each message, as it leaves, against the last value whose save has completed.
+    pub(in crate::runtime) fn checking_promises(mut self, check: PromiseCheck<A>) -> Self {
+        self.parts.check_promise = Some(check);
+        self
+    }
+
     /// Enables [recording](crate::runtime::record) under the name `algorithm`, such as `"paxos"`. Events and effects
     /// are recorded only if a directory is configured too.
     pub fn recorded_as(self, algorithm: impl Into<String>) -> Self
@@ -321,12 +331,14 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let may_have_run = host.as_ref().is_none_or(|(members, _)| members.is_admitted());
         let guards_restart = store.counts_starts() && !parts.allows_restart && may_have_run;
         let thread = format!("synod-store-{}", config.id);
+        let ledger = invariant::is_checked().then(|| Ledger::new(id, parts.early.clone(), parts.check_promise));
+        let store = Reporting::new(store, ledger.as_ref());
         let (committer, (incarnation, durable)) = Committer::start(thread, store, parts.save_timeout).await?;
         let identity = Identity { cluster: config.cluster.clone(), node: id, incarnation };
         let early = parts.early.map(|may_precede_save| Early { may_precede_save, durable: durable.clone() });
         let started = if guards_restart && incarnation > 1 { can_restart(&actor, id) } else { Ok(()) }
             .and_then(|()| begin_record(&config, parts.scribe, &identity))
-            .and_then(|tape| first_step(actor, &config, (tape, early), parts.durations, durable));
+            .and_then(|tape| first_step(actor, &config, (tape, early), ledger, parts.durations, durable));
         let mut process = match started {
             Ok(process) => process.observe_state(parts.watcher),
             Err(error) => return committer.close().await.and(Err(error)),
@@ -449,6 +461,7 @@ fn first_step<A: Module>(
     actor: A,
     config: &Config,
     (mut tape, early): (Option<Tape<A>>, Option<Early<A>>),
+    ledger: Option<Ledger<A>>,
     special: Option<Override<A::Timer>>,
     durable: Option<A::Storage>,
 ) -> Result<Process<A>, Error> {
@@ -461,7 +474,7 @@ fn first_step<A: Module>(
     let durations = Durations { scale: config.timers.scale, special };
     let seed = config.seed.unwrap_or_else(env::random);
     let own = seed ^ Random::new(config.id as u64).next_number();
-    Ok(Process::new(started, tape, early, durations, Random::new(own)))
+    Ok(Process::new(started, tape, early, ledger, durations, Random::new(own)))
 }
 
 /// Waits for the node's task to end, for any reason, and notifies all waiters.
@@ -473,7 +486,7 @@ async fn watch_over<I>(
 ) {
     tracing::info!("started");
     let closing = Closing(indications);
-    let mut rounds = tokio::time::interval(ROUND);
+    let mut rounds = tokio::time::interval(ROUND.get());
     let ended_how = loop {
         tokio::select! {
             biased;

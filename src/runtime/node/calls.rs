@@ -1,6 +1,7 @@
 //! Calls: requests whose callers wait for the indication that answers them.
 
 use super::error::{Error, said};
+use crate::runtime::env::{Tunable, invariant};
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use tokio::sync::oneshot;
@@ -59,7 +60,7 @@ pub(super) struct Calls<R, I> {
 }
 
 /// The number of calls below which a sweep is not worthwhile.
-const FEW: usize = 64;
+const FEW: Tunable<usize> = Tunable::new("node calls without a sweep", 64, 1..=16);
 
 /// The number of calls up to which abandoned ones are kept: numbered ones, and those that each indication must scan.
 const KEPT: (usize, usize) = (1 << 17, 1 << 12);
@@ -67,7 +68,7 @@ const KEPT: (usize, usize) = (1 << 17, 1 << 12);
 impl<R: Clone, I> Calls<R, I> {
     pub fn new() -> Self {
         let (pending, numbered) = (BTreeMap::new(), Vec::new());
-        Calls { pending, numbered, made: 0, limit: FEW, keeps_abandoned: false, was_abandoned: false }
+        Calls { pending, numbered, made: 0, limit: FEW.get(), keeps_abandoned: false, was_abandoned: false }
     }
 
     /// Adds a call, which indication number `since` or a later one may answer.
@@ -75,8 +76,13 @@ impl<R: Clone, I> Calls<R, I> {
         if self.len() >= self.limit.max(if self.keeps_abandoned { KEPT.0 } else { 0 }) {
             self.pending.retain(|_, call| !call.caller.answer.is_closed());
             self.numbered.iter_mut().for_each(|group| group.callers.retain(|_, caller| !caller.answer.is_closed()));
-            self.limit = FEW.max(2 * self.len());
+            self.limit = FEW.get().max(2 * self.len());
         }
+        // The search for an answer ends at the first call that is too young.
+        invariant!(
+            self.pending.last_key_value().is_none_or(|(_, last)| last.caller.since <= since),
+            "a call begins at indication {since}, before an older call"
+        );
         let (age, caller) = (self.made, Caller { answer, since });
         self.made += 1;
         match matcher {
@@ -97,6 +103,7 @@ impl<R: Clone, I> Calls<R, I> {
     pub fn offer(&mut self, number: u64, mut indication: I) -> Option<I> {
         self.was_abandoned = false;
         while let Some(caller) = self.take(number, &indication) {
+            invariant!(caller.since <= number, "indication {number} answers a request that came after it");
             // If the call was abandoned, the indication is passed on as if the call had not been made.
             indication = caller.answer.send(Ok(indication)).err()?.ok()?;
             self.was_abandoned = true;
@@ -212,10 +219,10 @@ mod tests {
         drop(call(&mut calls, 2, 0));
         assert_eq!(calls.offer(1, 2), Some(2));
         assert_eq!(calls.len(), 0);
-        for _ in 0..10 * FEW {
+        for _ in 0..10 * FEW.get() {
             drop(call(&mut calls, 3, 0));
         }
-        assert!(calls.len() <= FEW, "{} calls for which nobody waits", calls.len());
+        assert!(calls.len() <= FEW.get(), "{} calls for which nobody waits", calls.len());
     }
 
     #[test]
@@ -271,6 +278,6 @@ mod tests {
         assert!((0..10_000).rev().all(|number| calls.offer(1, number).is_none()));
         assert_eq!((EXAMINED.get(), calls.len()), (open.len() as u64, 0));
         (0..20_000).for_each(|number| drop(numbered(&mut calls, number, of)));
-        assert!(calls.len() <= FEW, "{} abandoned calls are kept", calls.len());
+        assert!(calls.len() <= FEW.get(), "{} abandoned calls are kept", calls.len());
     }
 }

@@ -8,7 +8,7 @@
 use super::error::{Cause, Error, said};
 use super::suspension::{Failing, Trouble, Unresponsive};
 use crate::event::Module;
-use crate::runtime::env::thread;
+use crate::runtime::env::{Tunable, thread};
 use crate::runtime::record::Tape;
 use crate::runtime::{Batch, Store};
 use std::sync::Arc;
@@ -19,10 +19,18 @@ use tokio::sync::{oneshot, watch};
 use tokio::time::{Instant, timeout};
 
 /// The delay before the first retry of a failed save. It doubles with each retry.
-const PAUSE: Duration = Duration::from_millis(50);
+const PAUSE: Tunable<Duration> = Tunable::new(
+    "node first pause after a failed save",
+    Duration::from_millis(50),
+    Duration::from_millis(12)..=Duration::from_millis(100),
+);
 
 /// The maximum delay before a retry, unless the failed attempt itself took longer.
-const PAUSE_MAX: Duration = Duration::from_secs(2);
+const PAUSE_MAX: Tunable<Duration> = Tunable::new(
+    "node longest pause after a failed save",
+    Duration::from_secs(2),
+    Duration::from_millis(500)..=Duration::from_secs(4),
+);
 
 /// A store on a dedicated thread. When the committer is dropped, the thread exits after its current attempt.
 pub(super) struct Committer<A: Module> {
@@ -181,7 +189,7 @@ fn save<S, T: Store<S>>(
     trouble: &watch::Sender<Trouble>,
     gone: impl Fn(Duration) -> bool,
 ) -> Result<(), Cause> {
-    let mut pause = PAUSE;
+    let mut pause = PAUSE.get();
     loop {
         let began = Instant::now();
         let Err(error) = store.save(value) else {
@@ -197,7 +205,7 @@ fn save<S, T: Store<S>>(
         if gone(pause.max(began.elapsed())) {
             return Err(cause);
         }
-        pause = (2 * pause).min(PAUSE_MAX);
+        pause = (2 * pause).min(PAUSE_MAX.get());
     }
 }
 

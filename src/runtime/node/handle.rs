@@ -8,6 +8,7 @@ use super::recovery::Recovery;
 use super::run::{Ask, LINGER, Reply, all_sent};
 use super::status::{Status, Told, Waiting};
 use super::suspension::{self, Failing, Suspension, Trouble};
+use crate::runtime::env::Tunable;
 use crate::runtime::host::Members;
 use crate::runtime::transport::Counters;
 use std::sync::Arc;
@@ -17,7 +18,11 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::sleep;
 
 /// The delay before a call that came too early is retried.
-const PAUSE: Duration = Duration::from_millis(20);
+const PAUSE: Tunable<Duration> = Tunable::new(
+    "node pause before a repeated call",
+    Duration::from_millis(20),
+    Duration::from_millis(5)..=Duration::from_millis(40),
+);
 
 /// The outcome of a node that has stopped; `None` while it runs.
 pub(super) type Outcome = Option<Result<(), Error>>;
@@ -212,7 +217,7 @@ impl<R, I> Handle<R, I> {
             if !is_too_early(&answer) {
                 return Ok(answer);
             }
-            sleep(PAUSE).await;
+            sleep(PAUSE.get()).await;
         }
     }
 
@@ -359,7 +364,7 @@ impl<R, I> Handle<R, I> {
 
     /// Waits for a short time until the messages to connected peers are sent.
     pub(in crate::runtime) async fn flush(&self) {
-        let _ = tokio::time::timeout(LINGER, all_sent(&self.shared.counters)).await;
+        let _ = tokio::time::timeout(LINGER.get(), all_sent(&self.shared.counters)).await;
     }
 
     pub(in crate::runtime) fn host(&self) -> Option<Arc<Members>> {

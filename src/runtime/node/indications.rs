@@ -3,6 +3,7 @@
 //! No indication is dropped. The capacity is a threshold: while the queue is at or above it, the node handles no input.
 //! The queue therefore exceeds its capacity by at most the indications of one batch.
 
+use crate::runtime::env::invariant;
 use futures_core::Stream;
 use std::collections::VecDeque;
 use std::pin::Pin;
@@ -49,6 +50,7 @@ impl<I> Queue<I> {
     pub fn push(&self, indication: I) {
         let readers = {
             let mut content = self.content();
+            invariant!(!content.closed, "an indication follows the end of the stream");
             content.indications.push_back(indication);
             std::mem::take(&mut content.readers)
         };

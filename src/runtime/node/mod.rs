@@ -87,6 +87,7 @@ mod error;
 mod handle;
 mod inbox;
 mod indications;
+mod ledger;
 pub mod meters;
 pub mod peers;
 mod process;

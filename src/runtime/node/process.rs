@@ -1,11 +1,13 @@
 //! The process that a node runs, with its clock and random number generator. It takes steps and collects their effects
 //! in a batch.
 
+use super::ledger::Ledger;
 use super::recovery::Recovery;
 use super::throttle::{Throttle, transport_cost};
 use super::timers::{Durations, Timers};
 use crate::event::Module;
 use crate::random::Random;
+use crate::runtime::env::invariant;
 use crate::runtime::record::Tape;
 use crate::runtime::transport::Inbound;
 use crate::runtime::{Batch, Core};
@@ -50,6 +52,8 @@ pub(super) struct Process<A: Module> {
     pub tape: Option<Tape<A>>,
     pub recovery: Recovery,
     pub throttle: Option<Throttle<A::Wire>>,
+    /// Present only in a simulation.
+    pub ledger: Option<Ledger<A>>,
     early: Option<Early<A>>,
     watcher: Option<Watcher<A>>,
     /// Whether some indications may be released before the batch is durable, and the watcher has not seen their state.
@@ -69,6 +73,7 @@ impl<A: Module> Process<A> {
         (core, started): (Core<A>, Effects<A>),
         tape: Option<Tape<A>>,
         early: Option<Early<A>>,
+        ledger: Option<Ledger<A>>,
         durations: Durations<A::Timer>,
         random: Random,
     ) -> Self {
@@ -77,6 +82,7 @@ impl<A: Module> Process<A> {
             batch: Batch::new(),
             tape,
             early,
+            ledger,
             recovery: Recovery::default(),
             throttle: None,
             watcher: None,
@@ -216,6 +222,9 @@ impl<A: Module> Process<A> {
         if let Some(tape) = &mut self.tape {
             tape.effects(&effects);
         }
+        if let Some(ledger) = &mut self.ledger {
+            ledger.record_step(&effects);
+        }
         self.indications += effects.indications.len() as u64;
         self.messages += effects.sent.len() as u64;
         let tells = !effects.indications.is_empty();
@@ -228,10 +237,25 @@ impl<A: Module> Process<A> {
 
     /// Passes the state of the process to the watcher. All of the state must be durable.
     pub fn show(&mut self) {
+        invariant!(self.ledger.as_ref().is_none_or(Ledger::is_durable), "the watcher sees a state before its save");
         self.unshown = false;
         if let Some(watcher) = &mut self.watcher {
             watcher(self.core.state());
         }
+    }
+
+    /// Checks the process between two batches, when this many messages and indications have left.
+    pub fn check_invariants(&self, sent: u64, indicated: u64) {
+        invariant!(
+            self.timers.are_exactly(self.core.armed()),
+            "the node's timers are not those that the actor has set"
+        );
+        invariant!(
+            self.ledger.as_ref().is_none_or(|ledger| ledger.is_durable() && ledger.is_released()),
+            "a save or an output of the last batch was forgotten"
+        );
+        invariant!(sent == self.messages, "{sent} of {} messages are numbered", self.messages);
+        invariant!(indicated == self.indications, "{indicated} of {} indications are numbered", self.indications);
     }
 
     /// Notes that the batch is durable.

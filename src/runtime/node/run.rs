@@ -8,6 +8,7 @@ use super::committer::{Committer, Work};
 use super::error::{Error, said};
 use super::inbox::Inbox;
 use super::indications::Queue;
+use super::ledger::Ledger;
 use super::meters::Meters;
 use super::peers::Members;
 use super::process::Process;
@@ -15,6 +16,7 @@ use super::status::Told;
 use super::suspension::{self, Suspended, Trouble};
 use super::timers;
 use crate::event::Module;
+use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::host::Supervisor;
 use crate::runtime::transport::{Counters, Inbound, Outbox};
 use crate::runtime::{Batch, Departure, burst};
@@ -29,22 +31,31 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep, timeout};
 
 /// The timeout for the transport to release its resources.
-const FAREWELL: Duration = Duration::from_secs(5);
+const FAREWELL: Tunable<Duration> = Tunable::new(
+    "node wait for the transport",
+    Duration::from_secs(5),
+    Duration::from_millis(1250)..=Duration::from_secs(10),
+);
 
 /// The time allowed for sending the last messages at shutdown.
-pub(super) const LINGER: Duration = Duration::from_secs(1);
+pub(super) const LINGER: Tunable<Duration> =
+    Tunable::new("node linger", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
 
 /// The bytes of requests after which a batch takes no further one.
-const BATCH_BYTES: u64 = 4 << 20;
+const BATCH_BYTES: Tunable<u64> = Tunable::new("node batch bytes", 4 << 20, 1..=64 << 10);
 
 /// The interval at which a node with waiting requests polls a congested transport.
-const CONGESTED: Duration = Duration::from_millis(1);
+const CONGESTED: Tunable<Duration> = Tunable::new(
+    "node poll of a congested transport",
+    Duration::from_millis(1),
+    Duration::from_millis(1)..=Duration::from_millis(20),
+);
 
 /// The number of steps in a save that indicates concurrent clients. A single client can cause two.
-const BUSY_STEPS: usize = 3;
+const BUSY_STEPS: Tunable<usize> = Tunable::new("node busy steps", 3, 1..=8);
 
 /// The number of batches after such a save that [gather](burst::gather) their events. That would delay a lone client.
-const BUSY_BATCHES: u8 = 8;
+const BUSY_BATCHES: Tunable<u8> = Tunable::new("node busy batches", 8, 1..=16);
 
 /// A request, and the reply that its caller waits for.
 pub(super) struct Ask<R, I> {
@@ -146,8 +157,8 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             Some(supervisor) => self.go_on_under(supervisor).await,
             None => self.go_on().await,
         };
-        if outcome.is_ok() && timeout(LINGER, all_sent(&self.counters)).await.is_err() {
-            tracing::warn!("shutdown: dropping messages that could not be sent within {LINGER:?}");
+        if outcome.is_ok() && timeout(LINGER.get(), all_sent(&self.counters)).await.is_err() {
+            tracing::warn!("shutdown: dropping messages that could not be sent within {:?}", LINGER.get());
         }
         if let (Ok(()), Some(tape)) = (&outcome, self.process.tape.take()) {
             tape.end();
@@ -198,8 +209,8 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             if steps > 0 {
                 self.meters.step.record(started.elapsed().as_secs_f64() / steps as f64);
             }
-            if steps >= BUSY_STEPS && self.process.batch.saved().is_some() {
-                busy_batches = BUSY_BATCHES;
+            if steps >= BUSY_STEPS.get() && self.process.batch.saved().is_some() {
+                busy_batches = BUSY_BATCHES.get();
             }
             self.commit().await?;
         }
@@ -221,7 +232,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             () = stopped(&mut self.stop) => Ok(Woken::Stop),
             arrives = self.inbox.arrives(self.limit) => arrives.then_some(Woken::Inbound).ok_or(Error::TransportEnded),
             ask = self.requests.recv(), if !is_congested => Ok(ask.map_or(Woken::Stop, Woken::Ask)),
-            () = async { sleep(CONGESTED).await }, if is_congested => Ok(Woken::Due),
+            () = async { sleep(CONGESTED.get()).await }, if is_congested => Ok(Woken::Due),
             () = async { timers::passed(deadline.expect("guarded by is_some")).await }, if deadline.is_some() => {
                 Ok(Woken::Due)
             }
@@ -250,6 +261,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             self.present = self.members.borrow_and_update().clone();
             self.process.admit(self.present.named());
         }
+        invariant!(!self.indications.is_full(), "the node takes steps while the queue of indications is full");
         self.requested = 0;
         self.calls.keeps_abandoned = !self.indications.is_open();
         let takes_requests = !self.counters.is_congested();
@@ -263,7 +275,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             self.process.choose(self.limit)?;
             idle = !self.process.fire(now)?;
             if takes_requests
-                && self.requested < BATCH_BYTES
+                && self.requested < BATCH_BYTES.get()
                 && let Ok(ask) = self.requests.try_recv()
             {
                 self.process.choose(self.limit)?;
@@ -360,6 +372,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             self.meters.steps.increment(steps);
             self.meters.batches.increment(1);
         }
+        self.process.check_invariants(self.progress.sent, self.progress.indicated);
+        invariant!(self.acknowledgements.is_empty(), "a durable request is not acknowledged");
+        invariant!(self.trouble.borrow().is_none(), "the node is reported as suspended although it has saved");
         self.tell();
         Ok(())
     }
@@ -379,6 +394,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         let Run { process, outbox, calls, indications, progress, .. } = self;
         let depart = |departure| match departure {
             Departure::Message { to, message } => {
+                if let Some(ledger) = &mut process.ledger {
+                    ledger.check_message(to, &message);
+                }
                 match process.timed.contains(progress.sent) {
                     true => outbox.send_from_timer(to, progress.sent, message),
                     false => outbox.send(to, progress.sent, message),
@@ -386,6 +404,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
                 progress.sent += 1;
             }
             Departure::Indication(indication) => {
+                if let Some(ledger) = &mut process.ledger {
+                    ledger.check_indication();
+                }
                 if let Some(indication) = calls.offer(progress.indicated, indication)
                     && !(calls.was_abandoned && !indications.is_open() && indications.is_half_full())
                 {
@@ -406,6 +427,10 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         }
         if moment == Moment::Durable {
             for reply in self.acknowledgements.drain(..) {
+                invariant!(
+                    self.process.ledger.as_ref().is_none_or(Ledger::is_durable),
+                    "a request is acknowledged before its save"
+                );
                 // The caller may have stopped waiting.
                 let _ = reply.send(Ok(()));
             }
@@ -431,8 +456,8 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         let Run { outbox, inbox, committer, .. } = self;
         drop(outbox);
         let closed = committer.close().await;
-        if timeout(FAREWELL, inbox.ends()).await.is_err() {
-            tracing::warn!("the transport did not stop within {FAREWELL:?}");
+        if timeout(FAREWELL.get(), inbox.ends()).await.is_err() {
+            tracing::warn!("the transport did not stop within {:?}", FAREWELL.get());
         }
         closed
     }

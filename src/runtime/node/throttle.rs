@@ -4,6 +4,7 @@
 //! unhandled, so TCP eventually stops reading from that peer.
 
 use crate::event::Module;
+use crate::runtime::env::Tunable;
 use crate::runtime::transport::Inbound;
 use crate::size;
 use crate::step::Effects;
@@ -13,10 +14,15 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The size of a bucket.
-const BURST: Duration = Duration::from_millis(100);
+const BURST: Tunable<Duration> =
+    Tunable::new("throttle burst", Duration::from_millis(100), Duration::from_millis(25)..=Duration::from_millis(200));
 
 /// The highest cost of a step. A longer one is more likely a pause of this process than the peer's fault.
-const MAX_COST: Duration = Duration::from_millis(250);
+const MAX_COST: Tunable<Duration> = Tunable::new(
+    "throttle highest cost",
+    Duration::from_millis(250),
+    Duration::from_millis(60)..=Duration::from_millis(500),
+);
 
 /// A bucket gains the elapsed time divided by this.
 const ELAPSED_DIVISOR: u32 = 16;
@@ -48,7 +54,7 @@ impl<W> Throttle<W> {
 
     /// Returns the time that each peer has been granted in total.
     fn granted(&self) -> Duration {
-        BURST + self.started.elapsed() / ELAPSED_DIVISOR + self.productive / PRODUCTIVE_DIVISOR
+        BURST.get() + self.started.elapsed() / ELAPSED_DIVISOR + self.productive / PRODUCTIVE_DIVISOR
     }
 
     /// Returns a message that has just arrived, or defers it.
@@ -81,7 +87,7 @@ impl<W> Throttle<W> {
         }
         let cost = cost + effects.sent.iter().map(|(_, message)| transport_cost(message)).sum::<Duration>();
         let (granted, peer) = (self.granted(), self.peer(from));
-        peer.spent = peer.spent.max(granted - BURST) + cost.min(MAX_COST);
+        peer.spent = peer.spent.max(granted - BURST.get()) + cost.min(MAX_COST.get());
     }
 
     fn peer(&mut self, id: Id) -> &mut Peer<W> {

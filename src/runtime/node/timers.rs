@@ -110,6 +110,13 @@ impl<T: Clone + Ord> Timers<T> {
         self.order.first().map(|(deadline, _)| *deadline)
     }
 
+    /// Returns whether exactly these timers, which must be in ascending order, are going to fire, each once.
+    pub fn are_exactly<'t>(&'t self, armed: impl Iterator<Item = &'t T>) -> bool {
+        self.deadlines.keys().eq(armed)
+            && self.order.len() == self.deadlines.len()
+            && self.order.iter().all(|(deadline, timer)| self.deadlines.get(timer) == Some(deadline))
+    }
+
     /// Returns the number of armed timers.
     pub fn len(&self) -> usize {
         self.order.len()

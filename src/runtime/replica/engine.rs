@@ -57,6 +57,7 @@ pub(super) enum Load<'m> {
 
 pub(super) trait Consensus:
     Actor<Random = ()>
+    + super::promises::Promises
     + Module<
         Request = Request<Command>,
         Indication = Indication<Output>,

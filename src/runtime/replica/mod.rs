@@ -107,6 +107,7 @@ mod options;
 mod probe;
 mod program;
 mod progress;
+mod promises;
 mod proposal;
 mod reconfigure;
 mod replicated;

@@ -174,6 +174,7 @@ fn builder<E: Consensus>(
             Body::Engine(message) => E::may_precede_save(durable, message),
             Body::Note(_) => false,
         })
+        .checking_promises(super::promises::check::<E>)
         .observe_state(move |state: &State<E::State, E::Wire>| {
             let (Some(engine), mut figures) = (&state.engine, lock(&figures)) else { return };
             figures.matched.clear();
