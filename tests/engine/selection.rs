@@ -16,7 +16,7 @@ fn with_properties(system: System<Toy, Vec<u8>>) -> System<Toy, Vec<u8>> {
         .history(|told| told.contains(&7))
         .finally("somebody is told")
         .history(|told| !told.is_empty())
-        .finally("nobody is told")
+        .finally("no indication has been emitted")
         .history(Vec::is_empty)
         .eventually("something is told")
         .history(|told| !told.is_empty())
