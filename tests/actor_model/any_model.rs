@@ -1,5 +1,6 @@
 //! `check_model`, against direct searches of random graphs.
 
+use stateright::util::HashableHashSet;
 use stateright::{Model, Property};
 use std::collections::{BTreeSet, HashSet};
 use std::hash::{Hash, Hasher};
@@ -100,6 +101,61 @@ fn counts_and_shortest_runs_are_exact_despite_cycles_hash_collisions_and_threads
             check_model(&faulty).threads(threads).violates("unmarked", depth);
         }
     }
+}
+
+/// Numbers below `size`, each with `fan_out` steps. It counts the steps that it computes.
+struct Counted {
+    size: u32,
+    fan_out: u32,
+    step: fn(u32, u32) -> u32,
+    calls: AtomicUsize,
+}
+
+impl Model for Counted {
+    type State = u32;
+    type Action = u32;
+
+    fn init_states(&self) -> Vec<u32> {
+        vec![0]
+    }
+
+    fn actions(&self, _: &u32, actions: &mut Vec<u32>) {
+        actions.extend(0..self.fan_out);
+    }
+
+    fn next_state(&self, number: &u32, action: u32) -> Option<u32> {
+        self.calls.fetch_add(1, Ordering::Relaxed);
+        Some((self.step)(*number, action) % self.size)
+    }
+}
+
+#[test]
+fn a_large_search_repeats_few_steps() {
+    // A binary tree that wraps around, so that half of the steps lead back to an earlier level.
+    let model = Counted { size: 99_991, fan_out: 2, step: |number, action| 2 * number + action, calls: 0.into() };
+    let report = check_model(&model).threads(1).unique_states(99_991).verified();
+    let repeated = model.calls.into_inner() as u64 - (report.generated - 1);
+    // Each state is recomputed at most once on average, and the test of determinism takes a small sample.
+    assert!(repeated < report.unique + report.generated / 10, "{repeated} steps were repeated: {report}");
+}
+
+#[test]
+fn a_state_may_have_more_successors_than_the_store_has_room_for() {
+    for threads in [1, 4] {
+        let model = Counted { size: 701, fan_out: 600, step: |number, action| number + action, calls: 0.into() };
+        check_model(&model).threads(threads).unique_states(701).generated_states(1 + 701 * 600).verified();
+    }
+}
+
+#[test]
+fn a_frequent_tie_in_a_large_model_is_refused() {
+    // Unlike those of the standard library, these sets leave no sign of their creation.
+    let step = |number, action| {
+        let first = HashableHashSet::<u32>::from_iter([0, 1]).iter().next().copied();
+        2 * number + if action == 2 && number % 16 == 9 { first.unwrap() } else { action % 2 }
+    };
+    let model = Counted { size: 30_011, fan_out: 3, step, calls: 0.into() };
+    assert!(check_model(&model).try_run().unwrap_err().why.contains("must be deterministic"));
 }
 
 #[test]

@@ -16,10 +16,13 @@ impl Hasher for Mix {
 
     #[inline]
     fn write(&mut self, bytes: &[u8]) {
-        for chunk in bytes.chunks(8) {
-            let mut word = [0; 8];
-            word[..chunk.len()].copy_from_slice(chunk);
-            self.write_u64(u64::from_le_bytes(word));
+        let (words, rest) = bytes.as_chunks();
+        for word in words {
+            self.write_u64(u64::from_le_bytes(*word));
+        }
+        if !rest.is_empty() {
+            // A copy of unknown length would call `memcpy`.
+            self.write_u64(rest.iter().rev().fold(0, |word, byte| word << 8 | u64::from(*byte)));
         }
     }
 
@@ -75,6 +78,7 @@ pub(super) fn of_quads(seed: u64, quads: impl Iterator<Item = u64>) -> u64 {
 }
 
 /// Returns the hash of two numbers, which depends on their order.
+#[inline]
 pub(super) fn pair(one: u64, other: u64) -> u64 {
     avalanche(fold(one, other))
 }

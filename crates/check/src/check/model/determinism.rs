@@ -5,7 +5,7 @@
 //! map inside it keeps the seed of its ancestors. So each replay starts from new initial states, computes every state
 //! from its parent, and compares the digests. A small model is replayed whole, and a large one in samples.
 
-use super::index::{NONE, NodeId};
+use super::block::{NONE, NodeId};
 use super::search::Outcome;
 use super::space::{Space, Successor, kind};
 use super::store::Store;
@@ -26,7 +26,11 @@ const REPLAYS: u64 = 32;
 /// there is a sign of a hash map.
 const BUDGETS: [(u64, u64); 2] = [(1 << 16, 64), (1 << 18, 16)];
 
-/// Long runs to the sampled states may exceed the budget by this factor. Then fewer replays are made.
+/// The minimum without a sign of a hash map, if the usual one would not even repeat each step once. Then a rare tie
+/// would probably be missed anyway, and a small sample suffices for a frequent one.
+const SPOT_CHECK: u64 = 1 << 13;
+
+/// Long runs to the sampled states may exceed the usual budget by this factor. Then fewer replays are made.
 const OVERDRAFT: u64 = 4;
 
 /// A prime that scatters successive numbers over the nodes.
@@ -38,6 +42,7 @@ pub(super) struct Digest(u64);
 
 impl Digest {
     /// Adds a step. [`NONE`] stands for a state outside the boundary.
+    #[inline]
     pub fn add_step(&mut self, successor: NodeId) {
         self.0 = self.0.wrapping_add(pair(1, successor.into()));
     }
@@ -47,8 +52,8 @@ impl Digest {
         self.0 = self.0.wrapping_add(pair(1 << 16, property as u64));
     }
 
-    pub fn finish(self) -> u32 {
-        self.0 as u32
+    pub fn finish(self) -> u16 {
+        self.0 as u16
     }
 }
 
@@ -66,8 +71,8 @@ where
     M: Model<State: Clone + Debug + Hash + PartialEq>,
 {
     let replay = &mut |sample| {
-        let difference = match caught(|| Replay { space, store, outcome, sample }.run()) {
-            Ok(Ok(())) => return,
+        let difference = match caught(|| Replay { space, store, outcome, sample, steps: 0 }.run()) {
+            Ok(Ok(steps)) => return steps,
             Ok(Err(difference)) => difference,
             Err(message) => {
                 Difference::Result(format!("only a repetition panicked {}", last_panic().unwrap_or(message)))
@@ -83,36 +88,41 @@ where
     for_each_sample(outcome, options, store.id_limit(), &|node| store.parent(node), replay);
 }
 
-/// Passes the nodes of each replay to `replay`. A sample contains the parent of each of its nodes. `parent` returns
-/// `None` for a number below `id_limit` that no node has.
+/// Passes the nodes of each replay to `replay`, which returns the number of its steps. A sample contains the parent of
+/// each of its nodes. `parent` returns `None` for a number below `id_limit` that no node has.
 fn for_each_sample(
     outcome: &Outcome,
     options: &Options,
     id_limit: u64,
     parent: &dyn Fn(NodeId) -> Option<NodeId>,
-    replay: &mut dyn FnMut(Set<NodeId>),
+    replay: &mut dyn FnMut(Set<NodeId>) -> u64,
 ) {
     let Outcome { findings, totals, last_level, .. } = outcome;
     let steps = totals.generated.load(Relaxed).max(1);
     let (least, divisor) = BUDGETS[usize::from(!findings.suspects.is_empty())];
-    let steps_per_state = steps.div_ceil(totals.unique.load(Relaxed).max(1));
-    let budget = least.max(steps / divisor) / steps_per_state;
+    let usual = least.max(steps / divisor);
+    let budget = if findings.suspects.is_empty() && steps > least { SPOT_CHECK.max(steps / divisor) } else { usual };
+    let size_within_budget = |nodes: u64, steps: u64| budget / REPLAYS * nodes / steps.max(1);
+    let mut size = size_within_budget(totals.unique.load(Relaxed), steps);
     let mut scattered = (0..id_limit).cycle().map(|number| (number * STRIDE % id_limit) as NodeId);
     let mut spent = 0;
     for deepest in last_level.iter().cycle().take(REPLAYS as usize) {
         let mut sample = Set::default();
         for node in scattered.by_ref().take(id_limit as usize) {
             add_with_ancestors(node, parent, &mut sample);
-            if sample.len() as u64 > budget / REPLAYS {
+            if sample.len() as u64 > size {
                 break;
             }
         }
         for node in findings.suspects.iter().chain([deepest]) {
             add_with_ancestors(*node, parent, &mut sample);
         }
-        spent += sample.len() as u64;
-        replay(sample);
-        if spent > budget * OVERDRAFT || !totals.is_within_limits(outcome.depth, options) {
+        let nodes = sample.len() as u64;
+        let replayed = replay(sample);
+        // Most nodes of a sample are ancestors, which may have far more steps than the average state.
+        size = size_within_budget(nodes, replayed);
+        spent += replayed;
+        if spent > usual * OVERDRAFT || !totals.is_within_limits(outcome.depth, options) {
             break;
         }
     }
@@ -138,10 +148,12 @@ struct Replay<'a, M: Model> {
     outcome: &'a Outcome,
     /// The nodes that the replay has yet to reach.
     sample: Set<NodeId>,
+    steps: u64,
 }
 
 impl<M: Model<State: Clone + Debug + Hash + PartialEq>> Replay<'_, M> {
-    fn run(mut self) -> Result<(), Difference> {
+    /// Returns the number of steps.
+    fn run(mut self) -> Result<u64, Difference> {
         let mut open = Vec::new();
         let mut initial = Set::default();
         for state in self.space.initial().0 {
@@ -158,7 +170,7 @@ impl<M: Model<State: Clone + Debug + Hash + PartialEq>> Replay<'_, M> {
         while let Some((node, state)) = open.pop() {
             self.expand(node, &state, &mut open)?;
         }
-        Ok(())
+        Ok(self.steps)
     }
 
     fn expand(&mut self, node: NodeId, state: &M::State, open: &mut Vec<(NodeId, M::State)>) -> Result<(), Difference> {
@@ -186,6 +198,7 @@ impl<M: Model<State: Clone + Debug + Hash + PartialEq>> Replay<'_, M> {
                 Successor::Inside(next) => {
                     let successor = self.store.identify(&next).ok_or_else(|| difference("the successors differ"))?;
                     digest.add_step(successor);
+                    self.steps += 1;
                     if self.store.parent(successor) == Some(node) && self.sample.remove(&successor) {
                         open.push((successor, next));
                     }

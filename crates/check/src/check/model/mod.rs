@@ -1,10 +1,12 @@
 //! Checks any [`stateright::Model`]. Its states are opaque, so the engine's interning does not apply.
 //!
-//! [`search`] explores the [`space`] of states, which [`store`] holds, and [`determinism`] repeats it. [`run`] replays
-//! each counterexample, and [`verdicts`] writes the report. [`replay`] serves the Explorer.
+//! [`search`] explores the [`space`] of states level by level. In each thread, a [`worker`] claims batches, an
+//! [`expander`] computes their successors, and a [`writer`] adds those to the [`store`]. [`determinism`] repeats the
+//! search, [`run`] replays each counterexample, and [`verdicts`] writes the report. [`replay`] serves the Explorer.
 
+mod block;
 mod determinism;
-mod index;
+mod expander;
 mod replay;
 mod run;
 mod search;
@@ -12,8 +14,11 @@ mod space;
 mod states;
 mod store;
 mod symmetric;
+mod table;
 mod verdicts;
 mod walk;
+mod worker;
+mod writer;
 
 pub use replay::{ActionText, Replay, Visit};
 pub use symmetric::Symmetric;
@@ -24,8 +29,8 @@ use super::selection::{Scope, Selection};
 use super::subject::Form;
 use super::{Check, Inside, Limit, Options, Refused, Report, Subject, Walks};
 use crate::system::{Kind, NO_PANIC};
+use block::NodeId;
 use determinism::refuse_nondeterminism;
-use index::NodeId;
 use replay::{Found, Numbering};
 use run::Guide;
 use search::Outcome;
@@ -94,8 +99,9 @@ const SYMMETRY: &str = "each state behaves like its representative (properties v
 ///
 /// # Cost
 ///
-/// The frontier is stored whole. An older state takes about 35 bytes, and is recomputed from its predecessors for a
-/// comparison. If that happens often, more states are kept whole. `eventually` adds four bytes for each step.
+/// The frontier is stored whole. An older state takes about 25 bytes, and is recomputed from its predecessors for a
+/// comparison. Each recomputation makes room for one more whole state, so a model with many cycles keeps most of its
+/// states whole. `eventually` adds four bytes for each step.
 pub fn check_model<'a, M>(model: &'a M) -> Check<'a, dyn AnyModel + 'a>
 where
     M: Model<State: Clone + Debug + Hash + PartialEq + Send, Action: Debug> + Sync,
@@ -189,8 +195,7 @@ where
         let why = format!("the `eventually` property \"{}\" cannot be checked with symmetry reduction", property.name);
         refuse(format!("{why}: select the others with `only`, and check it without `Symmetric`"), "");
     }
-    let store = Store::new(&space);
-    let mut outcome = search::explore(&space, &store, options);
+    let (store, mut outcome) = search::explore(&space, options);
     // An incomplete search decides properties only by runs, and each of those is replayed.
     if outcome.is_complete {
         determinism::test(&space, &store, &outcome, options);
@@ -213,8 +218,7 @@ where
         progress: Some(Default::default()),
         ..Options::default()
     };
-    let store = Store::new(&space);
-    let mut outcome = search::explore(&space, &store, &unlimited);
+    let (store, mut outcome) = search::explore(&space, &unlimited);
     totals.limit.get_or_init(|| Limit::Walks);
     outcome.totals = totals;
     outcome.is_complete = false;

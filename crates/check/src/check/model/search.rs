@@ -1,34 +1,30 @@
 //! The breadth-first search of a model, one level at a time.
 
-use super::determinism::{Digest, refuse_nondeterminism};
-use super::index::{NONE, NodeId};
-use super::space::{Space, Successor};
-use super::store::{Origin, Store};
-use crate::check::hash_order::{creates_hasher, has_hash_map};
+use super::block::{NONE, NodeId, Origin};
+use super::expander::{Expander, sorted_nodes};
+use super::space::Space;
+use super::store::{Key, Store};
+use super::worker::{Batch, Frontier, Worker};
+use super::writer::Writer;
+use crate::check::hash_order::creates_hasher;
 use crate::check::liveness::RunGraph;
 use crate::check::progress::Reporter;
 use crate::check::refused::refuse;
 use crate::check::{Limit, Options, memory};
 use crate::system::caught;
-use stateright::{Expectation, Model};
+use stateright::{Model, Property};
 use std::hash::Hash;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::{Mutex, OnceLock, PoisonError, RwLock};
 use std::time::Duration;
 use synod_platform::budget::Budget;
 use synod_platform::time::Instant;
 
-/// The number of states that a thread claims at once.
-const BATCH: usize = 128;
 const MEMORY_INTERVAL: Duration = Duration::from_millis(10);
 /// The number of states between two questions to the memory budget. It is small, because states may be large.
 const BUDGET_STATES: usize = 8;
 /// The least memory of a state, in bytes.
-const STATE_BYTES: u64 = 32;
-/// The cache grows if more than one state is recomputed for this many steps.
-const STEPS_PER_RECOMPUTATION: u64 = 8;
-/// Fewer recomputations or evictions than this are not worth a reaction.
-const NEGLIGIBLE: u64 = 1_024;
+const STATE_BYTES: u64 = 24;
 /// The search stops looking for hash maps when it has this number of suspects.
 const SUSPECTS: usize = 256;
 
@@ -43,15 +39,14 @@ pub(super) struct Findings {
     pub has_terminal_state: bool,
     /// Some states that seem to contain a hash map, or to create one in a step.
     pub suspects: Vec<NodeId>,
-    next: Vec<NodeId>,
 }
 
 impl Findings {
-    fn decide(&mut self, property: usize, state: (u32, u32, NodeId)) {
+    pub fn decide(&mut self, property: usize, state: (u32, u32, NodeId)) {
         self.decided[property] = Some(self.decided[property].map_or(state, |known| known.min(state)));
     }
 
-    fn merge(&mut self, mut other: Findings) {
+    fn merge(&mut self, other: Findings) {
         for (property, state) in other.decided.into_iter().enumerate() {
             state.into_iter().for_each(|state| self.decide(property, state));
         }
@@ -59,7 +54,6 @@ impl Findings {
         self.leaves_boundary |= other.leaves_boundary;
         self.has_terminal_state |= other.has_terminal_state;
         self.suspects.extend(other.suspects.into_iter().take(SUSPECTS.saturating_sub(self.suspects.len())));
-        self.next.append(&mut other.next);
     }
 }
 
@@ -114,6 +108,11 @@ impl Totals {
         exceeded.inspect(|limit| _ = self.limit.set(*limit)).or_else(|| (!self.has_memory()).then_some(Limit::Memory))
     }
 
+    /// Returns whether [`Totals::has_memory`] would measure, or has failed.
+    fn needs_memory_check(&self) -> bool {
+        self.budget.is_due() || self.limit.get() == Some(&Limit::Memory)
+    }
+
     /// Returns whether the memory budget allows the search to continue.
     fn has_memory(&self) -> bool {
         if !self.budget.allows(0) {
@@ -123,210 +122,137 @@ impl Totals {
     }
 }
 
-/// Adapts the cache to the model. If steps lead only to the next level, no expanded state is needed again.
-#[derive(Default)]
-struct Retention {
-    /// The number of levels for which an unused state stays cached.
-    levels: u32,
-    /// The totals at the last adjustment.
-    generated: u64,
-    recomputed: u64,
-    /// The number of unique and recomputed states at which the cache is next swept.
-    sweep_at: u64,
+struct Search<'a, M: Model> {
+    space: &'a Space<'a, M>,
+    store: RwLock<Store<'a, M>>,
+    options: &'a Options,
+    totals: Totals,
+    level: Level<'a, M>,
 }
 
-impl Retention {
-    fn adjust(&mut self, generated: u64, recomputed: u64) {
-        if recomputed - self.recomputed < NEGLIGIBLE {
-            return;
-        }
-        if (recomputed - self.recomputed) * STEPS_PER_RECOMPUTATION > generated - self.generated {
-            self.levels = self.levels.saturating_mul(2).max(1);
-        }
-        (self.generated, self.recomputed) = (generated, recomputed);
+/// The level that is being expanded.
+pub(super) struct Level<'a, M: Model> {
+    pub number: u32,
+    /// The selected properties that no earlier level has decided, with their indices.
+    pub open: Vec<(usize, &'a Property<M>)>,
+}
+
+impl<M: Model> Level<'_, M> {
+    fn depth(&self) -> usize {
+        self.number as usize + 1
     }
 }
 
-struct Search<'a, M: Model> {
-    space: &'a Space<'a, M>,
-    store: &'a Store<'a, M>,
-    options: &'a Options,
-    totals: Totals,
-    retention: Retention,
-    level: u32,
-}
-
-pub(super) fn explore<'a, M>(space: &'a Space<'a, M>, store: &'a Store<'a, M>, options: &'a Options) -> Outcome
+pub(super) fn explore<'a, M>(space: &'a Space<'a, M>, options: &'a Options) -> (Store<'a, M>, Outcome)
 where
     M: Model<State: Clone + Hash + PartialEq + Send> + Sync,
 {
     let threads = options.thread_count();
-    let totals = Totals::new(options);
-    let mut search = Search { space, store, options, totals, retention: Retention::default(), level: 0 };
-    let mut findings = search.start();
-    let initial = findings.next.clone();
-    let mut last_level = Vec::new();
+    let store = RwLock::new(Store::new(space));
+    let level = Level { number: 0, open: space.selected().collect() };
+    let mut search = Search { space, store, options, totals: Totals::new(options), level };
+    let mut findings = Findings { decided: vec![None; space.properties.len() + 1], ..Findings::default() };
+    let mut workers = vec![Worker::default()];
+    let initial = search.start(&mut workers[0], &mut findings);
+    let mut frontier = Frontier::take(&mut workers, threads);
     let is_complete = loop {
-        last_level.clear();
-        last_level.extend(findings.next.iter().take(BATCH));
-        search.expand_level(&mut findings, threads);
+        search.expand_level(&frontier, &mut workers, &mut findings);
         let is_decided = |property: usize| findings.decided[property].is_some();
         if search.totals.limit.get().is_some() || space.selection.ends_search(&is_decided) {
             break false;
         }
-        if findings.next.is_empty() {
+        if !workers.iter().any(Worker::has_found_nodes) {
             break true;
         }
-        if options.max_depth.is_some_and(|depth| search.level as usize + 1 >= depth) {
+        if options.max_depth.is_some_and(|depth| search.level.depth() >= depth) {
             search.totals.limit.get_or_init(|| Limit::Depth);
             break false;
         }
-        search.next_level();
+        search.level.number += 1;
+        search.level.open.retain(|(index, _)| !is_decided(*index));
+        frontier = Frontier::take(&mut workers, threads);
     };
-    let depth = search.level as usize + 1;
-    Outcome { findings, initial, last_level, totals: search.totals, is_complete, depth, bytes: store.bytes() }
+    let store = search.store.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let depth = search.level.depth();
+    let last_level = frontier.sample;
+    let bytes = store.bytes();
+    (store, Outcome { findings, initial, last_level, totals: search.totals, is_complete, depth, bytes })
 }
 
 impl<M: Model<State: Clone + Hash + PartialEq + Send> + Sync> Search<'_, M> {
-    fn start(&self) -> Findings {
-        let no_panic = self.space.properties.len();
-        let mut findings = Findings { decided: vec![None; no_panic + 1], ..Findings::default() };
+    /// Inserts the initial states, and returns their nodes in the order of their hashes.
+    fn start(&self, worker: &mut Worker, findings: &mut Findings) -> Vec<NodeId> {
         let (Ok((states, leaves_boundary)), has_created_hasher) = creates_hasher(|| caught(|| self.space.initial()))
         else {
-            findings.decide(no_panic, (0, 0, NONE));
-            return findings;
+            findings.decide(self.space.properties.len(), (0, 0, NONE));
+            return Vec::new();
         };
         if states.is_empty() {
             refuse("the model has no initial state within its boundary", "");
         }
         let generated = states.len();
-        let inserted = states.into_iter().filter_map(|state| self.store.insert(state, Origin::INITIAL, None));
-        let mut initial = Vec::from_iter(inserted.filter_map(|(node, hash, is_new)| is_new.then_some((hash, node))));
-        initial.sort_unstable();
-        findings.next.extend(initial.into_iter().map(|(_, node)| node));
-        findings.suspects.extend(findings.next.first().filter(|_| has_created_hasher));
+        let mut writer = Writer::new(&self.store, worker);
+        let insert = |state| {
+            let key = Key::of(&state);
+            Some((key.hash, writer.insert(state, key, Origin::INITIAL)?))
+        };
+        let mut initial = sorted_nodes(&mut Vec::from_iter(states.into_iter().filter_map(insert)));
+        initial.dedup();
+        findings.suspects.extend(initial.first().filter(|_| has_created_hasher));
         findings.leaves_boundary = leaves_boundary;
-        self.totals.add(findings.next.len(), generated, 1, self.options);
-        findings
+        self.totals.add(initial.len(), generated, 1, self.options);
+        initial
     }
 
-    fn next_level(&mut self) {
-        self.level += 1;
-        self.store.level.store(self.level, Relaxed);
-        let recomputed = self.store.recomputed.load(Relaxed);
-        self.retention.adjust(self.totals.generated.load(Relaxed), recomputed);
-        // A sweep examines the whole cache, so narrow levels share one.
-        let cached = self.totals.unique.load(Relaxed) + recomputed;
-        if cached >= self.retention.sweep_at {
-            let slots = self.store.evict(self.level.saturating_sub(self.retention.levels.max(1)));
-            self.retention.sweep_at = cached + NEGLIGIBLE.max(slots as u64 / 8);
-        }
-    }
-
-    fn expand_level(&self, findings: &mut Findings, threads: usize) {
-        let (frontier, claimed) = (std::mem::take(&mut findings.next), AtomicUsize::new(0));
-        let work = |findings: &mut Findings| {
+    fn expand_level(&self, frontier: &Frontier, workers: &mut [Worker], findings: &mut Findings) {
+        let work = |number: usize, worker: &mut Worker, findings: &mut Findings| {
             while self.totals.limit.get().is_none()
-                && let Some(batch) = frontier.chunks(BATCH).nth(claimed.fetch_add(1, Relaxed))
+                && let Some(batch) = frontier.claim(number)
             {
-                self.expand_batch(batch, findings);
+                self.expand_batch(batch, worker, findings);
             }
         };
+        let (first, others) = workers[..frontier.threads].split_first_mut().expect("a level has a thread");
         std::thread::scope(|scope| {
-            let spawn = |_| {
+            let spawn = |(number, worker)| {
                 let mut own = Findings { decided: findings.decided.clone(), ..Findings::default() };
                 scope.spawn(move || {
-                    work(&mut own);
+                    work(number, worker, &mut own);
                     own
                 })
             };
-            let others = Vec::from_iter((1..threads.min(frontier.len() / BATCH)).map(spawn));
-            work(findings);
+            let others = Vec::from_iter((1..).zip(others).map(spawn));
+            work(0, first, findings);
             for other in others {
                 findings.merge(other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
             }
         });
     }
 
-    fn expand_batch(&self, batch: &[NodeId], findings: &mut Findings) {
-        let known = findings.next.len();
+    fn expand_batch(&self, batch: Batch, worker: &mut Worker, findings: &mut Findings) {
         let needs_suspects = findings.suspects.len() < SUSPECTS;
-        let mut contains_hash_map = false;
-        let mut generated = 0;
-        let mut actions = Vec::new();
-        let mut successors = Vec::new();
-        let ((), has_created_hasher) = creates_hasher(|| {
-            for node in batch.chunks(BUDGET_STATES).take_while(|_| self.totals.has_memory()).flatten() {
-                let (state, hash) = self.store.take(*node, self.retention.levels > 0);
-                contains_hash_map |= needs_suspects && *node == batch[0] && has_hash_map(&state);
-                actions.clear();
-                successors.clear();
-                let key = (self.level, hash, *node);
-                match caught(|| self.expand(&state, key, &mut actions, &mut successors, findings)) {
-                    Ok(Some(digest)) => self.store.set_digest(*node, digest),
-                    Ok(None) => refuse_nondeterminism(String::new()),
-                    Err(_) => findings.decide(self.space.properties.len(), key),
+        let mut expander = Expander::new(self.space, &self.level, findings, Writer::new(&self.store, worker));
+        expander.seeks_hash_map = needs_suspects;
+        let mut nodes = batch.clone();
+        let mut has_created_hasher = false;
+        // Measuring memory creates hash maps, which must not be attributed to the model.
+        while !nodes.is_empty() && self.totals.has_memory() {
+            let expand_until_measurement = || {
+                loop {
+                    nodes.by_ref().take(BUDGET_STATES).for_each(|node| expander.expand(node));
+                    if nodes.is_empty() || self.totals.needs_memory_check() {
+                        break;
+                    }
                 }
-                generated += successors.len();
-            }
-        });
-        if needs_suspects && (has_created_hasher || contains_hash_map) {
+                expander.insert_steps();
+            };
+            has_created_hasher |= creates_hasher(expand_until_measurement).1;
+        }
+        let is_suspect = has_created_hasher || expander.has_seen_hash_map;
+        self.totals.add(expander.writer.added, expander.generated, self.level.depth(), self.options);
+        drop(expander);
+        if needs_suspects && is_suspect {
             findings.suspects.extend(batch);
         }
-        self.totals.add(findings.next.len() - known, generated, self.level as usize + 1, self.options);
-    }
-
-    /// Checks a state and inserts its successors, which it lists with their hashes. Returns `None` if the model is not
-    /// deterministic.
-    fn expand(
-        &self,
-        state: &M::State,
-        key @ (level, parent_hash, parent): (u32, u32, NodeId),
-        actions: &mut Vec<M::Action>,
-        successors: &mut Vec<(u32, NodeId)>,
-        findings: &mut Findings,
-    ) -> Option<Digest> {
-        let mut digest = Digest::default();
-        let mut is_pending = false;
-        let mut is_truncated = false;
-        for (index, property) in self.space.selected() {
-            if findings.decided[index].is_some_and(|(earlier, ..)| earlier < level) {
-                continue;
-            }
-            match (&property.expectation, (property.condition)(self.space.model, state)) {
-                (Expectation::Always, false) | (Expectation::Sometimes, true) => findings.decide(index, key),
-                (Expectation::Eventually, false) => {
-                    findings.graph.mark_pending(index, parent);
-                    digest.add_pending(index);
-                    is_pending = true;
-                }
-                _ => {}
-            }
-        }
-        self.space.model.actions(state, actions);
-        for (index, action) in (0..).zip(actions.drain(..)) {
-            match self.space.successor(state, action) {
-                Successor::None => {}
-                Successor::Outside => {
-                    digest.add_step(NONE);
-                    is_truncated = true;
-                }
-                Successor::Inside(next) => {
-                    let origin = Origin { parent, parent_hash, action: index };
-                    let (node, hash, is_new) = self.store.insert(next, origin, Some(state))?;
-                    digest.add_step(node);
-                    successors.push((hash, node));
-                    findings.next.extend(is_new.then_some(node));
-                }
-            }
-        }
-        findings.leaves_boundary |= is_truncated;
-        findings.has_terminal_state |= successors.is_empty() && !is_truncated;
-        if is_pending {
-            // The cycle of a counterexample must not depend on the order of the actions.
-            successors.sort_unstable();
-            findings.graph.add(parent, &Vec::from_iter(successors.iter().map(|(_, node)| *node)), is_truncated);
-        }
-        Some(digest)
     }
 }

@@ -1,6 +1,6 @@
 //! The report on a model's search.
 
-use super::index::NodeId;
+use super::block::NodeId;
 use super::search::Outcome;
 use crate::check::liveness::Goal;
 use crate::check::stateright::{BOUNDARY, PROGRESS};
