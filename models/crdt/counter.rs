@@ -4,7 +4,7 @@ use crate::semantics::{self, EXPECTED, History, Semantics, converging};
 use crate::{Edits, runs};
 use synod::crdt::counter::PnCounter;
 use synod::crdt::state_based::StateBased;
-use synod::crdt::{Mergeable, Versioned};
+use synod::crdt::{Indication, Mergeable, Refusal, Request, Versioned};
 use synod::event::Module;
 use synod::system::{Faults, Network, System};
 use synod_models_common::pictures::each;
@@ -50,6 +50,8 @@ systems! {
     );
     /// three replicas add random amounts and exchange states, with all faults
     soak: soak(soaked());
+    /// the decrements of one process reach their limit, and its next one is refused; another process still decrements
+    sum_limit: verified(609, sum_limit());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -100,6 +102,18 @@ fn reordered() -> System<impl Module, History<i64>> {
 
 fn merging(amounts: &[&[i64]]) -> System<StateBased<PnCounter>, History<i64>> {
     semantics::merging(SUM, adding(amounts))
+}
+
+fn sum_limit() -> System<StateBased<PnCounter>, History<i64>> {
+    merging(&[&[i64::MIN, -i64::MAX, -1], &[-1]])
+        .network(any_network())
+        .assert_steps(|step| {
+            let is_beyond = matches!(step.request(), Some(Request::Edit { number: 3, .. }));
+            let is_refused = step.indications().any(|it| matches!(it, Indication::Refused(_, Refusal::Overflow)));
+            assert_eq!(is_refused, is_beyond, "exactly an amount that would overflow its author's sum must be refused");
+        })
+        .sometimes("an edit is refused, and the value exceeds the limit of one process")
+        .everything(|view| view.processes.get(0.into()).asked == 3 && view.history.all_have(-1 << u64::BITS))
 }
 
 fn soaked() -> System<StateBased<PnCounter>, History<i64>> {

@@ -68,12 +68,18 @@ pub fn state_based<T: Mergeable>(
     identical(system, |copy| copy, letters).durable(is_saved)
 }
 
-/// Adds the properties of replicas on a log. The saved log must have exactly the edits of the replica.
+/// Adds the properties of replicas on a log.
 pub fn log_based<T: Mergeable>(system: System<OnLog<T>, Copies>, letters: Letters<T>) -> System<OnLog<T>, Copies> {
-    identical(system, |state| &state.layer.copy, letters).durable(|state, saved| {
-        match saved.and_then(|saved| saved.below.as_deref()) {
-            Some(log) => *log == state.below.log && log.version == state.layer.copy.version,
-            None => state.layer.copy.version.events() == 0,
-        }
-    })
+    identical(system, |state| &state.layer.copy, letters).durable(is_logged::<T>)
+}
+
+/// Returns `true` if the saved log has exactly the edits of the replica.
+pub fn is_logged<T: Mergeable>(
+    state: &<OnLog<T> as Actor>::State,
+    saved: Option<&<OnLog<T> as Actor>::Storage>,
+) -> bool {
+    match saved.and_then(|saved| saved.below.as_deref()) {
+        Some(log) => *log == state.below.log && log.version == state.layer.copy.version,
+        None => state.layer.copy.version.events() == 0,
+    }
 }

@@ -8,7 +8,7 @@ use super::runs::{briefly, causal, logged, lossy, restarting, splicing, typing, 
 use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
 use synod::crdt::state_based::StateBased;
-use synod::crdt::text::Text;
+use synod::crdt::text::{Run, Text};
 use synod::crdt::{Crdt, Dot, Mergeable, Splice};
 use synod::event::Module;
 use synod::system::System;
@@ -71,6 +71,8 @@ systems! {
     typing_backward: verified(45, lossy(typing_backward()));
     /// two processes edit a text whose positions are abbreviated twice; its snapshot may be split after any run
     snapshot_in_many_parts: verified(149, lossy(split_anywhere()));
+    /// two processes type at the ends of two branches of nested edits, each many levels of abbreviation deep
+    deep_branches: verified(41, lossy(deep_branches()));
     /// three replicas make random edits and exchange full states, with all faults
     soak_state_based: soak(soaked_states());
 }
@@ -168,4 +170,23 @@ fn split_anywhere() -> System<StateBased<Text>, Copies> {
         let parts = Vec::from_iter(text.parts().concat().into_iter().map(|run| vec![run]));
         assert!(Text::from_parts(&parts) == *text, "a snapshot must be restored wherever its parts end");
     })
+}
+
+/// To compare positions of different branches, a replica must jump over ancestors.
+fn deep_branches() -> System<StateBased<Text>, Copies> {
+    const TRUNK: usize = 34;
+    const BRANCH: usize = 8;
+
+    // Each pair goes into the middle of the one before. The second branch forks off just before the first.
+    let places = (0..TRUNK + BRANCH).chain(TRUNK..TRUNK + BRANCH);
+    let mut letters = '\u{100}'..;
+    let first = edited(places.map(|index| Splice::insert(index, String::from_iter(letters.by_ref().take(2)))));
+    let typed = |index, letter| vec![vec![Splice::insert(index, letter)]];
+    merging(first, vec![typed(TRUNK + BRANCH, 'a'), typed(TRUNK + 3 * BRANCH, 'x')])
+        .sometimes("a replica has both new characters, below the branches")
+        .processes(|all| {
+            // The first step of an abbreviated position holds its level.
+            let is_deep = |run: &&Run| run.first.last.dot.number > 0 && run.first.stem[0].offset > BRANCH as u64;
+            all.states().any(|(_, copy)| copy.value.parts().concat().iter().filter(is_deep).count() == 2)
+        })
 }

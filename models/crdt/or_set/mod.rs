@@ -1,5 +1,7 @@
 //! The systems of [`synod::crdt::or_set`].
 
+mod large;
+
 use crate::replicas::is_saved;
 use crate::semantics::{self, EXPECTED, History, Issued, Plain, Semantics, converging};
 use crate::{Edits, runs};
@@ -47,6 +49,12 @@ systems! {
     reordering_revives_element: violated(43, EXPECTED, 5, broadcasting(&["a", "A", ""]));
     /// three replicas add and remove two elements at random and exchange states, with all faults
     soak: soak(soaked());
+    /// a set on a log outgrows one part of a snapshot, which a replica fetches after a loss
+    snapshot_in_parts: verified(8, large::snapshot_transfer());
+    /// the elements are so large that updates fill a message, and elements a part of a snapshot; a message is lost
+    large_elements: verified(17, large::large_elements());
+    /// the update of a large element is lost, and is then offered in response to a probe
+    large_update_offered: verified(10, large::offered_update());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
