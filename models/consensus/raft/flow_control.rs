@@ -7,6 +7,7 @@ use super::live::{everyone_applies, in_step, in_turn};
 use super::*;
 use synod::consensus::raft::Flow;
 use synod::system::Faults;
+use synod_testkit::view::Field;
 
 /// Less than two entries, and less than one part of a snapshot.
 const BATCH_BYTES: u64 = 40;
@@ -26,6 +27,8 @@ systems! {
     );
     /// two messages with entries are in flight, on a network that reorders and duplicates them (candidates: 0)
     pipelining: verified(340, pipelining());
+    /// synchronous; no forwarded command arrives, and the learner's backoff reaches its limit (candidates: 0)
+    forwarding_backoff_limit: verified(441, backoff_limit());
 }
 
 /// Returns a sole voter and a learner.
@@ -91,6 +94,25 @@ fn proposals_are_held_back() -> System<Server, Answers> {
         })
         .sometimes("the learner has both commands")
         .processes(|p| p.states().all(|(_, state)| state.machine.0.len() == 2))
+}
+
+fn backoff_limit() -> System<Server, Answers> {
+    /// The timeout doubles three times. It begins at the learner's election timeout, which has four heartbeat intervals.
+    const INTERVALS: usize = 4 << 3;
+
+    let waited = |state: &Known| {
+        Field::read(&state.proposals, |proposals| {
+            // An idle follower omits the field.
+            let forwarding = proposals.items().into_iter().find(|field| field.key() == "forwarding");
+            forwarding.and_then(|forwarding| forwarding.get("waited").number()).unwrap_or(0)
+        })
+    };
+    in_step(answered(in_turn(limited(1))).network(Network::fifo()).script(1, at_once(&[1])))
+        .filter_messages("no command is forwarded", |_, _, message| !matches!(message.body, Body::Propose { .. }))
+        .always("a command is retransmitted within eight election timeouts")
+        .each_process(move |_, process| process.state().is_none_or(|state| waited(state) < INTERVALS))
+        .sometimes("a retransmission waits for eight election timeouts")
+        .processes(move |p| p.get(1.into()).state().is_some_and(|state| waited(state) == INTERVALS - 1))
 }
 
 /// The learner forwards a heavy command and a light one, and the leader sends them back as entries.

@@ -35,6 +35,7 @@ mod early;
 mod flow_control;
 mod interrupted;
 mod invariants;
+mod large_state;
 mod limits;
 mod linearizable;
 mod live;
@@ -71,6 +72,10 @@ pub const HEAVY: u8 = u8::MAX;
 /// The [`Journal`] command that replaces all earlier ones, so that the next snapshot is smaller.
 const CLEAR: u8 = u8::MAX - 1;
 
+/// The command that gives a long [`Journal`] the size [`LARGE_SIZE`].
+const LARGE: u8 = u8::MAX - 2;
+const LARGE_SIZE: u64 = 168;
+
 /// A state machine that records its commands and returns how many it has applied.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Journal(pub Vec<u8>);
@@ -92,9 +97,13 @@ impl StateMachine for Journal {
         if *command == HEAVY { 3 } else { 1 }
     }
 
-    /// A leader postpones compaction by up to this weight. Only the journals of a soak system get that long.
+    /// A leader postpones compaction by up to this weight. The journals of most systems stay too short to have a size.
     fn size(&self) -> u64 {
-        if self.0.len() > 8 { 7 } else { 0 }
+        match self.0.len() {
+            0..=8 => 0,
+            _ if self.0.contains(&LARGE) => LARGE_SIZE,
+            _ => 7,
+        }
     }
 
     /// Two sessions fit, and three do not.
@@ -313,6 +322,7 @@ pub fn systems() -> Vec<Case> {
         stable::Systems::all(),
         flow_control::Systems::all(),
         interrupted::Systems::all(),
+        large_state::Systems::all(),
         cluster::Systems::all(),
         soak::Systems::all(),
     ];
