@@ -14,7 +14,7 @@ pub mod spec;
 mod steps;
 
 use client::Operation::{self, AddItem, Delete, Get, Join, Leave, Put, RemoveItem};
-use client::{Cart, Node};
+use client::{Cart, LARGE, Node};
 use properties::{Cluster, History, Properties, observe};
 use std::num::NonZeroUsize;
 use std::ops::Range;
@@ -281,6 +281,14 @@ systems! {
     soak_slow_transfers: soak(soak::slow_transfers());
     /// strict reads search for an absent key while the membership keeps changing
     soak_absent_key: soak(soak::absent_key());
+    /// a key has small siblings and a large one, which later saves omit; no timeout expires
+    large_sibling: verified(105, large_sibling());
+    /// sloppy quorums; the replica is unreachable, and after three rounds of gossip a fallback reports a key as absent
+    replica_silence_timeout: verified(27, silent_peer(&[Get(0)], nodes(2, 0..2, (1, 1, 1), 6), 3).available());
+    /// strict quorums; a former member is unreachable, and after eight rounds of gossip a search does without it
+    former_member_silence_timeout: verified(
+        69, silent_peer(&[Leave(0), Get(0)], nodes(2, 0..2, (1, 1, 1), 2).strict(), 8),
+    );
 }
 
 const UNIT: Duration = Duration::from_millis(100);
@@ -366,4 +374,32 @@ fn two_preference_lists() -> Cluster {
 fn deleted_hint() -> Cluster {
     let node = |id| nodes(2, 0..2, (1, 1, 1), 2).gossip(PERIOD.filter(|_| id == 1));
     mixed(&[&[], &[Put('a'), Get(0), Delete]], node).network(Network::fifo()).firings(1).assert_steps(steps::check_save)
+}
+
+/// The large cart replaces a write, so the dots that a save omits lie in the middle of the clock.
+fn large_sibling() -> Cluster {
+    let scripts: &[&[Operation]] = &[&[Put('a'), Get(0), Put(LARGE[0]), Put('b'), Put('c')], &[Put('d')]];
+    cluster(scripts, nodes(2, 0..2, (2, 1, 2), 1))
+        .network(Network::fifo())
+        .firings(0)
+        .assert_steps(steps::check_save)
+        .sometimes("a large cart has three siblings")
+        .processes(|all| {
+            let mut keys = all.states().flat_map(|(_, state)| state.node.storage().data.values());
+            keys.any(|versions| versions.siblings().iter().map(|(_, cart)| cart.write).eq([LARGE[0], 'b', 'c', 'd']))
+        })
+}
+
+/// Node 1 reads a key that was never written, and must wait for node 0 for this many `rounds` of gossip.
+fn silent_peer(script: &[Operation], dynamo: Dynamo<u8, Cart>, rounds: usize) -> Cluster {
+    let requests = script.len();
+    timely(mixed(&[&[], script], |id| dynamo.clone().gossip(PERIOD.filter(|_| id == 1))))
+        .filter_messages("the nodes are not connected", |from, to, _| from == to)
+        .without_property("a write is acknowledged")
+        .assert_steps(move |step| steps::check_silence(step, rounds))
+        .sometimes("the key is reported as absent")
+        .everything(move |view| {
+            let reader = view.processes.get(1.into());
+            usize::from(reader.asked) == requests && reader.waiting.is_none() && !view.history.has_failure
+        })
 }

@@ -4,6 +4,7 @@ use super::client::Operation::{Join, Leave, Put};
 use super::client::{Cart, LARGE, Node};
 use stateright::actor::Id;
 use std::sync::Arc;
+use synod::patch::Patch;
 use synod::replication::dynamo::{Context, Error, Indication, Message, Storage, Versions};
 use synod::size;
 use synod::system::LocalStep;
@@ -72,6 +73,14 @@ pub(super) fn check_absence(step: &Step<'_>) {
     }
 }
 
+/// Asserts that a node, which hears nothing from its only peer, completes a read only after this many rounds of gossip.
+pub(super) fn check_silence(step: &Step<'_>, rounds: usize) {
+    if step.indications().any(|it| matches!(it, Indication::Values(..))) {
+        let silence = Field::read(&step.after().node, |node| node.get("silence").item(0).number());
+        assert_eq!(silence, Some(rounds), "a read must wait for a silent node until its timeout");
+    }
+}
+
 fn is_too_large(step: &Step<'_>) -> bool {
     step.process() == SMALL_NODE.into() && matches!(step.request(), Some(Put(write)) if LARGE.contains(write))
 }
@@ -82,6 +91,7 @@ fn covers<V>(stored: Option<&Arc<Versions<Cart>>>, versions: &Versions<V>) -> bo
 
 pub(super) fn check_save(step: &Step<'_>) {
     let Some(((before, _), (after, _))) = step.stored().zip(step.saved()) else { return };
+    check_change(before, after);
     assert!(before.membership.at_most(&after.membership), "a node must not forget a membership change");
     assert!(step.before().is_some() || before.incarnation < after.incarnation, "a restart needs a new incarnation");
     let is_released = matches!(step.message(), Some((_, Message::Released(_))));
@@ -96,6 +106,24 @@ pub(super) fn check_save(step: &Step<'_>) {
         let is_kept = covers(after.hints.get(place), hint) || covers(after.data.get(&key), hint);
         assert!(is_kept || is_handed_off, "a hint must be kept until its replica has it");
     }
+}
+
+/// Shortens the change as a store does.
+fn check_change(before: &Disk, after: &Disk) {
+    let mut change = after.change_since(before).expect("a save must not rewrite the whole storage");
+    let is_shortened = before.shorten_change(&mut change);
+    let can_omit = after.data.iter().any(|(key, new)| keeps_large_sibling(before.data.get(key), new))
+        || after.hints.iter().any(|(place, new)| keeps_large_sibling(before.hints.get(place), new));
+    assert_eq!(is_shortened, can_omit, "a change must omit exactly the large siblings that are saved already");
+    let mut restored = before.clone();
+    restored.apply(change);
+    assert!(restored == *after, "a shortened change must reproduce the saved value");
+}
+
+/// Returns `true` if a key has changed, and has several siblings, of which a large one is not new.
+fn keeps_large_sibling(old: Option<&Arc<Versions<Cart>>>, new: &Arc<Versions<Cart>>) -> bool {
+    let Some(old) = old.filter(|old| *old != new && new.siblings().len() > 1) else { return false };
+    old.siblings().iter().any(|sibling| LARGE.contains(&sibling.1.write) && new.siblings().contains(sibling))
 }
 
 fn check_compactness(step: &Step<'_>) {

@@ -106,6 +106,8 @@ systems! {
     replicated_lock_server_release: verified(
         672_937, granting(protocols::lock(locks(1, timed), [(1, 1), (3, 2)])),
     ).slow();
+    /// Raft, bounded delays; the state of the only replica outgrows one part of a snapshot, which delays the next one
+    state_outgrows_part: verified(14, outgrowing());
     /// three replicas on Raft with snapshots and small windows get random requests of every kind, with all faults
     soak: soak(soaked(on_raft(3, crowded, FOUR_NODES)).sending_early(Group::<Probe>::may_precede_save));
     /// as `soak`, with a state of up to 600 kB, so that a snapshot has several parts
@@ -306,6 +308,27 @@ fn large_state() -> Probed<impl Log<Probe>> {
     let pad = probe::Request::Pad(probe::Padding);
     let script = Script::at_any_time([pad, pad, Set, Toss, Set, Toss, Set, Toss]);
     (0..3).fold(soaked(on_raft(3, crowded, FOUR_NODES)), |system, node| system.replace_script(node, script.clone()))
+}
+
+/// A part has 256 KiB. Three paddings exceed it when encoded, and two ballasts by their estimated size.
+fn outgrowing() -> Probed<Raft<Machine<Probe>>> {
+    const PAD: Request = Request::Pad(probe::Padding);
+    const WEIGH: Request = Request::Weigh(probe::Ballast);
+    const SCRIPT: &[Request] = &[PAD, PAD, PAD, WEIGH, WEIGH, Request::Ignore];
+
+    timely(on_raft(1, timed_compacting, &[SCRIPT]))
+        .live(1)
+        .always("exactly a state that is larger than a part delays a snapshot")
+        .each_process(|_, process| {
+            let log = process.state().and_then(|state| Some((state.log()?, state.actor().len())));
+            // The term's no-op entry weighs 1, which makes no snapshot due.
+            log.is_none_or(|(log, inputs)| (log.uncompacted > 1) == (inputs == SCRIPT.len()))
+        })
+        .sometimes("a snapshot has its format and two parts of the state, and the next one is delayed")
+        .processes(|all| {
+            let mut logs = all.states().filter_map(|(_, state)| state.log());
+            logs.any(|log| log.uncompacted > 1 && log.durable.snapshot.as_ref().is_some_and(|it| it.parts().len() == 3))
+        })
 }
 
 fn limited(group: Group<Probe>, node: Id) -> Group<Probe> {

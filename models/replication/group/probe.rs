@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
+use std::hash::{Hash, Hasher};
 use std::time::Duration;
 use synod::event::{Emit, Event};
 
@@ -30,6 +31,18 @@ pub enum Request {
     Ping,
     /// Has no output, but adds 100 kB to a snapshot.
     Pad(Padding),
+    /// Has no output, but adds 150 KiB to the estimated size of the state.
+    Weigh(Ballast),
+}
+
+/// A value that is large only when its size is estimated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Ballast;
+
+impl Hash for Ballast {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (0..150).for_each(|_| hasher.write(&[0; 1 << 10]));
+    }
 }
 
 /// A value that is large only when it is encoded.
@@ -153,7 +166,7 @@ fn handle(id: Id, inputs: &mut Vec<Input>, input: Input, out: &mut Out<Probe>) {
         Input::Request(Request::Withdraw) => out.choose_random("coin", Vec::new()),
         Input::Request(Request::Ping) => out.wire(Id::from(0), Message::Ping),
         Input::Message(from, Message::Ping) => out.wire(from, Message::Pong),
-        Input::Request(Request::Ignore | Request::Pad(_))
+        Input::Request(Request::Ignore | Request::Pad(_) | Request::Weigh(_))
         | Input::Message(_, Message::Pong)
         | Input::Timeout(_)
         | Input::Random(_) => {}
