@@ -6,10 +6,10 @@ mod steps;
 use crate::Payload;
 use crate::line::Line;
 use crate::primary_log::{self, HEARTBEAT, LIVENESS, SLOW_SENDER, SYNCHRONOUS, live, timeout};
-use synod::broadcast::viewstamped::{Body, Timer, Viewstamped};
+use synod::broadcast::viewstamped::{Body, State, Timer, Viewstamped};
 use synod::system::{Faults, Network, Parameter, System};
 use synod_testkit::live::any_network;
-use synod_testkit::view::Picture;
+use synod_testkit::view::{Field, Picture};
 use synod_testkit::{Algorithm, soak};
 
 /// Returns the registry entry for Viewstamped Replication.
@@ -55,6 +55,8 @@ systems! {
     partial_partition: verified(1_868, partial_partition());
     /// liveness: a single replica broadcasts twice
     one_replica: verified(6, timely(1, &[&[1, 2]]));
+    /// a recovering backup gets no response for ten rounds, in which an old request makes the other backup look lost
+    long_outage: verified(1_516, long_outage());
     /// one of two replicas restarts: expects that no majority is left to recover from
     recovery_needs_a_majority: violated(5_147, LIVENESS, 9, no_majority());
     /// five replicas broadcast four messages each, with loss and duplication; two of them restart repeatedly
@@ -149,6 +151,32 @@ fn partial_partition() -> Model {
         .processes(|all| all.states().take(2).all(|(_, state)| state.durable.view == 0))
         .sometimes("the other backup leaves the view")
         .processes(|all| all.states().any(|(_, state)| state.durable.view == 1))
+}
+
+/// Replica 2 reports an outage after ten rounds. Delayed responses can still end its recovery.
+fn long_outage() -> Model {
+    const FAILED_ROUNDS: usize = 10;
+
+    let rounds = |state: &State<Payload>| {
+        Field::read(
+            state,
+            |state| if state.get("outage").is_empty() { None } else { state.get("outage.rounds").number() },
+        )
+    };
+    guarantees(3, &[])
+        .without_property("a message is delivered")
+        .network(any_network())
+        .crash_recovery(Faults::at_most(2).at_once(1).among([1, 2]))
+        .filter_timers("only the view timer of p2 fires", |id, timer| (id, *timer) == (2, Timer::View))
+        .explore_while("no view change")
+        .processes(|all| all.states().all(|(_, state)| state.durable.view == 0))
+        .always("an outage counts at most ten rounds, and ends with the recovery")
+        .each_process(move |_, process| {
+            let outage = process.state().and_then(|state| Some((state, rounds(state)?)));
+            outage.is_none_or(|(state, rounds)| state.is_recovering() && rounds <= FAILED_ROUNDS)
+        })
+        .sometimes("an outage is reported")
+        .processes(move |all| all.get(2.into()).state().and_then(rounds) == Some(FAILED_ROUNDS))
 }
 
 fn no_majority() -> Model {
