@@ -266,3 +266,41 @@ fn send_next<A: Module>(client: &mut StateOf<A>, out: &mut Out<Adapter<A>>) {
         out.send(to, Event::Request(request));
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::link::{Send, fair_loss::FairLossLinks};
+    use stateright::actor::Command;
+
+    type Links = Adapter<FairLossLinks<usize>>;
+
+    /// Lets each client send its own ID to peer 1. Returns the clients that are notified when these `messages` return.
+    fn notified(adapter: &Links, clients: usize, messages: &[usize]) -> Vec<usize> {
+        let id = Id::from(0);
+        let mut state = Cow::Owned(adapter.on_start(id, &None, &mut Out::new()));
+        for client in (2..).take(clients) {
+            let request = Event::Request(Send { to: 1.into(), message: client });
+            adapter.on_msg(id, &mut state, client.into(), request, &mut Out::new());
+        }
+        let mut out = Out::new();
+        for message in messages {
+            adapter.on_msg(id, &mut state, 1.into(), Event::Wire(*message), &mut out);
+        }
+        let receiver = |command| if let Command::Send(to, _) = command { Some(usize::from(to)) } else { None };
+        out.into_iter().filter_map(receiver).collect()
+    }
+
+    #[test]
+    fn the_oldest_pending_request_is_forgotten_beyond_the_limit() {
+        let adapter = Links::new(FairLossLinks::new(), [0, 1], |sent, delivered| sent.message == delivered.message);
+        let newest = PENDING_MAX + 2;
+        assert_eq!(notified(&adapter, PENDING_MAX + 1, &[2, 3, newest]), [3, newest]);
+    }
+
+    #[test]
+    fn the_oldest_listener_is_forgotten_beyond_the_limit() {
+        let adapter = Links::notifying(FairLossLinks::new(), [0, 1]);
+        assert_eq!(notified(&adapter, LISTENERS_MAX + 1, &[0]), Vec::from_iter((3..).take(LISTENERS_MAX)));
+    }
+}

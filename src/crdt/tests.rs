@@ -54,3 +54,13 @@ fn maps_are_saved_by_key_and_split_by_size() {
         assert_eq!(saved_and_split(MultiValue::default(), keys, bytes), parts);
     }
 }
+
+#[test]
+fn in_parts_splits_by_number_alone() {
+    let batch = durable_causal::BATCH as usize;
+    for (items, lengths) in [(0, &[][..]), (batch, &[batch]), (batch + 1, &[batch, 1])] {
+        let parts = in_parts(0..items);
+        assert_eq!(Vec::from_iter(parts.iter().map(Vec::len)), lengths);
+        assert!(parts.into_iter().flatten().eq(0..items));
+    }
+}

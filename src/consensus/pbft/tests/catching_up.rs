@@ -122,10 +122,11 @@ fn a_replica_that_hears_no_quorum_or_lacks_the_state_does_not_suspect_the_primar
     cluster.run(&[postpones]);
 }
 
-/// Makes replica 3 fetch a state of 200 parts, and returns the number of fetches in each round trip.
-fn windows(configure: fn(Node) -> Node, timeout_in_round: usize) -> Vec<usize> {
-    let mut replica = Process::new(configure(node(3)), 3, 4);
-    let (keys, parts) = (Ideal(0.into()), Vec::from_iter((0..200).map(Content::Part)));
+/// Makes replica 3 fetch `state`, and returns the number of fetches in each round trip.
+fn windows<M: Machine>(node: Pbft<M, Ideal>, state: M, timeout_in_round: usize) -> Vec<usize> {
+    let mut replica = Process::new(node, 3, 4);
+    let keys = Ideal(0.into());
+    let parts = Vec::from_iter(state.parts().map(Content::Part));
     let checkpoint =
         Content::Checkpoint { replies: Vec::new(), parts: parts.iter().map(|it| keys.digest(it)).collect() };
     let vote = Vote::new(Phase::Checkpoint, 128, keys.digest(&checkpoint));
@@ -142,15 +143,44 @@ fn windows(configure: fn(Node) -> Node, timeout_in_round: usize) -> Vec<usize> {
             fetches.extend(replica.receive(peer.into(), Message::Content(contents[&digest].clone())).sent);
         }
     }
-    assert_eq!(replica.state.machine.0, Vec::from_iter(0..200));
+    assert_eq!(replica.state.machine, state);
     windows
 }
 
 #[test]
 fn the_fetch_window_doubles_up_to_its_size_limit_and_shrinks_for_the_next_peer() {
-    assert_eq!(windows(|node| node, usize::MAX), [1, 1, 2, 4, 8, 16, 32, 64, 73]);
+    let state = List((0..200).collect());
+    assert_eq!(windows(node(3), state.clone(), usize::MAX), [1, 1, 2, 4, 8, 16, 32, 64, 73]);
     // A part counts as nine bytes, so 32 of them fill the window.
-    assert_eq!(windows(|node| node.max_message_bytes(9), 7), [1, 1, 2, 4, 8, 16, 32, 16, 32, 32, 32, 25]);
+    assert_eq!(windows(node(3).max_message_bytes(9), state, 7), [1, 1, 2, 4, 8, 16, 32, 16, 32, 32, 32, 25]);
+}
+
+/// A counter whose snapshot has a distinct part for each increment. A `List` has at most 256 distinct parts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Tally(u16);
+
+impl StateMachine for Tally {
+    type Command = ();
+    type Output = ();
+    type Part = u16;
+
+    fn apply(&mut self, (): &()) {
+        self.0 += 1;
+    }
+
+    fn snapshot(&self) -> Vec<u16> {
+        (0..self.0).collect()
+    }
+
+    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p u16>) {
+        self.0 = parts.count() as u16;
+    }
+}
+
+#[test]
+fn the_fetch_window_stops_growing_at_512_parts() {
+    let node = Pbft::new(Byzantine::new(4, 1).unwrap(), Tally(0), Ideal(3.into()));
+    assert_eq!(windows(node, Tally(1_600), usize::MAX)[9..], [256, 512, 512, 65]);
 }
 
 #[test]

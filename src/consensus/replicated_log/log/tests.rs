@@ -1,4 +1,5 @@
 use super::*;
+use crate::random::Random;
 use proptest::prelude::*;
 use stateright::actor::Id;
 
@@ -93,6 +94,30 @@ fn prints_its_entries_on_one_line() {
     assert_eq!(format!("{some:#?}"), "[1:1, 1:1, 2:2]");
     some.compact(2);
     assert_eq!(format!("{some:?}"), "1.2… [2:2]");
+}
+
+/// Chunks reach their largest size after 63 appends in a row, which the property tests below never make.
+#[test]
+fn a_log_of_full_chunks_behaves_like_its_reference_model() {
+    let mut random = Random::new(1);
+    let mut log = Log::default();
+    let mut plain = Plain::default();
+    for round in 0..12 {
+        for _ in 0..200 + random.below(64) {
+            let run = (0..1 + random.below(3)).map(|_| (0, random.next_number() as u8)).collect();
+            plain.change(&mut log, &Change::Append(run));
+        }
+        let before = log.clone();
+        let count = random.below(300);
+        plain.change(&mut log, &if round % 3 == 2 { Change::Compact(count) } else { Change::Truncate(count) });
+        assert!(log.iter().eq(&plain.entries));
+        for (place, entry) in plain.entries.iter().enumerate() {
+            let index = plain.base.index + 1 + place as u64;
+            assert_eq!(log.get(index), Some(entry));
+            assert!(log.entries(index..=index + 2).eq(plain.entries[place..].iter().take(3)));
+        }
+        assert_eq!(log.agrees_up_to(&before), log.last().index);
+    }
 }
 
 #[test]

@@ -26,6 +26,24 @@ fn the_window_grows_up_to_the_byte_limit_and_each_part_is_sent_once() {
     assert_eq!(sent, [vec![], vec![1], vec![], vec![2, 3], vec![4, 5], vec![6], vec![7, 8], vec![]]);
 }
 
+/// The sender and the receiver must agree on that limit, or the receiver would drop parts that have overtaken others.
+#[test]
+fn the_window_stops_growing_at_4096_parts() {
+    let sent = Arc::new(Snapshot::new(header(Position::default()), vec![(); 14_000]));
+    let limits = Limits { flight_bytes: u64::MAX, ..LIMITS };
+    let mut transfer = Transfer { snapshot: sent.clone(), number: 0 };
+    let mut arrival = Arrival::default();
+    let mut arrived = arrival.take(transfer.part(0));
+    let mut windows = Vec::new();
+    while let Arrived::Needs(number) = arrived {
+        let parts = transfer.advance(number, &limits);
+        windows.push(parts.len());
+        arrived = parts.into_iter().rev().map(|part| arrival.take(part)).last().expect("the transfer continues");
+    }
+    assert_eq!(windows[10..], [1_024, 2_048, 4_096, 4_096, 1_712]);
+    assert_eq!(arrived, Arrived::Whole((*sent).clone()));
+}
+
 #[test]
 fn parts_that_the_receiver_already_has_are_skipped() {
     assert_eq!(advance(&mut transfer(20), &[10]), [[10, 11, 12]]);

@@ -97,6 +97,30 @@ fn leases_and_their_keys_are_bounded() {
     assert_eq!(store.apply(&keys(KEYS..KEYS + 1)), Reply::Full { lease: Some(1) });
 }
 
+#[test]
+fn replies_leases_and_their_keys_are_restored_from_several_parts_each() {
+    let mut store = Keyspace::default();
+    for number in 0..=CHUNK {
+        let Reply::Leased { lease, .. } = store.apply(&Action::Grant { identity: None, ttl: 5 }) else {
+            panic!("the store has room for the lease");
+        };
+        let name = number.to_string();
+        let then = Branch { changes: vec![change(&name, Some("1"), Some(lease))], gets: vec![] };
+        store.apply(&named(&name, Transaction { then, ..Default::default() }));
+    }
+    let parts = store.snapshot();
+    let lengths = parts.iter().filter_map(|part| match part {
+        Portion::Beside(Beside::Answers(answers)) => Some(answers.len()),
+        Portion::Beside(Beside::Leases(leases)) => Some(leases.len()),
+        Portion::Beside(Beside::Ends(keys)) => Some(keys.len()),
+        _ => None,
+    });
+    assert_eq!(Vec::from_iter(lengths), [CHUNK, 1].repeat(3));
+    let mut restored = Keyspace::default();
+    restored.restore(parts.iter());
+    assert!(restored == store);
+}
+
 /// A client that follows the changes must learn that some are missing.
 #[test]
 fn the_change_history_is_bounded_and_reports_its_oldest_version() {
