@@ -97,7 +97,7 @@ fn proposals_are_held_back() -> System<Server, Answers> {
 }
 
 fn backoff_limit() -> System<Server, Answers> {
-    /// The timeout doubles three times. It begins at the learner's election timeout, which has four heartbeat intervals.
+    /// The learner's election timeout has four heartbeat intervals, and the backoff doubles it three times.
     const INTERVALS: usize = 4 << 3;
 
     let waited = |state: &Known| {
