@@ -1,6 +1,6 @@
 //! Generates `docs/assurance/coverage.md` from the registry and the sources. No system is searched.
 
-use super::{first_file, generate, read, verified};
+use super::{first_file, generate, read, thresholds, verified};
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::LazyLock;
@@ -101,13 +101,15 @@ fn the_coverage_page_is_current() {
          their protocol,\nand {} to one of their problem only. {} have a Kani harness, and {} a harness for \
          enumeration only.\nAll but {} are run on nodes. [Guarantees](guarantees.md) explains the limits of each \
          kind of check.\n\n\
-         This page is generated: `SYNOD_WRITE=1 cargo test -p synod-models --test sources` rewrites it.\n\n{COLUMNS}{}",
+         This page is generated: `SYNOD_WRITE=1 cargo test -p synod-models --test sources` rewrites it.\n\n\
+         {COLUMNS}{}{}",
         all.len(),
         all.len() - protocols,
         count(|algorithm| matches!(harness(algorithm), Some((_, true)))),
         count(|algorithm| matches!(harness(algorithm), Some((_, false)))),
         not_on_nodes.join(", "),
         all.iter().map(row).collect::<String>(),
+        thresholds::section(),
     );
     generate("docs/assurance/coverage.md", &page);
 }
