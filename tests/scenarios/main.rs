@@ -6,7 +6,7 @@ mod services;
 use serde::{Deserialize, Serialize};
 use services::scenario;
 use std::num::NonZeroUsize;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, UNIX_EPOCH};
 use synod::runtime::replica::MemoryStateMachine;
 use synod::runtime::scenario::{Report, Scenario};
@@ -21,15 +21,17 @@ fn check(first: u64, runs: u64) -> Vec<Report> {
     let seeds = first..first + variable("SYNOD_RUNS").unwrap_or(runs);
     let keeps_going = variable("SYNOD_KEEP_GOING") == Some(1);
     let next = AtomicU64::new(first);
+    let has_failed = AtomicBool::new(false);
     let work = async || {
         let mut reports = Vec::new();
         while let Some(seed) = Some(next.fetch_add(1, Relaxed)).filter(|seed| seeds.contains(seed)) {
             let report = scenario(seed).run(seed).await;
-            if report.failure().is_some() {
+            if report.failure().is_some() || seeds.end == first + 1 {
                 println!("{report}\n");
-                if !keeps_going && next.swap(seeds.end, Relaxed) <= seeds.end {
-                    scenario(seed).check([seed]).await;
-                }
+            }
+            if report.failure().is_some() && !keeps_going && !has_failed.swap(true, Relaxed) {
+                next.store(seeds.end, Relaxed);
+                scenario(seed).check([seed]).await;
             }
             reports.push(report);
         }
@@ -63,6 +65,39 @@ fn fixed_seeds_pass() {
 #[ignore = "takes minutes; .ci/long runs it"]
 fn new_seeds_pass() {
     check(UNIX_EPOCH.elapsed().unwrap().as_millis() as u64, 1000);
+}
+
+/// The actions that ordinary runs leave out must still expose their defects. A repair removes its line.
+#[tokio::test(start_paused = true)]
+#[ignore = "takes minutes; .ci/long runs it"]
+async fn the_known_defects_are_found() {
+    let defects = [
+        ("NextReleaseCannotReplace", "does not survive a deployment on new machines"),
+        ("IdsRunOut", "does not survive a replacement"),
+        ("FoundingHangs", "does not recover"),
+        ("ReplacedBackup", "holds another cluster's data"),
+        ("RetryDoubles", "applied twice"),
+        ("FirstAttemptExpires", "a first attempt has an unknown outcome"),
+        ("TokensRepeat", "a token has not grown"),
+        ("LockOutlivesRestarts", "a failed holder keeps its lock"),
+        ("OtherInitialValue", "the replicas differ"),
+    ];
+    let mut missing = Vec::new();
+    for (defect, symptom) in defects {
+        // Only these seeds simulate two releases whose states differ.
+        let seeds = (0..4000).filter(|seed| defect != "NextReleaseCannotReplace" || seed % 11 == 7);
+        let mut runs = seeds.filter_map(|seed| Some((seed, scenario(seed).exposing(defect)?))).take(300);
+        loop {
+            let Some((seed, scenario)) = runs.next() else { break missing.push(defect) };
+            if let Some(failure) = scenario.run(seed).await.failure() {
+                println!("{defect}: seed {seed}: {failure}");
+                if failure.contains(symptom) {
+                    break;
+                }
+            }
+        }
+    }
+    assert!(missing.is_empty(), "{missing:?} were not found");
 }
 
 #[tokio::test(start_paused = true)]

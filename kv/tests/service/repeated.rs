@@ -96,10 +96,10 @@ fn abd_supports_only_single_key_requests() {
 fn new_request_types_wait_until_all_nodes_confirm_support() {
     let mut nodes = Nodes::found(Engine::Raft, 3);
     for id in 0..2 {
-        // Older builds do not record their feature level.
+        // Older builds do not record their feature level, or a checksum.
         let file = nodes.data(id).join("synod.members");
         let text = std::fs::read_to_string(&file).expect("it was written");
-        std::fs::write(file, text.replace("initial_level", "unknown")).expect("a file");
+        std::fs::write(file, text.replace("initial_level", "unknown").replace("checksum", "other")).expect("a file");
         nodes.restart(id);
     }
     let [first, second] = [0, 1].map(|id| nodes.address(id));

@@ -22,6 +22,11 @@ pub fn is_checked() -> bool {
     super::is_simulated() && !super::is_killed()
 }
 
+/// Returns whether the caller runs in a scenario, where no test sends or stores bytes of its own.
+pub fn is_in_scenario() -> bool {
+    Process::current().is_some_and(|process| process.world().is_strict)
+}
+
 /// Records the failure before it panics, because the runtime turns some panics into ordinary errors.
 #[cold]
 #[track_caller]

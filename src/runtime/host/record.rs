@@ -2,6 +2,9 @@
 //!
 //! The file is JSON. Readers ignore fields that they lack, so the server's releases can read it. The form that
 //! `Replica` wrote up to commit 28eb5bf0 is converted when it is read.
+//!
+//! The first field is a checksum of all later lines. Releases before 0.1.1 keep that field when they change the record,
+//! but write it after those that they know, so it counts only in the first place.
 
 use super::Changes;
 use crate::runtime::Encoding;
@@ -16,6 +19,8 @@ use std::io::{self, Write};
 use std::path::Path;
 
 const FORMAT: u32 = 1;
+
+const CHECKSUM: &str = "checksum";
 
 /// How far the node's first start has come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -189,7 +194,9 @@ impl Record {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
                 text => text?,
             };
+            verify_checksum(&text)?;
             let mut record: Record = serde_json::from_slice(&text)?;
+            record.application.remove(CHECKSUM);
             if record.format != FORMAT {
                 let found = record.format;
                 let reason = format!("the file format is {found}, but this version supports only format {FORMAT}");
@@ -226,8 +233,81 @@ impl Record {
 
     /// Replaces the file atomically and durably.
     pub fn write(&self, file: &Path) -> io::Result<()> {
-        let text = [&serde_json::to_vec_pretty(self)?[..], b"\n"].concat();
-        let written = replace_file(file, &mut |new| new.write_all(&text));
+        let json = serde_json::to_string_pretty(self)? + "\n";
+        let fields = json.strip_prefix("{\n").expect("a record is an object with fields");
+        let text = format!("{}{}\",\n{fields}", checksum_prefix(), checksum(fields.as_bytes()));
+        let written = replace_file(file, &mut |new| new.write_all(text.as_bytes()));
         written.map_err(|error| io::Error::new(error.kind(), format!("cannot write {}: {error}", file.display())))
+    }
+}
+
+fn checksum_prefix() -> String {
+    format!("{{\n  \"{CHECKSUM}\": \"")
+}
+
+fn checksum(fields: &[u8]) -> String {
+    format!("{:08x}", crc32fast::hash(fields))
+}
+
+/// A flipped bit in the ID or the position of a peer's storage would make this node accuse that peer of a loss.
+fn verify_checksum(text: &[u8]) -> io::Result<()> {
+    let Some(rest) = text.strip_prefix(checksum_prefix().as_bytes()) else { return Ok(()) };
+    let mut parts = rest.splitn(2, |byte| *byte == b'\n');
+    let stored = parts.next().unwrap_or_default();
+    if stored.starts_with(checksum(parts.next().unwrap_or_default()).as_bytes()) {
+        return Ok(());
+    }
+    Err(io::Error::new(
+        io::ErrorKind::InvalidData,
+        "the file is damaged, or was edited; replace this node, or after an edit delete the line with the checksum",
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn written() -> (tempfile::TempDir, std::path::PathBuf, Record) {
+        let directory = tempfile::tempdir().unwrap();
+        let file = directory.path().join("record");
+        let record = Record::new(Stage::Waiting, 2, &["a:1".into(), "b:1".into()], Changes::default());
+        record.write(&file).unwrap();
+        (directory, file, record)
+    }
+
+    #[test]
+    fn no_flipped_bit_changes_what_is_read() {
+        let (_directory, file, record) = written();
+        let text = std::fs::read(&file).unwrap();
+        for bit in 0..8 * text.len() {
+            let mut damaged = text.clone();
+            damaged[bit / 8] ^= 1 << (bit % 8);
+            std::fs::write(&file, damaged).unwrap();
+            if let Ok(read) = Record::read(&file) {
+                // A damaged name makes the checksum an unknown field.
+                assert_eq!(Record { application: Map::new(), ..read.unwrap() }, record, "bit {bit}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_record_that_an_earlier_release_has_changed_is_read() {
+        let (_directory, file, record) = written();
+        let mut earlier: Record = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
+        earlier.stage = Stage::Admitted;
+        assert!(earlier.application.contains_key(CHECKSUM));
+        std::fs::write(&file, serde_json::to_vec_pretty(&earlier).unwrap()).unwrap();
+        assert_eq!(Record::read(&file).unwrap(), Some(Record { stage: Stage::Admitted, ..record }));
+    }
+
+    #[test]
+    fn an_edited_record_is_read_once_its_checksum_is_deleted() {
+        let (_directory, file, _) = written();
+        let edited = std::fs::read_to_string(&file).unwrap().replace("b:1", "c:1");
+        std::fs::write(&file, &edited).unwrap();
+        assert!(Record::read(&file).unwrap_err().to_string().ends_with("delete the line with the checksum"));
+        let lines = Vec::from_iter(edited.lines().filter(|line| !line.contains(CHECKSUM)));
+        std::fs::write(&file, lines.join("\n")).unwrap();
+        assert_eq!(Record::read(&file).unwrap().unwrap().configured, ["a:1", "c:1"]);
     }
 }

@@ -90,7 +90,8 @@ impl Upgrade {
                 let inner = functions.clone();
                 Box::new(move |bytes| {
                     let (number, command): super::observed::Command = encoding::decode(bytes)?;
-                    Ok(inner[direction](&command)?.map(|command| encode_like(bytes, &(number, command))).transpose()?)
+                    let converted = inner[direction](&command)?.map(crate::bytes::Bytes::from);
+                    Ok(converted.map(|command| encode_like(bytes, &(number, command))).transpose()?)
                 })
             };
             *functions = Arc::new(AssertUnwindSafe([0, 1].map(adapt)));

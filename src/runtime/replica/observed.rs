@@ -9,6 +9,7 @@ use super::journaled::{Journaled, State};
 use super::memory::{Checkable, Ordinary};
 use super::state_file::{Header, Medium};
 use super::{DiskStateMachine, Error, MachineError, MemoryStateMachine, Options, Replica, open};
+use crate::bytes::Bytes;
 use crate::consensus::replicated_log::StateMachine;
 use crate::runtime::Encoding;
 use crate::runtime::codec::Digest;
@@ -29,7 +30,7 @@ const DIGESTED_BYTES: u64 = 2 << 10;
 const MAX_PERIOD: u64 = 256;
 
 /// A unique number, and the encoding of the application's command.
-pub type Command = (u64, Vec<u8>);
+pub type Command = (u64, Bytes);
 
 /// The number of a query whose output must have a digest of the state.
 pub const READ_STATE: u64 = 1;
@@ -60,7 +61,7 @@ pub struct Observer {
     /// Called with the number and the output of each command that is applied.
     pub on_apply: Box<dyn Fn(u64, Output) + Send>,
     /// Returns the bytes of a command that is applied instead of the one with this number, to make the state differ.
-    pub substitute: Box<dyn Fn(u64) -> Option<Vec<u8>> + Send>,
+    pub substitute: Box<dyn Fn(u64) -> Option<Bytes> + Send>,
     /// The simulated file that stands for the files of a machine on disk.
     pub file: PathBuf,
     /// The file that is read if that one does not exist.
@@ -82,8 +83,8 @@ pub fn on_disk<M: DiskStateMachine>(new: impl Fn() -> M + Send + Sync + 'static)
     opener(move || OnDisk(new()))
 }
 
-pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) -> Vec<u8> {
-    encoding::encode(command, encoding).unwrap_or_else(|error| panic!("cannot encode the command: {error}"))
+pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) -> Bytes {
+    encoding::encode(command, encoding).unwrap_or_else(|error| panic!("cannot encode the command: {error}")).into()
 }
 
 pub fn version(replica: &Replica<Command, Output>) -> u32 {

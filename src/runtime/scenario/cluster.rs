@@ -204,14 +204,16 @@ impl<S: Service> Cluster<S> {
     /// Waits until all changes are complete, and all members serve.
     pub async fn recover(&self) -> Result<(), String> {
         // A start verifies the whole directory.
-        for id in self.those(|member| member.corrupted_in_start == Some(member.starts)) {
+        for id in self.those(|member| member.corrupted_in_start.is_some()) {
             self.member(id, Member::kill);
         }
         within(RECOVERY, || self.check_recovery()).await?;
         for id in self.those(|member| member.is_wanted) {
+            self.run.world.faults(self.machine(id), |faults| faults.has_damaged_file = false);
             self.member(id, |member| {
                 member.is_damaged = false;
                 member.is_unconfirmed = false;
+                member.corrupted_in_start = None;
             });
         }
         Ok(())

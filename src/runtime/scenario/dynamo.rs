@@ -7,11 +7,13 @@ use super::service::{Exit, Service};
 use crate::event::Data;
 use crate::replication::dynamo::{Context, Dynamo};
 use crate::runtime::dynamo::{Client, Error};
-use crate::runtime::env::lock;
+use crate::runtime::env::{Tunable, lock};
 use crate::runtime::{Config, host};
 use serde::{Serialize, de::DeserializeOwned};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Display};
+use std::num::{NonZeroU16, NonZeroUsize};
+use std::ops::RangeInclusive;
 use std::sync::Mutex;
 use std::time::Duration;
 use tokio::time::timeout;
@@ -19,6 +21,15 @@ use tokio::time::timeout;
 const KEYS: usize = 16;
 const NODES: usize = 7;
 const FOUNDERS: usize = 3;
+
+// The first value of each is Dynamo's default.
+const VIRTUAL_NODES: Tunable<u8> = Tunable::new("Dynamo::virtual_nodes", 128, 1..=16);
+const GOSSIP: Tunable<Duration> = Tunable::new("Dynamo::gossip", Duration::from_secs(1), INTERVALS);
+const ANTI_ENTROPY: Tunable<Duration> = Tunable::new("Dynamo::anti_entropy", Duration::from_secs(1), INTERVALS);
+const INTERVALS: RangeInclusive<Duration> = Duration::from_millis(300)..=Duration::from_secs(2);
+const IN_FLIGHT: Tunable<usize> = Tunable::new("Dynamo::max_inflight requests", 256, 2..=16);
+const IN_FLIGHT_BYTES: Tunable<u64> = Tunable::new("Dynamo::max_inflight bytes", 4 << 20, 4 << 10..=1 << 20);
+const MESSAGE_BYTES: Tunable<u64> = Tunable::new("Dynamo::max_message_bytes", 256 << 10, 256..=64 << 10);
 
 pub(super) struct Store<V> {
     value: fn(u64) -> V,
@@ -101,8 +112,14 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Store<V> {
         config: Config,
         _: Option<Mistake>,
     ) -> Result<Self::Handle, Exit> {
-        let (dynamo, directory) = (Dynamo::new(NODES, 0..FOUNDERS, (3, 2, 2)), cluster.directory(id));
-        Ok(Client::open(dynamo.expect("the settings are valid"), config, directory).await?)
+        let dynamo = Dynamo::new(NODES, 0..FOUNDERS, (3, 2, 2))
+            .expect("the settings are valid")
+            .virtual_nodes(NonZeroU16::new(VIRTUAL_NODES.get().into()).expect("the range is positive"))
+            .gossip(Some(GOSSIP.get()))
+            .anti_entropy(Some(ANTI_ENTROPY.get()))
+            .max_inflight(NonZeroUsize::new(IN_FLIGHT.get()).expect("the range is positive"), IN_FLIGHT_BYTES.get())
+            .max_message_bytes(MESSAGE_BYTES.get());
+        Ok(Client::open(dynamo, config, cluster.directory(id)).await?)
     }
 
     async fn watch(_: &Cluster<Self>, _: usize, node: &Self::Handle) -> Exit {

@@ -33,7 +33,7 @@ pub(super) struct Member<H> {
     /// The number of volumes that it has lost.
     pub losses: usize,
     pub is_old_copy: bool,
-    /// The start during which a file was damaged, until a later start has accepted the directory.
+    /// The start during which a file was damaged, until the member has served after a later start.
     pub corrupted_in_start: Option<u64>,
     /// Whether its state was made to differ, and it has not noticed yet.
     pub is_diverged: bool,
@@ -49,6 +49,8 @@ pub(super) struct Member<H> {
     pub last_error: String,
     /// What replaces its volume before the next start.
     next_volume: Option<Image>,
+    /// The files that replace their namesakes before the next start.
+    pub old_files: Image,
     /// What is mounted instead of its volume, during [`Mistake::Volume`].
     pub wrong_volume: Option<Image>,
     pub mistake: Option<Mistake>,
@@ -80,6 +82,7 @@ impl<H> Member<H> {
             obstacle: String::new(),
             last_error: String::new(),
             next_volume: None,
+            old_files: Image::new(),
             wrong_volume: None,
             mistake: None,
         }
@@ -122,6 +125,9 @@ pub(super) async fn supervise<S: Service>(cluster: Arc<Cluster<S>>, id: usize) {
         sleep(run.world.up_to(Duration::from_secs([1, 1, 2, 8][run.world.below(4)]))).await;
         if run.world.faults(machine, Faults::take_power_loss) {
             run.world.lose_power(machine);
+        }
+        for (path, bytes) in cluster.member(id, |member| std::mem::take(&mut member.old_files)) {
+            lock(&run.world.disk).put(machine, &path, bytes);
         }
         if let Some(image) = cluster.member(id, |member| member.next_volume.take()) {
             lock(&run.world.disk).replace(machine, image);
@@ -167,13 +173,11 @@ async fn serve<S: Service>(cluster: Arc<Cluster<S>>, id: usize, mistake: Option<
     if let Some(mistake) = &mistake {
         mistake.apply(&mut config);
     }
-    let has_own_volume = mistake != Some(Mistake::Volume);
     match S::open(&cluster, id, config, mistake).await {
         Ok(handle) => {
             cluster.member(id, |member| {
                 member.handle = Some(handle.clone());
                 member.has_opened = true;
-                member.corrupted_in_start.take_if(|start| has_own_volume && *start < member.starts);
             });
             S::watch(&cluster, id, &handle).await
         }

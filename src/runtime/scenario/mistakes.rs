@@ -7,6 +7,7 @@ use super::cluster::Cluster;
 use super::member::Member;
 use super::operator::Target;
 use super::plan::Impairment;
+use super::replica::MACHINE;
 use super::service::Service;
 use crate::runtime::Config;
 use crate::runtime::env::lock;
@@ -90,9 +91,16 @@ impl<S: Service> Target<S> {
     pub async fn bring_back_old_copy(&mut self) {
         let cluster = self.cluster.clone();
         let copy = self.copy_volume(self.id);
-        let (starts, losses) = self.member(|member| (member.starts, member.losses));
+        let (starts, losses, has_served) = self.member(|member| (member.starts, member.losses, member.has_served));
         self.member(Member::kill);
         self.last("restart, and keep a copy of").await;
+        if self.one_in(3) {
+            return self.bring_back_old_machine(copy);
+        }
+        // Under an orchestrator, a copy that was never admitted is as good as an empty volume.
+        if !has_served && cluster.service.is_orchestrated() {
+            return;
+        }
         let has_seen_later = |peer: &usize| cluster.last_seen(*peer, self.id) > Some(starts);
         let mut peers = cluster.those(|member| !member.is_retired);
         peers.retain(|peer| *peer != self.id);
@@ -104,6 +112,24 @@ impl<S: Service> Target<S> {
                 member.is_old_copy = true;
             });
         }
+    }
+
+    /// Only the files of the state machine are old, and the log is current.
+    fn bring_back_old_machine(&self, mut copy: Image) {
+        copy.retain(|(path, _)| path.ends_with("replica.state") || path.ends_with(MACHINE));
+        if !copy.is_empty() && self.may_damage() {
+            self.note("bring back the old state machine of");
+            self.member(|member| {
+                member.old_files = copy;
+                member.corrupted_in_start = Some(member.starts);
+                member.kill();
+            });
+        }
+    }
+
+    fn may_damage(&self) -> bool {
+        let is_sound = self.member(|member| member.has_served && member.is_healthy() && member.mistake.is_none());
+        is_sound && S::tolerates_loss(&self.cluster, self.id)
     }
 
     /// The remedy that the error names first is to start the member on its own directory again.
@@ -129,8 +155,7 @@ impl<S: Service> Target<S> {
 
     /// Flips a bit, or deletes a file, and sometimes restarts the member.
     pub fn corrupt(&mut self) {
-        let is_sound = self.member(|member| member.has_served && member.is_healthy() && member.mistake.is_none());
-        if !is_sound || !S::tolerates_loss(&self.cluster, self.id) {
+        if !self.may_damage() {
             return;
         }
         let machine = self.machine();
@@ -145,6 +170,7 @@ impl<S: Service> Target<S> {
         drop(disk);
         let Some(damage) = damage else { return };
         self.note(&format!("{damage} on"));
+        self.faults(|faults| faults.has_damaged_file = true);
         self.member(|member| member.corrupted_in_start = Some(member.starts));
         if self.one_in(2) {
             self.kill();

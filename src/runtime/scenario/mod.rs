@@ -52,7 +52,6 @@ use super::env::BoxFuture;
 use super::replica::{DiskStateMachine, MemoryStateMachine, Upgrade, observed};
 use crate::consensus::replicated_log::StateMachine;
 use crate::event::Data;
-use crate::random::Random;
 use defect::Defect;
 use plan::Plan;
 use replica::Release;
@@ -73,7 +72,7 @@ pub struct Scenario {
     releases: Vec<Release>,
     /// The known defects of this service.
     defects: &'static [Defect],
-    exposes_defects: bool,
+    exposed: Option<Defect>,
 }
 
 impl Scenario {
@@ -143,10 +142,12 @@ impl Scenario {
         Self::of_releases(vec![first.clone(), Release { opener, is_final, ..next.clone() }]).encoding(self.encoding)
     }
 
-    /// Lets each run also take an action that exposes a known defect of Synod, so that many runs fail.
+    /// Lets each run also take the action that exposes a known defect of Synod, so that many runs fail. Returns `None`
+    /// unless the service has a defect of this name.
     #[doc(hidden)]
-    pub fn exposing_known_defects(self) -> Self {
-        Scenario { exposes_defects: true, ..self }
+    pub fn exposing(self, defect: &str) -> Option<Self> {
+        let defect = *self.defects.iter().find(|known| format!("{known:?}") == defect)?;
+        Some(Scenario { exposed: Some(defect), ..self })
     }
 
     /// Simulates each seed, and returns the reports.
@@ -174,17 +175,12 @@ impl Scenario {
         self.run_plan(seed, self.plan(seed)).await
     }
 
-    fn defect(&self, seed: u64) -> Option<Defect> {
-        let position = Random::new(seed).below(self.defects.len().max(1));
-        self.defects.get(position).copied().filter(|_| self.exposes_defects)
-    }
-
     fn plan(&self, seed: u64) -> Plan {
-        Plan::generate(seed, self.releases.len() > 1, self.defect(seed))
+        Plan::generate(seed, self.releases.len() > 1, self.exposed)
     }
 
     async fn run_plan(&self, seed: u64, plan: Plan) -> Report {
-        Run::simulate(seed, self.encoding, self.defect(seed), |run| (self.operator)(run, plan)).await
+        Run::simulate(seed, self.encoding, self.exposed, |run| (self.operator)(run, plan)).await
     }
 
     async fn shrink(&self, seed: u64, mut report: Report) -> Report {
@@ -208,7 +204,7 @@ impl Scenario {
             encoding: Encoding::Cbor,
             releases: Vec::new(),
             defects: S::DEFECTS,
-            exposes_defects: false,
+            exposed: None,
         }
     }
 

@@ -182,7 +182,9 @@ impl<S: Service> Target<S> {
     pub fn burst(&mut self) {
         let wanted = self.any_magnitude(S::BURST_CALLS / 64..=S::BURST_CALLS);
         let calls = self.cluster.run.take_burst(wanted, S::BURST_CALLS as usize);
-        self.cluster.run.note(format!("start {calls} clients at once"));
+        if calls > 0 {
+            self.cluster.run.note(format!("start {calls} clients at once"));
+        }
         for _ in 0..calls {
             let cluster = self.cluster.clone();
             self.cluster.start_client(async move { S::call(&cluster).await });

@@ -10,7 +10,9 @@ use std::path::Path;
 const AUDITOR: usize = usize::MAX;
 
 pub fn is_durable(process: &Process, path: &Path) -> bool {
-    !path.starts_with(&*ROOT) || lock(&process.world().disk).is_durable(path)
+    !path.starts_with(&*ROOT)
+        || process.faults(|faults| faults.has_damaged_file)
+        || lock(&process.world().disk).is_durable(path)
 }
 
 /// Returns `None` if this call is not sampled, or the directory is real.
@@ -22,7 +24,11 @@ pub fn after_power_loss(
 ) -> Option<Result<(), String>> {
     let world = process.world();
     let relative = directory.strip_prefix(volume(process.machine())).ok()?;
-    if !world.is_strict || process.machine() == AUDITOR || world.below(odds) != 0 {
+    if !world.is_strict
+        || process.machine() == AUDITOR
+        || process.faults(|faults| faults.has_damaged_file)
+        || world.below(odds) != 0
+    {
         return None;
     }
     let mut random = Random::new(world.random());

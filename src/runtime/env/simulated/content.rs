@@ -53,13 +53,12 @@ impl Content {
 
     pub fn change(&mut self, change: Change) {
         change.apply(&mut self.image);
-        // Nothing is left of the lost data.
-        self.has_lost_data &= self.image.len() > 0;
         self.unsynced.push(change);
     }
 
     pub fn sync(&mut self) {
         self.unsynced.drain(..).for_each(|change| change.apply(&mut self.durable));
+        self.has_lost_data = self.has_lost_data && self.durable.to_vec() != self.image.to_vec();
     }
 
     /// Loses some unsynced data, which is still read as if it were there. No later sync repairs that.

@@ -161,11 +161,16 @@ impl Disk {
         self.unsynced.retain(|update| !update[0].0.starts_with(&volume));
         self.mount(machine);
         for (path, bytes) in image {
-            let path = volume.join(path);
-            if path.parent().is_some_and(|parent| self.entries.contains_key(parent)) {
-                let entry = bytes.map_or(Entry::Directory, |bytes| Entry::File(self.new_file(bytes)));
-                self.insert_durably(path, entry);
-            }
+            self.put(machine, &path, bytes);
+        }
+    }
+
+    /// Stores an entry of an [`Image`] durably, unless its directory is missing.
+    pub fn put(&mut self, machine: usize, path: &Path, bytes: Option<Pages>) {
+        let path = volume(machine).join(path);
+        if path.parent().is_some_and(|parent| self.entries.contains_key(parent)) {
+            let entry = bytes.map_or(Entry::Directory, |bytes| Entry::File(self.new_file(bytes)));
+            self.insert_durably(path, entry);
         }
     }
 

@@ -23,6 +23,8 @@ pub struct Faults {
     pub failing: Option<(Operation, usize)>,
     /// Whether an operation has ever failed.
     pub has_failed: bool,
+    /// Whether one of its files may be damaged. Audits would blame the process for that.
+    pub has_damaged_file: bool,
     /// The end of the paths that count for `free_bytes`, `crash_after_writes` and `failing`.
     pub path_suffix: &'static str,
     /// Whether syncs wait.

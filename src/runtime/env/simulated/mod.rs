@@ -34,7 +34,7 @@ const START: Duration = Duration::from_secs(1_800_000_000);
 
 pub struct World {
     /// Whether the scheduler waits for a thread however long it takes. Otherwise a thread may wait for the test.
-    is_strict: bool,
+    pub is_strict: bool,
     pub tuning: Tuning,
     random: Mutex<Random>,
     started: OnceLock<Instant>,

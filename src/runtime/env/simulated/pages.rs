@@ -58,7 +58,6 @@ impl Pages {
         self.pages.iter().enumerate().filter_map(range).collect()
     }
 
-    #[cfg(test)]
     pub fn to_vec(&self) -> Vec<u8> {
         let mut bytes = vec![0; self.length];
         self.read(0, &mut bytes);

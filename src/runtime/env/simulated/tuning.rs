@@ -2,7 +2,7 @@
 
 use crate::random::Random;
 use crate::runtime::env::lock;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::Mutex;
 
@@ -11,8 +11,9 @@ pub struct Tuning {
     seed: u64,
     /// The percentage of the constants that differ from production.
     percent: usize,
-    /// The value of each constant that was read, with its description, unless it has its default.
-    chosen: Mutex<BTreeMap<&'static str, Option<(u64, String)>>>,
+    /// The value and the description of each constant that was read, unless it has its default. The key is the address
+    /// of its name, because comparing names is slow.
+    chosen: Mutex<BTreeMap<usize, Option<(u64, String)>>>,
 }
 
 impl Tuning {
@@ -37,15 +38,15 @@ impl Tuning {
         let choose = || {
             let mut random = Random::new(self.seed ^ u64::from(crc32fast::hash(name.as_bytes())));
             let value = (random.below(100) < self.percent).then(|| any_magnitude(range, &mut random))?;
-            Some((value, describe(value)))
+            Some((value, format!("{name} = {}", describe(value))))
         };
-        lock(&self.chosen).entry(name).or_insert_with(choose).as_ref().map(|(value, _)| *value)
+        lock(&self.chosen).entry(name.as_ptr().addr()).or_insert_with(choose).as_ref().map(|(value, _)| *value)
     }
 
     /// Returns `name = value` for each constant that was read and differs from production.
     pub fn describe(&self) -> Vec<String> {
-        let chosen = lock(&self.chosen);
-        chosen.iter().filter_map(|(name, value)| Some(format!("{name} = {}", value.as_ref()?.1))).collect()
+        let sorted = BTreeSet::from_iter(lock(&self.chosen).values().flatten().map(|(_, text)| text.clone()));
+        sorted.into_iter().collect()
     }
 }
 

@@ -1,6 +1,7 @@
 //! The calls of clients without a session, and the checks of their results.
 
 use super::{Handle, Replicas};
+use crate::bytes::Bytes;
 use crate::runtime::Encoding;
 use crate::runtime::env::lock;
 use crate::runtime::replica::observed::{self, Command, Output};
@@ -33,7 +34,7 @@ impl Cluster<Replicas> {
     }
 
     /// Returns the application's command for a number, in the replica's version.
-    pub(super) fn encode(&self, number: u64, replica: &Handle) -> Vec<u8> {
+    pub(super) fn encode(&self, number: u64, replica: &Handle) -> Bytes {
         let release = &self.service.releases[observed::version(replica) as usize];
         (release.command)(number, self.run.encoding().unwrap_or(Encoding::Cbor))
     }
@@ -78,7 +79,7 @@ impl Cluster<Replicas> {
     }
 
     pub(super) async fn read_state(&self, id: usize, replica: &Handle) -> Result<Output, String> {
-        let read = self.read(id, replica, (observed::READ_STATE, Vec::new())).await;
+        let read = self.read(id, replica, (observed::READ_STATE, Bytes::default())).await;
         read.map_err(|error| format!("{}: {error}", self.name(id)))
     }
 
@@ -101,7 +102,7 @@ impl Cluster<Replicas> {
     }
 
     async fn ask_faulty_query(&self, replica: &Handle) {
-        if let Ok(Ok(_)) = timeout(self.run.deadline(), replica.read((observed::PANIC, Vec::new()))).await {
+        if let Ok(Ok(_)) = timeout(self.run.deadline(), replica.read((observed::PANIC, Bytes::default()))).await {
             self.run.fail("a query that has panicked got an answer".into());
         }
     }

@@ -115,6 +115,8 @@ impl Target<Replicas> {
         for result in results {
             match result.await {
                 Ok(Ok(()) | Err(Error::TooLarge { .. } | Error::OutputLost)) | Err(_) => {}
+                // With a tiny log, the writes may outrun a follower.
+                Ok(Err(error)) if error.to_string().contains("fetching a snapshot") => {}
                 Ok(Err(error)) => cluster.run.fail(format!("a call failed on a healthy cluster: {error}")),
             }
         }

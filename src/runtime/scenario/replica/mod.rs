@@ -12,6 +12,7 @@ use super::mistakes::Mistake;
 use super::operator::Target;
 use super::run::Run;
 use super::service::{Exit, Service};
+use crate::bytes::Bytes;
 use crate::runtime::env::lock;
 use crate::runtime::env::simulated::thread;
 use crate::runtime::lock::Locks;
@@ -27,9 +28,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 /// The file of a machine on disk, beside the replica's directory.
-const MACHINE: &str = "machine";
+pub(super) const MACHINE: &str = "machine";
 
-pub(super) type Workload = Arc<dyn Fn(u64, Encoding) -> Vec<u8> + Send + Sync>;
+pub(super) type Workload = Arc<dyn Fn(u64, Encoding) -> Bytes + Send + Sync>;
 
 type Handle = Replica<Command, Output>;
 

@@ -43,7 +43,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
             let frame = match frames.next_frame() {
                 Ok(Some(frame)) => frame,
                 Ok(None) => break,
-                Err(_) => return Ended::Refused(Refusal::Oversized),
+                Err(_) => return refuse_frame(Refusal::Oversized),
             };
             let control = Control::read(frame);
             if std::mem::take(&mut is_first) {
@@ -63,7 +63,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
                 }
                 Some(Control::Part(bytes) | Control::Last(bytes)) => {
                     if fragments.len() + bytes.len() > shared.settings.message_limit() {
-                        return Ended::Refused(Refusal::Oversized);
+                        return refuse_frame(Refusal::Oversized);
                     }
                     fragments.extend_from_slice(bytes);
                     if matches!(control, Some(Control::Part(_))) {
@@ -77,7 +77,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
                 continue;
             }
             let decoded = shared.codec.as_ref().map_or_else(|| frame::decode(frame).ok(), |it| it.decode(frame));
-            let Some((number, message)) = decoded else { return Ended::Refused(Refusal::Malformed) };
+            let Some((number, message)) = decoded else { return refuse_frame(Refusal::Malformed) };
             let bytes = HEADER + frame.len();
             let place = match shared.inbox.try_reserve() {
                 Ok(place) => place,
@@ -114,6 +114,12 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
             }
         }
     }
+}
+
+/// The next connection and a retransmission would hide a mistake in the framing from any other oracle.
+fn refuse_frame(reason: Refusal) -> Ended {
+    invariant!(!invariant::is_in_scenario(), "the peers of a scenario must send valid frames: {reason}");
+    Ended::Refused(reason)
 }
 
 /// Reads keepalives from a remote side that sends no messages, and enforces the idle timeout.
