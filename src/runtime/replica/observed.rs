@@ -32,11 +32,19 @@ const MAX_PERIOD: u64 = 256;
 /// A unique number, and the encoding of the application's command.
 pub type Command = (u64, Bytes);
 
-/// The number of a query whose output must have a digest of the state.
-pub const READ_STATE: u64 = 1;
+/// A query, which is sent as the number of a command.
+pub enum Query {
+    Index,
+    /// Its output always has a digest of the state.
+    State,
+    Panic,
+}
 
-/// The number of a query that panics.
-pub const PANIC: u64 = 2;
+impl From<Query> for Command {
+    fn from(query: Query) -> Self {
+        (query as u64, [].into())
+    }
+}
 
 /// Opens a replica of a new machine.
 pub type Opener = Arc<dyn Fn(Options, Observer) -> BoxFuture<Result<Replica<Command, Output>, Error>> + Send + Sync>;
@@ -53,7 +61,7 @@ pub struct Output {
     pub version: u32,
     /// Whether the application's output can be cloned.
     pub has_copy: bool,
-    /// In the output of [`READ_STATE`], whether the runtime compares the states of this machine.
+    /// In the output of [`Query::State`], whether the runtime compares the states of this machine.
     pub is_compared: bool,
 }
 
@@ -219,12 +227,13 @@ impl<A: Application> Application for Observed<A> {
 
     fn read(&self, query: &[u8]) -> Result<Option<Output>, MachineError> {
         let (number, _): Command = encoding::decode(query)?;
-        if number == PANIC {
+        if number == Query::Panic as u64 {
             // Unlike `panic!`, this prints nothing.
             std::panic::resume_unwind(Box::new("the query is faulty"));
         }
-        let is_compared = number == READ_STATE && self.machine.digest()?.is_some();
-        Ok(Some(Output { is_compared, ..self.output(number == READ_STATE)? }))
+        let needs_state = number == Query::State as u64;
+        let is_compared = needs_state && self.machine.digest()?.is_some();
+        Ok(Some(Output { is_compared, ..self.output(needs_state)? }))
     }
 
     fn state(&self) -> &dyn Any {

@@ -4,7 +4,7 @@ use super::{Handle, Replicas};
 use crate::bytes::Bytes;
 use crate::runtime::Encoding;
 use crate::runtime::env::lock;
-use crate::runtime::replica::observed::{self, Command, Output};
+use crate::runtime::replica::observed::{self, Command, Output, Query};
 use crate::runtime::replica::{Error, Outcome};
 use crate::runtime::scenario::cluster::Cluster;
 use std::time::Duration;
@@ -15,7 +15,7 @@ impl Cluster<Replicas> {
         let Some((id, replica)) = self.pick() else { return };
         let propose = || timeout(self.run.deadline(), self.propose(id, &replica));
         match self.run.world.below(32) {
-            0..4 => _ = timeout(self.run.deadline(), self.read(id, &replica, Command::default())).await,
+            0..4 => _ = timeout(self.run.deadline(), self.read(id, &replica, Query::Index)).await,
             4..6 => _ = timeout(self.run.deadline(), self.read_stale(id, &replica)).await,
             6..9 => _ = timeout(self.run.deadline(), self.read_own_write(id, &replica)).await,
             9..19 => self.call_in_session(id, &replica).await,
@@ -71,20 +71,20 @@ impl Cluster<Replicas> {
         self.propose(id, replica).await
     }
 
-    pub(super) async fn read(&self, id: usize, replica: &Handle, query: Command) -> Result<Output, Error> {
+    pub(super) async fn read(&self, id: usize, replica: &Handle, query: Query) -> Result<Output, Error> {
         let seen = lock(&self.service.ledger).seen;
-        let output = self.check_index(replica.read_indexed(query).await?);
+        let output = self.check_index(replica.read_indexed(query.into()).await?);
         self.run.check(lock(&self.service.ledger).read(id, seen, output));
         Ok(output)
     }
 
     pub(super) async fn read_state(&self, id: usize, replica: &Handle) -> Result<Output, String> {
-        let read = self.read(id, replica, (observed::READ_STATE, Bytes::default())).await;
+        let read = self.read(id, replica, Query::State).await;
         read.map_err(|error| format!("{}: {error}", self.name(id)))
     }
 
     async fn read_stale(&self, id: usize, replica: &Handle) {
-        if let Ok(indexed) = replica.read_stale(Command::default()).await {
+        if let Ok(indexed) = replica.read_stale(Query::Index.into()).await {
             let output = self.check_index(indexed);
             self.run.check(lock(&self.service.ledger).compare_states(id, output));
         }
@@ -93,7 +93,7 @@ impl Cluster<Replicas> {
     /// Reads on another replica as soon as a write has returned, while earlier reads are still in flight there.
     async fn read_own_write(&self, id: usize, replica: &Handle) {
         let Some((other_id, other)) = self.pick() else { return };
-        let read = async || self.read(other_id, &other, Command::default()).await.is_ok();
+        let read = async || self.read(other_id, &other, Query::Index).await.is_ok();
         let earlier = async {
             sleep(self.run.world.up_to(Duration::from_millis(15))).await;
             read().await
@@ -102,7 +102,7 @@ impl Cluster<Replicas> {
     }
 
     async fn ask_faulty_query(&self, replica: &Handle) {
-        if let Ok(Ok(_)) = timeout(self.run.deadline(), replica.read((observed::PANIC, Bytes::default()))).await {
+        if let Ok(Ok(_)) = timeout(self.run.deadline(), replica.read(Query::Panic.into())).await {
             self.run.fail("a query that has panicked got an answer".into());
         }
     }

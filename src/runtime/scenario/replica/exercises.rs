@@ -3,7 +3,7 @@
 use super::Replicas;
 use crate::runtime::env::lock;
 use crate::runtime::replica::Error;
-use crate::runtime::replica::observed::Command;
+use crate::runtime::replica::observed::Query;
 use crate::runtime::scenario::cluster::within;
 use crate::runtime::scenario::defect::Defect;
 use crate::runtime::scenario::deployment::TIMEOUT;
@@ -81,7 +81,7 @@ impl Target<Replicas> {
         let calls = async {
             // Packets that were under way have then arrived, and their commands are applied.
             sleep(Duration::from_millis(200)).await;
-            let read = async { cluster.read(id, &replica, Command::default()).await.map(drop) };
+            let read = async { cluster.read(id, &replica, Query::Index).await.map(drop) };
             let calls = async { tokio::join!(cluster.propose(id, &replica), read) };
             match timeout(2 * TIMEOUT.get() + GRACE, calls).await {
                 Ok((Err(_), Err(_))) => {}
@@ -105,7 +105,7 @@ impl Target<Replicas> {
             let caller = cluster.clone();
             cluster.start_client(async move {
                 let result = match caller.run.one_in(4) {
-                    true => caller.read(id, &replica, Command::default()).await.map(drop),
+                    true => caller.read(id, &replica, Query::Index).await.map(drop),
                     false => caller.propose(id, &replica).await,
                 };
                 let _ = sender.send(result);

@@ -16,7 +16,7 @@ use crate::bytes::Bytes;
 use crate::runtime::env::lock;
 use crate::runtime::env::simulated::thread;
 use crate::runtime::lock::Locks;
-use crate::runtime::replica::observed::{Command, Observer, Opener, Output};
+use crate::runtime::replica::observed::{Command, Observer, Opener, Output, Query};
 use crate::runtime::replica::{self, Engine, Error, Replica};
 use crate::runtime::{Config, Encoding};
 use ledger::Ledger;
@@ -128,7 +128,7 @@ impl OnReplicas for Replicas {
     }
 
     async fn catch_up(replica: &Handle) -> Result<(), Error> {
-        replica.read(Command::default()).await.map(drop)
+        replica.read(Query::Index.into()).await.map(drop)
     }
 }
 
@@ -271,7 +271,7 @@ impl Service for Replicas {
         for (id, replica) in members {
             let named = |error| format!("{}: {error}", cluster.name(*id));
             cluster.propose_until_small(*id, replica).await.map_err(named)?;
-            cluster.read(*id, replica, Command::default()).await.map_err(named)?;
+            cluster.read(*id, replica, Query::Index).await.map_err(named)?;
         }
         Ok(())
     }

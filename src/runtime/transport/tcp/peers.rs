@@ -167,9 +167,10 @@ impl<W> Shared<W> {
                 Ok(())
             }
             None if is_accepted => Ok(()),
-            Some(_) => Err(Failure::Refused(Refusal::Store)),
-            // This node's disk has failed. A refusal would make the peer conclude that it has lost its own store.
-            None => Err(std::io::Error::other("cannot record the peer's storage ID").into()),
+            Some(store) if known.store_in(incarnation) != Some(store) => Err(Failure::Refused(Refusal::Store)),
+            // This node's disk has failed, even if another handshake has recorded the ID since. A refusal would make
+            // the peer conclude that it has lost its own store.
+            _ => Err(std::io::Error::other("cannot record the peer's storage ID").into()),
         }
     }
 
