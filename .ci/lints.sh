@@ -14,8 +14,8 @@ sys.exit("\n".join(wide) or 0)'
 
 # The TLC driver (tla/check, tool/tlc) is older than this check.
 python_checks() {
-    local files=(benches/checkers/run benches/builds/{measure,ceilings} models/coverage/check .ci/{readme,test-targets}
-        web/build)
+    local files=(benches/checkers/run benches/builds/{measure,ceilings} models/coverage/{check,lines.py,runtime}
+        .ci/{readme,test-targets} web/build)
     pip install --quiet --target "$scratch/python" ruff==0.17.8 mypy==2.5.0 &&
         "$scratch/python/bin/ruff" check --no-cache --line-length 120 "${files[@]}" &&
         PYTHONPATH=$scratch/python python3 -m mypy --strict --cache-dir "$scratch/mypy" --scripts-are-modules "${files[@]}"

@@ -178,6 +178,7 @@ async fn serve<S: Service>(cluster: Arc<Cluster<S>>, id: usize, mistake: Option<
             cluster.member(id, |member| {
                 member.handle = Some(handle.clone());
                 member.has_opened = true;
+                member.last_error.clear();
             });
             S::watch(&cluster, id, &handle).await
         }
@@ -212,11 +213,11 @@ fn on_exit<S: Service>(cluster: &Arc<Cluster<S>>, id: usize, exit: Exit, mistake
     let (is_wanted, is_damaged, is_corrupt) =
         cluster.member(id, |member| (member.is_wanted, member.is_damaged, member.corrupted_in_start.is_some()));
     let has_failed = run.world.faults(machine, |faults| faults.has_failed);
-    if let Exit::Failed(error) | Exit::LostState(error) = &exit {
+    if let Exit::Failed(error) | Exit::LostState(error) | Exit::Unavailable(error) = &exit {
         cluster.member(id, |member| member.last_error.clone_from(error));
     }
     match exit {
-        Exit::Stopped => {}
+        Exit::Stopped | Exit::Unavailable(_) => {}
         Exit::Failed(error) if has_failed && error.contains("restart the machine") => {
             run.note(format!("reboot {name}, as its error advises"));
             run.world.faults(machine, Faults::cut_power);

@@ -162,6 +162,10 @@ impl Plan {
                 steps.push(Step::draw(steps[random.below(STEPS)].time, &deployments, &mut random));
             }
         }
+        if defect == Some(Defect::FoundingHangs) {
+            steps.push(Step::draw(Duration::ZERO, &[Action::Impair(Impairment::Down)], &mut random));
+            steps.push(Step::draw(Duration::from_secs(4), &[Action::Wipe], &mut random));
+        }
         steps.sort_by_key(|step| step.time);
         let kinds = weighted(WEIGHTED_EXERCISES);
         let mut exercises = Vec::from_iter((0..EXERCISES).map(|_| Step::draw(Duration::ZERO, &kinds, &mut random)));

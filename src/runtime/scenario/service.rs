@@ -128,6 +128,8 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
 /// The reason why a member has stopped, or has not started.
 pub(super) enum Exit {
     Stopped,
+    /// It cannot join yet.
+    Unavailable(String),
     Removed,
     LostState(String),
     Diverged(String),
@@ -150,7 +152,7 @@ impl From<replica::Error> for Exit {
     fn from(error: replica::Error) -> Self {
         match error {
             replica::Error::Node(error) => error.into(),
-            replica::Error::Unavailable(_) => Exit::Stopped,
+            replica::Error::Unavailable(reason) => Exit::Unavailable(reason),
             replica::Error::Removed => Exit::Removed,
             replica::Error::LostState(evidence) => Exit::LostState(evidence),
             replica::Error::Diverged(evidence) => Exit::Diverged(evidence),
