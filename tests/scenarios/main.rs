@@ -49,7 +49,8 @@ fn check(first: u64, runs: u64) -> Vec<Report> {
     };
     let reports: Vec<Report> = std::thread::scope(|scope| {
         let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
-        let threads = Vec::from_iter((0..variable("SYNOD_THREADS").unwrap_or(cores as u64)).map(|_| scope.spawn(simulate)));
+        let threads =
+            Vec::from_iter((0..variable("SYNOD_THREADS").unwrap_or(cores as u64)).map(|_| scope.spawn(simulate)));
         threads.into_iter().flat_map(|thread| thread.join().unwrap()).collect()
     });
     let failed = reports.iter().filter(|report| report.failure().is_some()).count();

@@ -27,6 +27,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::future::pending;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
@@ -244,6 +245,7 @@ impl<O: Send + 'static> Driver<O> {
             Input::Stored(index) => {
                 let stored = self.readiness.stored;
                 invariant!(index >= stored, "the durable index must not fall from {stored} to {index}");
+                invariant!(index <= self.shared.stored.load(Relaxed), "the flush of command {index} must be complete");
                 self.readiness.stored = index;
             }
             Input::Propose(command) => self.internal.0 = Some(command),

@@ -150,6 +150,7 @@ async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tc
     let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
     let (shared, senders, views) = Shared::new(options, Arc::new(members), program, counters);
     shared.applied.store(stored, Relaxed);
+    shared.stored.store(stored, Relaxed);
     let readiness = Readiness { origin, stored, is_hung: false };
     let builder = builder::<E>(options, &shared, A::IS_ON_DISK, readiness, views);
     let fingerprints = shared.fingerprints.clone();

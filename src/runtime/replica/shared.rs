@@ -65,6 +65,8 @@ pub(super) struct Shared {
     pub new_variants: watch::Receiver<BTreeSet<String>>,
     /// The index of the last command that the machine has applied.
     pub applied: Isolated<AtomicU64>,
+    /// The index of the last command that a completed flush has stored. Only invariants read it.
+    pub stored: AtomicU64,
     /// Whether a machine in memory may be taking a snapshot.
     pub is_saving: AtomicBool,
     /// The reason why the replica has stopped, once it has.
@@ -139,6 +141,7 @@ impl Shared {
             comparison: Mutex::default(),
             new_variants: deployment.new_variants.subscribe(),
             applied: Isolated(AtomicU64::new(0)),
+            stored: AtomicU64::new(0),
             is_saving: AtomicBool::new(false),
             end: end.subscribe(),
             progress: Progress::new(),

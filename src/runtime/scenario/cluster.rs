@@ -120,6 +120,15 @@ impl<S: Service> Cluster<S> {
         lock(&self.members).iter().enumerate().filter(|(_, member)| fits(member)).map(|(id, _)| id).collect()
     }
 
+    pub fn count_acknowledgment(&self, id: usize) {
+        self.run.count_acknowledgment();
+        self.member(id, |member| member.has_served = true);
+        let unstarted = self.those(|member| member.starts == 0);
+        if let Some(absent) = unstarted.first().filter(|id| S::AWAITS_FOUNDERS && **id < self.service.founders()) {
+            self.run.fail(format!("a cluster serves before all founders have started: {}", self.name(*absent)));
+        }
+    }
+
     /// Returns whether this founder has served, so that all founders know its storage.
     pub fn has_founded(&self, id: usize) -> bool {
         id < self.service.founders() && self.member(id, |member| member.has_served)

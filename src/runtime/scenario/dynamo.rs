@@ -3,7 +3,7 @@
 use super::cluster::Cluster;
 use super::defect::Defect;
 use super::mistakes::Mistake;
-use super::service::{Exit, Service};
+use super::service::{Exit, Service, had_no_effect};
 use crate::event::Data;
 use crate::replication::dynamo::{Context, Dynamo};
 use crate::runtime::dynamo::{Client, Error};
@@ -59,7 +59,7 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Store<V>> {
         let (values, context) = bounded(node.get(key)).await?;
         if let Some(foreign) = values.iter().find(|it| !lock(&self.service.writes).contains_key(&(key, (*it).clone())))
         {
-            self.run.fail(format!("a foreign value was read: {foreign:?}"));
+            self.run.fail(format!("a foreign or refused value was read: {foreign:?}"));
         }
         Ok((values.into_iter().collect(), context))
     }
@@ -75,9 +75,13 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Store<V>> {
     async fn put(&self, id: usize, node: &Client<usize, V>, key: usize, context: Context) -> Result<(), Error> {
         let value = (self.service.value)(self.run.next_number());
         lock(&self.service.writes).insert((key, value.clone()), Write::default());
-        node.put(key, value.clone(), context).await?;
-        self.run.count_acknowledgment();
-        self.member(id, |member| member.has_served = true);
+        let result = node.put(key, value.clone(), context).await;
+        if result.as_ref().is_err_and(had_no_effect) {
+            // The value is foreign if it appears anywhere.
+            lock(&self.service.writes).remove(&(key, value.clone()));
+        }
+        result?;
+        self.count_acknowledgment(id);
         lock(&self.service.writes).entry((key, value)).or_default().is_acknowledged = true;
         Ok(())
     }

@@ -1,6 +1,6 @@
 //! The steps that begin on a healthy cluster. No other fault overlaps with them, so their oracles can demand progress.
 
-use super::cluster::{Cluster, within};
+use super::cluster::{Cluster, MACHINES, within};
 use super::defect::Defect;
 use super::member::{self, Member};
 use super::mistakes::Mistake;
@@ -36,6 +36,8 @@ impl<S: Service> Target<S> {
             Exercise::RollingRestart => self.restart_in_turn().await,
             Exercise::ReplaceMachines => self.replace_machines(1).await,
             Exercise::StartTwice => self.start_twice().await,
+            Exercise::OldCopy => self.return_to_recent_copy().await,
+            Exercise::MissedChanges => self.miss_changes().await,
             Exercise::OfService => S::exercise(self, None).await,
             Exercise::Expose(Defect::IdsRunOut) if self.cluster.service.is_orchestrated() => {
                 self.replace_machines(24).await;
@@ -71,16 +73,14 @@ impl<S: Service> Target<S> {
         // The first round may succeed before the fault has any effect.
         for pause in [Duration::from_secs(1), self.duration / 2] {
             sleep(pause).await;
-            let served = within(FAILOVER, || cluster.probe(&healthy)).await;
-            cluster.run.check(served.map_err(|error| format!("a healthy majority does not serve: {error}")));
+            self.must_serve(&healthy, "a healthy majority").await;
         }
         if self.one_in(2) {
             // It must rejoin although a peer that it knows is missing.
             let restarted = self.pick(&healthy);
             self.on(restarted).kill();
             sleep(Duration::from_secs(1)).await;
-            let served = within(FAILOVER, || cluster.probe(&healthy)).await;
-            cluster.run.check(served.map_err(|error| format!("a restarted majority does not serve: {error}")));
+            self.must_serve(&healthy, "a restarted majority").await;
         }
         drop(end);
         cluster.finish_steps().await;
@@ -138,6 +138,60 @@ impl<S: Service> Target<S> {
             self.cluster.run.fail(format!("two processes share a directory: on {}", self.cluster.name(id)));
         }
         process.terminate().await;
+    }
+
+    /// The copy is from the same incarnation. All peers were connected when the member went on.
+    async fn return_to_recent_copy(&mut self) {
+        let cluster = self.cluster.clone();
+        let members = cluster.those(Member::is_healthy);
+        self.id = self.pick(&members);
+        // In a larger ring of Dynamo, a node need not store anything of its writes.
+        let is_replaceable = members.len() == 3 && cluster.size() < S::ADDRESSES.unwrap_or(MACHINES / 4);
+        if !is_replaceable || !cluster.service.can_change_members() || !S::tolerates_loss(&cluster, self.id) {
+            return;
+        }
+        let copy = self.copy_volume(self.id);
+        self.must_serve(&members, "a healthy cluster").await;
+        // Peers hear of its position with each keepalive, and record it once a second.
+        sleep(Duration::from_secs(3)).await;
+        self.note("bring back a recent copy of");
+        self.member(|member| member.return_to(copy));
+        if self.one_in(2) {
+            members.iter().for_each(|id| self.on(*id).cut_power());
+        }
+    }
+
+    /// One of three members is down while another is replaced. It returns when only the new one is left.
+    async fn miss_changes(&mut self) {
+        let cluster = self.cluster.clone();
+        let mut members = cluster.those(Member::is_healthy);
+        self.random.shuffle(&mut members);
+        let [absent, replaced, last] = members[..] else { return };
+        let [absent, replaced, last] = [absent, replaced, last].map(|id| self.on(id));
+        let new = cluster.size();
+        if S::ADDRESSES.is_some() || cluster.service.is_orchestrated() || !self.grow() {
+            return;
+        }
+        absent.stay_down();
+        let has_happened = |id, event: fn(&mut Member<S::Handle>) -> bool| {
+            let result = cluster.member(id, |member| if event(member) { Ok(()) } else { Err(member.obstacle.clone()) });
+            async { result }
+        };
+        let added = within(FAILOVER, || has_happened(new, |member| member.is_added)).await;
+        replaced.shrink();
+        let removed = within(FAILOVER, || has_happened(replaced.id, |member| member.is_removed)).await;
+        cluster.run.check(added.and(removed).map_err(|error| format!("a majority cannot change the members: {error}")));
+        self.must_serve(&[last.id, new], "a new majority").await;
+        replaced.stay_down();
+        last.stay_down();
+        absent.member(|member| member.stays_down = false);
+        self.must_serve(&[absent.id, new], "a member that has missed changes").await;
+        last.member(|member| member.stays_down = false);
+    }
+
+    pub async fn must_serve(&self, members: &[usize], subject: &str) {
+        let served = within(FAILOVER, || self.cluster.probe(members)).await;
+        self.cluster.run.check(served.map_err(|error| format!("{subject} does not serve: {error}")));
     }
 
     pub async fn must_recover(&self, event: &str) {

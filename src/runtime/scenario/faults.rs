@@ -23,6 +23,14 @@ impl<S: Service> Target<S> {
         self.member(Member::kill);
     }
 
+    pub fn stay_down(&self) {
+        self.note("take down");
+        self.member(|member| {
+            member.stays_down = true;
+            member.kill();
+        });
+    }
+
     pub fn cut_power(&self) {
         self.note("cut the power of");
         self.faults(Faults::cut_power);
@@ -80,6 +88,36 @@ impl<S: Service> Target<S> {
         self.note("silently break the connections of");
         let is_chosen = |from, to| outbound && from == self.machine() || inbound && to == self.machine();
         lock(&self.cluster.run.world.network).silence(is_chosen);
+    }
+
+    pub async fn flap_link(&mut self) {
+        let cluster = self.cluster.clone();
+        let world = &cluster.run.world;
+        let machine = self.machine();
+        self.note(&format!("for {:.1?}, keep breaking the connections of", self.duration / 3));
+        let end = Instant::now() + self.duration / 3;
+        while Instant::now() < end {
+            lock(&world.network).reset(|from, _| from == machine);
+            sleep(Duration::from_millis(self.any_magnitude(1..=255) as u64)).await;
+            lock(&world.network).silence(|from, to| from == machine || to == machine);
+            sleep(Duration::from_millis(self.any_magnitude(1..=255) as u64)).await;
+        }
+    }
+
+    pub async fn flap_disk(&mut self) {
+        self.note(&format!("for {:.1?}, keep filling the disk of", self.duration));
+        let end = Instant::now() + self.duration;
+        while Instant::now() < end {
+            let free = self.any_magnitude(0..=64 << 10);
+            let suffix = self.pick(&["", "", "synod.wal", "synod.store", "synod.pieces"]);
+            self.faults(|faults| {
+                faults.free_bytes = Some(free);
+                faults.path_suffix = suffix;
+            });
+            sleep(Duration::from_millis(self.any_magnitude(16..=1000) as u64)).await;
+            self.faults(|faults| faults.free_bytes = None);
+            sleep(Duration::from_millis(self.any_magnitude(16..=1000) as u64)).await;
+        }
     }
 
     pub async fn hide_name(&self) {

@@ -111,6 +111,11 @@ impl<H> Member<H> {
         self.kill();
     }
 
+    pub fn return_to(&mut self, copy: Image) {
+        self.replace_volume(copy);
+        self.is_old_copy = true;
+    }
+
     fn lose_volume(&mut self) {
         self.is_damaged = true;
         self.losses += 1;

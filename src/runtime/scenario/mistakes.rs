@@ -61,7 +61,9 @@ impl Mistake {
                 }
             }
             Mistake::Spelling => config.addresses.iter_mut().for_each(|address| address.make_ascii_uppercase()),
-            Mistake::Address(peer, address) => config.addresses[*peer].clone_from(address),
+            Mistake::Address(peer, address) if *peer < config.addresses.len() => {
+                config.addresses[*peer].clone_from(address);
+            }
             _ => {}
         }
     }
@@ -107,10 +109,7 @@ impl<S: Service> Target<S> {
         let is_detectable = !peers.is_empty() && peers.iter().all(has_seen_later) && losses == 0;
         if is_detectable && S::tolerates_loss(&cluster, self.id) {
             self.note("bring back the old copy of");
-            self.member(|member| {
-                member.replace_volume(copy);
-                member.is_old_copy = true;
-            });
+            self.member(|member| member.return_to(copy));
         }
     }
 
@@ -252,7 +251,7 @@ impl<S: Service> Target<S> {
         });
     }
 
-    fn copy_volume(&self, id: usize) -> Image {
+    pub fn copy_volume(&self, id: usize) -> Image {
         lock(&self.cluster.run.world.disk).copy(self.cluster.machine(id))
     }
 }

@@ -113,6 +113,8 @@ impl<S: Service> Target<S> {
             Action::Impair(impairment) => self.impair_for_a_while(impairment).await,
             Action::ResetConnections => self.reset_connections(),
             Action::SilenceConnections => self.silence_connections(),
+            Action::FlappingLink => self.flap_link().await,
+            Action::FlappingDisk => self.flap_disk().await,
             Action::LateName => self.hide_name().await,
             Action::NewAddress => self.readdress().await,
             Action::Burst => self.burst(),

@@ -5,7 +5,7 @@ use crate::random::Random;
 use std::time::Duration;
 
 const STEPS: usize = 32;
-const EXERCISES: usize = 4;
+const EXERCISES: usize = 5;
 
 #[derive(Clone)]
 pub(super) struct Plan {
@@ -36,6 +36,10 @@ pub(super) enum Action {
     Impair(Impairment),
     ResetConnections,
     SilenceConnections,
+    /// Breaks the connections many times, often during their handshakes.
+    FlappingLink,
+    /// Fills the disk many times, for a moment.
+    FlappingDisk,
     LateName,
     NewAddress,
     Burst,
@@ -89,13 +93,17 @@ pub(super) enum Exercise {
     Restore,
     /// A second process must be refused the directory of a running one.
     StartTwice,
+    /// A member must be refused on a copy of its volume that is a few seconds old.
+    OldCopy,
+    /// A member must catch up with changes of the members that it has missed.
+    MissedChanges,
     /// One of the service's own exercises.
     OfService,
     Expose(Defect),
 }
 
 /// Each action with its weight.
-const ACTIONS: [(Action, usize); 35] = [
+const ACTIONS: [(Action, usize); 37] = [
     (Action::Restart, 3),
     (Action::Kill, 3),
     (Action::PowerLoss, 3),
@@ -116,6 +124,8 @@ const ACTIONS: [(Action, usize); 35] = [
     (Action::Impair(Impairment::HungApplication), 2),
     (Action::ResetConnections, 3),
     (Action::SilenceConnections, 2),
+    (Action::FlappingLink, 3),
+    (Action::FlappingDisk, 5),
     (Action::LateName, 2),
     (Action::NewAddress, 2),
     (Action::Burst, 4),
@@ -133,13 +143,15 @@ const ACTIONS: [(Action, usize); 35] = [
     (Action::Rebuild, 1),
 ];
 
-const WEIGHTED_EXERCISES: [(Exercise, usize); 6] = [
-    (Exercise::Outage, 8),
+const WEIGHTED_EXERCISES: [(Exercise, usize); 8] = [
+    (Exercise::Outage, 7),
+    (Exercise::OldCopy, 1),
+    (Exercise::MissedChanges, 2),
     (Exercise::RollingRestart, 1),
     (Exercise::ReplaceMachines, 1),
     (Exercise::Restore, 2),
     (Exercise::StartTwice, 1),
-    (Exercise::OfService, 7),
+    (Exercise::OfService, 9),
 ];
 
 impl Plan {

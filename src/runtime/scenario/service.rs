@@ -23,6 +23,9 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
     /// The largest number of calls in the bursts of a run.
     const BURST_CALLS: u64;
 
+    /// Whether a new cluster serves only once all of its founders have connected.
+    const AWAITS_FOUNDERS: bool = true;
+
     const DEFECTS: &[Defect];
 
     fn founders(&self) -> usize;
@@ -123,6 +126,11 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
         cluster: &Cluster<Self>,
         members: &[(usize, Self::Handle)],
     ) -> impl Future<Output = Result<(), String>> + Send;
+}
+
+/// Returns whether an error promises that its request has had no effect.
+pub(super) fn had_no_effect<E>(error: &node::CallError<E>) -> bool {
+    matches!(error, node::CallError::Node(node::Error::Suspended(_)))
 }
 
 /// The reason why a member has stopped, or has not started.

@@ -3,7 +3,7 @@
 use super::cluster::{Cluster, within};
 use super::defect::Defect;
 use super::mistakes::Mistake;
-use super::service::{Exit, Service};
+use super::service::{Exit, Service, had_no_effect};
 use crate::crdt::or_set::{Edit, OrSet};
 use crate::event::Data;
 use crate::runtime::crdt::Replica;
@@ -56,7 +56,7 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
         let set = BTreeSet::from_iter(set.map_err(|error| error.to_string())?.iter().cloned());
         let edits = lock(&self.service.edits);
         if let Some(foreign) = set.iter().find(|element| !edits.contains_key(element)) {
-            self.run.fail(format!("a foreign element was merged: {foreign:?}"));
+            self.run.fail(format!("a foreign or refused element was merged: {foreign:?}"));
         }
         let is_own = |it: Acknowledgment| it.member == id && it.losses == losses && it.number < started;
         let is_lost = |(element, edit): (&V, &LastEdit)| {
@@ -81,12 +81,14 @@ impl<V: Data + Serialize + DeserializeOwned> Cluster<Set<V>> {
         let element = removed.unwrap_or_else(|| (self.service.element)(self.run.next_number()));
         lock(&self.service.edits).insert(element.clone(), LastEdit { adds, acknowledged: None });
         let edit = if adds { Edit::Add(element.clone()) } else { Edit::Remove(element.clone()) };
-        let edited = timeout(limit, replica.edit(edit)).await.map_err(|error| error.to_string());
-        edited
-            .and_then(|it| it.map_err(|error| error.to_string()))
-            .map_err(|error| format!("{}: {error}", self.name(id)))?;
-        self.run.count_acknowledgment();
-        self.member(id, |member| member.has_served = true);
+        let edited =
+            timeout(limit, replica.edit(edit)).await.map_err(|_| format!("{} does not answer", self.name(id)))?;
+        if adds && edited.as_ref().is_err_and(had_no_effect) {
+            // The element is foreign if it appears anywhere.
+            lock(&self.service.edits).remove(&element);
+        }
+        edited.map_err(|error| format!("{}: {error}", self.name(id)))?;
+        self.count_acknowledgment(id);
         if let Some(last) = lock(&self.service.edits).get_mut(&element).filter(|last| last.adds == adds) {
             last.acknowledged = Some(Acknowledgment { member: id, losses, number: self.run.next_number() });
         }
@@ -101,6 +103,7 @@ impl<V: Data + Serialize + DeserializeOwned> Service for Set<V> {
     const ADDRESSES: Option<usize> = Some(6);
     const MIN_MEMBERS: usize = 2;
     const BURST_CALLS: u64 = 256;
+    const AWAITS_FOUNDERS: bool = false;
     const DEFECTS: &[Defect] = &[Defect::OtherInitialValue];
 
     fn founders(&self) -> usize {

@@ -47,8 +47,6 @@ pub(super) struct Thread<A: Application> {
     exports: Vec<(Weak<Export>, Chunks<'static>)>,
     machine: A,
     applied: u64,
-    /// The last index that was reported as durable.
-    stored: u64,
     /// The bytes of commands since the last flush.
     unflushed: u64,
     /// The applied index, and the time when it last changed.
@@ -74,7 +72,6 @@ impl<A: Application> Thread<A> {
             exports: Vec::new(),
             machine,
             applied,
-            stored: applied,
             unflushed: 0,
             progress: (applied, Instant::now()),
             full_since: None,
@@ -332,7 +329,7 @@ impl<A: Application> Thread<A> {
                 flushed?;
                 (self.unflushed, self.full_since) = (0, None);
                 self.check_durable();
-                self.stored = self.applied;
+                self.shared.stored.store(self.applied, Relaxed);
                 self.mailbox.send(Input::Stored(self.applied));
             }
         }

@@ -18,7 +18,7 @@ impl<S: OnReplicas> Target<S> {
             Some(Defect::ReplacedBackup) => self.replace_restored_backup().await,
             Some(_) => {}
             None if members.len() < 3 || !service.can_change_members() => {}
-            None if !service.is_orchestrated() && self.cluster.run.one_in(2) => self.move_member(members).await,
+            None if !service.is_orchestrated() && !self.cluster.run.one_in(3) => self.move_member(members).await,
             None => self.hand_over().await,
         }
     }
@@ -28,8 +28,7 @@ impl<S: OnReplicas> Target<S> {
         let cluster = self.cluster.clone();
         self.random.shuffle(&mut members);
         let [moved, absent, caller] = [0, 1, 2].map(|position| self.on(members[position]));
-        absent.member(|member| member.stays_down = true);
-        absent.kill();
+        absent.stay_down();
         moved.note("give a new name to");
         let address = cluster.address_after(moved.id, moved.member(|member| member.moves + 1));
         let Some(handle) = caller.handle() else { return };
@@ -41,7 +40,10 @@ impl<S: OnReplicas> Target<S> {
         }
         moved.member(|member| member.moves += 1);
         moved.kill();
-        sleep(self.duration / 2).await;
+        if absent.member(|member| member.stays_down) {
+            members.retain(|id| *id != absent.id);
+            self.must_serve(&members, "a majority with a member that has moved").await;
+        }
         absent.member(|member| member.stays_down = false);
     }
 

@@ -146,8 +146,7 @@ impl<S: OnReplicas> Cluster<S> {
     }
 
     pub fn note_acknowledgment(&self, id: usize, index: u64) {
-        self.run.count_acknowledgment();
-        self.member(id, |member| member.has_served = true);
+        self.count_acknowledgment(id);
         let mut acknowledged = lock(&self.service.deployment().acknowledged);
         let highest = acknowledged.entry(id).or_default();
         *highest = index.max(*highest);

@@ -31,7 +31,7 @@ impl Target<Holders> {
                 self.outlive_restarts(&name, members).await
             }
             (None, 0..4) if members.len() >= 3 => self.lose_holder(&name, &others).await,
-            (None, 0..7) => self.queue_up(&name, &members).await,
+            (None, 0..6) => self.queue_up(&name, &members).await,
             _ => self.exercise_deployment(defect).await,
         }
     }
@@ -44,9 +44,13 @@ impl Target<Holders> {
     async fn lose_holder(&mut self, name: &str, others: &[usize]) {
         let cluster = self.cluster.clone();
         let Some(holder) = self.acquire(name, LEASE, ELECTION).await else { return };
-        holder.keep_until(Instant::now() + self.duration).await;
+        // The responses to its last renewals are then late.
+        let slowness = self.pick(&[Impairment::SlowDisk, Impairment::SlowDisk, Impairment::SlowLink]);
+        let end = Instant::now() + self.duration;
+        self.impair(slowness, "while it holds a lock".into(), holder.keep_until(end)).await;
         let was_leader = self.handle().is_some_and(|locks| Holders::is_leader(&locks));
-        let limit = LEASE + COMMITS + if was_leader { ELECTION } else { Duration::ZERO };
+        let has_other_leader = cluster.leader().is_some() && !was_leader && holder.is_held();
+        let limit = LEASE + COMMITS + if has_other_leader { Duration::ZERO } else { ELECTION };
         let waiter = self.pick(others);
         let waiter = self.on(waiter);
         let take_over = async {

@@ -25,11 +25,11 @@ impl Target<Replicas> {
     pub(super) async fn exercise_replicas(&mut self, defect: Option<Defect>) {
         let members = self.cluster.those(Member::is_healthy);
         self.id = self.pick(&members);
-        match (defect, self.random.below(8)) {
+        match (defect, self.random.below(10)) {
             (Some(Defect::NextReleaseCannotReplace), _) => self.replace_with_next_release(members).await,
             (None, 0..2) if members.len() >= 3 => self.diverge().await,
-            (None, 2..4) if members.len() >= 2 => self.call_without_majority().await,
-            (None, 0..6) => self.load().await,
+            (None, 2) if members.len() >= 2 => self.call_without_majority().await,
+            (None, 0..5) => self.load().await,
             _ => self.exercise_deployment(defect).await,
         }
     }

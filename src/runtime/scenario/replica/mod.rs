@@ -23,7 +23,7 @@ use ledger::Ledger;
 use sessions::Client;
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -54,6 +54,9 @@ pub(super) struct Replicas {
     ledger: Arc<Mutex<Ledger>>,
     /// The clients with a session that are not in a call.
     clients: Mutex<VecDeque<Client>>,
+    /// The highest ID of a session of this cluster, and of the clusters whose data it has taken over.
+    last_session: AtomicU64,
+    inherited_session: u64,
     /// The index that the stream of applied commands has reached on each running member.
     streamed: Mutex<BTreeMap<usize, u64>>,
 }
@@ -72,6 +75,8 @@ impl Replicas {
             deployment,
             ledger: Arc::new(Mutex::new(ledger)),
             clients: Mutex::default(),
+            last_session: 0.into(),
+            inherited_session: 0,
             streamed: Mutex::default(),
         }
     }
@@ -189,13 +194,18 @@ impl Service for Replicas {
         let service = &cluster.service;
         let successor = cluster.plan_successor();
         let may_have_more = matches!(successor.deployment.origin, Origin::Survivor(_));
-        let ledger = match successor.deployment.origin {
-            Origin::Empty => Ledger::default(),
-            _ => lock(&service.ledger).fork(successor.index, may_have_more),
+        let (ledger, inherited_session) = match successor.deployment.origin {
+            Origin::Empty => (Ledger::default(), 0),
+            _ => (lock(&service.ledger).fork(successor.index, may_have_more), service.last_session.load(Relaxed)),
         };
+        // An empty cluster is another service, which those clients would not call.
+        let mut clients = std::mem::take(&mut *lock(&service.clients));
+        clients.retain(|_| inherited_session > 0);
         Some(Replicas {
             starts_upgraded: service.starts_upgraded || !cluster.those(|member| member.was_upgraded).is_empty(),
-            clients: Mutex::new(std::mem::take(&mut lock(&service.clients))),
+            clients: Mutex::new(clients),
+            last_session: inherited_session.into(),
+            inherited_session,
             ..Self::of(service.releases.clone(), successor.deployment, ledger)
         })
     }
@@ -253,6 +263,12 @@ impl Service for Replicas {
 
     async fn back_up(target: &mut Target<Self>) {
         target.back_up().await;
+        // The backup then lacks a session.
+        if let Some(replica) = target.member(|member| member.handle.clone().filter(|_| !member.is_old_copy))
+            && let Some(client) = target.cluster.open_session(&replica).await
+        {
+            lock(&target.cluster.service.clients).push_back(client);
+        }
     }
 
     async fn reconfigure(target: &mut Target<Self>) {

@@ -11,7 +11,8 @@ impl<A: Application> Thread<A> {
         if !invariant::is_checked() {
             return;
         }
-        let Thread { applied, stored, unflushed, .. } = *self;
+        let Thread { applied, unflushed, .. } = *self;
+        let stored = self.shared.stored.load(Relaxed);
         let is_full = self.full_since.is_some();
         invariant!(self.shared.applied.load(Relaxed) == applied, "the driver must see the applied index, {applied}");
         invariant!(applied >= self.progress.0, "the applied index must not fall from {} to {applied}", self.progress.0);
