@@ -103,6 +103,11 @@ pub(super) fn founding(founders: usize) -> Configuration {
     Configuration::new(ProcessSet::all(founders)).expect("the options are checked")
 }
 
+/// Returns the bytes that may be in flight to a follower. They are a few full messages, which must fit its queue.
+fn flight_bytes() -> u64 {
+    FLIGHT_BYTES.get().min(MESSAGE_BYTES.get() * (replicated_log::FLIGHT_BYTES / replicated_log::BATCH_BYTES))
+}
+
 /// Returns the number of client sessions that a cluster keeps. Multi-Paxos has no setting for it.
 pub(super) fn sessions(engine: Engine) -> u64 {
     if engine == Engine::Raft { RAFT_SESSIONS.get() } else { replicated_log::SESSIONS }
@@ -136,7 +141,7 @@ impl Consensus for Raft<StandIn> {
             .max_inflight_messages(FLIGHT.get())
             .max_message_entries(MESSAGE_ENTRIES.get())
             .max_message_bytes(MESSAGE_BYTES.get())
-            .max_inflight_bytes(FLIGHT_BYTES.get())
+            .max_inflight_bytes(flight_bytes())
             .max_forwarded_proposals(FORWARDED.get())
             .max_stalled_heartbeats(STALLED.get())
             .max_pending_requests(WINDOW.get())
@@ -218,7 +223,7 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
             .heartbeat_interval(HEARTBEAT_INTERVAL.get())
             .max_message_weight(limits.batch())
             .max_message_bytes(MESSAGE_BYTES.get())
-            .max_inflight_bytes(FLIGHT_BYTES.get())
+            .max_inflight_bytes(flight_bytes())
             .max_forwarded_proposals(FORWARDED.get())
             .max_stalled_heartbeats(STALLED.get())
             .max_pending_requests(WINDOW.get())

@@ -16,7 +16,7 @@ pub(super) fn tune(config: &mut Config) {
     let transport = &mut config.transport;
     // A replica needs messages of 4 MiB, in at most 256 frames.
     size("transport.frame_limit", &mut transport.frame_limit, 16 << 10..=1 << 20);
-    size("transport.queue_messages", &mut transport.queue_messages, 8..=1024);
+    size("transport.queue_messages", &mut transport.queue_messages, 16..=1024);
     size("transport.queue_bytes", &mut transport.queue_bytes, 32 << 10..=4 << 20);
     transport.frame_limit = transport.frame_limit.min(transport.queue_bytes / 2);
     size("transport.max_handshakes", &mut transport.half_open, 4..=16);
