@@ -45,7 +45,7 @@ pub(super) struct Readiness {
     pub origin: u32,
     /// The index up to which the machine is durable.
     pub stored: u64,
-    /// Whether the machine has commands to apply, and has applied none for a while.
+    /// Whether the machine has applied none of its pending commands for a while, or cannot store any.
     pub is_hung: bool,
 }
 

@@ -67,6 +67,8 @@ pub(super) struct Shared {
     pub applied: Isolated<AtomicU64>,
     /// The index of the last command that a completed flush has stored. Only invariants read it.
     pub stored: AtomicU64,
+    /// Whether the machine's last two flushes have found the disk full.
+    pub is_out_of_space: AtomicBool,
     /// Whether a machine in memory may be taking a snapshot.
     pub is_saving: AtomicBool,
     /// The reason why the replica has stopped, once it has.
@@ -142,6 +144,7 @@ impl Shared {
             new_variants: deployment.new_variants.subscribe(),
             applied: Isolated(AtomicU64::new(0)),
             stored: AtomicU64::new(0),
+            is_out_of_space: AtomicBool::new(false),
             is_saving: AtomicBool::new(false),
             end: end.subscribe(),
             progress: Progress::new(),

@@ -17,7 +17,7 @@ use tokio::time::sleep;
 const FAILOVER: Duration = Duration::from_secs(40);
 
 /// The impairments of a minority that the others must tolerate.
-const OUTAGES: [Impairment; 9] = [
+const OUTAGES: [Impairment; 10] = [
     Impairment::Down,
     Impairment::Paused,
     Impairment::Isolated,
@@ -25,6 +25,7 @@ const OUTAGES: [Impairment; 9] = [
     Impairment::ReceivesNothing,
     Impairment::SendsNothing,
     Impairment::FullDisk,
+    Impairment::FilesCannotGrow,
     Impairment::HungDisk,
     Impairment::HungApplication,
 ];

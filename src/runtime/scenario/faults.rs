@@ -201,6 +201,7 @@ impl<S: Service> Target<S> {
             Impairment::SlowLink => self.faults(|faults| faults.network_delay = delay),
             Impairment::FullDisk if !is_on => self.faults(|faults| faults.free_bytes = None),
             Impairment::SlowDisk => self.faults(|faults| faults.disk_delay = delay),
+            Impairment::FilesCannotGrow => self.faults(|faults| faults.cannot_grow = is_on),
             Impairment::HungDisk => self.faults(|faults| faults.is_disk_hung = is_on),
             Impairment::HungApplication => self.faults(|faults| faults.is_application_hung = is_on),
             _ => {}

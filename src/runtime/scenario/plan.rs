@@ -75,6 +75,8 @@ pub(super) enum Impairment {
     CutFromPeer,
     SlowLink,
     FullDisk,
+    /// The disk is full, and only writes within files succeed.
+    FilesCannotGrow,
     SlowDisk,
     HungDisk,
     HungApplication,
@@ -103,7 +105,7 @@ pub(super) enum Exercise {
 }
 
 /// Each action with its weight.
-const ACTIONS: [(Action, usize); 37] = [
+const ACTIONS: [(Action, usize); 38] = [
     (Action::Restart, 3),
     (Action::Kill, 3),
     (Action::PowerLoss, 3),
@@ -118,7 +120,8 @@ const ACTIONS: [(Action, usize); 37] = [
     (Action::Impair(Impairment::SendsNothing), 1),
     (Action::Impair(Impairment::CutFromPeer), 3),
     (Action::Impair(Impairment::SlowLink), 2),
-    (Action::Impair(Impairment::FullDisk), 5),
+    (Action::Impair(Impairment::FullDisk), 4),
+    (Action::Impair(Impairment::FilesCannotGrow), 2),
     (Action::Impair(Impairment::SlowDisk), 3),
     (Action::Impair(Impairment::HungDisk), 1),
     (Action::Impair(Impairment::HungApplication), 2),

@@ -17,6 +17,9 @@ pub(super) const OPERATOR: usize = 0;
 /// The simulated time after which a run counts as hung.
 const LIMIT: Duration = Duration::from_secs(3600);
 
+/// The longest description of a failure, in characters.
+const MAX_FAILURE: usize = 1000;
+
 /// The most by which a clock runs fast. Locks allow a tenth.
 pub(super) const DRIFT_PERCENT: Tunable<u32> = Tunable::new("clock drift in percent", 0, 10..=10);
 
@@ -188,7 +191,8 @@ impl Run {
     }
 
     pub fn fail(&self, failure: String) {
-        self.world.failure.get_or_init(|| failure);
+        // It may quote a large value.
+        self.world.failure.get_or_init(|| failure.chars().take(MAX_FAILURE).collect());
     }
 
     pub fn next_number(&self) -> u64 {

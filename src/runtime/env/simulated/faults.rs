@@ -27,6 +27,8 @@ pub struct Faults {
     pub has_damaged_file: bool,
     /// The end of the paths that count for `free_bytes`, `crash_after_writes` and `failing`.
     pub path_suffix: &'static str,
+    /// Whether the disk is full, but files can still be overwritten.
+    pub cannot_grow: bool,
     /// Whether syncs wait.
     pub is_disk_hung: bool,
     /// Whether the state machine of a scenario waits.

@@ -39,6 +39,10 @@ impl Process {
         })
     }
 
+    fn begin_growth(&self) -> io::Result<()> {
+        if self.faults(|faults| faults.cannot_grow) { Err(ErrorKind::StorageFull.into()) } else { Ok(()) }
+    }
+
     fn begin_read(&self, path: &Path) -> io::Result<()> {
         self.faults(|faults| faults.attempt(Operation::Read, path))
     }
@@ -180,6 +184,9 @@ impl StorageBackend for OpenFile {
     }
 
     fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
+        if offset + bytes.len() as u64 > self.len()? {
+            self.process.begin_growth()?;
+        }
         let was_killed = self.process.is_killed();
         let begun = self.process.begin_change(&self.path, bytes.len());
         let world = self.process.world();

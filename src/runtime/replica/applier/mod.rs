@@ -125,14 +125,16 @@ impl<O: Send + 'static> Applier<O> {
         self.send(Work::Received(peer, message));
     }
 
-    /// Returns whether the machine has commands to apply, and has applied none for a while.
+    /// Returns whether the machine has applied none of its pending commands for a while, or cannot store any.
     pub fn is_hung(&mut self) -> bool {
         let applied = self.shared.applied.load(Relaxed);
         let was_saving = std::mem::replace(&mut self.is_saving, self.shared.is_saving.load(Relaxed));
         if applied >= self.committed || applied != self.progress.0 || was_saving && !self.is_saving {
             self.progress = (applied, Instant::now());
         }
-        self.progress.1.elapsed() > if self.is_saving { HUNG_IN_SNAPSHOT.get() } else { HUNG.get() }
+        let limit = if self.is_saving { HUNG_IN_SNAPSHOT.get() } else { HUNG.get() };
+        // The node's log is written in place, so it may still work on a full disk.
+        self.progress.1.elapsed() > limit || self.shared.is_out_of_space.load(Relaxed)
     }
 
     /// Finishes the work that was handed over, and closes the machine.

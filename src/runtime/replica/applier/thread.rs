@@ -323,11 +323,14 @@ impl<A: Application> Thread<A> {
         match self.saving(A::flush) {
             Err(error) if is_harmless(&error) => {
                 self.shared.note(error.to_string());
+                // A state that cannot be encoded is the same on all replicas, so another leader would not help.
+                self.shared.is_out_of_space.store(error.is::<NoSpace>() && self.full_since.is_some(), Relaxed);
                 self.full_since = Some(Instant::now());
             }
             flushed => {
                 flushed?;
                 (self.unflushed, self.full_since) = (0, None);
+                self.shared.is_out_of_space.store(false, Relaxed);
                 self.check_durable();
                 self.shared.stored.store(self.applied, Relaxed);
                 self.mailbox.send(Input::Stored(self.applied));
