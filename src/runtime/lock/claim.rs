@@ -69,10 +69,7 @@ impl Task<'_> {
                 biased;
                 () = &mut renewals => return Some(caller),
                 () = caller.closed() => {}
-                () = turn => invariant!(
-                    self.monitor.table.borrow().1.holder(&self.claim.name).is_some_and(|holder| holder.token() == lease),
-                    "lease {lease} must be the first in its queue when its caller gets the lock"
-                ),
+                () = turn => invariant!(self.is_first(lease), "lease {lease} must be the first in its queue"),
             }
             let clock = self.monitor.clock;
             drop(caller.send(Ok(Some(LeaseGuard { token: lease, clock, deadline: deadline.clone(), release }))));
@@ -90,6 +87,10 @@ impl Task<'_> {
         };
         let _ = self.monitor.replica.propose(Command::Release { lease }).await;
         None
+    }
+
+    fn is_first(&self, lease: u64) -> bool {
+        self.monitor.table.borrow().1.holder(&self.claim.name).is_some_and(|holder| holder.token() == lease)
     }
 
     /// Renews the lease until it has ended or the replica has stopped.

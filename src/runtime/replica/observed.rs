@@ -68,8 +68,8 @@ pub struct Output {
 pub struct Observer {
     /// Called with the number and the output of each command that is applied.
     pub on_apply: Box<dyn Fn(u64, Output) + Send>,
-    /// Returns the bytes of a command that is applied instead of the one with this number, to make the state differ.
-    pub substitute: Box<dyn Fn(u64) -> Option<Bytes> + Send>,
+    /// Returns the bytes of a command that is applied instead of the next one, to make the state differ.
+    pub substitute: Box<dyn Fn() -> Option<Bytes> + Send>,
     /// The simulated file that stands for the files of a machine on disk.
     pub file: PathBuf,
     /// The file that is read if that one does not exist.
@@ -190,7 +190,7 @@ impl<A: Application> Application for Observed<A> {
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Output, MachineError> {
         let (number, mut inner): Command = encoding::decode(invocation.command)?;
         let mut whole = Cow::Borrowed(invocation.command);
-        if let Some(substitute) = (self.observer.substitute)(number) {
+        if let Some(substitute) = (self.observer.substitute)() {
             whole = encoding::encode(&(number, substitute.clone()), Encoding::Cbor)?.into();
             inner = substitute;
         }

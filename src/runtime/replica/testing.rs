@@ -18,9 +18,9 @@ const VERSION: u32 = 0;
 ///
 /// | method | is called |
 /// | --- | --- |
-/// | [`apply_version`](MemoryStateMachine::apply_version) | for each command with version 0, as on a replica without upgrades |
+/// | [`apply_version`](MemoryStateMachine::apply_version) | for each command, with version 0 |
 /// | [`apply`](MemoryStateMachine::apply) | only through `apply_version`, as on a replica |
-/// | [`clone_output`](MemoryStateMachine::clone_output) | on each output and on its copy; a copy must equal the output |
+/// | [`clone_output`](MemoryStateMachine::clone_output) | on each output and its copy, which must be equal |
 /// | [`query`](MemoryStateMachine::query) | never, because no query is given; call it in `invariant` |
 ///
 /// Later versions are not checked, because the [options](super::Options::upgrade) declare them, and not the machine.

@@ -63,7 +63,8 @@ use std::sync::Arc;
 
 /// A service with its workload, which can be simulated from any seed. See [the module](self) for an example.
 ///
-/// The function that a constructor takes makes a command or a value from a number, which counts up from 1.
+/// The function that a constructor takes makes a command or a value from a number. The numbers are positive and
+/// grow, and none is used twice.
 #[must_use]
 pub struct Scenario {
     operator: Box<dyn Fn(Arc<Run>, Plan) -> BoxFuture<()> + Send + Sync>,

@@ -58,7 +58,7 @@ impl Target<Holders> {
                 biased;
                 () = holder.keep_until(Instant::now() + 2 * limit) => {}
                 next = waiter.acquire(name, LEASE, limit) => if next.is_none() {
-                    cluster.run.fail(format!("a failed holder keeps its lock: for {limit:?}, with a lease of {LEASE:?}"));
+                    cluster.run.fail(format!("a failed holder keeps its lock: for {limit:?}"));
                 },
             }
         };

@@ -104,8 +104,9 @@ impl Cluster<Replicas> {
         });
         let ledger = self.service.ledger.clone();
         let command = release.command.clone();
+        let run = self.run.clone();
         let substitute =
-            Box::new(move |number| lock(&ledger).diverges(id).then(|| command(number + 1, Encoding::Cbor)));
+            Box::new(move || lock(&ledger).diverges(id).then(|| command(run.next_number(), Encoding::Cbor)));
         let survivor = match &self.service.deployment.origin {
             Origin::Survivor(directory) if id == 0 => Some(directory.with_file_name(MACHINE)),
             _ => None,

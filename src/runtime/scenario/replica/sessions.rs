@@ -44,7 +44,7 @@ impl Cluster<Replicas> {
         let number = command.0;
         if is_retry && self.run.one_in(4) {
             // The command has the server's time, for example.
-            command.1 = self.encode(number + 1, replica);
+            command.1 = self.encode(self.run.next_number(), replica);
         }
         let before = client.session.clone();
         let result =
