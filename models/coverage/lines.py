@@ -26,7 +26,7 @@ class File:
         """Yields the signature of each function that is never called, and each other line that begins a gap."""
         function, is_called = "", True
         for number, text in enumerate(self.path.read_text().splitlines(), 1):
-            if signature := re.match(r"\s*(?:pub\S* )?(?:const )?fn (\w+)", text):
+            if signature := re.match(r"\s*(?:pub(?:\([^)]*\))? )?(?:const |async )?fn (\w+)", text):
                 function, is_called = signature[1], self.lines.get(number, True)
                 if not is_called:
                     yield number, f"{function}: never called"

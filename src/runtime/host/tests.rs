@@ -70,8 +70,10 @@ fn a_file_that_is_damaged_or_newer_is_left_alone() {
     let (directory, _) = three();
     let file = directory.path().join(FILE);
     let text = fs::read_to_string(&file).unwrap();
-    let newer = text.replace("\"format\": 1", "\"format\": 2");
-    for (wrong, reason) in [(text[..20].to_string(), "EOF"), (newer, "format is 2")] {
+    let newer = text.replace("\"format\": 1", "\"format\": 2").replace("checksum", "other");
+    for (wrong, reason) in
+        [(text[..10].to_string(), "EOF"), (text[..40].to_string(), "damaged"), (newer, "format is 2")]
+    {
         fs::write(&file, &wrong).unwrap();
         let error = open(directory.path(), &[1]).unwrap_err().to_string();
         assert!(error.contains(FILE) && error.contains(reason) && error.lines().count() == 1, "{error}");
