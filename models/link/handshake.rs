@@ -171,7 +171,12 @@ fn recovering(process: usize) -> System<Handshake, Seen> {
     guarantees(network().fair_loss()).crash_recovery(Faults::at_most(1).among([process])).fair_recovery()
 }
 
+/// `responder_recovers` checks the `finally` properties. Here they would report a livelock before `quiescence` does.
 fn eventually(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
+    let system = system
+        .without_property("an accepted connection was opened by its initiator")
+        .without_property("requested connections are open at both ends")
+        .without_property("no handshake stays pending");
     super::silence_eventually(
         system.eventually_always("requested connections open (liveness)").history(Seen::is_connected),
     )

@@ -82,6 +82,7 @@ async fn the_known_defects_are_found() {
         ("NextReleaseCannotReplace", "does not survive a deployment on new machines"),
         ("IdsRunOut", "all 64 IDs"),
         ("FoundingHangs", "does not recover"),
+        ("MixedFounders", "does not recover"),
         ("ReplacedBackup", "holds another cluster's data"),
         ("RetryDoubles", "applied twice"),
         ("FirstAttemptExpires", "a first attempt has an unknown outcome"),
@@ -92,7 +93,8 @@ async fn the_known_defects_are_found() {
     let mut missing = Vec::new();
     for (defect, symptom) in defects {
         // Only these seeds simulate two releases whose states differ.
-        let seeds = (0..4000).filter(|seed| defect != "NextReleaseCannotReplace" || seed % 11 == 7);
+        let needs_releases = matches!(defect, "NextReleaseCannotReplace" | "MixedFounders");
+        let seeds = (0..4000).filter(|seed| !needs_releases || seed % 11 == 7);
         let mut runs = seeds.filter_map(|seed| Some((seed, scenario(seed).exposing(defect)?))).take(300);
         loop {
             let Some((seed, scenario)) = runs.next() else { break missing.push(defect) };

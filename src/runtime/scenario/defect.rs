@@ -8,6 +8,8 @@ pub(super) enum Defect {
     IdsRunOut,
     /// Under an orchestrator, a founder that is wiped during the founding blocks the others.
     FoundingHangs,
+    /// A founder first starts with the next release. The others ignore it, even once they run that release too.
+    MixedFounders,
     /// The option `restore` stays in place, and a later backup replaces its file. No replica restarts.
     ReplacedBackup,
     /// A retry has other bytes, as with a timestamp. The error advises to propose it again, which doubles it.

@@ -149,6 +149,7 @@ impl Service for Replicas {
         Defect::NextReleaseCannotReplace,
         Defect::IdsRunOut,
         Defect::FoundingHangs,
+        Defect::MixedFounders,
         Defect::ReplacedBackup,
         Defect::RetryDoubles,
         Defect::FirstAttemptExpires,
@@ -244,7 +245,9 @@ impl Service for Replicas {
 
     async fn deploy(cluster: &Cluster<Self>, id: usize, is_next: bool) {
         let service = &cluster.service;
-        let may_change = service.releases.len() > 1 && !service.starts_upgraded;
+        let is_founded = !cluster.those(|member| member.has_served).is_empty();
+        let may_mix = is_founded || cluster.run.exposes(Defect::MixedFounders);
+        let may_change = service.releases.len() > 1 && !service.starts_upgraded && may_mix;
         if !may_change || cluster.member(id, |it| std::mem::replace(&mut it.is_upgraded, is_next)) == is_next {
             return;
         }
