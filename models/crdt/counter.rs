@@ -23,9 +23,9 @@ pub fn algorithm() -> Algorithm {
         .conformance("Counter.tla", suite)
         .known_as("grow-only and positive-negative counters", &["g-counter", "pn-counter"])
         .view(|p| {
-            let sums = each(p.get("sums"), &|it| [0, 1].map(|side| it.item(side).number().unwrap_or(0) as i64));
+            let sums = each(p.get("sums"), &|it| [0, 1].map(|side| it.item(side).number().unwrap_or(0) as i128));
             let cells = sums.iter().zip(1..).map(|([up, down], color)| (format!("+{up} −{down}"), color)).collect();
-            crate::pictures::replica(p).row("value", sums.iter().map(|[up, down]| up - down).sum::<i64>()).log(
+            crate::pictures::replica(p).row("value", sums.iter().map(|[up, down]| up - down).sum::<i128>()).log(
                 "sums, by author",
                 cells,
                 &[],

@@ -324,7 +324,7 @@ fn outgrowing() -> Probed<Raft<Machine<Probe>>> {
             // The term's no-op entry weighs 1, which makes no snapshot due.
             log.is_none_or(|(log, inputs)| (log.uncompacted > 1) == (inputs == SCRIPT.len()))
         })
-        .sometimes("a snapshot has its format and two parts of the state, and the next one is delayed")
+        .sometimes("a snapshot has two parts of the state, and the next is delayed")
         .processes(|all| {
             let mut logs = all.states().filter_map(|(_, state)| state.log());
             logs.any(|log| log.uncompacted > 1 && log.durable.snapshot.as_ref().is_some_and(|it| it.parts().len() == 3))
