@@ -58,7 +58,12 @@ impl Target<Replicas> {
             }
             Err("it keeps serving".to_string())
         });
-        cluster.run.check(noticed.await.map_err(|error| format!("a state that differs is not detected: {error}")));
+        // A replica that has reported the difference may still be fetching a large state.
+        if let Err(error) = noticed.await
+            && self.member(|member| member.is_diverged)
+        {
+            cluster.run.fail(format!("a state that differs is not detected: {error}"));
+        }
         if self.handle().is_none() {
             lock(&cluster.service.ledger).converge();
         } else {
