@@ -31,7 +31,8 @@ pub(super) struct Task<'a> {
 impl Task<'_> {
     pub async fn run(self, mut caller: Caller) {
         while !caller.is_closed() {
-            let (sent, ttl_millis) = (self.monitor.clock.now(), self.ttl.as_millis() as u64);
+            let sent = self.monitor.clock.now();
+            let ttl_millis = self.ttl.as_millis() as u64;
             let acquire = Command::Acquire { claim: self.claim.clone(), ttl_millis, waits: self.waits };
             let refusal = match self.monitor.replica.propose(acquire).await {
                 Ok(Output::Leased(lease)) => {

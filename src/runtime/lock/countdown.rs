@@ -63,7 +63,8 @@ impl Countdowns {
     pub fn take_expired(&mut self) -> Vec<(u64, u64)> {
         let expired = self.0.iter_mut().filter(|(_, countdown)| countdown.left.is_zero());
         let retry = |(id, countdown): (&u64, &mut Countdown)| {
-            (countdown.left, countdown.is_extended) = (RETRY.get(), true);
+            countdown.left = RETRY.get();
+            countdown.is_extended = true;
             (*id, countdown.renewals)
         };
         expired.map(retry).collect()

@@ -74,7 +74,8 @@ impl Monitor {
     }
 
     async fn count_down(&self) {
-        let (mut countdowns, mut last) = (Countdowns::default(), self.clock.now());
+        let mut countdowns = Countdowns::default();
+        let mut last = self.clock.now();
         // The time at which each lease was first seen with its number of renewals, for an invariant alone.
         let mut seen = BTreeMap::new();
         loop {
@@ -83,7 +84,8 @@ impl Monitor {
                 waiters.retain(|_, waiter| !waiter.is_closed());
                 !waiters.is_empty()
             });
-            let (leases, now) = (self.table.borrow().1.leases.clone(), self.clock.now());
+            let leases = self.table.borrow().1.leases.clone();
+            let now = self.clock.now();
             if invariant::is_checked() {
                 let renewals = leases.iter().map(|(id, lease)| (id, lease.renewals));
                 seen = renewals.map(|renewal| (renewal, seen.get(&renewal).copied().unwrap_or(now))).collect();

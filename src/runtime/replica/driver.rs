@@ -152,7 +152,8 @@ impl<O: Send + 'static> Driver<O> {
         let mut members = shared.members.subscribe();
         members.mark_changed();
         view.mark_changed();
-        let (mut retries, mut rounds) = (interval(RETRY.get()), interval(ROUND.get()));
+        let mut retries = interval(RETRY.get());
+        let mut rounds = interval(ROUND.get());
         retries.set_missed_tick_behavior(MissedTickBehavior::Delay);
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {

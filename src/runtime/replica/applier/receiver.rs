@@ -39,7 +39,8 @@ impl Receiver {
         if self.cursor.item == 0 {
             self.request(mailbox);
         }
-        let (start, mut interval) = (Instant::now(), RETRY.get());
+        let start = Instant::now();
+        let mut interval = RETRY.get();
         let mut retry = start + interval;
         loop {
             match mailbox.receive(retry.saturating_duration_since(Instant::now())) {

@@ -84,7 +84,7 @@ impl Target<Replicas> {
         let id = self.id;
         let Some(replica) = self.handle() else { return };
         let calls = async {
-            // Packets that were under way have then arrived, and their commands are applied.
+            // Packets that were in flight have then arrived, and their commands are applied.
             sleep(Duration::from_millis(200)).await;
             let read = async { cluster.read(id, &replica, Query::Index).await.map(drop) };
             let calls = async { tokio::join!(cluster.propose(id, &replica), read) };

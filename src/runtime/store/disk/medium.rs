@@ -118,7 +118,8 @@ pub(super) fn renew(store: &Medium) -> io::Result<()> {
 
 /// Writes all of a medium once more.
 pub(super) fn write_again(medium: &Medium) -> io::Result<()> {
-    let (len, mut bytes) = (medium.len()?, vec![0; CHUNK.get()]);
+    let len = medium.len()?;
+    let mut bytes = vec![0; CHUNK.get()];
     for offset in (0..len).step_by(CHUNK.get()) {
         let piece = &mut bytes[..(len - offset).min(CHUNK.get() as u64) as usize];
         medium.read(offset, piece)?;
