@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The types of an application's commands and snapshot parts, or of its keys and values.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::runtime) struct Format {
+pub(crate) struct Format {
     pub command: Shape,
     pub part: Shape,
 }
@@ -17,7 +17,7 @@ pub(in crate::runtime) struct Format {
 /// a name for each child. A part of the type that could not be traced has no node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(in crate::runtime) struct Shape(pub BTreeMap<String, String>);
+pub(crate) struct Shape(pub BTreeMap<String, String>);
 
 impl Format {
     pub fn of<C: DeserializeOwned, P: DeserializeOwned>() -> Self {

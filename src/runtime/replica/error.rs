@@ -71,11 +71,11 @@ impl Error {
         }
     }
 
-    pub(super) fn machine(error: impl Into<MachineError>) -> Self {
+    pub(crate) fn machine(error: impl Into<MachineError>) -> Self {
         Error::Machine(error.into().into())
     }
 
-    pub(super) fn store(error: impl Into<MachineError>) -> Self {
+    pub(crate) fn store(error: impl Into<MachineError>) -> Self {
         Error::Node(node::Error::Store(error.into().into()))
     }
 }
@@ -135,7 +135,7 @@ impl From<node::Error> for Error {
 }
 
 /// Runs code of the application, and returns the message if it panics.
-pub(super) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let text = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref().copied());
         text.unwrap_or("no message").to_string()

@@ -79,69 +79,45 @@
 //! compaction and joint consensus. The activation of a version has its own model. The rest of this module, including
 //! snapshot transfer, is tested in `runtime::scenario` and on real nodes, and is not model-checked.
 
-mod actor;
-mod application;
-mod applied;
+// Each group depends only on `error`, `limits` and the groups before it in this order: values, storage, machine,
+// members, versions, log, shared, applier, driver, calls, start, testing.
 mod applier;
-mod backup;
-mod call;
-mod deployment;
-mod directory;
-mod disk;
+mod calls;
 mod driver;
-mod encoding;
-mod engine;
 mod error;
-mod format;
-mod handle;
-mod join;
-mod journal;
-mod journaled;
-mod leadership;
+mod limits;
+mod log;
+mod machine;
 mod members;
-mod memory;
-#[cfg(feature = "simulation")]
-pub(super) mod observed;
-mod open;
-mod options;
-mod probe;
-mod program;
-mod progress;
-mod promises;
-mod proposal;
-mod reconfigure;
-mod replicated;
-mod retries;
-mod sandbox;
-mod session;
 mod shared;
-mod stand_in;
-mod state_file;
-mod status;
+mod start;
+mod storage;
 #[cfg(feature = "simulation")]
 mod testing;
-mod transfer;
+mod values;
 mod versions;
 
 #[doc(hidden)]
 pub use super::host::next_configuration;
-pub use applied::{Applied, Entry, Lagged};
-pub use backup::Recovery;
-#[cfg(feature = "simulation")]
-pub(super) use directory::RECORD;
-pub use disk::DiskStateMachine;
+pub use calls::handle::Replica;
+pub use calls::replicated::Replicated;
+pub use calls::session::Session;
 pub use error::{Error, MachineError, Outcome};
-pub use format::Upgrade;
-pub use handle::Replica;
-pub use members::Member;
-pub use memory::MemoryStateMachine;
-pub use options::{Engine, Options};
-pub use replicated::Replicated;
-pub use sandbox::Sandbox;
-pub use session::Session;
-pub use status::{Role, Status};
+pub use log::engine::Engine;
+pub use log::figures::Role;
+pub use machine::disk::DiskStateMachine;
+pub use machine::memory::MemoryStateMachine;
+pub use members::roster::Member;
+pub use shared::applied::{Applied, Entry, Lagged};
+pub use shared::status::Status;
+pub use start::options::Options;
+pub use start::sandbox::Sandbox;
+pub use start::seed::Recovery;
 #[cfg(feature = "simulation")]
-pub use testing::check_machine;
+pub use testing::check_machine::check_machine;
+pub use values::upgrade::Upgrade;
+#[cfg(feature = "simulation")]
+pub(super) use {storage::RECORD, testing::observed};
 
 /// The maximum size of an encoded command or query, in bytes: 1 MiB.
 pub const COMMAND_LIMIT: usize = 1 << 20;

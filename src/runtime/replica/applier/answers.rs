@@ -2,8 +2,8 @@
 //! most commands do.
 
 use crate::runtime::env::{Spawner, Tunable};
-use crate::runtime::replica::call::{Call, Reply};
 use crate::runtime::replica::shared::Shared;
+use crate::runtime::replica::shared::call::{Call, Reply};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;

@@ -1,15 +1,15 @@
 //! Detects that this replica's state differs from the others'.
 //!
-//! The leader puts a [marker](Command::COMPARE) into the log. Each replica publishes the digest of its state there.
+//! The leader puts a [marker](Command::Compare) into the log. Each replica publishes the digest of its state there.
 
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use crate::runtime::codec::Digest;
 use crate::runtime::env::{self, Tunable, lock};
 use crate::runtime::host::Comparison;
-use crate::runtime::replica::Error;
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::shared::Shared;
-use crate::runtime::replica::stand_in::Command;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::cmp::Reverse;
@@ -33,7 +33,7 @@ pub(super) struct Sample {
     pub index: u64,
     /// Digests are comparable only if this checksum of the state's type and version is equal.
     pub format: u32,
-    /// A state [on trial](super::super::versions) is provisional, so its differences are only reported.
+    /// A state [on trial](crate::runtime::replica::versions::activation) is provisional, so its differences are only reported.
     pub is_on_trial: bool,
     pub digest: Digest,
 }
@@ -99,7 +99,7 @@ impl Auditor {
         let is_due = samples().count() > 1 && samples().any(|sample| sample.is_none_or(|it| it.index != applied));
         Ok(is_due.then(|| {
             self.next_marker = Instant::now() + INTERVAL.get();
-            Command::COMPARE
+            Command::Compare
         }))
     }
 

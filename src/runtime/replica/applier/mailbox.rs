@@ -3,10 +3,10 @@
 use super::receiver::TIMEOUT;
 use crate::runtime::env::thread::Receiver;
 use crate::runtime::node;
-use crate::runtime::replica::Error;
-use crate::runtime::replica::call::{Call, Committed, Input};
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::log::transfer::{Item, Transfer};
 use crate::runtime::replica::shared::Shared;
-use crate::runtime::replica::transfer::{Item, Transfer};
+use crate::runtime::replica::shared::call::{Call, Committed, Input};
 use stateright::actor::Id;
 use std::collections::VecDeque;
 use std::sync::Arc;

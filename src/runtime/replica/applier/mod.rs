@@ -2,6 +2,10 @@
 //!
 //! The engine replicates only the commands, and indicates them once they are committed. They stay in its snapshots
 //! until the machine reports them as durable, so compaction never loses one.
+//!
+//! - **Thread:** the machine's. Only [`Applier`] belongs to the driver.
+//! - **Invariant:** each command is applied once, in order, and a read sees every command that was indicated before it.
+//! - **Invariant:** an index is reported as stored only after a flush has made it durable.
 
 mod answers;
 mod auditor;
@@ -12,13 +16,12 @@ mod sender;
 mod spool;
 mod thread;
 
-use super::Error;
-use super::application::Application;
-use super::call::{Call, Committed, Input};
-use super::error::catch_panic;
-use super::shared::Shared;
-use super::transfer::Transfer;
 use crate::runtime::env::{self, Tunable, invariant};
+use crate::runtime::replica::error::{Error, catch_panic};
+use crate::runtime::replica::log::transfer::Transfer;
+use crate::runtime::replica::machine::application::Application;
+use crate::runtime::replica::shared::call::{Call, Committed, Input};
+use crate::runtime::replica::shared::{HUNG_IN_SNAPSHOT, Shared};
 use answers::Answers;
 use mailbox::{Mailbox, Work};
 use stateright::actor::Id;
@@ -32,13 +35,8 @@ use tokio::time::Instant;
 const HUNG: Tunable<Duration> =
     Tunable::new("hung machine", Duration::from_secs(3), Duration::from_millis(750)..=Duration::from_secs(6));
 
-/// That time while a machine in memory takes a snapshot. The other replicas take theirs at about the same command, so
-/// an election would gain nothing.
-pub(super) const HUNG_IN_SNAPSHOT: Tunable<Duration> =
-    Tunable::new("hung snapshot", Duration::from_secs(60), Duration::from_secs(6)..=Duration::from_secs(30));
-
 /// The driver's end of the thread.
-pub(super) struct Applier<O> {
+pub(crate) struct Applier<O> {
     work: env::thread::Sender<Work<O>>,
     ended: oneshot::Receiver<Result<(), Error>>,
     shared: Arc<Shared>,

@@ -1,7 +1,7 @@
 //! The output of each session's last command, for a retry.
 
 use crate::runtime::env::{Tunable, invariant};
-use crate::runtime::replica::application::Application;
+use crate::runtime::replica::machine::application::Application;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;

@@ -2,8 +2,8 @@
 
 use super::mailbox::{Mailbox, Work};
 use crate::runtime::env::{self, Tunable};
-use crate::runtime::replica::call::Input;
-use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
+use crate::runtime::replica::log::transfer::{Cursor, Item, Transfer};
+use crate::runtime::replica::shared::call::Input;
 use stateright::actor::Id;
 use std::sync::mpsc::RecvTimeoutError;
 use std::time::Duration;

@@ -3,10 +3,10 @@
 use super::spool::Spool;
 use crate::runtime::Encoding;
 use crate::runtime::env::{Tunable, invariant};
-use crate::runtime::replica::MachineError;
-use crate::runtime::replica::encoding::{self, Blob, Chunks, Values};
-use crate::runtime::replica::format::tag;
-use crate::runtime::replica::transfer::{Cursor, Item};
+use crate::runtime::replica::error::MachineError;
+use crate::runtime::replica::log::transfer::{Cursor, Item};
+use crate::runtime::replica::values::encoding::{self, Blob, Chunks, Values};
+use crate::runtime::replica::values::tag::Tag;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -41,8 +41,8 @@ pub(super) struct Sender {
 impl Sender {
     pub fn new(cursor: Cursor, source: Source, spool: Spool) -> Self {
         let Source { index, version, encoding, chunks, commands } = source;
-        let begin = match tag(version, encoding) {
-            0 => Item::Begin(index),
+        let begin = match Tag::new(version, encoding) {
+            Tag::PLAIN => Item::Begin(index),
             tag => Item::BeginVersion(index, tag),
         };
         let (last, requested) = ((cursor, begin), Instant::now());

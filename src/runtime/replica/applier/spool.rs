@@ -2,7 +2,7 @@
 
 use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::env::{Tunable, invariant};
-use crate::runtime::replica::encoding::Blob;
+use crate::runtime::replica::values::encoding::Blob;
 use stateright::actor::Id;
 use std::collections::VecDeque;
 use std::io::{self, BufReader, BufWriter, Read, Write};

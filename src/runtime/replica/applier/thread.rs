@@ -12,15 +12,16 @@ use super::sender::Sender;
 use super::spool;
 use crate::runtime::Encoding;
 use crate::runtime::env::{self, Tunable, invariant, lock};
-use crate::runtime::replica::application::{Application, Invocation, NoSpace};
-use crate::runtime::replica::call::{Action, Call, Committed, Export, Input, Task};
-use crate::runtime::replica::encoding::{Blob, Chunks, Unencodable};
-use crate::runtime::replica::error::catch_panic;
-use crate::runtime::replica::format::untag;
-use crate::runtime::replica::journal::Journal;
+use crate::runtime::replica::error::{Error, MachineError, catch_panic};
+use crate::runtime::replica::log::engine;
+use crate::runtime::replica::log::transfer::Transfer;
+use crate::runtime::replica::machine::application::{Application, Invocation};
 use crate::runtime::replica::shared::Shared;
-use crate::runtime::replica::transfer::Transfer;
-use crate::runtime::replica::{Error, MachineError, engine};
+use crate::runtime::replica::shared::call::{Action, Call, Committed, Export, Input, Task};
+use crate::runtime::replica::storage::NoSpace;
+use crate::runtime::replica::storage::journal::Journal;
+use crate::runtime::replica::values::encoding::{Blob, Chunks, Unencodable};
+use crate::runtime::replica::values::tag::Tag;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::iter;
@@ -171,7 +172,7 @@ impl<A: Application> Thread<A> {
             if index <= self.applied {
                 continue;
             }
-            let output = self.apply(command.version, &command.bytes).map_err(Error::machine)?;
+            let output = self.apply(command.tag, &command.bytes).map_err(Error::machine)?;
             invariant!(self.applied == index, "command {index} must not be applied as {}", self.applied);
             let is_awaited = |call: &Call<_>| command.session == 0 || !call.reply.is_closed();
             match proposals.next_if(|(proposed, call)| *proposed == index && is_awaited(call)) {
@@ -244,9 +245,9 @@ impl<A: Application> Thread<A> {
         Ok(())
     }
 
-    fn apply(&mut self, tag: u32, command: &Blob) -> Result<A::Output, MachineError> {
+    fn apply(&mut self, tag: Tag, command: &Blob) -> Result<A::Output, MachineError> {
         let current = self.shared.upgrades.command(tag, command)?;
-        let version = self.version_for(untag(tag).0);
+        let version = self.version_for(tag.version);
         invariant!(
             self.upgrade.versions.at(self.applied).is_none_or(|activation| activation.version <= version),
             "version {version} must not govern the command after {}, once a later one has taken effect",

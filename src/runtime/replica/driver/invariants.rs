@@ -1,30 +1,22 @@
 //! What must hold for the driver's calls and requests.
 
 use super::Driver;
+use super::pending::Pending;
 use crate::consensus::raft::Indication;
 use crate::runtime::env::invariant;
-use crate::runtime::replica::call::{Action, Committed};
-use crate::runtime::replica::engine::WINDOW;
-use crate::runtime::replica::stand_in::Output;
+use crate::runtime::replica::log::command::Output;
+use crate::runtime::replica::log::engine::WINDOW;
+use crate::runtime::replica::shared::call::{Action, Committed};
 use std::collections::BTreeSet;
 
 impl<O> Driver<O> {
     /// Holds after each step.
     pub(super) fn check_invariants(&self) {
-        let pending = self.submitted.len() + usize::from(self.internal.1.is_some());
+        let pending = self.requests.in_window();
         invariant!(pending <= WINDOW.get(), "{pending} pending requests must fit the engine's window");
         invariant!(
             self.unverified.is_none() || pending == 0,
             "nothing may be submitted while the machine may be ahead of the cluster"
-        );
-        invariant!(
-            self.own_requests().all(|number| number < self.number && !self.submitted.contains_key(&number)),
-            "a request of the driver must have a number of its own"
-        );
-        invariant!(
-            self.submitted.last_key_value().is_none_or(|(last, _)| *last < self.number),
-            "the next number, {}, must be unused",
-            self.number
         );
         invariant!(self.prober.passed <= self.arrivals, "a call must not pass its probe before it arrives");
     }
@@ -35,12 +27,12 @@ impl<O> Driver<O> {
             return;
         }
         let mut places = BTreeSet::new();
-        for (place, call) in self.submitted.values() {
-            invariant!(places.insert(*place) && !self.queue.contains_key(place), "call {place} must be in one queue");
+        for (place, call) in self.requests.calls() {
+            invariant!(places.insert(place) && !self.queue.contains_key(&place), "call {place} must be in one queue");
             invariant!(call.claim.is_taken(), "the caller of submitted call {place} must not report it as not applied");
         }
-        let calls = self.queue.values().chain(self.submitted.values().map(|(_, call)| call));
-        let limits = self.limits;
+        let calls = self.queue.values().chain(self.requests.calls().map(|(_, call)| call));
+        let limits = self.shared.limits;
         let bytes: u64 = calls.map(|call| u64::from(limits.share(call.action.weight()))).sum();
         let taken = limits.in_flight() - self.shared.room.available_permits() as u64;
         invariant!(bytes <= taken, "calls of {bytes} bytes must hold their room, of which {taken} bytes are taken");
@@ -51,12 +43,12 @@ impl<O> Driver<O> {
         if !invariant::is_checked() {
             return;
         }
-        let number = answer.number();
-        let Some((_, call)) = self.submitted.get(&number) else {
+        let pending = self.requests.get(answer.number());
+        let Some(Pending::Call { call, .. }) = pending else {
             let has_result =
                 matches!(answer, Indication::Applied { .. } | Indication::Answered { .. } | Indication::Opened { .. });
             invariant!(
-                !has_result || self.own_requests().any(|own| own == number),
+                !has_result || pending.is_some(),
                 "{answer:?} must answer a request that was neither answered nor taken back"
             );
             return;
@@ -80,10 +72,5 @@ impl<O> Driver<O> {
             _ => false,
         };
         invariant!(fits, "{answer:?} must fit its call, and the commands {:?} of its step", step.first..end);
-    }
-
-    fn own_requests(&self) -> impl Iterator<Item = u64> {
-        let read = self.unverified.as_ref().and_then(|unverified| unverified.read);
-        [self.reconfiguring, self.internal.1, read].into_iter().flatten()
     }
 }

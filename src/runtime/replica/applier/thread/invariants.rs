@@ -2,7 +2,7 @@
 
 use super::Thread;
 use crate::runtime::env::invariant;
-use crate::runtime::replica::application::Application;
+use crate::runtime::replica::machine::application::Application;
 use std::sync::atomic::Ordering::Relaxed;
 
 impl<A: Application> Thread<A> {

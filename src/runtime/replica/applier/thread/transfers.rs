@@ -2,18 +2,19 @@
 
 use super::{IDLE, Thread, is_harmless};
 use crate::runtime::env::invariant;
-use crate::runtime::replica::application::{Application, restore};
-use crate::runtime::replica::applier::HUNG_IN_SNAPSHOT;
 use crate::runtime::replica::applier::auditor::DIVERGED;
 use crate::runtime::replica::applier::receiver::Receiver;
 use crate::runtime::replica::applier::sender::{Sender, Source};
 use crate::runtime::replica::applier::spool::Spool;
-use crate::runtime::replica::call::Input;
-use crate::runtime::replica::format::untag;
-use crate::runtime::replica::journal::Journal;
-use crate::runtime::replica::stand_in::Image;
-use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
-use crate::runtime::replica::{Error, MachineError, encoding};
+use crate::runtime::replica::error::{Error, MachineError};
+use crate::runtime::replica::log::stand_in::Image;
+use crate::runtime::replica::log::transfer::{Cursor, Item, Transfer};
+use crate::runtime::replica::machine::application::{Application, restore};
+use crate::runtime::replica::shared::HUNG_IN_SNAPSHOT;
+use crate::runtime::replica::shared::call::Input;
+use crate::runtime::replica::storage::journal::Journal;
+use crate::runtime::replica::values::encoding;
+use crate::runtime::replica::values::tag::Tag;
 use stateright::actor::Id;
 use std::iter;
 use std::sync::atomic::Ordering::Relaxed;
@@ -65,7 +66,7 @@ impl<A: Application> Thread<A> {
 
     pub(super) fn install(&mut self, Image { index, chunks }: Image) -> Result<(), MachineError> {
         self.drop_snapshots();
-        restore(&mut self.machine, (index, 0), &self.shared.upgrades, &mut chunks.into_iter().map(Ok))?;
+        restore(&mut self.machine, (index, Tag::PLAIN), &self.shared.upgrades, &mut chunks.into_iter().map(Ok))?;
         self.on_restored(index);
         self.flush()
     }
@@ -81,7 +82,7 @@ impl<A: Application> Thread<A> {
 
     fn catch_up(&mut self, mut receiver: Receiver) -> Result<(), MachineError> {
         let Some((mut index, tag)) = self.begin(&mut receiver) else { return Ok(()) };
-        let (theirs, ours) = (untag(tag).0, self.machine.journal().map(|journal| journal.version));
+        let (theirs, ours) = (tag.version, self.machine.journal().map(|journal| journal.version));
         let continues = if (index, theirs) > (self.applied, ours.unwrap_or(theirs)) {
             self.receive(&mut receiver, index, tag)?
         } else {
@@ -149,26 +150,26 @@ impl<A: Application> Thread<A> {
         let mut receiver = Receiver::new(peer, HUNG_IN_SNAPSHOT.get());
         let is_reachable = self.shared.reachable().contains(peer);
         let Some((index, tag)) = is_reachable.then(|| self.begin(&mut receiver)).flatten() else { return Ok(false) };
-        let journal = self.machine.journal().filter(|it| it.is_complete() && it.version == untag(tag).0);
+        let journal = self.machine.journal().filter(|it| it.is_complete() && it.version == tag.version);
         let earliest = journal.map_or(self.applied, |journal| journal.base).max(1);
-        let is_adopted = untag(tag).0 >= version && index >= earliest && self.receive(&mut receiver, index, tag)?;
+        let is_adopted = tag.version >= version && index >= earliest && self.receive(&mut receiver, index, tag)?;
         receiver.cancel(&self.mailbox);
         self.flush().map(|()| is_adopted)
     }
 
     /// Returns the index and the tag of the peer's snapshot.
-    fn begin(&mut self, receiver: &mut Receiver) -> Option<(u64, u32)> {
+    fn begin(&mut self, receiver: &mut Receiver) -> Option<(u64, Tag)> {
         self.follow_encoding();
         self.drop_snapshots();
         match receiver.next(&mut self.mailbox)? {
-            Item::Begin(index) => Some((index, 0)),
+            Item::Begin(index) => Some((index, Tag::PLAIN)),
             Item::BeginVersion(index, tag) => Some((index, tag)),
             _ => None,
         }
     }
 
     /// Restores the peer's snapshot. Returns `false` if the state is unchanged.
-    fn receive(&mut self, receiver: &mut Receiver, index: u64, tag: u32) -> Result<bool, MachineError> {
+    fn receive(&mut self, receiver: &mut Receiver, index: u64, tag: Tag) -> Result<bool, MachineError> {
         let (mut is_whole, mut is_broken) = (false, false);
         let mut chunks = iter::from_fn(|| match (!is_broken).then(|| receiver.next(&mut self.mailbox)).flatten() {
             Some(Item::Chunk(chunk)) => Some(Ok(chunk)),

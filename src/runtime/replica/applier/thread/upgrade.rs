@@ -1,12 +1,12 @@
-//! Carries out this replica's steps in the [activation](crate::runtime::replica::versions) of a version.
+//! Carries out this replica's steps in the [activation](crate::runtime::replica::versions::activation) of a version.
 
 use super::{IDLE, Thread};
-use crate::runtime::replica::Error;
-use crate::runtime::replica::application::Application;
-use crate::runtime::replica::call::Input;
-use crate::runtime::replica::program::REPORTED;
-use crate::runtime::replica::stand_in::Command;
-use crate::runtime::replica::versions::{Participant, Step, Versions};
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::machine::application::Application;
+use crate::runtime::replica::shared::call::Input;
+use crate::runtime::replica::versions::activation::{Participant, Step, Versions};
+use crate::runtime::replica::versions::program::REPORTED;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::time::Instant;

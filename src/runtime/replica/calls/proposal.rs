@@ -1,0 +1,68 @@
+//! Encodes a command in a form that all members can read.
+
+use super::handle::Replica;
+use crate::runtime::replica::COMMAND_LIMIT;
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::tag::Tag;
+use crate::runtime::replica::values::tagged::Tagged;
+use crate::runtime::{Encoding, codec};
+use serde::{Serialize, de::DeserializeOwned};
+use tokio::time::timeout;
+
+impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
+    pub(crate) fn encode(&self, command: C) -> Result<Blob, Error> {
+        let blob = Blob::encode(&command, self.shared.members.encoding());
+        let blob = blob.map_err(|why| Error::Invalid(format!("cannot encode the command: {why}")))?;
+        match Encoding::Postcard.extract(blob.bytes()).unwrap_or(blob.bytes()).len() {
+            bytes if bytes > COMMAND_LIMIT => Err(Error::TooLarge { bytes }),
+            _ => Ok(blob),
+        }
+    }
+
+    /// Converts a command to the version that is in effect, and waits for one that can express it.
+    pub(crate) async fn tag(&self, command: Blob, session: u64) -> Result<Command, Error> {
+        let shared = &self.shared;
+        if !shared.new_variants.borrow().is_empty() {
+            Box::pin(self.wait_for_variants(&command)).await?;
+        }
+        loop {
+            let version = *shared.version.borrow();
+            let tag = Tag::new(version, Encoding::of(command.bytes()));
+            let converted = shared.upgrades.downgrade(tag, command.clone());
+            if let Some(bytes) = converted.map_err(|error| Error::Invalid(error.to_string()))? {
+                return Ok(Tagged { bytes, tag, session }.into());
+            }
+            let upgraded = async { shared.version.clone().wait_for(|now| *now > version).await.is_ok() };
+            match timeout(shared.timeout, upgraded).await {
+                Ok(true) => {}
+                Ok(false) => return Err(shared.stopped().await),
+                Err(_) => {
+                    return Err(Error::Unavailable(format!(
+                        "the command needs a version after {version}, which not all members are ready for; upgrade and \
+                         start them, or remove them"
+                    )));
+                }
+            }
+        }
+    }
+
+    async fn wait_for_variants(&self, command: &Blob) -> Result<(), Error> {
+        let mut variants = self.shared.new_variants.clone();
+        loop {
+            let names = variants.borrow_and_update().clone();
+            let found = codec::decode::<C>(command.bytes()).and_then(|command| codec::find_name(&command, &names));
+            let Some(name) = found.map_err(|error| Error::Invalid(error.to_string()))? else { return Ok(()) };
+            match timeout(self.shared.timeout, variants.changed()).await {
+                Ok(Ok(())) => {}
+                Ok(Err(_)) => return Err(self.stopped().await),
+                Err(_) => {
+                    return Err(Error::Unavailable(format!(
+                        "not all members are known to have the variant `{name}`; upgrade and start them, or remove them"
+                    )));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! Follows the programs of the members, which determine what this replica may write.
+
+use crate::quorum::ProcessSet;
+use crate::runtime::env::Tunable;
+use crate::runtime::replica::shared::{Senders, Shared};
+use crate::runtime::replica::versions::probe::Peers;
+use crate::runtime::replica::versions::program::{ORIGIN, PROGRAM, Program, vouched_origin};
+use stateright::actor::Id;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// The longest time for which calls wait for an imminent activation, so that they get the new version's behavior.
+const GRACE: Tunable<Duration> =
+    Tunable::new("activation grace", Duration::from_secs(2), Duration::from_millis(500)..=Duration::from_secs(4));
+
+pub(super) struct Deployment {
+    pub program: Program,
+    pub is_withdrawing: bool,
+    /// The peers whose programs are known.
+    introduced: ProcessSet,
+    grace_end: Option<Instant>,
+}
+
+impl Deployment {
+    pub fn new(program: Program, is_withdrawing: bool) -> Self {
+        Deployment { program, is_withdrawing, introduced: ProcessSet::new(), grace_end: None }
+    }
+
+    /// Returns whether calls must wait. It is called only while a leader is known.
+    pub fn holds_calls(&mut self, shared: &Shared) -> bool {
+        let mut is_early = || Instant::now() < *self.grace_end.get_or_insert(Instant::now() + GRACE.get());
+        let is_imminent =
+            shared.is_deployed.load(Relaxed) || shared.journal_version.load(Relaxed) < self.program.common_version;
+        self.is_withdrawing || shared.is_replacing.load(Relaxed) || is_imminent && is_early()
+    }
+
+    /// Returns `None` if no member has another build.
+    pub fn peers_to_probe(&self, shared: &Shared) -> Option<Peers> {
+        (!self.program.other_builds.is_empty()).then(|| Peers {
+            configuration: shared.view.borrow().configuration,
+            other_builds: self.program.other_builds.iter().copied().map(Id::from).collect(),
+            connected: shared.reachable().intersection(self.introduced),
+        })
+    }
+
+    /// `seen` is a version that has taken effect in the log. Returns the cluster's origin if it has just become known.
+    pub fn update(&mut self, shared: &Shared, senders: &Senders, seen: u32) -> Option<u32> {
+        let (members, program) = (&shared.members, &mut self.program);
+        let (peers, ids, version) = (members.of_peers(PROGRAM), members.ids(), program.version());
+        let mut has_changed = program.compare_variants(&ids, &peers);
+        if has_changed {
+            senders.new_variants.send_replace(program.new_variants());
+        }
+        has_changed |= program.compare_builds(&ids, &peers);
+        self.introduced = ids.iter().copied().filter(|id| peers.contains_key(id)).map(Id::from).collect();
+        let others = || ids.iter().filter(|id| **id != shared.id).map(|id| peers.get(id));
+        let mut common = peers.values().map(|peer| peer.common_version).fold(seen, u32::max);
+        // Commit 5302dc45 writes a version as soon as all members run it.
+        if others().flatten().any(|peer| !peer.activates) {
+            common = common.max(others().map(|peer| peer.map_or(0, Program::version)).min().unwrap_or(0));
+        }
+        if common.min(version) > program.common_version {
+            (program.common_version, has_changed) = (common.min(version), true);
+            senders.version.send_replace(program.common_version);
+        }
+        let is_active = program.common_version == version;
+        let is_deployed = others().all(|peer| peer.is_some_and(|peer| peer.version() == version));
+        shared.is_deployed.store(is_deployed && !is_active, Relaxed);
+        // A leader shows that a majority accepts this program's types.
+        has_changed |= program.previous.take_if(|_| is_active && shared.view.borrow().leader.is_some()).is_some();
+        if has_changed {
+            program.record(members);
+        }
+        vouched_origin(members, program, &peers).inspect(|origin| members.set(ORIGIN, origin))
+    }
+}

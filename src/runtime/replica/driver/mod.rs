@@ -1,0 +1,301 @@
+//! The task between the handles and the node. It submits calls in batches, reads all indications, and tracks the
+//! membership.
+//!
+//! - **Thread:** a task of its own on the application's runtime. It never calls the machine.
+//! - **Invariant:** a call is either in the queue or [pending](pending), and is answered once.
+//! - **Invariant:** a call is submitted again only after a refusal, which means that it had no effect. Once the engine
+//!   has accepted a proposal, the engine itself carries it across leader changes and applies it once.
+
+mod answers;
+mod deployment;
+mod invariants;
+mod leadership;
+mod pending;
+mod probing;
+mod submit;
+
+use deployment::Deployment;
+use leadership::Transfers;
+use pending::{Purpose, Requests};
+
+use crate::runtime::env::{Tunable, invariant};
+use crate::runtime::host::Reconciler;
+use crate::runtime::replica::applier::Applier;
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::log::actor::{Indication, Note, Readiness, Request};
+use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::log::engine::Engine;
+use crate::runtime::replica::shared::call::{Action, Call, Input};
+use crate::runtime::replica::shared::{Senders, Shared};
+use crate::runtime::replica::versions::probe::Prober;
+use crate::runtime::replica::versions::program::Program;
+use crate::runtime::{Handle, burst, env, node};
+use stateright::actor::Id;
+use std::collections::{BTreeMap, VecDeque};
+use std::future;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+
+/// The time after which a refused request is made again.
+const RETRY: Tunable<Duration> =
+    Tunable::new("driver retry", Duration::from_millis(100), Duration::from_millis(50)..=Duration::from_millis(200));
+
+/// The time between two announcements of the roster.
+const ROUND: Tunable<Duration> =
+    Tunable::new("roster interval", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
+
+/// The longest time for which a leader that shuts down tries to transfer leadership.
+const HANDOVER: Tunable<Duration> =
+    Tunable::new("handover timeout", Duration::from_secs(1), Duration::from_millis(250)..=Duration::from_secs(2));
+
+/// The number of inputs that are taken at once.
+const INPUTS: Tunable<usize> = Tunable::new("driver inputs", 4096, 1..=64);
+
+pub(crate) struct Driver<O> {
+    node: Handle<Request, Indication>,
+    applier: Applier<O>,
+    shared: Arc<Shared>,
+    senders: Senders,
+
+    /// The calls that wait to be submitted, by their place in the order of arrival.
+    queue: BTreeMap<u64, Call<O>>,
+    arrivals: u64,
+    /// The replica's own next command.
+    own_command: Option<Command>,
+    notes: VecDeque<(Id, Note)>,
+    /// The requests that the engine has.
+    requests: Requests<O>,
+    /// Whether a request was refused since the last tick.
+    is_paused: bool,
+
+    readiness: Readiness,
+    /// The readiness that the actor knows, if that is certain.
+    reported: Option<Readiness>,
+    /// The index that the machine had at the start, until a linearizable read has shown that the cluster has reached
+    /// it. A machine that is ahead would skip new commands as already applied, so no call is submitted meanwhile.
+    unverified: Option<u64>,
+    /// The reason to stop, if an indication has given one.
+    failure: Option<Error>,
+
+    deployment: Deployment,
+    prober: Prober,
+    reconciler: Option<Reconciler>,
+    transfers: Transfers,
+}
+
+/// A request that is not durable yet. Its output has the number of the first call in it.
+type Submission = Pin<Box<dyn Future<Output = (u64, Result<(), node::Error>)> + Send>>;
+
+impl<O: Send + 'static> Driver<O> {
+    pub fn new(
+        node: Handle<Request, Indication>,
+        shared: Arc<Shared>,
+        applier: Applier<O>,
+        readiness: Readiness,
+        senders: Senders,
+        program: Program,
+    ) -> Self {
+        Driver {
+            deployment: Deployment::new(program, shared.participant.is_withdrawing()),
+            node,
+            applier,
+            shared,
+            senders,
+            queue: BTreeMap::new(),
+            arrivals: 0,
+            own_command: None,
+            notes: VecDeque::new(),
+            requests: Requests::new(),
+            is_paused: false,
+            readiness,
+            reported: Some(readiness),
+            unverified: (readiness.stored > 0).then_some(readiness.stored),
+            failure: None,
+            prober: Prober::new(Instant::now(), env::random()),
+            reconciler: None,
+            transfers: Transfers::default(),
+        }
+    }
+
+    /// Runs until the replica stops, closes everything, and then publishes the reason.
+    pub async fn run(mut self, mut inputs: mpsc::UnboundedReceiver<Input<O>>) {
+        let reason = self.serve(&mut inputs).await;
+        if matches!(reason, Error::Node(node::Error::ShutDown)) {
+            let _ = timeout(HANDOVER.get(), self.hand_over()).await;
+        }
+        let stopped = self.node.shutdown().await.map_err(Error::from);
+        // The machine gets the last committed commands before it is closed, so that their calls are answered.
+        self.drain();
+        let closed = self.applier.close().await;
+        let reason = match reason {
+            Error::Node(node::Error::ShutDown) | Error::Removed => stopped.and(closed).err().unwrap_or(reason),
+            reason => reason,
+        };
+        if !matches!(reason, Error::Node(_)) {
+            tracing::error!("replica {} has stopped: {reason}", self.shared.id);
+        }
+        self.shared.subscribers.close();
+        self.senders.status.report_stop();
+        // This comes last: a caller that sees the reason may open the directory again at once.
+        self.senders.end.send_replace(Some(reason));
+    }
+
+    async fn serve(&mut self, inputs: &mut mpsc::UnboundedReceiver<Input<O>>) -> Error {
+        let shared = self.shared.clone();
+        let mut indications = self.node.indications();
+        let mut submission = None::<Submission>;
+        let mut batch = Vec::new();
+        let mut view = shared.view.clone();
+        let mut members = shared.members.subscribe();
+        members.mark_changed();
+        view.mark_changed();
+        let mut retries = interval(RETRY.get());
+        let mut rounds = interval(ROUND.get());
+        retries.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        loop {
+            if let Some(failure) = self.failure.take() {
+                return failure;
+            }
+            // One submission at a time lets the calls that arrive during its save form the next batch.
+            submission = submission.or_else(|| self.submit());
+            self.check_invariants();
+            let durable = async {
+                match &mut submission {
+                    Some(submission) => submission.await,
+                    None => future::pending().await,
+                }
+            };
+            tokio::select! {
+                biased;
+                Ok(()) = view.changed() => self.follow(),
+                Ok(()) = members.changed() => {
+                    if shared.members.is_gone() {
+                        return Error::Removed;
+                    }
+                    self.compare_programs(0);
+                }
+                _ = retries.tick() => self.on_tick(),
+                _ = rounds.tick() => self.on_round(),
+                (first, result) = durable => {
+                    submission = None;
+                    // Refusals come before the next batch, which keeps calls in order.
+                    self.drain();
+                    match result {
+                        Ok(()) => {}
+                        Err(error @ node::Error::Suspended(_)) => self.take_back(first, &error),
+                        Err(error) => return error.into(),
+                    }
+                }
+                count = inputs.recv_many(&mut batch, INPUTS.get()) => {
+                    if count == 0 {
+                        return node::Error::ShutDown.into();
+                    }
+                    if submission.is_none() && batch.iter().any(Input::is_proposal) {
+                        burst::gather(|| inputs.len()).await;
+                        batch.extend((count..INPUTS.get()).map_while(|_| inputs.try_recv().ok()));
+                    }
+                    if let Some(reason) = batch.drain(..).find_map(|input| self.on_input(input)) {
+                        return reason;
+                    }
+                    // A flood of calls must not starve the next branch.
+                    self.drain();
+                }
+                indication = indications.next() => match indication {
+                    Some(indication) => {
+                        self.on_indication(indication);
+                        self.drain();
+                    }
+                    None => return self.node.stopped().await.into(),
+                },
+            }
+        }
+    }
+
+    /// Transfers leadership, if this replica leads and the others have a majority without it.
+    async fn hand_over(&mut self) {
+        let view = self.shared.view.borrow().clone();
+        let own = Id::from(self.shared.id);
+        let mut others = view.configuration.voters().intersection(self.shared.reachable());
+        others.remove(own);
+        if self.shared.engine != Engine::Raft || view.leader != Some(own) || !view.configuration.is_quorum(others) {
+            return;
+        }
+        let mut result = self.transfers.replace(others);
+        self.requests.forget(Purpose::Transfer);
+        let Some(request) = self.next_transfer() else { return };
+        let node = self.node.clone();
+        let mut indications = self.node.indications();
+        let answered = async {
+            while result.try_recv().is_err()
+                && let Some(indication) = indications.next().await
+            {
+                self.on_indication(indication);
+            }
+        };
+        let _ = tokio::join!(node.request(request), answered);
+    }
+
+    /// Returns the reason to stop, if the input is one.
+    fn on_input(&mut self, input: Input<O>) -> Option<Error> {
+        match input {
+            Input::Call(call @ Call { action: Action::Local(_), .. }) => self.applier.local(call),
+            Input::Call(call) => {
+                self.arrivals += 1;
+                self.queue.insert(self.arrivals, call);
+            }
+            Input::Stored(index) => {
+                let stored = self.readiness.stored;
+                invariant!(index >= stored, "the durable index must not fall from {stored} to {index}");
+                invariant!(index <= self.shared.stored.load(Relaxed), "the flush of command {index} must be complete");
+                self.readiness.stored = index;
+            }
+            Input::Propose(command) => self.own_command = Some(command),
+            Input::Withdrawn => self.deployment.is_withdrawing = false,
+            Input::Send(to, message) => self.notes.push_back((to, Note::Transfer(message))),
+            Input::TransferLeadership(to, reply) => {
+                if self.transfers.begin(to, reply) {
+                    self.requests.forget(Purpose::Transfer);
+                }
+            }
+            Input::Stop(reason) => return Some(reason),
+        }
+        None
+    }
+
+    fn on_tick(&mut self) {
+        self.check_calls();
+        self.is_paused = false;
+        self.applier.release();
+        self.readiness.is_hung = self.applier.is_hung();
+        self.queue.retain(|_, call| !call.reply.is_closed());
+        self.shared.subscribers.report_gaps();
+        self.senders.status.report(&self.shared);
+    }
+
+    fn on_round(&mut self) {
+        let roster = self.shared.view.borrow().roster.clone();
+        if roster.version > 0 && self.notes.is_empty() {
+            let peers = self.node.peers().addresses().into_keys().filter(|peer| usize::from(*peer) != self.shared.id);
+            self.notes.extend(peers.map(|peer| (peer, Note::Roster(roster.clone()))));
+        }
+    }
+
+    /// Passes the membership to the host.
+    fn follow(&mut self) {
+        let view = self.shared.view.borrow().clone();
+        self.shared.members.follow(&view.roster.addresses(), view.configuration, !view.is_changing);
+        self.compare_programs(0);
+        self.senders.status.report(&self.shared);
+    }
+
+    fn compare_programs(&mut self, seen: u32) {
+        if let Some(origin) = self.deployment.update(&self.shared, &self.senders, seen) {
+            self.readiness.origin = origin;
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! Chooses the next request to the node.
+
+use super::pending::{Pending, Purpose};
+use super::{Driver, Submission};
+use crate::consensus::raft;
+use crate::runtime::Encoding;
+use crate::runtime::env::lock;
+use crate::runtime::host::Reconciler;
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::log::actor::Request;
+use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::log::engine::{View, WINDOW};
+use crate::runtime::replica::shared::call::Action;
+use std::sync::LazyLock;
+
+type Batch = Vec<raft::Request<Command>>;
+
+/// The query of every read, which only establishes an order.
+static BARRIER: LazyLock<Command> = LazyLock::new(|| Command::Plain([][..].into()));
+
+impl<O: Send + 'static> Driver<O> {
+    /// Makes the next request, if there is one.
+    pub(super) fn submit(&mut self) -> Option<Submission> {
+        let first = self.requests.next_number();
+        self.probe();
+        // Calls come last, so that a flood of them holds up neither the machine's progress nor a state transfer.
+        let request = if self.is_paused {
+            return None;
+        } else if self.reported.replace(self.readiness) != Some(self.readiness) {
+            Request::Ready(self.readiness)
+        } else if let Some((to, note)) = self.notes.pop_front() {
+            Request::Send(to, note)
+        } else if let Some(request) = self.next_transfer() {
+            request
+        } else {
+            Request::Engine(Some(self.next_batch()).filter(|batch| !batch.is_empty())?)
+        };
+        let node = self.node.clone();
+        Some(Box::pin(async move { (first, node.request(request).await) }))
+    }
+
+    pub(super) fn next_transfer(&mut self) -> Option<Request> {
+        let candidates = self.transfers.candidates().filter(|_| !self.requests.has(Purpose::Transfer))?;
+        let number = self.requests.add(Pending::Own(Purpose::Transfer));
+        Some(Request::TransferLeadership(number, candidates))
+    }
+
+    fn next_batch(&mut self) -> Batch {
+        let mut batch = Batch::new();
+        let view = self.shared.view.borrow().clone();
+        self.reconciler.take_if(|reconciler| !view.may_reconfigure || reconciler.version() != view.roster.version);
+        // Calls stay in the queue while no leader is known, so that a timeout has a definite outcome.
+        if view.leader.is_none() {
+            return batch;
+        }
+        if let Some(configuration) = self.next_configuration(&view) {
+            let number = self.requests.add(Pending::Own(Purpose::Reconfigure));
+            batch.push(raft::Request::Reconfigure { number, configuration });
+        }
+        if self.unverified.is_some() {
+            if !self.requests.has(Purpose::Verify) {
+                let number = self.requests.add(Pending::Own(Purpose::Verify));
+                batch.push(raft::Request::Read { number, query: BARRIER.clone() });
+            }
+            return batch;
+        }
+        if !self.requests.has(Purpose::OwnCommand)
+            && self.requests.in_window() < WINDOW.get()
+            && let Some(command) = self.own_command.take()
+        {
+            let number = self.requests.add(Pending::Own(Purpose::OwnCommand));
+            batch.push(raft::Request::ProposeAll { number, commands: vec![command] });
+        }
+        if !self.deployment.holds_calls(&self.shared) {
+            self.add_calls(&mut batch);
+        }
+        batch
+    }
+
+    /// Moves calls from the queue to the batch, in the order of their arrival.
+    fn add_calls(&mut self, batch: &mut Batch) {
+        let needs_postcard = !self.queue.is_empty() && self.shared.members.encoding() == Encoding::Postcard;
+        let passed = if self.deployment.program.other_builds.is_empty() { u64::MAX } else { self.prober.passed };
+        let mut room = WINDOW.get().saturating_sub(self.requests.in_window());
+        let mut bytes = 0;
+        while let Some(entry) = self.queue.first_entry().filter(|entry| *entry.key() <= passed) {
+            let weight = entry.get().action.weight();
+            if bytes > 0 && bytes + weight > self.shared.limits.batch() || room == 0 {
+                break;
+            }
+            let (place, mut call) = entry.remove_entry();
+            if needs_postcard && let Err(error) = call.action.convert_to_postcard(&self.shared.upgrades) {
+                call.answer(Err(Error::Invalid(format!("cannot encode the command: {error}"))));
+                continue;
+            }
+            // A caller that has given up has reported that its command is not applied.
+            if call.reply.is_closed() || !call.claim.take() {
+                continue;
+            }
+            append(batch, self.requests.next_number(), &call.action);
+            self.requests.add(Pending::Call { place, call });
+            room -= 1;
+            bytes += weight;
+        }
+    }
+
+    fn next_configuration(&mut self, view: &View) -> Option<raft::Configuration> {
+        if !view.may_reconfigure || view.is_changing || view.roster.version == 0 {
+            return None;
+        }
+        let own = self.shared.id.into();
+        let roster = &view.roster;
+        let figures = lock(&self.shared.figures);
+        let commit = figures.committed_log_index;
+        let begin = || Reconciler::new(own, commit, roster.version, roster.voters(), roster.members());
+        let reconciler = self.reconciler.get_or_insert_with(begin);
+        reconciler.next_request(view.configuration, &figures.matched, || self.shared.reachable())
+    }
+}
+
+/// Consecutive proposals share a request, in which the engine gives them consecutive numbers.
+fn append(batch: &mut Batch, number: u64, action: &Action) {
+    match (action, batch.last_mut()) {
+        (Action::Propose(command), Some(raft::Request::ProposeAll { commands, .. })) => commands.push(command.clone()),
+        (Action::Propose(command), _) => {
+            batch.push(raft::Request::ProposeAll { number, commands: vec![command.clone()] });
+        }
+        (&Action::ProposeOnce { session, serial, ref command, .. }, _) => {
+            batch.push(raft::Request::ProposeOnce { number, session, serial, command: command.clone() });
+        }
+        (Action::OpenSession, _) => batch.push(raft::Request::Open { number }),
+        (Action::Read(_) | Action::Local(_), _) => batch.push(raft::Request::Read { number, query: BARRIER.clone() }),
+    }
+}

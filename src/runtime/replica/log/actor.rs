@@ -1,0 +1,315 @@
+//! The actor of a replica: it wraps the engine, and carries the messages between replicas that are not the engine's.
+//!
+//! The wrapper drops and delays the engine's messages, and postpones its election timer. The models of both engines
+//! allow that at any time, so their model-checked safety properties still hold. A message is dropped if:
+//!
+//! - it comes from a replica with a different origin checksum;
+//! - it begins a snapshot that is ahead of the state machine. The application is notified and fetches the state, so a
+//!   replica never acknowledges a snapshot without having its data;
+//! - it carries log entries, and the backlog of the state machine is too large;
+//! - it is sent by a leader whose state machine hangs with such a backlog. That leader accepts no commands, so the
+//!   others must elect another. It does not stand for election until its machine recovers.
+//!
+//! Forwarded proposals wait for the backlog to shrink instead, because a follower retransmits large ones only after
+//! many seconds.
+
+use super::command::{Command, Output};
+use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
+use super::retries::LastCommands;
+use super::stand_in::{Image, Updates};
+use super::transfer::Transfer;
+use crate::consensus::raft;
+use crate::event::{Emit, Event, Module};
+use crate::quorum::ProcessSet;
+use crate::runtime::env::invariant;
+use crate::runtime::replica::members::roster::Roster;
+use crate::runtime::replica::values::tagged::Tagged;
+use crate::runtime::replica::versions::probe::Probe;
+use crate::size;
+use serde::{Deserialize, Serialize};
+use stateright::actor::{self, Actor, Id, Out};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+pub(crate) struct Wrapper<E> {
+    pub engine: E,
+    pub is_on_disk: bool,
+    pub initial: Readiness,
+    /// The bytes of commands that may wait for the machine.
+    pub backlog_limit: u64,
+}
+
+/// The progress of the replica's components outside the actor.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Readiness {
+    /// A checksum of the engine's name, the number of founders and the cluster's initial state.
+    pub origin: u32,
+    /// The index up to which the machine is durable.
+    pub stored: u64,
+    /// Whether the machine has applied none of its pending commands for a while, or cannot store any.
+    pub is_hung: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct State<S, W> {
+    /// `None` only while the engine takes a step, which it does in place.
+    pub engine: Option<S>,
+    readiness: Readiness,
+    /// The index of the last command that was indicated.
+    indicated: u64,
+    /// The proposals of each follower that wait for the machine, and their bytes.
+    delayed: BTreeMap<Id, (Vec<W>, u64)>,
+}
+
+type StateOf<E> = State<<E as Actor>::State, <E as Module>::Wire>;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Request {
+    Engine(Vec<raft::Request<Command>>),
+    /// Transfers leadership to the most up-to-date of these replicas. The engine answers under this number.
+    TransferLeadership(u64, ProcessSet),
+    Ready(Readiness),
+    Send(Id, Note),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Indication {
+    /// The results of a step: the newly committed commands, from index `first` on, and the engine's answers.
+    Step {
+        first: u64,
+        /// The state before those commands, if the machine may lack it.
+        image: Option<Image>,
+        commands: Vec<Tagged>,
+        answers: Vec<raft::Indication<Output>>,
+        last_commands: LastCommands,
+        updates: Updates,
+    },
+    /// The machine must reach this index, which that of the peer has.
+    Behind(Id, u64),
+    Received(Id, Note),
+    /// The peer has another origin.
+    Foreign(Id),
+}
+
+/// A message between replicas that is not the engine's. It may be lost.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) enum Note {
+    /// A committed roster, from which a replica that has missed the current leader's addition learns its address.
+    Roster(Arc<Roster>),
+    Transfer(Transfer),
+    /// Only a replica that has announced its build can decode it.
+    Probe(Probe),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) struct Wire<W> {
+    origin: u32,
+    pub body: Body<W>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) enum Body<W> {
+    Engine(W),
+    Note(Note),
+}
+
+impl<E: Consensus> Actor for Wrapper<E> {
+    type Msg = Event<Request, Indication, Wire<E::Wire>>;
+    type State = StateOf<E>;
+    type Storage = E::Storage;
+    type Timer = E::Timer;
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<E::Storage>, out: &mut Out<Self>) -> Self::State {
+        let mut effects = Out::new();
+        let engine = Some(self.engine.on_start(id, storage, &mut effects));
+        let mut state = State { engine, readiness: self.initial, indicated: 0, delayed: BTreeMap::new() };
+        self.pass_on(id, &mut state, effects, out);
+        state
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        match event {
+            Event::Request(Request::Engine(requests)) => self.step(id, state, out, |engine, effects| {
+                for request in requests {
+                    self.engine.on_msg(id, engine, id, Event::Request(request), effects);
+                }
+            }),
+            Event::Request(Request::TransferLeadership(number, candidates)) => {
+                self.step(id, state, out, |engine, effects| {
+                    // Without a successor, the engine gives the reason for its refusal.
+                    let to = E::successor(engine, candidates).or(candidates.iter().next()).unwrap_or(id);
+                    self.engine.on_msg(id, engine, id, Event::Request(raft::Request::Transfer { number, to }), effects);
+                })
+            }
+            Event::Request(Request::Ready(readiness)) => {
+                state.readiness = readiness;
+                self.pass_on(id, state, Out::new(), out);
+                for (follower, (messages, _)) in std::mem::take(&mut state.delayed) {
+                    messages.into_iter().for_each(|message| self.receive(id, state, follower, message, out));
+                }
+            }
+            Event::Request(Request::Send(to, note)) => {
+                out.wire(to, Wire { origin: state.readiness.origin, body: Body::Note(note) })
+            }
+            Event::Wire(Wire { origin, .. }) if origin != state.readiness.origin => {
+                out.indicate(id, Indication::Foreign(from))
+            }
+            Event::Wire(Wire { body: Body::Note(note), .. }) => out.indicate(id, Indication::Received(from, note)),
+            Event::Wire(Wire { body: Body::Engine(message), .. }) => self.receive(id, state, from, message, out),
+            Event::Indication(_) => {}
+        }
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &E::Timer, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        if *timer == E::ELECTION && self.is_stuck(state) && !Self::leads(id, state) {
+            return out.set_timer(E::ELECTION, ELECTION_TIMEOUT);
+        }
+        self.step(id, state, out, |engine, effects| self.engine.on_timeout(id, engine, timer, effects));
+    }
+
+    fn name(&self) -> String {
+        format!("Replica on {}", self.engine.name())
+    }
+}
+
+impl<E: Consensus> Wrapper<E> {
+    fn receive(&self, id: Id, state: &mut StateOf<E>, from: Id, message: E::Wire, out: &mut Out<Self>) {
+        // The calls of one replica cannot reach this limit, so those of the leader do not starve the others.
+        let limit = 2 * self.backlog_limit;
+        let backlog = E::machine(state.engine.as_mut().expect("no step is in progress")).backlog_bytes;
+        if from != id && backlog > limit && matches!(E::load(&message), Load::Proposals) {
+            let (messages, bytes) = state.delayed.entry(from).or_default();
+            if *bytes <= limit {
+                *bytes += size::of(&message);
+                messages.push(message);
+            }
+        } else if from == id || self.admits(id, state, from, &message, out) {
+            self.step(id, state, out, |engine, effects| {
+                self.engine.on_msg(id, engine, from, Event::Wire(message), effects)
+            });
+        }
+    }
+
+    /// Returns whether the replica drops commands because its machine hangs.
+    fn is_stuck(&self, state: &mut StateOf<E>) -> bool {
+        let engine = state.engine.as_mut().expect("no step is in progress");
+        state.readiness.is_hung && E::machine(engine).backlog_bytes > self.backlog_limit
+    }
+
+    fn leads(id: Id, state: &StateOf<E>) -> bool {
+        state.engine.as_ref().and_then(E::leader) == Some(id)
+    }
+
+    /// Returns whether the engine gets this message.
+    fn admits(&self, id: Id, state: &mut StateOf<E>, from: Id, message: &E::Wire, out: &mut Out<Self>) -> bool {
+        let engine = state.engine.as_mut().expect("no step is in progress");
+        match E::load(message) {
+            Load::Snapshot(part) => match part.requires(self.is_on_disk) {
+                Some(index) if index > state.readiness.stored => out.indicate(id, Indication::Behind(from, index)),
+                _ => return true,
+            },
+            Load::Entries if E::machine(engine).backlog_bytes > self.backlog_limit => {}
+            _ => return true,
+        }
+        // The message was also a heartbeat.
+        if E::leader(engine) != Some(id) {
+            out.set_timer(E::ELECTION, ELECTION_TIMEOUT);
+        }
+        false
+    }
+
+    fn step(
+        &self,
+        id: Id,
+        state: &mut StateOf<E>,
+        out: &mut Out<Self>,
+        handler: impl FnOnce(&mut Cow<E::State>, &mut Out<E>),
+    ) {
+        let released = E::machine(state.engine.as_mut().expect("no step is in progress")).released();
+        let (mut engine, mut effects) = (Cow::Owned(state.engine.take().expect("no step is in progress")), Out::new());
+        handler(&mut engine, &mut effects);
+        let machine = E::machine(state.engine.insert(engine.into_owned()));
+        let stored = state.readiness.stored;
+        invariant!(
+            machine.image.is_some() || machine.released() <= released.max(stored),
+            "a snapshot without the commands up to {} must wait for the machine, which has stored {stored}",
+            machine.released()
+        );
+        self.pass_on(id, state, effects, out);
+    }
+
+    /// Passes on the effects of the engine's step, and indicates what it has committed.
+    fn pass_on(&self, id: Id, state: &mut StateOf<E>, effects: Out<E>, out: &mut Out<Self>) {
+        let (mut answers, is_silent) = (Vec::new(), self.is_stuck(state) && Self::leads(id, state));
+        let origin = state.readiness.origin;
+        for effect in effects {
+            match effect {
+                actor::Command::Send(to, Event::Wire(_)) if is_silent && to != id => {}
+                actor::Command::Send(to, Event::Wire(message)) => {
+                    out.wire(to, Wire { origin, body: Body::Engine(message) })
+                }
+                actor::Command::Send(_, Event::Indication(answer)) => answers.push(answer),
+                actor::Command::Send(_, Event::Request(_)) => unreachable!("an engine makes no requests"),
+                actor::Command::SetTimer(timer, range) => out.set_timer(timer, range),
+                actor::Command::CancelTimer(timer) => out.cancel_timer(timer),
+                actor::Command::ChooseRandom(key, values) => out.choose_random(key, values),
+                actor::Command::Save(storage) => out.save(storage),
+            }
+        }
+        let machine = E::machine(state.engine.as_mut().expect("no step is in progress"));
+        invariant!(machine.index >= state.indicated, "the committed command {} must not be undone", state.indicated);
+        if machine.index > state.indicated || !answers.is_empty() || !machine.updates.is_empty() {
+            let commands = machine.commands_after(state.indicated);
+            let first = machine.index + 1 - commands.len() as u64;
+            let image = machine.image.clone().filter(|image| image.index > state.indicated);
+            let (last_commands, updates) = (machine.last_commands.clone(), std::mem::take(&mut machine.updates));
+            out.indicate(id, Indication::Step { first, image, commands, answers, last_commands, updates });
+            state.indicated = machine.index;
+        }
+        let released = machine.released().max(state.readiness.stored);
+        machine.release(state.readiness.stored);
+        invariant!(machine.released() <= released, "the commands after {released} must be kept until they are stored");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Cluster;
+    use crate::consensus::multi_paxos::MultiPaxos;
+    use crate::quorum::Majority;
+    use crate::runtime::replica::limits::Limits;
+    use crate::runtime::replica::log::stand_in::StandIn;
+
+    fn forward_to_a_slow_leader<E: Consensus>() {
+        let ready = |stored| Readiness { origin: 0, stored, is_hung: false };
+        let replica = |stored| {
+            let engine = E::create(StandIn::new(false, 2), 2, Limits::new(1 << 20));
+            Wrapper { engine, is_on_disk: false, initial: ready(stored), backlog_limit: 10_000 }
+        };
+        let mut cluster = Cluster::new(vec![replica(0), replica(u64::MAX)]);
+        cluster.timeout(0, E::ELECTION);
+        cluster.settle();
+        for number in 0..8 {
+            let command = Command::Plain([0; 7000][..].into());
+            cluster.request(1, Request::Engine(vec![raft::Request::Propose { number, command }]));
+            cluster.settle();
+        }
+        // Three commands fill the backlog, three wait, and the others are dropped.
+        for (stored, committed) in [(0, 3), (1, 6), (6, 6)] {
+            cluster.request(0, Request::Ready(ready(stored)));
+            cluster.settle();
+            assert_eq!(cluster.processes[0].state.indicated, committed, "{}", E::NAME);
+        }
+    }
+
+    #[test]
+    fn forwarded_proposals_wait_for_a_slow_machine_within_a_limit() {
+        forward_to_a_slow_leader::<raft::Raft<StandIn>>();
+        forward_to_a_slow_leader::<MultiPaxos<StandIn, Majority>>();
+    }
+}

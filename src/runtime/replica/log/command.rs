@@ -1,0 +1,89 @@
+//! The entries of the log: the application's commands, and the replicas' own.
+
+use crate::runtime::replica::members::roster::{Join, Role};
+use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::tagged::Tagged;
+use crate::runtime::replica::versions::activation::Report;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+/// [`Command::Compare`] is stored as the removal of this member, which earlier releases refuse without effect.
+const COMPARE_AS_MEMBER: usize = u16::MAX as usize;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(remote = "Self")]
+pub(crate) enum Command {
+    /// A command of version 0 outside a session, which is all that commit 28eb5bf0 knows.
+    Plain(Blob),
+    Member(usize, Role),
+    Tagged(Tagged),
+    Join(Box<Join>),
+    Report(Box<Report>),
+    /// The marker at which replicas compare their states. It must stay last, because it has no stored position.
+    #[serde(skip)]
+    Compare,
+}
+
+impl Serialize for Command {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Command::Compare => Command::serialize(&Command::Member(COMPARE_AS_MEMBER, Role::Removed), serializer),
+            command => Command::serialize(command, serializer),
+        }
+    }
+}
+
+impl<'d> Deserialize<'d> for Command {
+    fn deserialize<D: Deserializer<'d>>(deserializer: D) -> Result<Self, D::Error> {
+        Ok(match Command::deserialize(deserializer)? {
+            Command::Member(COMPARE_AS_MEMBER, Role::Removed) => Command::Compare,
+            command => command,
+        })
+    }
+}
+
+impl From<Tagged> for Command {
+    fn from(command: Tagged) -> Self {
+        if command.is_plain() { Command::Plain(command.bytes) } else { Command::Tagged(command) }
+    }
+}
+
+impl Command {
+    /// Returns the application's command, if this is one.
+    pub fn tagged(&self) -> Option<Tagged> {
+        match self {
+            Command::Plain(bytes) => Some(Tagged::plain(bytes)),
+            Command::Tagged(command) => Some(command.clone()),
+            _ => None,
+        }
+    }
+
+    pub fn weight(&self) -> u64 {
+        match self {
+            Command::Plain(bytes) | Command::Tagged(Tagged { bytes, .. }) => bytes.weight(),
+            Command::Join(join) => (size_of::<Join>() + join.address.len()) as u64,
+            Command::Report(_) => size_of::<Report>() as u64,
+            Command::Member(_, role) => (size_of::<Command>() + role.address().map_or(0, str::len)) as u64,
+            Command::Compare => size_of::<Command>() as u64,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) enum Output {
+    /// The index of the command, or of the last command before a read.
+    Index(u64),
+    Member(Result<(), String>),
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_marker_for_comparisons_is_stored_as_the_removal_of_member_65535() {
+        let stored = [1, 0xff, 0xff, 0x03, 2];
+        assert_eq!(postcard::to_stdvec(&Command::Compare).unwrap(), stored);
+        assert_eq!(postcard::from_bytes::<Command>(&stored).unwrap(), Command::Compare);
+        assert_eq!(postcard::from_bytes::<Command>(&[1, 7, 2]).unwrap(), Command::Member(7, Role::Removed));
+    }
+}

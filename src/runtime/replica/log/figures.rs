@@ -1,0 +1,47 @@
+//! The engine's part of the status.
+
+use super::stand_in::StandIn;
+use crate::consensus::replicated_log::DurableOf;
+use serde::Serialize;
+use stateright::actor::Id;
+
+/// The role of a replica.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Role {
+    /// A voter that follows a leader, or waits for one.
+    #[default]
+    Follower,
+    /// A voter that stands for election.
+    Candidate,
+    /// The leader.
+    Leader,
+    /// A replica that does not vote.
+    Learner,
+    /// The replica has stopped.
+    Stopped,
+}
+
+/// It is updated after each batch, without allocating.
+#[derive(Default)]
+pub(crate) struct Figures {
+    pub role: Role,
+    pub term: u64,
+    pub last_log_index: u64,
+    pub committed_log_index: u64,
+    /// The index of the application's last committed command.
+    pub committed_index: u64,
+    /// On the leader, the last entry that each follower has acknowledged.
+    pub matched: Vec<(Id, u64)>,
+}
+
+impl Figures {
+    pub fn set(&mut self, role: Role, durable: &DurableOf<StandIn>, commit: u64, machine: &StandIn) {
+        self.role = role;
+        self.term = durable.ballot.term;
+        self.last_log_index = durable.log.last().index;
+        self.committed_log_index = commit;
+        self.committed_index = machine.index;
+    }
+}

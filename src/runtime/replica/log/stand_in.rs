@@ -1,0 +1,253 @@
+//! The state machine that the engine replicates: the membership, the command count, and the commands that the
+//! application's machine has not stored yet. That machine runs on [another thread](crate::runtime::replica::applier).
+
+use super::command::{Command, Output};
+use super::retries::LastCommands;
+use crate::consensus::replicated_log::operations::fitting;
+use crate::consensus::replicated_log::{BATCH_BYTES, StateMachine};
+use crate::runtime::env::{Tunable, invariant};
+use crate::runtime::replica::members::roster::Roster;
+use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::tagged::Tagged;
+use crate::runtime::replica::versions::activation::Versions;
+use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
+use std::iter;
+use std::sync::Arc;
+
+/// The bytes of a part of a snapshot.
+const CHUNK: Tunable<u64> = Tunable::new("backlog part", 512 << 10, 128..=16 << 10);
+
+/// The bytes of a part with client sessions.
+const SESSION_PART: Tunable<u64> = Tunable::new("session part", BATCH_BYTES, 16..=256);
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) enum Part {
+    /// The first part, with the index of the last command. For a machine in memory, only commit 28eb5bf0 writes it, and
+    /// the chunks of the whole state follow.
+    Head(u64, Arc<Roster>),
+    /// A chunk of such a state. In a snapshot without one it holds the [`LastCommands`], which commit 5302dc45 ignores.
+    Chunk(Blob),
+    /// Plain commands of the backlog. They matter only to the replica that took the snapshot: another installs it only
+    /// once its machine has stored them all.
+    Backlog(Vec<Blob>),
+    /// The first part for a machine in memory. Commit 28eb5bf0 cannot decode it, and so cannot take it for an empty
+    /// state. If the flag is set, the chunks of the state before the backlog follow.
+    MemoryHead(u64, Arc<Roster>, bool),
+    TaggedBacklog(Vec<Tagged>),
+    Versions(Arc<Versions>),
+}
+
+/// A whole state from a snapshot of commit 28eb5bf0.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Image {
+    pub index: u64,
+    pub chunks: Vec<Blob>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct StandIn {
+    is_on_disk: bool,
+    /// The number of the application's commands that are committed.
+    pub index: u64,
+    pub roster: Arc<Roster>,
+    /// The state before the backlog, until the machine has stored it.
+    pub image: Option<Image>,
+    /// The last commands, until they are indicated and the machine has stored them.
+    backlog: VecDeque<Tagged>,
+    pub backlog_bytes: u64,
+    pub last_commands: LastCommands,
+    pub versions: Arc<Versions>,
+    /// Not replicated.
+    pub updates: Updates,
+}
+
+/// What the machine's thread has yet to learn, apart from commands.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Updates {
+    pub versions: Option<Arc<Versions>>,
+    /// The index of the command before the last [marker](Command::Compare).
+    pub marker: Option<u64>,
+}
+
+impl Updates {
+    pub fn is_empty(&self) -> bool {
+        self.versions.is_none() && self.marker.is_none()
+    }
+}
+
+impl StandIn {
+    pub fn new(is_on_disk: bool, founders: usize) -> Self {
+        let (roster, backlog) = (Arc::new(Roster::new(founders)), VecDeque::new());
+        StandIn {
+            is_on_disk,
+            index: 0,
+            roster,
+            image: None,
+            backlog,
+            backlog_bytes: 0,
+            last_commands: LastCommands::default(),
+            versions: Arc::default(),
+            updates: Updates::default(),
+        }
+    }
+
+    /// Returns the commands of the backlog after this index.
+    pub fn commands_after(&self, index: u64) -> Vec<Tagged> {
+        let count = self.index.saturating_sub(index).min(self.backlog.len() as u64) as usize;
+        self.backlog.range(self.backlog.len() - count..).cloned().collect()
+    }
+
+    /// Returns the index of the last command before the backlog.
+    pub fn released(&self) -> u64 {
+        self.index.saturating_sub(self.backlog.len() as u64)
+    }
+
+    /// Removes what a machine that has stored this index no longer needs.
+    pub fn release(&mut self, index: u64) {
+        self.image.take_if(|image| image.index <= index);
+        let count = (self.backlog.len() as u64).saturating_sub(self.index.saturating_sub(index)) as usize;
+        self.backlog_bytes -= self.backlog.drain(..count).map(|command| command.bytes.weight()).sum::<u64>();
+        if count > 0 {
+            self.check_invariants();
+        }
+    }
+
+    fn check_invariants(&self) {
+        invariant!(
+            self.backlog_bytes == self.backlog.iter().map(|command| command.bytes.weight()).sum::<u64>(),
+            "{} bytes must be the weight of the backlog",
+            self.backlog_bytes
+        );
+        invariant!(self.backlog.len() as u64 <= self.index, "the backlog must not exceed the {} commands", self.index);
+    }
+
+    /// Returns whether these parts restore everything that is replicated.
+    fn is_restored_by(&self, parts: &[Part]) -> bool {
+        let mut restored = StandIn::new(self.is_on_disk, 0);
+        restored.restore(parts.iter());
+        restored.updates = self.updates.clone();
+        restored == *self
+    }
+
+    fn push(&mut self, command: Tagged) {
+        self.backlog_bytes += command.bytes.weight();
+        self.backlog.push_back(command);
+    }
+}
+
+impl StateMachine for StandIn {
+    type Command = Command;
+    type Output = Output;
+    type Part = Part;
+
+    fn apply(&mut self, command: &Command) -> Output {
+        self.push(match command {
+            Command::Plain(bytes) => Tagged::plain(bytes),
+            Command::Tagged(command) => command.clone(),
+            Command::Join(join) => return Output::Member(self.roster.joined(join).map(|new| self.roster = new.into())),
+            Command::Report(report) => {
+                Arc::make_mut(&mut self.versions).apply(
+                    **report,
+                    self.index,
+                    self.roster.members(),
+                    self.roster.version,
+                );
+                self.updates.versions = Some(self.versions.clone());
+                return Output::Member(Ok(()));
+            }
+            Command::Member(id, role) => {
+                return Output::Member(Arc::make_mut(&mut self.roster).change(*id, role.clone()));
+            }
+            Command::Compare => {
+                self.updates.marker = Some(self.index);
+                return Output::Member(Ok(()));
+            }
+        });
+        self.index += 1;
+        if let Command::Tagged(command @ Tagged { session: 1.., .. }) = command {
+            self.last_commands.record(self.index, command);
+        }
+        Output::Index(self.index)
+    }
+
+    fn read(&self, _: &Command) -> Output {
+        Output::Index(self.index)
+    }
+
+    fn weight(command: &Command) -> u64 {
+        command.weight()
+    }
+
+    fn session_part_bytes() -> u64 {
+        SESSION_PART.get()
+    }
+
+    fn snapshot(&self) -> Vec<Part> {
+        let (index, roster, mut backlog) = (self.index, self.roster.clone(), self.backlog.clone());
+        let head = if self.is_on_disk {
+            Part::Head(index, roster)
+        } else {
+            Part::MemoryHead(index, roster, self.image.is_some())
+        };
+        let chunks =
+            self.image.clone().map_or_else(|| Vec::from_iter(self.last_commands.encode()), |image| image.chunks);
+        let backlog = iter::from_fn(|| {
+            let count = fitting(CHUNK.get(), backlog.iter(), |command| command.bytes.weight()).count();
+            let is_plain = backlog.range(..count).all(Tagged::is_plain);
+            (count > 0).then(|| match is_plain {
+                true => Part::Backlog(backlog.drain(..count).map(|command| command.bytes).collect()),
+                false => Part::TaggedBacklog(backlog.drain(..count).collect()),
+            })
+        });
+        // Earlier releases cannot read this part.
+        let versions = (*self.versions != Versions::default()).then(|| Part::Versions(self.versions.clone()));
+        let parts =
+            Vec::from_iter(iter::once(head).chain(versions).chain(chunks.into_iter().map(Part::Chunk)).chain(backlog));
+        // An image takes the place of the last commands.
+        invariant!(
+            self.image.is_some() || self.is_restored_by(&parts),
+            "the snapshot at {index} must restore its state"
+        );
+        parts
+    }
+
+    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Part>) {
+        self.release(u64::MAX);
+        let (mut chunks, mut has_image) = (Vec::new(), false);
+        for part in parts {
+            match part {
+                Part::Head(index, roster) => {
+                    (self.index, self.roster, has_image) = (*index, roster.clone(), !self.is_on_disk)
+                }
+                Part::MemoryHead(index, roster, flag) => {
+                    (self.index, self.roster, has_image) = (*index, roster.clone(), *flag)
+                }
+                Part::Versions(versions) => {
+                    (self.versions, self.updates.versions) = (versions.clone(), Some(versions.clone()))
+                }
+                Part::Chunk(chunk) => chunks.push(chunk.clone()),
+                Part::Backlog(commands) => commands.iter().for_each(|bytes| self.push(Tagged::plain(bytes))),
+                Part::TaggedBacklog(commands) => commands.iter().for_each(|command| self.push(command.clone())),
+            }
+        }
+        self.last_commands = chunks
+            .first()
+            .filter(|_| !has_image)
+            .and_then(|it| postcard::from_bytes(it.bytes()).ok())
+            .unwrap_or_default();
+        self.image = has_image.then(|| Image { index: self.index - self.backlog.len() as u64, chunks });
+        self.check_invariants();
+    }
+}
+
+impl Part {
+    /// Returns the index that the machine must have stored before a snapshot that begins with this part is installed.
+    pub fn requires(&self, is_on_disk: bool) -> Option<u64> {
+        match self {
+            Part::Head(index, _) if is_on_disk => Some(*index),
+            Part::MemoryHead(index, ..) => Some(*index),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! State machines that keep their state on disk.
+
+use super::application::{Application, Invocation};
+use crate::runtime::Encoding;
+use crate::runtime::codec::Format;
+use crate::runtime::codec::{Digest, check_postcard};
+use crate::runtime::replica::error::MachineError;
+use crate::runtime::replica::values::encoding::{self, Chunks, Parts};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::any::Any;
+
+/// A deterministic state machine that keeps its state on disk, for
+/// [`Replica::open_on_disk`](super::Replica::open_on_disk). `examples/archive.rs` implements it on redb.
+///
+/// The machine runs on a dedicated thread, so its methods may block. It must store the index of the last command
+/// atomically with that command's changes. After a crash it may be at any index since its last [`flush`](Self::flush);
+/// the replica applies the later commands again.
+///
+/// # Errors
+///
+/// An error or a panic of any method stops this replica with [`Error::Machine`](super::Error::Machine), and the command
+/// is applied again at the next start. Return errors for local failures such as I/O errors. To reject a command, return
+/// an output that says so. The exception is a panic in [`read`](Self::read), which fails only that call.
+pub trait DiskStateMachine: Send + 'static {
+    /// A command, or a query.
+    type Command: Serialize + DeserializeOwned;
+    /// The output of a command or a query.
+    type Output: Send + 'static;
+    /// A part of a snapshot, such as one row. Only a few parts are in memory at a time.
+    type Part: Serialize + DeserializeOwned + 'static;
+
+    /// Returns the index of the last command that was applied, or 0 if there was none.
+    fn applied(&self) -> Result<u64, MachineError>;
+
+    /// Applies the command with this index, which is one more than the last. The change need not be durable yet.
+    fn apply(&mut self, index: u64, command: Self::Command) -> Result<Self::Output, MachineError>;
+
+    /// Like [`apply`](Self::apply), with the version that is in effect. See
+    /// [`MemoryStateMachine::apply_version`](super::MemoryStateMachine::apply_version).
+    fn apply_version(
+        &mut self,
+        index: u64,
+        _version: u32,
+        command: Self::Command,
+    ) -> Result<Self::Output, MachineError> {
+        self.apply(index, command)
+    }
+
+    /// Returns a checksum of the state, which replicas [compare](super::Options::compare_states). It must not depend on
+    /// the layout of the files. Commands wait meanwhile, so a large machine should maintain a sum of its rows' hashes.
+    ///
+    /// The default returns `None`, and a difference between replicas is then not detected.
+    fn state_digest(&self) -> Result<Option<u64>, MachineError> {
+        Ok(None)
+    }
+
+    /// Makes all changes durable. The replica may then discard the commands.
+    fn flush(&mut self) -> Result<(), MachineError>;
+
+    /// Answers a query from the state after the last applied command.
+    fn read(&self, query: Self::Command) -> Result<Self::Output, MachineError>;
+
+    /// Returns the current state as a lazy iterator, typically over a read transaction. Commands that are applied while
+    /// it is being consumed must not show in it. It is called only for another replica, or for a backup.
+    fn snapshot(&self) -> Result<Box<dyn Iterator<Item = Result<Self::Part, MachineError>>>, MachineError>;
+
+    /// Replaces the state with `parts` of another replica's snapshot, and sets the applied index to `index`.
+    ///
+    /// The replacement must be atomic, even across a crash. If the transfer is interrupted, `parts` yields an error:
+    /// the method must then keep the previous state and return an error. That does not stop the replica, which retries.
+    fn restore(
+        &mut self,
+        index: u64,
+        parts: impl Iterator<Item = Result<Self::Part, MachineError>>,
+    ) -> Result<(), MachineError>;
+
+    /// Returns a copy of an output, which the replica keeps for a [retry](super::Replica::propose_once). An application
+    /// that uses sessions should return `Some(output.clone())`.
+    ///
+    /// Without a copy, only the first attempt at each replica gets the output.
+    fn clone_output(_output: &Self::Output) -> Option<Self::Output> {
+        None
+    }
+}
+
+pub(crate) struct OnDisk<M>(pub M);
+
+impl<M: DiskStateMachine> Application for OnDisk<M> {
+    type Output = M::Output;
+
+    const IS_ON_DISK: bool = true;
+
+    fn format() -> Format {
+        Format::of::<M::Command, M::Part>()
+    }
+
+    fn check_postcard() -> Result<(), String> {
+        check_postcard::<M::Command>().and(check_postcard::<M::Part>())
+    }
+
+    fn applied(&self) -> Result<u64, MachineError> {
+        self.0.applied()
+    }
+
+    fn apply(&mut self, Invocation { index, version, command, .. }: Invocation<'_>) -> Result<M::Output, MachineError> {
+        self.0.apply_version(index, version, encoding::decode(command)?)
+    }
+
+    fn digest(&self) -> Result<Option<Digest>, MachineError> {
+        Ok(self.0.state_digest()?.map(Digest::from_number))
+    }
+
+    fn flush(&mut self) -> Result<(), MachineError> {
+        self.0.flush()
+    }
+
+    fn clone_output(output: &M::Output) -> Option<M::Output> {
+        M::clone_output(output)
+    }
+
+    fn read(&self, query: &[u8]) -> Result<Option<M::Output>, MachineError> {
+        self.0.read(encoding::decode(query)?).map(Some)
+    }
+
+    fn state(&self) -> &dyn Any {
+        &self.0
+    }
+
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        Ok(Box::new(encoding::chunks(self.0.snapshot()?, size, encoding)))
+    }
+
+    fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
+        self.0.restore(index, parts.map(|part| encoding::decode(&part?)))
+    }
+}

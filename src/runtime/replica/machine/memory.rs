@@ -1,0 +1,172 @@
+//! The two kinds of state machine in memory: ordinary values, and those that the model checker can run too.
+
+use super::journaled::State;
+use crate::consensus::replicated_log::StateMachine;
+use crate::runtime::Encoding;
+use crate::runtime::codec::Format;
+use crate::runtime::codec::{Digest, check_postcard};
+use crate::runtime::replica::error::MachineError;
+use crate::runtime::replica::values::encoding::{self, OwnedChunks, Parts};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::any::Any;
+
+/// A deterministic state machine in memory, for [`Replicated::open`](super::Replicated::open).
+///
+/// It runs on a dedicated thread, so a slow command, query or snapshot does not stall consensus. A snapshot is the
+/// serialized machine, which must be smaller than 4 GiB. Commands and queries wait while it is encoded.
+///
+/// [`apply`](Self::apply) must have the same effect on every replica. It must not depend on the time, on randomness, or
+/// on the order in which a `HashMap` iterates. It must not panic: every replica would stop at that command.
+pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
+    /// A command, which changes the state.
+    type Command: Serialize + DeserializeOwned;
+    /// The output of a command.
+    type Output: Send + 'static;
+    /// A query, which is answered on the replica that gets it.
+    type Query: Send + 'static;
+    /// The answer to a query.
+    type Answer: Send + 'static;
+
+    /// Applies a command. Its `index` is one more than that of the last, from 1 on, and is the same on all replicas.
+    fn apply(&mut self, index: u64, command: Self::Command) -> Self::Output;
+
+    /// Like [`apply`](Self::apply), with the [version](super::Upgrade) that is in effect at this index on all replicas.
+    /// A replica calls only this method, whose default calls `apply`.
+    ///
+    /// Implement it if a version changes what a command does, and keep the old behavior for earlier versions.
+    fn apply_version(&mut self, index: u64, _version: u32, command: Self::Command) -> Self::Output {
+        self.apply(index, command)
+    }
+
+    /// Answers a query. A panic fails only that call.
+    fn query(&self, query: Self::Query) -> Self::Answer;
+
+    /// Returns a copy of an output, which the replica keeps for a [retry](super::Replica::propose_once). An application
+    /// that uses sessions should return `Some(output.clone())`.
+    ///
+    /// Without a copy, the replica recomputes the output by applying its journal to a second instance of the machine.
+    /// Calls wait meanwhile. That fails if it has taken a snapshot since, or if such replays have recently been slow.
+    fn clone_output(_output: &Self::Output) -> Option<Self::Output> {
+        None
+    }
+}
+
+pub(crate) struct Ordinary<M>(pub M);
+
+impl<M: MemoryStateMachine> State for Ordinary<M> {
+    type Output = M::Output;
+
+    fn format() -> Format {
+        Format::of::<M::Command, M>()
+    }
+
+    fn check_postcard() -> Result<(), String> {
+        check_postcard::<M::Command>().and(check_postcard::<M>())
+    }
+
+    fn apply(&mut self, index: u64, version: u32, command: &[u8]) -> Result<M::Output, MachineError> {
+        Ok(self.0.apply_version(index, version, encoding::decode(command)?))
+    }
+
+    fn clone_output(output: &M::Output) -> Option<M::Output> {
+        M::clone_output(output)
+    }
+
+    fn read(&self, _: &[u8]) -> Result<Option<M::Output>, MachineError> {
+        Ok(None)
+    }
+
+    fn value(&self) -> &dyn Any {
+        &self.0
+    }
+
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<OwnedChunks, MachineError> {
+        encoding::chunks_of_one(&self.0, size, encoding)
+    }
+
+    fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError> {
+        match (parts.next().transpose()?, parts.next().transpose()?) {
+            (Some(part), None) => encoding::decode(&part).map(Ordinary),
+            _ => Err("the snapshot is not that of a MemoryStateMachine: it does not have exactly one part".into()),
+        }
+    }
+
+    fn digest(&self) -> Result<Digest, MachineError> {
+        Ok(Digest::of(&self.0)?)
+    }
+
+    /// Counts the bytes of each value, because the order of a hash map differs between processes.
+    fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
+        let mut counts = [0_u64; 256];
+        encoding.encode(&self.0)?.into_iter().for_each(|byte| counts[usize::from(byte)] += 1);
+        checksum.update(counts.map(u64::to_le_bytes).as_flattened());
+        Ok(())
+    }
+}
+
+pub(crate) struct Checkable<M> {
+    /// A snapshot is restored into a clone of this, as in the engines.
+    initial: M,
+    current: M,
+}
+
+impl<M: Clone> Checkable<M> {
+    pub fn new(initial: M) -> Self {
+        Checkable { current: initial.clone(), initial }
+    }
+}
+
+impl<M> State for Checkable<M>
+where
+    M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
+{
+    type Output = M::Output;
+
+    fn format() -> Format {
+        Format::of::<M::Command, M::Part>()
+    }
+
+    fn check_postcard() -> Result<(), String> {
+        check_postcard::<M::Command>().and(check_postcard::<M::Part>())
+    }
+
+    fn apply(&mut self, _: u64, _: u32, command: &[u8]) -> Result<M::Output, MachineError> {
+        Ok(self.current.apply(&encoding::decode(command)?))
+    }
+
+    fn clone_output(output: &M::Output) -> Option<M::Output> {
+        Some(output.clone())
+    }
+
+    fn read(&self, query: &[u8]) -> Result<Option<M::Output>, MachineError> {
+        Ok(Some(self.current.read(&encoding::decode(query)?)))
+    }
+
+    fn value(&self) -> &dyn Any {
+        &self.current
+    }
+
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<OwnedChunks, MachineError> {
+        Ok(Box::new(encoding::chunks(self.current.parts().map(Ok), size, encoding)))
+    }
+
+    fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError> {
+        let parts: Vec<M::Part> = parts.map(|part| encoding::decode(&part?)).collect::<Result<_, _>>()?;
+        let mut restored = Checkable::new(self.initial.clone());
+        restored.current.restore(parts.iter());
+        Ok(restored)
+    }
+
+    fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
+        self.snapshot(1 << 16, encoding)?.try_for_each(|chunk| chunk.map(|chunk| checksum.update(chunk.bytes())))
+    }
+
+    fn digest(&self) -> Result<Digest, MachineError> {
+        let mut digest = Digest::default();
+        for part in self.current.parts() {
+            digest.insert(0, Digest::of(&part)?);
+        }
+        Ok(digest)
+    }
+}

@@ -1,0 +1,254 @@
+//! The state that the handles, the driver and the machine's thread share, and the calls that pass between them.
+//!
+//! - **Thread:** all three. Each value has one writer, and no lock is held across a wait.
+//! - **Invariant:** the reason for a stop is published last, once the directory and the port are released.
+
+pub mod applied;
+pub mod call;
+mod progress;
+pub mod status;
+
+// The links in the documentation of this group name public items through `super`.
+#[cfg(doc)]
+use super::*;
+
+use applied::Subscribers;
+use call::{Action, Call, Reply};
+use progress::Progress;
+use status::{Reporter, Status};
+
+use crate::quorum::ProcessSet;
+use crate::runtime::codec::Format;
+use crate::runtime::env::{self, Tunable, simulated::Process};
+use crate::runtime::host::{Comparison, Members, lock};
+use crate::runtime::node;
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::limits::Limits;
+use crate::runtime::replica::log::engine::{Engine, View};
+use crate::runtime::replica::log::figures::Figures;
+use crate::runtime::replica::values::upgrade::Upgrades;
+use crate::runtime::replica::versions::activation::Participant;
+use crate::runtime::replica::versions::program::Program;
+use crate::runtime::transport::Counters;
+use crate::runtime::transport::tcp::Fingerprints;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Deref;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
+use tokio::sync::{Semaphore, watch};
+use tokio::time::Instant;
+
+/// The bytes of commands that may wait in a stream of applied commands.
+const STREAM_BYTES: Tunable<u32> = Tunable::new("applied stream", 16 << 20, 1 << 10..=64 << 10);
+
+/// The time for which a machine in memory may take a snapshot before it counts as hung. The other replicas take theirs
+/// at about the same command, so an election would gain nothing.
+pub(crate) const HUNG_IN_SNAPSHOT: Tunable<Duration> =
+    Tunable::new("hung snapshot", Duration::from_secs(60), Duration::from_secs(6)..=Duration::from_secs(30));
+
+/// The options that a running replica needs.
+pub(crate) struct Settings {
+    pub cluster: String,
+    pub engine: Engine,
+    pub timeout: Duration,
+    pub limits: Limits,
+    pub upgrades: Upgrades,
+    pub compares_states: bool,
+}
+
+pub(crate) struct Shared {
+    pub id: usize,
+    pub engine: Engine,
+    pub timeout: Duration,
+    pub limits: Limits,
+    pub directory: PathBuf,
+    pub upgrades: Upgrades,
+    pub formats: BTreeMap<u32, Format>,
+    /// The replica's process, in a sandbox.
+    pub process: Option<Process>,
+    pub members: Arc<Members>,
+    pub counters: Arc<Counters>,
+    pub subscribers: Isolated<Subscribers>,
+    /// A permit for each byte that may be in flight.
+    pub room: Arc<Semaphore>,
+    pub view: watch::Receiver<View>,
+    pub figures: Arc<Mutex<Figures>>,
+    pub status: watch::Receiver<Status>,
+    /// The version in which commands are written.
+    pub version: watch::Receiver<u32>,
+    /// The replica's part in activations, as it was at the start.
+    pub participant: Participant,
+    /// Whether all members were last seen with this program's version, which has not taken effect.
+    pub is_deployed: AtomicBool,
+    /// The version of the machine's journal, or the program's if there is none.
+    pub journal_version: AtomicU32,
+    /// Whether the machine waits for a peer's state, which would cover new commands without their outputs.
+    pub is_replacing: AtomicBool,
+    pub compares_states: bool,
+    pub fingerprints: Fingerprints,
+    pub comparison: Mutex<Comparison>,
+    /// The variants of commands that some member may lack.
+    pub new_variants: watch::Receiver<BTreeSet<String>>,
+    /// The index of the last command that the machine has applied.
+    pub applied: Isolated<AtomicU64>,
+    /// The index of the last command that a completed flush has stored. Only invariants read it.
+    pub stored: AtomicU64,
+    /// Whether the machine's last two flushes have found the disk full.
+    pub is_out_of_space: AtomicBool,
+    /// Whether a machine in memory may be taking a snapshot.
+    pub is_saving: AtomicBool,
+    /// The reason why the replica has stopped, once it has.
+    pub end: watch::Receiver<Option<Error>>,
+    pub progress: Progress,
+    /// The last noted obstacle, with the time of the note.
+    obstacle: Mutex<Option<(Instant, String)>>,
+}
+
+/// A value on its own cache lines, because the machine's thread writes it for each command.
+#[repr(align(128))]
+pub(crate) struct Isolated<T>(T);
+
+impl<T> Deref for Isolated<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
+    }
+}
+
+/// The driver's ends of the channels in [`Shared`].
+pub(crate) struct Senders {
+    pub version: watch::Sender<u32>,
+    pub new_variants: watch::Sender<BTreeSet<String>>,
+    pub status: Reporter,
+    pub end: watch::Sender<Option<Error>>,
+}
+
+/// The handles of a replica outlive its simulated process.
+impl Drop for Senders {
+    fn drop(&mut self) {
+        if env::is_killed() {
+            self.status.report_stop();
+            self.end.send_replace(Some(node::Error::ShutDown.into()));
+        }
+    }
+}
+
+impl Shared {
+    pub fn new(
+        settings: Settings,
+        members: Arc<Members>,
+        program: &Program,
+        counters: Arc<Counters>,
+    ) -> (Arc<Self>, Senders, watch::Sender<View>) {
+        let view = watch::Sender::new(View::new(members.founders()));
+        let status = watch::Sender::new(Status::default());
+        let version = watch::Sender::new(program.common_version);
+        let new_variants = watch::Sender::new(program.new_variants());
+        let end = watch::Sender::new(None);
+        let participant = program.participant(&members);
+        let shared = Shared {
+            id: members.id(),
+            engine: settings.engine,
+            timeout: settings.timeout,
+            limits: settings.limits,
+            directory: members.directory().into(),
+            upgrades: settings.upgrades,
+            formats: program.formats.clone(),
+            process: Process::current(),
+            members,
+            counters,
+            subscribers: Isolated(Subscribers::new(STREAM_BYTES.get())),
+            room: Arc::new(Semaphore::new(settings.limits.in_flight() as usize)),
+            view: view.subscribe(),
+            figures: Arc::default(),
+            status: status.subscribe(),
+            version: version.subscribe(),
+            participant,
+            is_deployed: AtomicBool::new(false),
+            journal_version: AtomicU32::new(0),
+            is_replacing: AtomicBool::new(false),
+            compares_states: settings.compares_states,
+            fingerprints: Fingerprints::default(),
+            comparison: Mutex::default(),
+            new_variants: new_variants.subscribe(),
+            applied: Isolated(AtomicU64::new(0)),
+            stored: AtomicU64::new(0),
+            is_out_of_space: AtomicBool::new(false),
+            is_saving: AtomicBool::new(false),
+            end: end.subscribe(),
+            progress: Progress::new(),
+            obstacle: Mutex::new(None),
+        };
+        let status = Reporter::new(status, &settings.cluster, shared.id);
+        (Arc::new(shared), Senders { version, new_variants, status, end }, view)
+    }
+
+    /// Notes an obstacle, which explains the timeouts of the calls that it holds up.
+    pub fn note(&self, obstacle: String) {
+        let mut noted = lock(&self.obstacle);
+        if noted.as_ref().is_none_or(|(_, before)| *before != obstacle) {
+            tracing::warn!(replica = self.id, "{obstacle}");
+        }
+        *noted = Some((Instant::now(), obstacle));
+    }
+
+    /// Returns this replica, and those that it is connected to.
+    pub fn reachable(&self) -> ProcessSet {
+        let peers = self.counters.reachable().into_iter().filter(|id| usize::from(*id) < ProcessSet::LIMIT);
+        peers.chain([self.id.into()]).collect()
+    }
+
+    /// Waits until a call has timed out. A snapshot of a large state may take longer than the timeout.
+    pub async fn stalled(&self, is_read: bool, admitted: &OnceLock<Instant>) {
+        let mut waited = Duration::ZERO;
+        while waited.is_zero() || waited < HUNG_IN_SNAPSHOT.get() && self.is_saving.load(Relaxed) {
+            self.progress.stalled(self.timeout, is_read, admitted).await;
+            waited = waited.saturating_add(self.timeout.max(Duration::from_secs(1)));
+        }
+    }
+
+    /// Returns the error of a call that has timed out.
+    pub fn unavailable(&self) -> Error {
+        let (awaited, view) = (self.members.awaited(), self.view.borrow().clone());
+        let obstacle = lock(&self.obstacle).clone().filter(|(noted, _)| noted.elapsed() < self.timeout);
+        Error::Unavailable(if self.members.is_removed(self.id) {
+            Error::Removed.to_string()
+        } else if let Some(rejection) = self.members.rejection().filter(|_| view.leader.is_none()) {
+            format!("{rejection} (a replica that is added later needs Options::join)")
+        } else if !awaited.is_empty() {
+            let remedy = match self.id < self.members.founders() {
+                true => " (if one is lost or removed, replace this replica too, or found the cluster again)",
+                false => ", and add this replica on a member",
+            };
+            format!(
+                "this replica is new and waits for its first contact with the replicas {awaited:?}; start them{remedy}"
+            )
+        } else if !self.members.is_admitted() && self.id >= self.members.founders() {
+            "this replica is not a member yet; add it on a member".to_string()
+        } else if let Some((_, obstacle)) = obstacle {
+            obstacle
+        } else if let Some(leader) = view.leader {
+            format!("no answer from replica {}, the leader; check that a majority is reachable", usize::from(leader))
+        } else {
+            "no leader is known; check that a majority of the replicas is running and reachable".to_string()
+        })
+    }
+
+    /// Answers a call with the machine's result, which counts as progress for the other calls of its kind.
+    pub fn answer<O>(&self, call: Call<O>, result: Reply<O>) {
+        // Local tasks succeed without a quorum, and must not keep other calls waiting.
+        if !matches!(call.action, Action::Local(_)) {
+            self.progress.note(call.action.is_read());
+        }
+        call.answer(result);
+    }
+
+    pub async fn stopped(&self) -> Error {
+        let mut end = self.end.clone();
+        let reason = end.wait_for(Option::is_some).await.ok().and_then(|reason| reason.clone());
+        reason.unwrap_or(Error::Node(node::Error::RuntimeEnded))
+    }
+}

@@ -1,0 +1,249 @@
+//! Opens a replica's directory, and checks that the program fits what is in it.
+
+use super::options::Options;
+use super::seed::{self, Seed};
+use crate::consensus::replicated_log::DurableOf;
+use crate::runtime::env::{self, fs};
+use crate::runtime::host::{Members, Site};
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::log::engine::Consensus;
+use crate::runtime::replica::log::stand_in::StandIn;
+use crate::runtime::replica::machine::application::Application;
+use crate::runtime::replica::storage::journal::Journal;
+use crate::runtime::replica::storage::state_file::Medium;
+use crate::runtime::replica::storage::{INITIAL, RECORD, STATE};
+use crate::runtime::replica::values::encoding::Unencodable;
+use crate::runtime::replica::values::tag::Tag;
+use crate::runtime::replica::versions::program::{ORIGIN, PROGRAM, Program};
+use crate::runtime::store::Disk;
+use crate::runtime::store::disk::{self, Changes};
+use crate::runtime::{Encoding, Store};
+use std::any::type_name;
+use std::path::Path;
+
+/// Describes the program, before its machine is loaded.
+fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founders: usize) -> Result<Program, Error> {
+    let mut checksum = crc32fast::Hasher::new();
+    checksum.update(format!("{} {founders}", site.owner.algorithm).as_bytes());
+    let hashed = machine.hash_initial_state(&mut checksum);
+    hashed.map_err(|error| Error::Invalid(format!("cannot encode the initial state: {error}")))?;
+    let formats = options.upgrades.formats(A::format()).map_err(Error::Invalid)?;
+    let build = format!("{} {} {}", env::executable(), type_name::<A>(), options.upgrades.version());
+    Ok(Program {
+        initial: checksum.finalize(),
+        formats,
+        common_version: 0,
+        seed: None,
+        assigns_ids: true,
+        has_names: false,
+        lacking: Default::default(),
+        activates: true,
+        build: Some(crc32fast::hash(build.as_bytes())),
+        other_builds: Default::default(),
+        previous: None,
+    })
+}
+
+/// Refuses to create a directory if the machine is evidence that the replica had one. Changes nothing.
+pub(crate) fn check_first_start(machine: &impl Application, options: &Options, site: &Site) -> Result<(), Error> {
+    let path = site.directory.display();
+    if fs::exists(&site.directory.join(disk::FILE)) {
+        return Err(Error::Invalid(format!(
+            "{path} holds the storage of a plain node; give the replica a new directory"
+        )));
+    }
+    let applied = machine.applied().map_err(Error::machine)?;
+    if site.has_record() {
+        Ok(())
+    } else if applied > 0 && options.seed.is_none() {
+        Err(Error::LostState(format!("its machine has applied {applied} commands, but {path} has no {RECORD}")))
+    } else if fs::exists(&site.directory.join(STATE)) {
+        Err(Error::LostState(format!("{path} has the state of a machine, but no {RECORD}")))
+    } else {
+        Ok(())
+    }
+}
+
+/// Opens or creates the log and the member record, and loads the machine.
+pub(crate) fn open<E: Consensus, A: Application>(
+    machine: &mut A,
+    options: &Options,
+    site: &Site,
+) -> Result<(Disk<E::Storage, Changes>, Members, Program), Error> {
+    let (mut store, members) = open_log::<E>(options, site)?;
+    let has_entries = store.found().map(E::durable).is_some_and(|durable| durable.log.last().index > 0);
+    let mut start = Start::new(machine, options, site, &members)?;
+    let first_log = match &options.seed {
+        Some(Seed::Backup(file)) if members.is_new() => Some(start.restore(file)?),
+        Some(Seed::Survivor(directory)) if members.is_new() => Some(start.recover::<E>(directory)?),
+        _ if has_entries => start.restart().map(|()| None)?,
+        _ => start.first().map(|()| None)?,
+    };
+    let program = start.finish(first_log.is_some())?;
+    // The machine is durable by now, so the log may claim that it has the commands up to its snapshot.
+    if let Some(log) = first_log {
+        store.save(&log.into()).map_err(Error::store)?;
+        drop(store);
+        store = Disk::open(Site::storage_in(&site.directory), &site.owner).map_err(Error::store)?;
+    }
+    program.record(&members);
+    // Until this is saved, the next start discards a new directory and begins again.
+    site.complete(&members)?;
+    Ok((store, members, program))
+}
+
+/// Opens or creates the log and the member record. Those that have taken no step follow corrected options.
+fn open_log<E: Consensus>(options: &Options, site: &Site) -> Result<(Disk<E::Storage, Changes>, Members), Error> {
+    let seed_of = |members: &Members| members.get(PROGRAM).and_then(|program: Program| program.seed);
+    let has_seed = |members: &Members| options.seed.as_ref().is_none_or(|seed| seed.matches(seed_of(members)));
+    // A restored log names the founders.
+    let has_founders = |members: &Members| seed_of(members).is_none() || members.founders() == options.founders;
+    let (store, members) = site.open::<E::Storage, Changes>(|it| has_seed(it) && has_founders(it))?;
+    if !members.is_new() && !has_seed(&members) {
+        let path = site.directory.display();
+        if seed_of(&members).is_none() {
+            return Err(Error::Invalid(format!(
+                "{path} holds another cluster's data; restore or recover into a new one"
+            )));
+        }
+        // The file may be that of a nightly backup, and the options may be unable to change.
+        tracing::warn!(
+            "{path} was restored from an earlier backup, and keeps its data; a restore needs a new directory"
+        );
+    }
+    let durable = store.found().map(E::durable);
+    if durable.is_none_or(|durable| durable.ballot == Default::default() && durable.log.last().index == 0) {
+        site.correct(&members);
+    }
+    Ok((store, members))
+}
+
+/// A start of a replica whose log is open. It is a first start, a restart, a restore or a recovery.
+struct Start<'s, A> {
+    machine: &'s mut A,
+    options: &'s Options,
+    site: &'s Site,
+    members: &'s Members,
+    program: Program,
+    /// The program of the last start.
+    recorded: Option<Program>,
+    state: Medium,
+    initial: Medium,
+}
+
+impl<'s, A: Application> Start<'s, A> {
+    fn new(machine: &'s mut A, options: &'s Options, site: &'s Site, members: &'s Members) -> Result<Self, Error> {
+        let mut program = describe(machine, options, site, members.founders())?;
+        // A joining replica may have adopted postcard since it recorded its program.
+        let recorded = members.get::<Program>(PROGRAM).map(|it| Program { has_names: members.wants_cbor(), ..it });
+        members.choose_encoding(options.config.encoding).map_err(Error::Invalid)?;
+        program.has_names = members.wants_cbor();
+        if let Some(recorded) = &recorded {
+            program.seed = recorded.seed;
+            program.succeed(recorded, members.ids().into_iter().filter(|id| *id != members.id()));
+        }
+        let state = Medium(site.directory.join(STATE));
+        let initial = Medium(site.directory.join(INITIAL));
+        Ok(Start { machine, options, site, members, program, recorded, state, initial })
+    }
+
+    /// Starts with an empty log. Nothing depends on the program of an earlier attempt, so any other may take over.
+    fn first(&mut self) -> Result<(), Error> {
+        self.discard_earlier_attempt()?;
+        self.load(None)
+    }
+
+    /// Continues with the stored state, if this program can take over from the last one.
+    fn restart(&mut self) -> Result<(), Error> {
+        let recorded = self.recorded.take();
+        self.load(recorded)
+    }
+
+    /// Begins with the state in a backup, and returns the log of the new cluster.
+    fn restore(&mut self, file: &Path) -> Result<DurableOf<StandIn>, Error> {
+        self.first()?;
+        seed::restore(file, self.machine, &mut self.program, self.options)
+    }
+
+    /// Continues with the state and the log of a survivor, and returns the log of the new cluster.
+    fn recover<E: Consensus>(&mut self, directory: &Path) -> Result<DurableOf<StandIn>, Error> {
+        self.discard_earlier_attempt()?;
+        let survivor = seed::read_survivor::<E>(directory, self.site, A::IS_ON_DISK)?;
+        self.load(survivor.program.clone())?;
+        self.program.seed = Some(self.members.store().get().into());
+        Ok(survivor.recover(self.machine.applied().map_err(Error::machine)?, self.members))
+    }
+
+    fn discard_earlier_attempt(&mut self) -> Result<(), Error> {
+        if self.members.is_new() {
+            self.state.remove().map_err(Error::store)?;
+        }
+        // Peers may know the origin already, so it stays as long as the initial state does.
+        let has_initial_state = || self.machine.has_initial_state(&self.initial, &self.options.upgrades, false);
+        if self.recorded.is_none() || !has_initial_state().is_ok_and(|has| has) {
+            self.initial.remove().map_err(Error::store)?;
+            self.members.set(ORIGIN, self.program.initial);
+        }
+        Ok(())
+    }
+
+    /// Makes the machine durable, and returns the program. `is_seeded` says that it was restored or recovered.
+    fn finish(self, is_seeded: bool) -> Result<Program, Error> {
+        let Start { machine, options, members, mut program, .. } = self;
+        if let Some(journal) = machine.journal_mut() {
+            let may_roll_back = !is_seeded && program.has_undeclared_change();
+            journal.is_held = may_roll_back || program.participant(members).is_withdrawing();
+            if is_seeded && members.wants_cbor() {
+                journal.use_cbor();
+            }
+        } else if options.upgrades.converts_parts_of(program.common_version) {
+            // The machine has converted its own files.
+            program.previous = None;
+        }
+        // After a crash of the process, what the machine reports may be in the page cache alone.
+        match machine.flush() {
+            // Opening the journal has synced it.
+            Err(error) if error.is::<Unencodable>() && !is_seeded => tracing::error!("{error}"),
+            flushed => {
+                flushed.map_err(Error::machine)?;
+                if let Some(journal) = machine.journal() {
+                    journal.check_durable(journal.index);
+                }
+            }
+        }
+        Ok(program)
+    }
+
+    /// Loads the machine from its files, if the program can take over from the `recorded` one.
+    fn load(&mut self, recorded: Option<Program>) -> Result<(), Error> {
+        let Start { machine, options, program, state, initial, .. } = self;
+        if let Some(recorded) = recorded {
+            let (version, format) =
+                recorded.formats.last_key_value().ok_or_else(|| Error::store("the record has no format"))?;
+            let encoding = if recorded.has_names { Encoding::Cbor } else { Encoding::Postcard };
+            program.check_reads(Tag::new(*version, encoding), format).map_err(Error::Invalid)?;
+            program.common_version = recorded.common_version.min(program.version());
+            program.previous = Some(recorded.formats);
+        } else if program.version() > 0 {
+            program.previous = Some(program.formats.clone().into_iter().rev().skip(1).collect());
+        }
+        let failed = |error| Error::machine(initial.named(error));
+        // The file may be that of a program that was rolled back, or older than the upgrades that the data needs.
+        if initial.open().map_err(failed)?.is_some_and(|(header, _)| options.upgrades.since(header.tag).is_err()) {
+            initial.remove().map_err(Error::store)?;
+        }
+        let may_convert = program.common_version == program.version() && !program.has_undeclared_change();
+        if !machine.has_initial_state(initial, &options.upgrades, may_convert).map_err(failed)? {
+            return Err(Error::Invalid(
+                "the initial state differs from the one with which this replica was created; undo that, and make the \
+             change with a command"
+                    .into(),
+            ));
+        }
+        if let Some(journal) = machine.journal_mut() {
+            state.sync_or_rewrite().map_err(|error| Error::machine(state.named(error.into())))?;
+            *journal = Journal::new(state.clone(), options.upgrades.clone(), options.limits.journal());
+        }
+        machine.load().map_err(Error::machine)
+    }
+}

@@ -1,0 +1,139 @@
+//! The joining replica's side of a join.
+
+use super::Membership;
+use crate::runtime::env::{self, Tunable};
+use crate::runtime::host::{Members, Site, blocking};
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::members::roster::Join;
+use crate::runtime::replica::start::options::Options;
+use crate::runtime::replica::storage::RECORD;
+use crate::runtime::store::disk::owner_of;
+use crate::runtime::transport::tcp::Tcp;
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::time::{Instant, sleep};
+
+const RETRY: Tunable<Duration> =
+    Tunable::new("join retry", Duration::from_millis(500), Duration::from_millis(125)..=Duration::from_secs(1));
+
+/// Returns the options with the ID that the replica's directory has, or else with one from the cluster. They are
+/// unchanged for a founder that finds no running cluster.
+pub(crate) async fn resolve(options: &Options) -> Result<Options, Error> {
+    let Some(stored) = read_record(options).await? else {
+        let may_found = options.contacts.is_none() && options.config.found != Some(false);
+        return if may_found && request(options, None).await.is_err() {
+            Ok(options.clone())
+        } else {
+            join(options, None).await
+        };
+    };
+    let mut addresses = stored.configured();
+    // Storage that was never admitted is empty, and may be discarded.
+    let is_discardable = options.replaces_lost && !stored.is_admitted();
+    if is_discardable && (stored.was_refused() || is_superseded(options, stored.id()).await) {
+        join(options, Some(stored.id())).await
+    } else if options.contacts.is_none() && stored.id() == options.config.id {
+        Ok(options.clone())
+    } else if let Some(own) = addresses.get_mut(stored.id())
+        && (own == options.address() || options.contacts.is_some())
+    {
+        // The replica may have moved.
+        *own = options.address().into();
+        Ok(assigned(options, stored.id(), stored.founders(), addresses))
+    } else {
+        let (path, id, address) = (options.directory.display(), stored.id(), options.address());
+        Err(Error::Invalid(format!("{path} belongs to replica {id}, whose address is not {address}")))
+    }
+}
+
+/// Returns an error if a replica waits for its admission under an ID that the cluster has replaced.
+pub(crate) async fn watch(options: &Options, members: &Members) -> Option<Error> {
+    loop {
+        sleep(4 * RETRY.get()).await;
+        if members.is_admitted() {
+            return None;
+        }
+        if is_superseded(options, members.id()).await {
+            return Some(Error::LostState(format!("the cluster knows {} under another ID", options.address())));
+        }
+    }
+}
+
+async fn is_superseded(options: &Options, id: usize) -> bool {
+    request(options, None)
+        .await
+        .is_ok_and(|membership| membership.id_at(options.address()).is_some_and(|now| now != id))
+}
+
+/// Returns `None` if the directory is empty, or its creation was interrupted.
+async fn read_record(options: &Options) -> Result<Option<Members>, Error> {
+    let directory = options.directory.clone();
+    let read = move || {
+        if Site::is_vacant(&directory, RECORD).map_err(Error::store)? {
+            return Ok(None);
+        }
+        let owner = owner_of(Site::storage_in(&directory)).map_err(Error::store)?;
+        let members = Members::read(&directory.join(RECORD), owner).map_err(Error::store)?;
+        members.map(Some).ok_or_else(|| Error::LostState(format!("{} has no {RECORD}", directory.display())))
+    };
+    blocking(read).await?
+}
+
+/// An ID that no storage has used is taken over, so that a replica that fails to start does not use up the IDs.
+async fn join(options: &Options, lost: Option<usize>) -> Result<Options, Error> {
+    let (address, start, mut change) = (options.address(), Instant::now(), None);
+    loop {
+        let membership = match request(options, change.take()).await {
+            Ok(membership) => membership,
+            Err(reason) if start.elapsed() >= options.timeout => {
+                return Err(Error::Unavailable(format!("cannot join the cluster: {reason}")));
+            }
+            Err(_) => {
+                sleep(RETRY.get()).await;
+                continue;
+            }
+        };
+        match membership.id_at(address) {
+            Some(id) if lost != Some(id) && !membership.started.contains(&id) => {
+                let options = assigned(options, id, membership.founders, membership.addresses);
+                return Ok(Options { discards_unused: true, ..options });
+            }
+            Some(id) if !options.replaces_lost => {
+                let path = options.directory.display();
+                return Err(Error::LostState(format!("{address} is replica {id}, but {path} has no storage")));
+            }
+            replaces => change = Some(Join { version: membership.version, address: address.into(), replaces }),
+        }
+    }
+}
+
+fn assigned(options: &Options, id: usize, founders: usize, addresses: Vec<String>) -> Options {
+    let mut options = Options { founders, seed: None, contacts: None, replaces_lost: false, ..options.clone() };
+    (options.config.id, options.config.addresses) = (id, addresses);
+    options
+}
+
+/// Sends the request to all contacts, and returns the first success, or all reasons.
+async fn request(options: &Options, join: Option<Join>) -> Result<Membership, String> {
+    let (request, (sender, mut responses)) =
+        (serde_json::to_vec(&join).expect("it is plain data"), mpsc::unbounded_channel());
+    for contact in options.contacts() {
+        let (config, contact, request, sender) =
+            (options.config.clone(), contact.clone(), request.clone(), sender.clone());
+        env::spawn(async move {
+            let response = Tcp::request_join(&config.transport, &config.cluster, &contact, &request).await;
+            let response =
+                response.and_then(|bytes| serde_json::from_slice(&bytes).map_err(|error| error.to_string())?);
+            sender.send(response.map_err(|reason| format!("{contact}: {reason}")))
+        });
+    }
+    drop(sender);
+    let mut reasons = Vec::new();
+    while let Some(response) = responses.recv().await {
+        match response {
+            Ok(membership) => return Ok(membership),
+            Err(reason) => reasons.push(reason),
+        }
+    }
+    Err(reasons.join("; "))
+}

@@ -1,0 +1,215 @@
+//! Opens a replica: its directory, its port, its node, and the tasks around it.
+
+use super::options::Options;
+use super::{directory, join};
+use crate::consensus::multi_paxos::MultiPaxos;
+use crate::consensus::raft::{Raft, StateMachine};
+use crate::quorum::{Majority, ProcessSet};
+use crate::runtime::env::thread::{spawn_blocking, spawn_blocking_deep};
+use crate::runtime::host::{Policy, Site, lock};
+use crate::runtime::node::Builder;
+use crate::runtime::replica::applier::Applier;
+use crate::runtime::replica::calls::handle::{Inputs, Replica};
+use crate::runtime::replica::calls::replicated::Replicated;
+use crate::runtime::replica::driver::Driver;
+use crate::runtime::replica::error::{Error, catch_panic};
+use crate::runtime::replica::log::actor::{Body, Indication, Readiness, Request, State, Wire, Wrapper};
+use crate::runtime::replica::log::engine::{Consensus, Engine, View};
+use crate::runtime::replica::log::promises;
+use crate::runtime::replica::log::stand_in::StandIn;
+use crate::runtime::replica::machine::application::Application;
+use crate::runtime::replica::machine::disk::{DiskStateMachine, OnDisk};
+use crate::runtime::replica::machine::journaled::Journaled;
+use crate::runtime::replica::machine::memory::{Checkable, MemoryStateMachine, Ordinary};
+use crate::runtime::replica::shared::call::Input;
+use crate::runtime::replica::shared::{Senders, Shared};
+use crate::runtime::replica::storage::RECORD;
+use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::versions::program::{Exchanges, ORIGIN, Program};
+use crate::runtime::transport::Transport;
+use crate::runtime::transport::tcp::Tcp;
+use crate::runtime::{Encoding, Handle, Node, env, node};
+use serde::{Serialize, de::DeserializeOwned};
+use std::marker::PhantomData;
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use tokio::sync::{mpsc, watch};
+
+impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
+    /// Starts a replica of a state machine in memory that can also be model-checked, on the caller's tokio runtime.
+    /// [`Replicated::open`](super::Replicated::open) takes an ordinary value instead.
+    ///
+    /// `machine` is the initial state, which must be the same on all replicas and at every start. The replica opens or
+    /// creates its directory, listens at its address, and recovers the state from its snapshot and log. The call does
+    /// not wait for a leader. The machine runs on a dedicated thread. Its `weight` and `size` are ignored.
+    ///
+    /// A new cluster starts once *all* of its replicas were opened; from then on a majority is enough. See
+    /// [the host](crate::runtime::host).
+    ///
+    /// # Errors
+    ///
+    /// - [`Error::Invalid`] if the options are invalid, or the initial state or the [encoding](super::Upgrade) differs
+    ///   from that of the directory.
+    /// - [`Error::LostState`] if the directory is incomplete, or is empty although a peer knows this replica.
+    /// - [`Error::Machine`] if the machine fails, or its file is damaged.
+    /// - [`Error::Node`] if the address is in use, or the directory is in use, damaged, or another replica's.
+    pub async fn open<M>(machine: M, options: Options) -> Result<Self, Error>
+    where
+        M: StateMachine<Command = C, Output = O, Part: Serialize + DeserializeOwned>,
+        O: Serialize + DeserializeOwned,
+    {
+        start(Journaled::new(Checkable::new(machine)), options).await
+    }
+
+    /// Starts a replica of a state machine that keeps its state on disk. Otherwise it behaves like
+    /// [`open`](Self::open).
+    ///
+    /// The machine's files may be in the replica's directory. They must stay consistent with the log: keep or discard
+    /// both together. If the machine is ahead of the cluster, the replica stops with [`Error::LostState`].
+    ///
+    /// # Errors
+    ///
+    /// See [`open`](Self::open).
+    pub async fn open_on_disk<M>(machine: M, options: Options) -> Result<Self, Error>
+    where
+        M: DiskStateMachine<Command = C, Output = O>,
+    {
+        start(OnDisk(machine), options).await
+    }
+}
+
+impl<M: MemoryStateMachine> Replicated<M> {
+    /// Starts a replica, like [`Replica::open`]. `machine` is the initial state.
+    ///
+    /// # Errors
+    ///
+    /// See [`Replica::open`].
+    pub async fn open(machine: M, options: Options) -> Result<Self, Error> {
+        start(Journaled::new(Ordinary(machine)), options).await.map(Replicated)
+    }
+}
+
+pub(crate) async fn start<C: Serialize + DeserializeOwned, A: Application>(
+    machine: A,
+    mut options: Options,
+) -> Result<Replica<C, A::Output>, Error> {
+    tokio::runtime::Handle::try_current().map_err(|_| node::Error::NoRuntime)?;
+    options.check()?;
+    if options.config.encoding == Some(Encoding::Postcard) {
+        A::check_postcard().map_err(Error::Invalid)?;
+    }
+    options.upgrades.recode = Some(Blob::recode::<C>);
+    let (sandbox, id) = (options.sandbox.clone(), options.config.id);
+    let start = Box::pin(start_tasks(machine, options));
+    let (inputs, shared) = match sandbox {
+        Some(sandbox) => sandbox.start(id, start).await?,
+        None => start.await?,
+    };
+    Ok(Replica { inputs, shared, command: PhantomData })
+}
+
+async fn start_tasks<A: Application>(
+    machine: A,
+    given: Options,
+) -> Result<(Arc<Inputs<A::Output>>, Arc<Shared>), Error> {
+    let tcp = Site::bind(&given.config).await?;
+    let options = if given.may_be_assigned() { Box::pin(join::resolve(&given)).await? } else { given.clone() };
+    options.check()?;
+    let Started { machine, node, shared, readiness, senders, program } = match options.engine {
+        Engine::Raft => Box::pin(start_on::<Raft<StandIn>, A>(machine, options, tcp)).await?,
+        Engine::MultiPaxos => Box::pin(start_on::<MultiPaxos<StandIn, Majority>, A>(machine, options, tcp)).await?,
+    };
+    let (sender, inputs) = mpsc::unbounded_channel();
+    let applier = Applier::start(machine, shared.clone(), sender.clone());
+    env::spawn(Driver::new(node, shared.clone(), applier, readiness, senders, program).run(inputs));
+    let (inputs, watched) = (Arc::new(Inputs(sender.clone())), shared.clone());
+    shared.members.set_join_handler(Arc::new(join::Server(Arc::downgrade(&inputs), Arc::downgrade(&shared))));
+    if given.replaces_lost {
+        env::spawn(async move {
+            tokio::select! {
+                biased;
+                _ = watched.stopped() => {}
+                Some(error) = join::watch(&given, &watched.members) => drop(sender.send(Input::Stop(error))),
+            }
+        });
+    }
+    Ok((inputs, shared))
+}
+
+struct Started<A> {
+    machine: A,
+    node: Handle<Request, Indication>,
+    shared: Arc<Shared>,
+    readiness: Readiness,
+    senders: Senders,
+    program: Program,
+}
+
+async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tcp: Tcp) -> Result<Started<A>, Error> {
+    let algorithm = format!("{} replica {}", E::NAME, if A::IS_ON_DISK { "on disk" } else { "in memory" });
+    let mut site = Site::new(options.directory.clone(), RECORD, options.config.clone(), algorithm);
+    site.founders = options.founders;
+    site.is_admitted = options.sandbox.is_some();
+    site.discards_unused = options.discards_unused;
+    site.extension = Some(&Exchanges);
+    let place = Arc::new((options, site));
+    let (options, site) = &*place;
+    let (machine, ()) =
+        off_thread(machine, &place, |it, options, site| directory::check_first_start(it, options, site)).await?;
+    site.check_first_start().await?;
+    let (machine, (store, members, program)) = off_thread(machine, &place, directory::open::<E, A>).await?;
+    let (machine, stored) = off_thread(machine, &place, |it, _, _| it.applied().map_err(Error::machine)).await?;
+    let Some(origin) = members.get(ORIGIN) else {
+        return Err(Error::store(format!("{RECORD} in {} is not a replica's", options.directory.display())));
+    };
+    let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
+    let (shared, senders, views) = Shared::new(options.settings(), Arc::new(members), &program, counters);
+    shared.applied.store(stored, Relaxed);
+    shared.stored.store(stored, Relaxed);
+    let readiness = Readiness { origin, stored, is_hung: false };
+    let builder = builder::<E>(options, &shared, A::IS_ON_DISK, readiness, views);
+    let fingerprints = shared.fingerprints.clone();
+    let with_digests = |tcp: Tcp| tcp.with_fingerprints(fingerprints);
+    let node = builder.hosted(shared.members.clone(), store, tcp, Policy::REPLICA, with_digests).start().await?;
+    Ok(Started { machine, node, shared, readiness, senders, program })
+}
+
+fn builder<E: Consensus>(
+    Options { config, limits, .. }: &Options,
+    shared: &Arc<Shared>,
+    is_on_disk: bool,
+    initial: Readiness,
+    views: watch::Sender<View>,
+) -> Builder<Wrapper<E>> {
+    let (founders, figures) = (shared.members.founders(), shared.figures.clone());
+    let engine = E::create(StandIn::new(is_on_disk, founders), founders, *limits);
+    Node::builder(Wrapper { engine, is_on_disk, initial, backlog_limit: limits.in_flight() })
+        .config(config.clone())
+        .reserve_ids(ProcessSet::LIMIT)
+        .sending_early(|durable, message: &Wire<E::Wire>| match &message.body {
+            Body::Engine(message) => E::may_precede_save(durable, message),
+            Body::Note(_) => false,
+        })
+        .checking_promises(promises::check::<E>)
+        .observe_state(move |state: &State<E::State, E::Wire>| {
+            let (Some(engine), mut figures) = (&state.engine, lock(&figures)) else { return };
+            figures.matched.clear();
+            E::measure(engine, &mut figures);
+            drop(figures);
+            let now = E::view(engine);
+            views.send_if_modified(|view| std::mem::replace(view, now) != *view);
+        })
+}
+
+/// Runs code that calls the machine or reads files on a blocking thread.
+async fn off_thread<A: Application, T: Send + 'static>(
+    mut machine: A,
+    place: &Arc<(Options, Site)>,
+    work: fn(&mut A, &Options, &Site) -> Result<T, Error>,
+) -> Result<(A, T), Error> {
+    let place = place.clone();
+    let run =
+        move || catch_panic(|| work(&mut machine, &place.0, &place.1)).map(|result| result.map(|it| (machine, it)));
+    let result = if A::has_deep_stack() { spawn_blocking_deep(run).await } else { spawn_blocking(run).await };
+    result.map_err(node::Error::Panicked)?.unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))))
+}

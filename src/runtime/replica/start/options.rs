@@ -1,0 +1,229 @@
+//! The settings of a replica.
+
+use super::sandbox::Sandbox;
+use super::seed::Seed;
+use crate::quorum::ProcessSet;
+use crate::runtime::node::config::no_address;
+use crate::runtime::replica::COMMAND_LIMIT;
+use crate::runtime::replica::error::Error;
+use crate::runtime::replica::limits::Limits;
+use crate::runtime::replica::log::engine::Engine;
+use crate::runtime::replica::members::FIXED_MEMBERS;
+use crate::runtime::replica::shared::Settings;
+use crate::runtime::replica::values::upgrade::{Upgrade, Upgrades};
+use crate::runtime::{Config, Encoding};
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// The settings of a [`Replica`](super::Replica).
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct Options {
+    pub(crate) directory: PathBuf,
+    pub(crate) config: Config,
+    pub(crate) engine: Engine,
+    pub(crate) founders: usize,
+    pub(crate) timeout: Duration,
+    pub(crate) limits: Limits,
+    pub(crate) upgrades: Upgrades,
+    pub(crate) compares_states: bool,
+    pub(crate) seed: Option<Seed>,
+    /// The members through which the replica joins, if the cluster assigns its ID.
+    pub(crate) contacts: Option<Vec<String>>,
+    pub(crate) replaces_lost: bool,
+    /// Whether the cluster has just assigned the ID.
+    pub(crate) discards_unused: bool,
+    pub(crate) sandbox: Option<Sandbox>,
+}
+
+impl Options {
+    /// Creates the settings of replica `id`, which keeps its data in `directory` and listens on `addresses[id]`.
+    ///
+    /// `addresses` lists the `host:port` of each replica, in ID order.
+    pub fn new(
+        directory: impl Into<PathBuf>,
+        id: usize,
+        addresses: impl IntoIterator<Item = impl Into<String>>,
+    ) -> Self {
+        Self::from_config(directory, Config::new(id, addresses))
+    }
+
+    /// Creates the settings from a node configuration, which also provides the cluster name, the TLS certificates and
+    /// the timer scale. Its `data` is ignored, and it must not enable recording.
+    pub fn from_config(directory: impl Into<PathBuf>, config: Config) -> Self {
+        Options {
+            directory: directory.into(),
+            founders: config.addresses.len(),
+            config,
+            engine: Engine::Raft,
+            timeout: Duration::from_secs(10),
+            limits: Limits::new(16 << 20),
+            upgrades: Upgrades::default(),
+            compares_states: true,
+            seed: None,
+            contacts: None,
+            replaces_lost: false,
+            discards_unused: false,
+            sandbox: None,
+        }
+    }
+
+    /// Sets the consensus algorithm. The default is Raft.
+    pub fn engine(self, engine: Engine) -> Self {
+        Options { engine, ..self }
+    }
+
+    /// Sets the encoding of commands and snapshots; see [`Config::encoding`].
+    pub fn encoding(mut self, encoding: Encoding) -> Self {
+        self.config.encoding = Some(encoding);
+        self
+    }
+
+    /// Makes a new replica join a running cluster, which was first started with `founders` replicas.
+    ///
+    /// The addresses must name all current members and this replica; other entries do not matter. A member
+    /// must [add](super::Replica::add_voter) the replica, before or after it is opened. Once the replica has taken
+    /// part in the cluster, this setting is ignored. Until then, it can be added or corrected.
+    pub fn join(self, founders: usize) -> Self {
+        Options { founders, ..self }
+    }
+
+    /// Makes a new replica join as a voter through any of these running members. The cluster assigns its ID, so the
+    /// options need only its own address: `Options::new(directory, 0, [address]).join_through([member])`. Raft only.
+    ///
+    /// The first `open` needs a live majority, and fails with [`Error::Unavailable`] after the
+    /// [timeout](Self::timeout). Later starts take the ID from the directory. With TLS, the certificates of this
+    /// replica and of the members must be valid for every ID.
+    pub fn join_through(self, members: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        Options { contacts: Some(members.into_iter().map(Into::into).collect()), ..self }
+    }
+
+    /// Lets a replica with an empty directory replace the member that has its address, under a new ID. That needs a
+    /// live majority without it, as [`join_through`](Self::join_through) does. Raft only.
+    ///
+    /// A founder that finds no running cluster starts as a founder. If it learns later that it was wiped, it stops,
+    /// and is replaced at its next start. A directory that has data is never discarded.
+    pub fn replace_if_wiped(self) -> Self {
+        Options { replaces_lost: true, ..self }
+    }
+
+    /// Declares the first start of a founder. The cluster starts as soon as all founders have connected.
+    pub fn found(mut self) -> Self {
+        self.config.found = Some(true);
+        self
+    }
+
+    /// Declares that the cluster exists. A founder with an empty directory then fails with [`Error::LostState`], even
+    /// if no peer can reach it. Use it in production for every start after the first.
+    pub fn never_found(mut self) -> Self {
+        self.config.found = Some(false);
+        self
+    }
+
+    /// Sets how long a call waits while the replica makes no progress. The default is 10 s.
+    pub fn timeout(self, timeout: Duration) -> Self {
+        Options { timeout, ..self }
+    }
+
+    /// Sets how many bytes of commands are logged between compactions. The default is 16 MiB, and the minimum is 4 KiB.
+    ///
+    /// The log is also held in memory. A compaction retains the same number of bytes for lagging followers; a follower
+    /// that is further behind needs a snapshot. Proposals in flight are limited to half of `bytes`, up to 8 MiB.
+    /// A restart interrupts a compaction, so frequent restarts can let the log grow to several times `bytes`.
+    pub fn log_bytes(self, bytes: u64) -> Self {
+        Options { limits: Limits::new(bytes), ..self }
+    }
+
+    /// Declares a version of the application's commands and snapshots, and the step to it from the one before. The
+    /// highest is the program's version. Keep each upgrade as long as its old version may be in a log or a backup.
+    pub fn upgrade(mut self, upgrade: Upgrade) -> Self {
+        self.upgrades.add(upgrade);
+        self
+    }
+
+    /// Sets whether this replica compares digests of its state with its peers, and stops with [`Error::Diverged`] if it
+    /// differs. The default is `true`. Turn it off if the serialized state is meant to differ between replicas.
+    pub fn compare_states(self, compares_states: bool) -> Self {
+        Options { compares_states, ..self }
+    }
+
+    /// Founds a new cluster with the state in a [backup](super::Replica::backup). Every founder must restore the same
+    /// file into a new directory; a machine on disk must be empty. The replicas of the old cluster must be stopped.
+    ///
+    /// The cluster has a new identity, members and sessions, and command indices continue from the backup's. Later
+    /// starts ignore this setting, even if the file has changed, but fail if the directory was never restored.
+    pub fn restore(self, backup: impl Into<PathBuf>) -> Self {
+        Options { seed: Some(Seed::Backup(backup.into())), ..self }
+    }
+
+    /// Founds a new cluster of one replica from the directory of a stopped `survivor`, after the majority of a cluster
+    /// is permanently lost. That directory is only read. A machine on disk must be the survivor's.
+    ///
+    /// **Commands that were acknowledged without the survivor are lost**, and commands in its log that were never
+    /// acknowledged are applied. [`Replica::recovery`](super::Replica::recovery) reports where that log ends. To grow
+    /// again, add voters, or restore a backup of the recovered replica on several. Later starts ignore this setting.
+    pub fn recover_with_data_loss(self, survivor: impl Into<PathBuf>) -> Self {
+        Options { seed: Some(Seed::Survivor(survivor.into())), ..self }
+    }
+
+    pub(crate) fn settings(&self) -> Settings {
+        Settings {
+            cluster: self.config.cluster.clone(),
+            engine: self.engine,
+            timeout: self.timeout,
+            limits: self.limits,
+            upgrades: self.upgrades.clone(),
+            compares_states: self.compares_states,
+        }
+    }
+
+    pub(crate) fn address(&self) -> &str {
+        &self.config.addresses[self.config.id]
+    }
+
+    /// Returns whether the replica's ID may differ from the configured one.
+    pub(crate) fn may_be_assigned(&self) -> bool {
+        self.contacts.is_some() || self.replaces_lost
+    }
+
+    /// Returns the addresses at which the replica looks for its cluster.
+    pub(crate) fn contacts(&self) -> impl Iterator<Item = &String> {
+        let all = self.contacts.as_ref().unwrap_or(&self.config.addresses);
+        all.iter().filter(|address| !address.is_empty() && *address != self.address())
+    }
+
+    pub(crate) fn check(&self) -> Result<(), Error> {
+        let Config { id, addresses, transport, .. } = &self.config;
+        let (count, founders, message) = (addresses.len(), self.founders, COMMAND_LIMIT * 4);
+        let reason = if addresses.get(*id).is_none_or(String::is_empty) {
+            format!("replica {id} has no address among the {count} addresses; IDs start at 0")
+        } else if let Some(reason) = addresses.iter().filter(|it| !it.is_empty()).find_map(|it| no_address(it)) {
+            reason
+        } else if let Some((_, twice)) =
+            addresses.iter().enumerate().find(|(id, it)| !it.is_empty() && addresses[..*id].contains(it))
+        {
+            format!("two replicas have the address {twice}; give each its own")
+        } else if count > ProcessSet::LIMIT {
+            format!("the number of addresses ({count}) must be at most {}", ProcessSet::LIMIT)
+        } else if !(1..=count).contains(&founders) {
+            format!("the number of founders ({founders}) must be between 1 and the number of addresses ({count})")
+        } else if (founders < count || self.may_be_assigned()) && self.engine == Engine::MultiPaxos {
+            FIXED_MEMBERS.to_string()
+        } else if let Some(reason) = self.contacts().find_map(|it| no_address(it)) {
+            reason
+        } else if self.may_be_assigned() && self.contacts().next().is_none() {
+            "a replica that joins or is replaced needs the address of another member".to_string()
+        } else if self.seed.is_some() && (founders < count || self.contacts.is_some()) {
+            "a replica that joins gets its state from the cluster; do not restore or recover it".to_string()
+        } else if matches!(self.seed, Some(Seed::Survivor(_))) && count > 1 {
+            format!("a recovered cluster begins with one replica, but there are {count} addresses")
+        } else if self.limits.log < 4096 {
+            format!("log_bytes ({}) must be at least 4096", self.limits.log)
+        } else if transport.message_limit() < message {
+            format!("transport.frame_limit ({}) must allow messages of {message} bytes", transport.frame_limit)
+        } else {
+            return Ok(());
+        };
+        Err(Error::Invalid(reason))
+    }
+}

@@ -1,0 +1,362 @@
+//! The [file](super::state_file) of a state machine in memory: a snapshot, and the commands since.
+//!
+//! A flush appends to it, and replaces it with a new snapshot once it has doubled. The cost of snapshots is therefore
+//! proportional to that of the commands. While the previous program may return, the journal is *pinned*: it keeps that
+//! program's snapshot and version, and only grows.
+//!
+//! Commands wait for a flush, so each flush writes only a share of a large snapshot. Until the new file is complete,
+//! commands go to both files.
+
+mod invariants;
+
+use super::NoSpace;
+use super::state_file::{Header, Medium, OVERHEAD, Reader, Rewrite, SECTOR};
+use crate::runtime::Encoding;
+use crate::runtime::env::{Tunable, invariant};
+use crate::runtime::replica::error::MachineError;
+use crate::runtime::replica::values::encoding::{self, Blob, OwnedChunks, Unencodable, Values};
+use crate::runtime::replica::values::tag::Tag;
+use crate::runtime::replica::values::upgrade::Upgrades;
+use std::io::{self, ErrorKind};
+use std::iter;
+
+/// The bytes of a chunk in the file.
+pub(crate) const CHUNK: Tunable<usize> = Tunable::new("journal chunk", 1 << 20, 256..=64 << 10);
+
+/// The length of a snapshot up to which writing it costs little more than appending to the file.
+const SMALL: Tunable<u64> = Tunable::new("small snapshot", 64 << 10, 0..=1 << 20);
+
+/// The bytes of a new file that a flush writes for each byte of commands.
+const PACE: Tunable<u64> = Tunable::new("journal pace", 8, 2..=16);
+
+/// The number of flushes within which a new file of the minimum growth is written, even without commands.
+const STEPS: Tunable<u64> = Tunable::new("journal rewrite steps", 16, 4..=256);
+
+/// Takes a snapshot of the machine.
+pub(crate) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<OwnedChunks, MachineError>;
+
+pub(crate) struct Journal {
+    pub file: Medium,
+    pub upgrades: Upgrades,
+    /// The index of the snapshot. At 0, the file may omit it.
+    pub base: u64,
+    /// The index of the last command in the file.
+    flushed: u64,
+    /// The index of the last command.
+    pub index: u64,
+    pub version: u32,
+    pub encoding: Encoding,
+    /// Pins a journal that has the program's version.
+    pub is_held: bool,
+    /// The length of the file, and of the snapshot in it. `None` if the file must be replaced.
+    lengths: Option<(u64, u64)>,
+    min_growth: u64,
+    /// The length that the file must reach before a snapshot that could not be encoded is tried again.
+    retry_length: u64,
+    /// The commands since the last flush.
+    pending: Vec<u8>,
+    /// The next file, which has all flushed commands. It is void if `lengths` is `None`.
+    rewrite: Option<Rewrite>,
+}
+
+impl Journal {
+    pub fn new(file: Medium, upgrades: Upgrades, min_growth: u64) -> Self {
+        Journal {
+            file,
+            upgrades,
+            base: 0,
+            flushed: 0,
+            index: 0,
+            version: 0,
+            encoding: Encoding::Postcard,
+            is_held: false,
+            lengths: None,
+            min_growth,
+            retry_length: 0,
+            pending: Vec::new(),
+            rewrite: None,
+        }
+    }
+
+    pub fn is_pinned(&self) -> bool {
+        self.is_held || self.version < self.upgrades.version()
+    }
+
+    /// Returns whether a flush has work to do even without new commands.
+    pub fn is_rewriting(&self) -> bool {
+        self.rewrite.is_some()
+    }
+
+    pub fn is_small(&self) -> bool {
+        self.retry_length == 0 && self.lengths.is_some_and(|(_, snapshot)| snapshot < SMALL.get())
+    }
+
+    /// Reads the commands that follow the snapshot. Those after a damaged frame are dropped. If they were flushed, the
+    /// replica finds that it has lost state.
+    pub fn replay(
+        &mut self,
+        header: &Header,
+        mut reader: Reader,
+        apply: &mut dyn FnMut(u64, u32, &[u8]) -> Result<(), MachineError>,
+    ) -> Result<(), MachineError> {
+        self.version = header.tag.version;
+        self.encoding = header.tag.encoding;
+        self.base = header.index;
+        self.index = header.index;
+        let (snapshot, mut end) = (reader.position, reader.position);
+        while let Some(frame) = reader.commands()? {
+            end = reader.position;
+            for command in split(&frame) {
+                self.index += 1;
+                apply(self.index, self.version, self.upgrades.command(header.tag, &command?[..].into())?.bytes())?;
+            }
+        }
+        self.flushed = self.index;
+        self.lengths = (reader.position >= end.next_multiple_of(SECTOR)).then_some((reader.position, snapshot));
+        Ok(())
+    }
+
+    /// Makes the file CBOR from the next flush on.
+    pub fn use_cbor(&mut self) {
+        if self.encoding != Encoding::Cbor {
+            for command in split(&std::mem::take(&mut self.pending)) {
+                let command = self.encoding.embed(command.expect("it was appended whole"));
+                encoding::append(&mut self.pending, &command).expect("a command is small");
+            }
+            (self.encoding, self.lengths) = (Encoding::Cbor, None);
+        }
+    }
+
+    /// Makes the next flush a snapshot in this version, of a state that is not derived from the file.
+    pub fn restart(&mut self, index: u64, version: u32) {
+        (self.base, self.flushed, self.index) = (index, index, index);
+        (self.version, self.lengths, self.is_held) = (version, None, false);
+        self.pending.clear();
+    }
+
+    /// Must be called before the command is applied.
+    pub fn push(&mut self, command: &[u8], snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        if Encoding::of(command) == Encoding::Cbor {
+            self.use_cbor();
+        }
+        if self.index == 0 && self.lengths.is_none() && !self.is_pinned() {
+            // The outputs of the first commands can then be recomputed. The next flush reports a failure.
+            let _ = self.write_snapshot(snapshot);
+        }
+        self.index += 1;
+        encoding::append(&mut self.pending, self.encoding.extract(command).unwrap_or(command))
+    }
+
+    pub fn flush(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        invariant!(
+            split(&self.pending).count() as u64 == self.index - self.flushed,
+            "each command between {} and {} must be pending once",
+            self.flushed,
+            self.index
+        );
+        let added = self.pending.len() as u64;
+        match self.lengths {
+            None if self.index == 0 => Ok(()),
+            None if self.is_pinned() => self.rebase(self.base, self.version, &mut self.parts()?),
+            None => self.write_snapshot(snapshot),
+            Some((length, first)) => {
+                if self.is_rewriting() || added > 0 && !self.is_pinned() && length + added >= self.length_limit(first) {
+                    match self.advance_rewrite(snapshot, (PACE.get() * added).max(self.min_growth / STEPS.get())) {
+                        Err(error) if self.lengths.is_some() => tracing::error!("{error}; the journal grows instead"),
+                        result => result?,
+                    }
+                }
+                if self.pending.is_empty() {
+                    return Ok(());
+                }
+                match self.file.append(length, &self.pending) {
+                    Ok(length) => self.on_written(length, first),
+                    Err(error) if error.kind() == ErrorKind::NotFound && !self.is_pinned() => {
+                        self.write_snapshot(snapshot)?
+                    }
+                    Err(error) => {
+                        // A rewrite would get the pending commands twice.
+                        self.lengths.take_if(|_| self.rewrite.is_some());
+                        return Err(self.failed(error));
+                    }
+                }
+                Ok(())
+            }
+        }
+    }
+
+    pub fn checkpoint(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        if self.is_pinned() || self.base == self.index { self.flush(snapshot) } else { self.write_snapshot(snapshot) }
+    }
+
+    /// Replaces the snapshot with one that is no earlier, and keeps the commands after it.
+    pub fn rebase(&mut self, index: u64, version: u32, parts: encoding::Parts<'_>) -> Result<(), MachineError> {
+        self.rewrite = None;
+        let (header, encoding) = (Header::new(Tag::new(version, self.encoding), index, None), self.encoding);
+        let mut commands = self.commands_after(index)?;
+        let mut frames = encoding::frames(&mut commands, CHUNK.get(), encoding);
+        let written =
+            self.file.replace_journal(&header, &mut encoding::rechunk(parts, CHUNK.get(), encoding), &mut frames);
+        let length = match written {
+            Ok(length) => length,
+            Err(error)
+                if self
+                    .file
+                    .open()?
+                    .is_some_and(|(now, _)| (now.index, now.tag.version) != (self.base, self.version)) =>
+            {
+                return Err(self.file.named(error.into()));
+            }
+            Err(error) => {
+                self.lengths = None;
+                return Err(self.failed(error));
+            }
+        };
+        (self.base, self.version, self.index) = (index, version, self.index.max(index));
+        self.on_written(length, length);
+        Ok(())
+    }
+
+    /// Returns whether the file and the pending commands give the machine's state.
+    pub fn is_complete(&self) -> bool {
+        self.lengths.is_some() || self.is_pinned()
+    }
+
+    /// Returns the parts of the snapshot, in the journal's version.
+    pub fn parts(&self) -> Result<Values, MachineError> {
+        if self.base == 0 && self.lengths.is_none() {
+            return Ok(Box::new(iter::empty()));
+        }
+        let (encoding, mut reader) = self.open()?;
+        let chunks = iter::from_fn(move || reader.chunks().next());
+        Ok(Box::new(encoding::parts(chunks).map(move |part| Ok(encoding.embed(part?)))))
+    }
+
+    /// Returns the commands after this index, in the journal's version.
+    pub fn commands_after(&self, index: u64) -> Result<Values, MachineError> {
+        invariant!(index >= self.base, "the commands after {index} must not be in the snapshot at {}", self.base);
+        let encoding = self.encoding;
+        let pending = split(&self.pending).map(move |command| Ok(encoding.embed(command?)));
+        if index >= self.flushed {
+            return Ok(Box::new(pending.skip(usize::try_from(index - self.flushed).unwrap_or(usize::MAX))));
+        }
+        let (encoding, mut reader) = self.open()?;
+        reader.chunks().try_for_each(|chunk| chunk.map(drop))?;
+        let frames = iter::from_fn(move || reader.commands().transpose());
+        let mut stored = encoding::parts(frames.map(|frame| Ok(frame?[..].into())));
+        let mut next = move || Ok(encoding.embed(stored.next().ok_or("the journal is truncated or damaged")??));
+        (self.base..index).try_for_each(|_| next().map(drop))?;
+        Ok(Box::new((index..self.flushed).map(move |_| next()).chain(pending)))
+    }
+
+    fn open(&self) -> Result<(Encoding, Reader), MachineError> {
+        let (header, reader) = self.file.open()?.ok_or_else(|| self.failed(ErrorKind::NotFound.into()))?;
+        Ok((header.tag.encoding, reader))
+    }
+
+    fn length_limit(&self, snapshot: u64) -> u64 {
+        snapshot.saturating_add(snapshot.max(self.min_growth)).max(self.retry_length)
+    }
+
+    fn write_snapshot(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
+        self.rewrite = None;
+        self.advance_rewrite(snapshot, u64::MAX)
+    }
+
+    /// Writes about `bytes` of the next file. If the state is [`Unencodable`], the present file stays usable.
+    fn advance_rewrite(&mut self, snapshot: Snapshot<'_>, bytes: u64) -> Result<(), MachineError> {
+        invariant!(!self.is_pinned(), "a pinned journal must keep the snapshot of the previous program");
+        let rewrite = if let Some(mut rewrite) = self.rewrite.take() {
+            rewrite.frames.push_back(self.pending[..].into());
+            Ok(rewrite)
+        } else {
+            self.retry_length = self.lengths.map_or(0, |(length, _)| 2 * (length + self.pending.len() as u64));
+            let header = Header::new(Tag::new(self.version, self.encoding), self.index, None);
+            Rewrite::begin(&self.file, header, snapshot(self.encoding)?)
+        };
+        let written = rewrite.and_then(|mut rewrite| Ok((rewrite.advance(bytes)?, rewrite)));
+        let (is_complete, rewrite) = written.map_err(|error| match error.downcast::<Unencodable>() {
+            Ok(error) => error.into(),
+            Err(error) => {
+                // It is unknown which file has the name.
+                self.lengths = None;
+                self.failed(error)
+            }
+        })?;
+        if is_complete {
+            (self.base, self.retry_length) = (rewrite.header.index, 0);
+            self.on_written(rewrite.length, rewrite.snapshot_length.next_multiple_of(SECTOR));
+        } else {
+            self.rewrite = Some(rewrite);
+        }
+        Ok(())
+    }
+
+    fn on_written(&mut self, length: u64, snapshot: u64) {
+        invariant!(length % SECTOR < OVERHEAD, "the next write, at {length}, must touch no sector with durable data");
+        (self.lengths, self.flushed) = (Some((length, snapshot)), self.index);
+        self.pending.clear();
+    }
+
+    /// A deleted directory counts as a full disk: the state in memory may be the last copy, and a backup can save it.
+    fn failed(&self, error: io::Error) -> MachineError {
+        use ErrorKind::{FileTooLarge, NotFound, QuotaExceeded, StorageFull};
+        match error.kind() {
+            StorageFull | QuotaExceeded | FileTooLarge | NotFound => NoSpace(error).into(),
+            _ => self.file.named(error.into()),
+        }
+    }
+}
+
+fn split(frame: &[u8]) -> impl Iterator<Item = Result<Vec<u8>, MachineError>> + use<> {
+    encoding::parts(iter::once(Ok(Blob::from(frame))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fs;
+
+    /// The state is the list of all commands, and the snapshot has one part for each.
+    fn put(journal: &mut Journal) -> Result<(), MachineError> {
+        let snapshot_at = |index| {
+            move |encoding| Ok(Box::new(encoding::chunks((1..=index).map(Ok::<u64, _>), 8, encoding)) as OwnedChunks)
+        };
+        journal.push(&encoding::encode(&(journal.index + 1), Encoding::Cbor)?, &snapshot_at(journal.index))?;
+        journal.flush(&snapshot_at(journal.index))?;
+        let (header, mut reader) = journal.file.open()?.expect("it was flushed");
+        let mut stored = encoding::parts(reader.chunks()).collect::<Result<Vec<_>, _>>()?;
+        Journal::new(Medium::default(), Upgrades::default(), 0).replay(&header, reader, &mut |_, _, command| {
+            stored.push(command.into());
+            Ok(())
+        })?;
+        assert!(stored.iter().map(|it| encoding::decode::<u64>(it).unwrap()).eq(1..=journal.index));
+        assert_eq!(header.index, journal.base);
+        Ok(())
+    }
+
+    #[test]
+    fn the_file_has_each_command_once_however_a_rewrite_ends() {
+        let interruptions: [fn(&mut Journal); 5] = [
+            |_| {},
+            |journal| journal.restart(journal.index, 0),
+            |journal| journal.rebase(journal.base, 0, &mut journal.parts().unwrap()).unwrap(),
+            |journal| journal.file.remove().unwrap(),
+            |journal| {
+                journal.file.remove().and(fs::create_dir(&journal.file.0)).unwrap();
+                put(journal).expect_err("the append fails");
+                fs::remove_dir(&journal.file.0).unwrap();
+            },
+        ];
+        for interrupt in interruptions {
+            let directory = tempfile::tempdir().unwrap();
+            let mut journal = Journal::new(Medium(directory.path().join("state")), Upgrades::default(), 0);
+            journal.restart(30, 0);
+            (0..4).for_each(|_| put(&mut journal).unwrap());
+            assert!(journal.is_rewriting() && journal.base == 31);
+            interrupt(&mut journal);
+            (0..20).for_each(|_| put(&mut journal).unwrap());
+            assert!(journal.base > 31);
+        }
+    }
+}

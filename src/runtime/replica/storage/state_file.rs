@@ -1,0 +1,283 @@
+//! The file format of backups and of [journals](super::journal).
+//!
+//! A file begins with the line `synod state`, and continues with frames: a length and a CRC-32 (four bytes each,
+//! little-endian), and that many bytes. The first frame is the [`Header`] in JSON. The chunks of a snapshot follow, and
+//! an empty frame ends them. In a journal, each further frame holds commands.
+//!
+//! A power loss may destroy a whole sector that is being written. Empty frames therefore fill the last sector of each
+//! write to a journal, so that the next write touches no sector with durable data.
+
+use crate::runtime::Encoding;
+use crate::runtime::codec::Format;
+use crate::runtime::env::fs::{self, File, Mode};
+use crate::runtime::env::invariant;
+use crate::runtime::replica::error::MachineError;
+use crate::runtime::replica::values::encoding::{Blob, OwnedChunks};
+use crate::runtime::replica::values::tag::Tag;
+use crate::runtime::store::disk::{Draft, replace_file, sync_parent};
+use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
+use std::io::{self, BufReader, BufWriter, Read, Write};
+use std::iter;
+use std::path::{Path, PathBuf};
+
+const MAGIC: &[u8] = b"synod state\n";
+
+/// The formats of files in postcard and in CBOR.
+const FORMATS: [u32; 2] = [1, 2];
+
+/// The bytes of a frame before its content.
+pub(crate) const OVERHEAD: u64 = 8;
+
+/// The bytes that an interrupted write may destroy together.
+pub(crate) const SECTOR: u64 = 4096;
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Header {
+    format: u32,
+    #[serde(rename = "version")]
+    pub tag: Tag,
+    /// The index of the last command in the snapshot.
+    pub index: u64,
+    /// Only a backup has this.
+    pub backup: Option<Provenance>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Provenance {
+    /// A random number that identifies the backup.
+    pub id: u64,
+    /// The length of the cluster's log.
+    pub log_index: u64,
+    pub types: Format,
+}
+
+impl Header {
+    pub fn new(tag: Tag, index: u64, backup: Option<Provenance>) -> Self {
+        Header { format: FORMATS[usize::from(tag.encoding == Encoding::Cbor)], tag, index, backup }
+    }
+}
+
+/// Writes a file, and returns its length. The error of a chunk is returned within an I/O error.
+fn write(
+    to: &mut dyn Write,
+    header: &Header,
+    chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+    commands: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+) -> io::Result<u64> {
+    let mut to = BufWriter::new(to);
+    let mut bytes = write_header(&mut to, header)?;
+    for chunk in chunks.chain([Ok([][..].into())]).chain(commands) {
+        bytes += write_frame(&mut to, chunk.map_err(io::Error::other)?.bytes())?;
+    }
+    if header.backup.is_none() {
+        bytes = fill_sector(&mut to, bytes)?;
+    }
+    to.flush().map(|()| bytes)
+}
+
+fn write_header(to: &mut dyn Write, header: &Header) -> io::Result<u64> {
+    to.write_all(MAGIC)?;
+    Ok(MAGIC.len() as u64 + write_frame(to, &serde_json::to_vec(header)?)?)
+}
+
+/// The next file of a journal, which is written in steps.
+pub(crate) struct Rewrite {
+    draft: Draft,
+    pub header: Header,
+    chunks: iter::Fuse<OwnedChunks>,
+    /// The unwritten frames that follow the chunks.
+    pub frames: VecDeque<Blob>,
+    pub length: u64,
+    pub snapshot_length: u64,
+}
+
+impl Rewrite {
+    pub fn begin(file: &Medium, header: Header, chunks: OwnedChunks) -> io::Result<Self> {
+        let (draft, frames) = (Draft::create(&file.0)?, [Blob::from(&[][..])].into());
+        Ok(Rewrite { draft, header, chunks: chunks.fuse(), frames, length: 0, snapshot_length: 0 })
+    }
+
+    /// Writes about `bytes` more. If that was all, replaces the journal's file and returns `true`.
+    pub fn advance(&mut self, bytes: u64) -> io::Result<bool> {
+        self.draft.write(&mut |file| {
+            let mut to = BufWriter::new(file);
+            if self.length == 0 {
+                self.length = write_header(&mut to, &self.header)?;
+                self.snapshot_length = self.length;
+            }
+            let end = self.length.saturating_add(bytes);
+            while self.length <= end && !self.frames.is_empty() {
+                if let Some(chunk) = self.chunks.next() {
+                    self.length += write_frame(&mut to, chunk.map_err(io::Error::other)?.bytes())?;
+                    self.snapshot_length = self.length;
+                } else if let Some(frame) = self.frames.pop_front() {
+                    self.length += write_frame(&mut to, frame.bytes())?;
+                }
+            }
+            if self.frames.is_empty() {
+                self.length = fill_sector(&mut to, self.length)?;
+            }
+            to.flush()
+        })?;
+        if self.frames.is_empty() { self.draft.commit().map(|()| true) } else { Ok(false) }
+    }
+}
+
+/// Writes empty frames from `position` to the end of its sector or just beyond, and returns the new position.
+fn fill_sector(to: &mut dyn Write, position: u64) -> io::Result<u64> {
+    let frames = (position.next_multiple_of(SECTOR) - position).div_ceil(OVERHEAD);
+    let empty = [[0; 4], checksum([0; 4], &[])];
+    to.write_all(&empty.as_flattened().repeat(frames as usize)).map(|()| position + frames * OVERHEAD)
+}
+
+fn write_frame(to: &mut dyn Write, content: &[u8]) -> io::Result<u64> {
+    let length = u32::try_from(content.len()).map_err(io::Error::other)?.to_le_bytes();
+    to.write_all([length, checksum(length, content)].as_flattened())?;
+    to.write_all(content).map(|()| OVERHEAD + content.len() as u64)
+}
+
+/// It covers the length, so that zeros are no frame.
+fn checksum(length: [u8; 4], content: &[u8]) -> [u8; 4] {
+    let mut hasher = crc32fast::Hasher::new();
+    hasher.update(&length);
+    hasher.update(content);
+    hasher.finalize().to_le_bytes()
+}
+
+pub(crate) struct Reader {
+    from: Box<dyn Read>,
+    /// The end of the last intact frame.
+    pub position: u64,
+}
+
+impl Reader {
+    pub fn open(mut from: Box<dyn Read>) -> Result<(Header, Self), MachineError> {
+        let mut magic = Vec::new();
+        from.by_ref().take(MAGIC.len() as u64).read_to_end(&mut magic)?;
+        if magic != MAGIC {
+            return Err("it is not a replica's backup or state file".into());
+        }
+        let mut reader = Reader { from, position: MAGIC.len() as u64 };
+        let header: serde_json::Value = serde_json::from_slice(&reader.frame()?.ok_or(DAMAGED)?)?;
+        if FORMATS.iter().all(|format| header["format"] != *format) {
+            return Err(format!("it has format {}; use a newer version of Synod", header["format"]).into());
+        }
+        Ok((Header::deserialize(header)?, reader))
+    }
+
+    /// Returns the chunks of the snapshot.
+    pub fn chunks(&mut self) -> impl Iterator<Item = Result<Blob, MachineError>> {
+        let mut next = || -> Result<_, MachineError> {
+            Ok(Some(self.frame()?.ok_or(DAMAGED)?).filter(|chunk| !chunk.is_empty()).map(|chunk| chunk[..].into()))
+        };
+        iter::from_fn(move || next().transpose()).fuse()
+    }
+
+    /// Returns the next frame of a journal that is not empty.
+    pub fn commands(&mut self) -> io::Result<Option<Vec<u8>>> {
+        iter::from_fn(|| self.frame().transpose()).find(|frame| !frame.as_ref().is_ok_and(Vec::is_empty)).transpose()
+    }
+
+    /// Returns the next frame, or `None` if it is missing, incomplete or damaged.
+    fn frame(&mut self) -> io::Result<Option<Vec<u8>>> {
+        let (mut head, mut content) = ([[0; 4]; 2], Vec::new());
+        match self.from.read_exact(head.as_flattened_mut()) {
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
+            read => read?,
+        }
+        self.from.by_ref().take(u32::from_le_bytes(head[0]).into()).read_to_end(&mut content)?;
+        if checksum(head[0], &content) != head[1] {
+            return Ok(None);
+        }
+        self.position += OVERHEAD + content.len() as u64;
+        Ok(Some(content))
+    }
+}
+
+const DAMAGED: &str = "it is truncated or damaged";
+
+/// The path of a file in this format.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Medium(pub PathBuf);
+
+impl Medium {
+    /// Opens the file if it exists, and makes it durable: after a crash of the process it may be in the page cache.
+    pub fn open(&self) -> Result<Option<(Header, Reader)>, MachineError> {
+        let file = match File::open(&self.0, Mode::Write) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            file => file?,
+        };
+        file.sync_data().and_then(|()| sync_parent(&self.0))?;
+        Reader::open(Box::new(BufReader::new(file))).map(Some)
+    }
+
+    /// Syncs what a crashed process has left in the page cache, before the file is first used.
+    ///
+    /// After a failed sync, reads still return data that no later sync writes. A copy then replaces the file.
+    pub fn sync_or_rewrite(&self) -> io::Result<()> {
+        match File::open(&self.0, Mode::Write) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            file => file?.sync_data().or_else(|_| self.copy_to(&self.0)),
+        }
+    }
+
+    /// Replaces the file atomically and durably, and returns its length.
+    pub fn replace(
+        &self,
+        header: &Header,
+        chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+    ) -> io::Result<u64> {
+        self.replace_journal(header, chunks, &mut iter::empty())
+    }
+
+    /// Like [`replace`](Self::replace), with frames of commands.
+    pub fn replace_journal(
+        &self,
+        header: &Header,
+        chunks: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+        commands: &mut dyn Iterator<Item = Result<Blob, MachineError>>,
+    ) -> io::Result<u64> {
+        let mut length = 0;
+        replace_file(&self.0, &mut |file| write(file, header, chunks, commands).map(|it| length = it))?;
+        invariant!(!fs::exists(&self.0) || invariant::is_durable(&self.0), "{:?} must be durable", self.0);
+        Ok(length)
+    }
+
+    /// Writes a frame at `position` durably, and drops what was there. Returns the new length.
+    pub fn append(&self, position: u64, content: &[u8]) -> io::Result<u64> {
+        let mut file = File::open(&self.0, Mode::Write)?;
+        let written = file.truncate(position).and_then(|()| write_frame(&mut file, content));
+        let length = written.and_then(|bytes| fill_sector(&mut file, position + bytes));
+        // After a failed sync, the page cache may show a frame that the disk lacks.
+        length.and_then(|length| file.sync_data().map(|()| length)).inspect_err(|_| _ = file.truncate(position))
+    }
+
+    /// Copies the file durably, if it exists.
+    pub fn copy_to(&self, path: &Path) -> io::Result<()> {
+        let mut from = match File::open(&self.0, Mode::Read) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+            from => from?,
+        };
+        replace_file(path, &mut |to| io::copy(&mut from, to).map(drop))
+    }
+
+    pub fn remove(&self) -> io::Result<()> {
+        match fs::remove_file(&self.0) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            removed => removed,
+        }
+    }
+
+    /// Adds the file's name to an error.
+    pub fn named(&self, error: MachineError) -> MachineError {
+        format!("{}: {error}", self.0.display()).into()
+    }
+}
+
+/// Opens a backup, and returns the reader of its chunks.
+pub(crate) fn open_backup(file: &Path) -> Result<(Header, Provenance, Reader), MachineError> {
+    let (header, reader) = Reader::open(Box::new(BufReader::new(File::open(file, Mode::Read)?)))?;
+    let provenance = header.backup.clone().ok_or("it is a replica's state file, not a backup")?;
+    Ok((header, provenance, reader))
+}

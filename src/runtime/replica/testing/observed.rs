@@ -1,0 +1,302 @@
+//! A replica whose state machine reports to the oracle of a [scenario](crate::runtime::scenario).
+
+use crate::bytes::Bytes;
+use crate::consensus::replicated_log::StateMachine;
+use crate::runtime::Encoding;
+use crate::runtime::codec::Digest;
+use crate::runtime::codec::Format;
+use crate::runtime::env::{BoxFuture, fs};
+use crate::runtime::replica::calls::handle::Replica;
+use crate::runtime::replica::error::{Error, MachineError};
+use crate::runtime::replica::machine::application::{Application, Invocation, restore};
+use crate::runtime::replica::machine::disk::{DiskStateMachine, OnDisk};
+use crate::runtime::replica::machine::journaled::{Journaled, State};
+use crate::runtime::replica::machine::memory::{Checkable, MemoryStateMachine, Ordinary};
+use crate::runtime::replica::start::open;
+use crate::runtime::replica::start::options::Options;
+use crate::runtime::replica::storage::journal::Journal;
+use crate::runtime::replica::storage::state_file::{Header, Medium};
+use crate::runtime::replica::values::encoding::{self, Chunks, OwnedChunks, Parts};
+use crate::runtime::replica::values::tag::Tag;
+use crate::runtime::replica::values::upgrade::Upgrades;
+use serde::{Serialize, de::DeserializeOwned};
+use std::any::Any;
+use std::borrow::Cow;
+use std::cell::Cell;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+const CHUNK: usize = 1 << 16;
+
+/// The bytes of state that are digested for each command, on average.
+const DIGESTED_BYTES: u64 = 2 << 10;
+
+/// The largest number of commands between two digests.
+const MAX_PERIOD: u64 = 256;
+
+/// A unique number, and the encoding of the application's command.
+pub type Command = (u64, Bytes);
+
+/// A query, which is sent as the number of a command.
+pub enum Query {
+    Index,
+    /// Its output always has a digest of the state.
+    State,
+    Panic,
+}
+
+impl From<Query> for Command {
+    fn from(query: Query) -> Self {
+        (query as u64, [].into())
+    }
+}
+
+/// Opens a replica of a new machine.
+pub type Opener = Arc<dyn Fn(Options, Observer) -> BoxFuture<Result<Replica<Command, Output>, Error>> + Send + Sync>;
+
+/// The output of every command and query.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Output {
+    pub index: u64,
+    /// A digest of the state at that index. A large state has one only at some indices.
+    pub state: Option<u64>,
+    /// The version of the program, and its base while it is on trial. States must be equal if this is.
+    pub lineage: (u32, Option<u64>),
+    /// The version that governed the command.
+    pub version: u32,
+    /// Whether the application's output can be cloned.
+    pub has_copy: bool,
+    /// In the output of [`Query::State`], whether the runtime compares the states of this machine.
+    pub is_compared: bool,
+}
+
+pub struct Observer {
+    /// Called with the number and the output of each command that is applied.
+    pub on_apply: Box<dyn Fn(u64, Output) + Send>,
+    /// Returns the bytes of a command that is applied instead of the next one, to make the state differ.
+    pub substitute: Box<dyn Fn() -> Option<Bytes> + Send>,
+    /// The simulated file that stands for the files of a machine on disk.
+    pub file: PathBuf,
+    /// The file that is read if that one does not exist.
+    pub survivor: Option<PathBuf>,
+}
+
+pub fn in_memory<M: MemoryStateMachine>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener {
+    opener(move || Journaled::new(Numbered(Ordinary(new()))))
+}
+
+pub fn checkable<M>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener
+where
+    M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
+{
+    opener(move || Journaled::new(Numbered(Checkable::new(new()))))
+}
+
+pub fn on_disk<M: DiskStateMachine>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener {
+    opener(move || OnDisk(new()))
+}
+
+pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) -> Bytes {
+    encoding::encode(command, encoding).unwrap_or_else(|error| panic!("cannot encode the command: {error}")).into()
+}
+
+pub fn version(replica: &Replica<Command, Output>) -> u32 {
+    replica.shared.upgrades.version()
+}
+
+fn opener<A: Application>(new: impl Fn() -> A + Send + Sync + 'static) -> Opener {
+    Arc::new(move |options, observer| {
+        let machine = Observed::new(new(), observer, &options.upgrades).map_err(Error::machine);
+        Box::pin(async { open::start(machine?, options).await })
+    })
+}
+
+struct Observed<A> {
+    machine: A,
+    observer: Observer,
+    upgrades: Upgrades,
+    /// The bytes of the snapshot from which the last digest was computed.
+    state_bytes: Cell<u64>,
+}
+
+impl<A: Application> Observed<A> {
+    fn new(mut machine: A, observer: Observer, upgrades: &Upgrades) -> Result<Self, MachineError> {
+        let survivor = observer.survivor.as_ref().filter(|_| !fs::exists(&observer.file));
+        if let Some((header, mut reader)) = Medium(survivor.unwrap_or(&observer.file).clone()).open()? {
+            restore(&mut machine, (header.index, header.tag), upgrades, &mut reader.chunks())?;
+        }
+        Ok(Observed { machine, observer, upgrades: upgrades.clone(), state_bytes: Cell::new(0) })
+    }
+
+    fn output(&self, needs_state: bool) -> Result<Output, MachineError> {
+        let index = self.machine.applied()?;
+        // A power of two, so that replicas choose common indices even if their last sizes differ.
+        let period = (self.state_bytes.get() / DIGESTED_BYTES).next_power_of_two().min(MAX_PERIOD);
+        let state = (needs_state || index.is_multiple_of(period)).then(|| self.state_digest()).transpose()?;
+        let version = self.upgrades.version();
+        let lineage = (version, self.machine.journal().filter(|it| it.version < version).map(|it| it.base));
+        Ok(Output { index, state, lineage, ..Output::default() })
+    }
+
+    fn state_digest(&self) -> Result<u64, MachineError> {
+        let mut digest = 0_u64;
+        let mut bytes = 0;
+        for part in encoding::parts(self.machine.snapshot(CHUNK, Encoding::Cbor)?) {
+            let part = part?;
+            digest = digest.wrapping_add(encoding::unordered_digest(&part));
+            bytes += part.len() as u64;
+        }
+        self.state_bytes.set(bytes);
+        Ok(digest)
+    }
+}
+
+impl<A: Application> Application for Observed<A> {
+    type Output = Output;
+
+    const IS_ON_DISK: bool = A::IS_ON_DISK;
+
+    fn format() -> Format {
+        A::format()
+    }
+
+    fn check_postcard() -> Result<(), String> {
+        A::check_postcard()
+    }
+
+    fn hash_initial_state(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
+        self.machine.hash_initial_state(checksum)
+    }
+
+    fn has_initial_state(&self, file: &Medium, upgrades: &Upgrades, may_convert: bool) -> Result<bool, MachineError> {
+        self.machine.has_initial_state(file, upgrades, may_convert)
+    }
+
+    fn journal(&self) -> Option<&Journal> {
+        self.machine.journal()
+    }
+
+    fn journal_mut(&mut self) -> Option<&mut Journal> {
+        self.machine.journal_mut()
+    }
+
+    fn load(&mut self) -> Result<(), MachineError> {
+        self.machine.load()
+    }
+
+    fn digest(&self) -> Result<Option<Digest>, MachineError> {
+        self.machine.digest()
+    }
+
+    fn applied(&self) -> Result<u64, MachineError> {
+        self.machine.applied()
+    }
+
+    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Output, MachineError> {
+        let (number, mut inner): Command = encoding::decode(invocation.command)?;
+        let mut whole = Cow::Borrowed(invocation.command);
+        if let Some(substitute) = (self.observer.substitute)() {
+            whole = encoding::encode(&(number, substitute.clone()), Encoding::Cbor)?.into();
+            inner = substitute;
+        }
+        let command: &[u8] = if A::IS_ON_DISK { &inner } else { &whole };
+        // The journal then keeps the difference, as a snapshot would.
+        let stored: &[u8] = if let Cow::Owned(whole) = &whole { whole } else { invocation.stored };
+        let has_copy = A::clone_output(&self.machine.apply(Invocation { command, stored, ..invocation })?).is_some();
+        let output = Output { has_copy, version: invocation.version, ..self.output(false)? };
+        (self.observer.on_apply)(number, output);
+        Ok(output)
+    }
+
+    fn clone_output(output: &Output) -> Option<Output> {
+        output.has_copy.then_some(*output)
+    }
+
+    fn recompute_outputs(&self, needed: u64, each: &mut dyn FnMut(u64, Output)) -> Result<(), MachineError> {
+        self.machine.recompute_outputs(needed, &mut |index, _| each(index, Output { index, ..Output::default() }))
+    }
+
+    fn flush(&mut self) -> Result<(), MachineError> {
+        self.machine.flush()?;
+        if A::IS_ON_DISK {
+            let version = if self.upgrades.converts_parts_of(0) { self.upgrades.version() } else { 0 };
+            let header = Header::new(Tag::new(version, Encoding::Cbor), self.machine.applied()?, None);
+            Medium(self.observer.file.clone()).replace(&header, &mut self.machine.snapshot(CHUNK, Encoding::Cbor)?)?;
+        }
+        Ok(())
+    }
+
+    fn checkpoint(&mut self) -> Result<(), MachineError> {
+        self.machine.checkpoint()
+    }
+
+    fn read(&self, query: &[u8]) -> Result<Option<Output>, MachineError> {
+        let (number, _): Command = encoding::decode(query)?;
+        if number == Query::Panic as u64 {
+            // Unlike `panic!`, this prints nothing.
+            std::panic::resume_unwind(Box::new("the query is faulty"));
+        }
+        let needs_state = number == Query::State as u64;
+        let is_compared = needs_state && self.machine.digest()?.is_some();
+        Ok(Some(Output { is_compared, ..self.output(needs_state)? }))
+    }
+
+    fn state(&self) -> &dyn Any {
+        self.machine.state()
+    }
+
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
+        self.machine.snapshot(size, encoding)
+    }
+
+    fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
+        self.machine.restore(index, parts)
+    }
+}
+
+/// A machine whose journal keeps the numbers of the commands, since it may be sent to a peer.
+struct Numbered<S>(S);
+
+impl<S: State> State for Numbered<S> {
+    type Output = S::Output;
+
+    fn format() -> Format {
+        S::format()
+    }
+
+    fn check_postcard() -> Result<(), String> {
+        S::check_postcard()
+    }
+
+    fn apply(&mut self, index: u64, version: u32, command: &[u8]) -> Result<S::Output, MachineError> {
+        self.0.apply(index, version, &encoding::decode::<Command>(command)?.1)
+    }
+
+    fn clone_output(output: &S::Output) -> Option<S::Output> {
+        S::clone_output(output)
+    }
+
+    fn read(&self, query: &[u8]) -> Result<Option<S::Output>, MachineError> {
+        self.0.read(query)
+    }
+
+    fn value(&self) -> &dyn Any {
+        self.0.value()
+    }
+
+    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<OwnedChunks, MachineError> {
+        self.0.snapshot(size, encoding)
+    }
+
+    fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError> {
+        self.0.restored(parts).map(Numbered)
+    }
+
+    fn digest(&self) -> Result<Digest, MachineError> {
+        self.0.digest()
+    }
+
+    fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
+        self.0.hash(checksum, encoding)
+    }
+}

@@ -1,0 +1,222 @@
+//! The versions of an application's commands and snapshots, and the conversions between them.
+
+use super::encoding::{self, Blob};
+use super::tag::Tag;
+use crate::runtime::codec::{EMBEDDED, Encoding, Format, Shape};
+use crate::runtime::replica::error::MachineError;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::fmt;
+use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
+
+type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + Sync;
+
+/// The step from one version of an application's data to the next, for [`Options::upgrade`](super::Options::upgrade).
+/// `examples/upgrade.rs` shows one.
+///
+/// An application starts at version 0. A change of its command type or its snapshot type needs a new version, unless it
+/// only appends enum variants. Keep the old types in the program, and convert from them.
+///
+/// Replicas can then be upgraded one at a time, and rolled back. Once all members run the new version, it takes effect
+/// at one index of the log, and there is no way back. Until then a command must have the same effect in both programs;
+/// [`apply_version`](super::MemoryStateMachine::apply_version) lets it have another afterwards.
+#[derive(Clone)]
+#[must_use]
+pub struct Upgrade {
+    version: u32,
+    commands: Option<Conversion>,
+    parts: Option<Conversion>,
+}
+
+#[derive(Clone)]
+struct Conversion {
+    old: fn() -> Shape,
+    new: fn() -> Shape,
+    /// A conversion keeps no state, so a panic cannot leave it half changed.
+    functions: Arc<AssertUnwindSafe<[Box<Convert>; 2]>>,
+}
+
+impl Upgrade {
+    /// Creates the step from `version - 1` to `version`. Types without a conversion must be unchanged.
+    pub fn to(version: u32) -> Self {
+        Upgrade { version, commands: None, parts: None }
+    }
+
+    /// Sets the conversions of commands. `up` converts the commands in the log. `down` converts a new proposal while a
+    /// member still runs the old version; if it returns `None`, the proposal waits for that member's upgrade.
+    pub fn commands<Old, New>(self, up: fn(Old) -> New, down: fn(New) -> Option<Old>) -> Self
+    where
+        Old: Serialize + DeserializeOwned + 'static,
+        New: Serialize + DeserializeOwned + 'static,
+    {
+        Upgrade { commands: Some(Conversion::new(up, down)), ..self }
+    }
+
+    /// Sets the conversion of snapshots: of a whole [`MemoryStateMachine`](super::MemoryStateMachine), or of each part
+    /// of another machine's snapshot. A [`DiskStateMachine`](super::DiskStateMachine) must convert its own files.
+    pub fn snapshots<Old, New>(self, up: fn(Old) -> New) -> Self
+    where
+        Old: Serialize + DeserializeOwned + 'static,
+        New: Serialize + DeserializeOwned + 'static,
+    {
+        Upgrade { parts: Some(Conversion::new(up, |_| None)), ..self }
+    }
+
+    pub(in crate::runtime) fn converts_parts(&self) -> bool {
+        self.parts.is_some()
+    }
+
+    /// Adapts the conversions to the numbered commands of a scenario.
+    #[cfg(feature = "simulation")]
+    pub(in crate::runtime) fn numbered(mut self) -> Self {
+        if let Some(Conversion { functions, .. }) = &mut self.commands {
+            let adapt = |direction: usize| -> Box<Convert> {
+                let inner = functions.clone();
+                Box::new(move |bytes| {
+                    let (number, command): (u64, crate::bytes::Bytes) = encoding::decode(bytes)?;
+                    let converted = inner[direction](&command)?.map(crate::bytes::Bytes::from);
+                    Ok(converted.map(|command| encode_like(bytes, &(number, command))).transpose()?)
+                })
+            };
+            *functions = Arc::new(AssertUnwindSafe([0, 1].map(adapt)));
+        }
+        self
+    }
+}
+
+impl fmt::Debug for Upgrade {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Upgrade").field("version", &self.version).finish_non_exhaustive()
+    }
+}
+
+impl Conversion {
+    fn new<Old, New>(up: fn(Old) -> New, down: fn(New) -> Option<Old>) -> Self
+    where
+        Old: Serialize + DeserializeOwned + 'static,
+        New: Serialize + DeserializeOwned + 'static,
+    {
+        let up: Box<Convert> = Box::new(move |old| Ok(Some(encode_like(old, &up(encoding::decode(old)?))?)));
+        let down: Box<Convert> =
+            Box::new(move |new| Ok(down(encoding::decode(new)?).map(|old| encode_like(new, &old)).transpose()?));
+        Conversion { old: Shape::of::<Old>, new: Shape::of::<New>, functions: Arc::new(AssertUnwindSafe([up, down])) }
+    }
+
+    fn up(&self, old: &[u8]) -> Result<Vec<u8>, MachineError> {
+        Ok(self.functions[0](old)?.expect("every old value has a new form"))
+    }
+
+    fn down(&self, new: &[u8]) -> Result<Option<Vec<u8>>, MachineError> {
+        self.functions[1](new)
+    }
+}
+
+/// Encodes a value as its `source` is encoded, unless its type needs names.
+fn encode_like<T: Serialize + DeserializeOwned>(source: &[u8], value: &T) -> Result<Vec<u8>, String> {
+    encoding::encode(value, Encoding::of(source)).or_else(|_| encoding::encode(value, Encoding::Cbor))
+}
+
+/// The conversions between an application's current values and those with a [`Tag`].
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Upgrades {
+    /// In order. The last one gives the application's version.
+    steps: Vec<Upgrade>,
+    /// Changes the encoding of a current command, once its type is known.
+    pub recode: Option<fn(&Blob, Encoding) -> Result<Blob, MachineError>>,
+}
+
+impl Upgrades {
+    pub fn add(&mut self, upgrade: Upgrade) {
+        self.steps.push(upgrade);
+        self.steps.sort_by_key(|upgrade| upgrade.version);
+    }
+
+    pub fn version(&self) -> u32 {
+        self.steps.last().map_or(0, |last| last.version)
+    }
+
+    /// Returns the format of each version that the program reads, given the current one.
+    pub fn formats(&self, mut format: Format) -> Result<BTreeMap<u32, Format>, String> {
+        if self.version() >= Tag::VERSION_LIMIT {
+            return Err(format!("the version ({}) must be below {}", self.version(), Tag::VERSION_LIMIT));
+        }
+        let mut formats = BTreeMap::from([(self.version(), format.clone())]);
+        for (expected, Upgrade { version, commands, parts }) in (0..=self.version()).rev().zip(self.steps.iter().rev())
+        {
+            if *version != expected || *version == 0 {
+                return Err(format!(
+                    "upgrades must lead to consecutive versions from 1 on, but one leads to {version}"
+                ));
+            }
+            for (conversion, shape) in [(commands, &mut format.command), (parts, &mut format.part)] {
+                let Some(conversion) = conversion else { continue };
+                if let Some(difference) = (conversion.new)().difference(shape, false) {
+                    return Err(format!("the upgrade to version {version} converts to another type: {difference}"));
+                }
+                *shape = (conversion.old)();
+            }
+            formats.insert(version - 1, format.clone());
+        }
+        if formats.len() <= self.steps.len() {
+            Err("two upgrades lead to the same version".into())
+        } else {
+            Ok(formats)
+        }
+    }
+
+    /// Converts a command with this tag to a current one.
+    pub fn command<'c>(&self, tag: Tag, command: &'c Blob) -> Result<Cow<'c, Blob>, MachineError> {
+        self.command_in(u32::MAX, tag, command)
+    }
+
+    /// Converts a command with this tag to one of the same or a later `version`.
+    pub fn command_in<'c>(&self, version: u32, tag: Tag, command: &'c Blob) -> Result<Cow<'c, Blob>, MachineError> {
+        let upgrades = self.since(tag)?.iter().filter(|upgrade| upgrade.version <= version);
+        let mut conversions = upgrades.filter_map(|upgrade| upgrade.commands.as_ref());
+        let command = match tag.encoding {
+            Encoding::Cbor => Cow::Borrowed(command),
+            Encoding::Postcard => Cow::Owned(Blob::from(&[&[EMBEDDED], command.bytes()].concat()[..])),
+        };
+        conversions.try_fold(command, |old, it| Ok(Cow::Owned(it.up(old.bytes())?[..].into())))
+    }
+
+    /// Returns whether the snapshots of this version differ from the current ones.
+    pub fn converts_parts_of(&self, version: u32) -> bool {
+        self.steps.iter().any(|upgrade| upgrade.version > version && upgrade.converts_parts())
+    }
+
+    /// Converts a snapshot part with this tag to a current one.
+    pub fn part(&self, tag: Tag, part: Vec<u8>) -> Result<Vec<u8>, MachineError> {
+        let mut conversions = self.since(tag)?.iter().filter_map(|upgrade| upgrade.parts.as_ref());
+        conversions.try_fold(tag.encoding.embed(part), |old, conversion| conversion.up(&old))
+    }
+
+    /// Converts a current command to one with this tag, if its version can express it.
+    pub fn downgrade(&self, tag: Tag, mut command: Blob) -> Result<Option<Blob>, MachineError> {
+        let Ok(upgrades) = self.since(tag) else { return Ok(None) };
+        let encoding = tag.encoding;
+        if let Some(recode) = self.recode.filter(|_| Encoding::of(command.bytes()) != encoding) {
+            command = recode(&command, encoding)?;
+        }
+        for conversion in upgrades.iter().rev().filter_map(|upgrade| upgrade.commands.as_ref()) {
+            let Some(old) = conversion.down(command.bytes())? else { return Ok(None) };
+            command = old[..].into();
+        }
+        Ok(command.extract(encoding))
+    }
+
+    /// Returns the upgrades that data with this tag needs.
+    pub fn since(&self, tag: Tag) -> Result<&[Upgrade], String> {
+        let version = tag.version;
+        let current = self.version();
+        let first = current.checked_sub(version).map(|count| self.steps.len().checked_sub(count as usize));
+        match first {
+            Some(Some(first)) => Ok(&self.steps[first..]),
+            Some(None) => Err(format!("the data has version {version}; keep the upgrades from that version on")),
+            None => Err(format!("the data has version {version}, and this program only {current}; run a newer one")),
+        }
+    }
+}
