@@ -2,6 +2,7 @@
 
 use super::Members;
 use super::decisions::Credentials;
+use super::features::Announcement;
 use super::record::Stage;
 use crate::runtime::Encoding;
 use crate::runtime::transport::tcp::{Introductions, JoinHandler};
@@ -25,6 +26,8 @@ pub(super) struct Introduction {
     generation: u64,
     #[serde(default = "Encoding::released")]
     encoding: Encoding,
+    #[serde(default)]
+    synod: Announcement,
     application: Map<String, Value>,
 }
 
@@ -113,12 +116,15 @@ impl Members {
 
 impl Introductions for Members {
     fn introduce(&self, peer: Id) -> Vec<u8> {
-        let (application, record) = (self.announced_fields(), self.record());
+        let application = self.announced_fields();
+        let synod = self.announcement();
+        let record = self.record();
         let introduction = Introduction {
             algorithm: self.owner.algorithm.clone(),
             credentials: record.credentials(self.id(), peer.into()),
             generation: record.generation,
             encoding: record.encoding,
+            synod,
             application,
         };
         serde_json::to_vec(&introduction).expect("it is plain data")
@@ -132,6 +138,11 @@ impl Introductions for Members {
         if objection.is_none() {
             self.accept_replacement(peer, &theirs);
             self.live().encodings.extend(u16::try_from(peer).map(|peer| (peer, theirs.encoding)));
+            // The transport is about to reject a node with other storage, which must not speak for the member.
+            let is_same_storage = self.record().stores.get(&peer).is_none_or(|it| *it == theirs.credentials.store);
+            if is_peer && is_same_storage {
+                self.hear_announcement(peer, &theirs.synod);
+            }
         }
         let mut live = self.live();
         match &objection {
@@ -147,6 +158,10 @@ impl Introductions for Members {
             }
         }
         objection.is_none()
+    }
+
+    fn on_missing_introduction(&self, peer: Id) {
+        self.hear_announcement(peer.into(), &Announcement::default());
     }
 
     fn reached(&self, peer: Id) {

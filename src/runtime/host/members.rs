@@ -83,6 +83,8 @@ pub(super) struct Live {
     pub deleted: Option<PathBuf>,
     /// Whether the admission is durable.
     pub is_admitted: bool,
+    /// The features whose start is durable.
+    pub started: BTreeSet<String>,
     /// Whether the node has listened for former peers long enough.
     pub has_listened: bool,
     /// Whether no earlier incarnation has been admitted.
@@ -139,7 +141,11 @@ impl Members {
             file: file.into(),
             owner,
             extension: None,
-            live: Mutex::new(Live { is_admitted: record.stage == Stage::Admitted, ..Live::default() }),
+            live: Mutex::new(Live {
+                is_admitted: record.stage == Stage::Admitted,
+                started: record.features.started.clone(),
+                ..Live::default()
+            }),
             record: Mutex::new(record),
             changed: watch::Sender::new(()),
         }
@@ -193,16 +199,20 @@ impl Members {
             let live = self.live();
             (live.has_listened && live.refused_by.is_none(), live.heard_voters.map(|(_, voters)| voters))
         };
+        if may_be_admitted {
+            self.record().try_admit(self.id(), voters);
+        }
+        // This follows the admission, so that it counts the announcement of every peer that has allowed that.
+        self.advance_features();
         let record = {
             let mut record = self.record();
-            if may_be_admitted {
-                record.try_admit(self.id(), voters);
-            }
             record.identify_cluster(self.id());
             record.clone()
         };
         let is_admitted = record.stage == Stage::Admitted;
+        let started = record.features.started.clone();
         write(&mut saved, record)?;
+        self.live().started = started;
         if is_admitted && !std::mem::replace(&mut self.live().is_admitted, true) {
             self.notify();
         }
@@ -373,7 +383,7 @@ impl Members {
     }
 
     /// Returns the record as it will be when the log has caught up with the gossip.
-    fn with_gossip(&self) -> Record {
+    pub(super) fn with_gossip(&self) -> Record {
         let mut record = self.record().clone();
         if let Some(view) = self.live().gossip.clone().filter(|view| view.version > record.version) {
             record.leaving.extend(view.leaving);

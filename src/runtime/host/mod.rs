@@ -55,6 +55,7 @@ mod comparison;
 mod decisions;
 mod encoding;
 mod fallback;
+mod features;
 mod identity;
 mod invariants;
 mod members;
@@ -73,6 +74,7 @@ mod tests;
 pub use {
     changes::Changes,
     comparison::Comparison,
+    features::{Announcement, Feature},
     members::Members,
     reconciler::{Reconciler, next_configuration},
     site::{FILE, knowing_peer},

@@ -7,6 +7,7 @@
 //! but write it after those that they know, so it counts only in the first place.
 
 use super::Changes;
+use super::features::Features;
 use crate::runtime::Encoding;
 use crate::runtime::env::{self, fs};
 use crate::runtime::store::Moment;
@@ -89,6 +90,9 @@ pub(super) struct Record {
     /// If that is CBOR, the peers that still use postcard.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub postcard_peers: BTreeSet<usize>,
+    /// The features that have started, and the last announcement of each peer.
+    #[serde(default)]
+    pub features: Features,
     /// The fields of the program that runs on the host.
     #[serde(flatten)]
     pub application: Map<String, Value>,
@@ -135,6 +139,7 @@ impl Record {
             seen: BTreeMap::new(),
             encoding: Encoding::Postcard,
             postcard_peers: BTreeSet::new(),
+            features: Features::default(),
             application: Map::new(),
         }
     }

@@ -213,6 +213,10 @@ impl Site {
     pub fn complete(&self, members: &Members) -> Result<(), Error> {
         let mut record = members.record();
         record.stage = record.stage.max(if self.must_wait(&record) { Stage::Waiting } else { Stage::Admitted });
+        if self.is_admitted {
+            // Only a sandbox admits a node without its peers, and all its machines run this release.
+            record.features.start_all();
+        }
         drop(record);
         // An unchanged record is not written again, and its writer may have been killed before it synced the name.
         sync_parent(&self.file).map_err(failed)?;
@@ -231,6 +235,7 @@ impl Site {
             (record.founders, record.cluster, record.stage) = (self.founders, None, Stage::Waiting);
             (record.configured, record.edited) = (self.config.addresses.clone(), Default::default());
             record.application.clear();
+            record.features = Default::default();
             drop(record);
             members.live().is_admitted = false;
         }

@@ -143,6 +143,10 @@ where
     if let (Answer::Introduction, Some(host)) = (parse(&answer)?, host) {
         introduction::give(host, stream, peer).await?;
         answer = hear_bytes(stream).await?;
+    } else if let (Answer::Welcome { node, .. }, Some(host)) = (parse(&answer)?, host)
+        && node == number(peer)
+    {
+        host.on_missing_introduction(peer);
     }
     match parse(&answer)? {
         Answer::Welcome { cluster, .. } if cluster != identity.cluster => Err(Failure::Refused(Refusal::Cluster)),

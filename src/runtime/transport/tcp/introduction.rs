@@ -25,6 +25,9 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Returns whether the node with this introduction belongs to the cluster.
     fn accepts(&self, peer: Id, introduction: &[u8]) -> bool;
 
+    /// Notes that `peer` has connected without an introduction, as the earliest releases and nodes without a host do.
+    fn on_missing_introduction(&self, peer: Id);
+
     /// Notes that this node has dialed `peer`, and has accepted its introduction.
     fn reached(&self, peer: Id);
 

@@ -156,6 +156,9 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
         return if may_gossip { Ok(Caller::Gossip(id)) } else { Err(Failure::Connected) };
     }
     let end = peer.replace(incarnation).ok_or(Failure::Refused(Refusal::Incarnation))?;
+    if let Some(host) = shared.host().filter(|_| !is_offered) {
+        host.on_missing_introduction(id);
+    }
     let turn = tokio::select! {
         biased;
         // Both nodes dialed at once, or only the peer has seen the common connection break. A keepalive will detect
