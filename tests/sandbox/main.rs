@@ -4,6 +4,7 @@
 mod chain;
 mod divergence;
 mod encodings;
+mod features;
 mod handles;
 mod locks;
 mod pbft_types;

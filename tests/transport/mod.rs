@@ -3,6 +3,7 @@
 mod common;
 mod flow;
 mod frames;
+mod handshakes;
 mod large;
 mod memory;
 mod pairs;

@@ -11,7 +11,9 @@ use super::systems::open_dynamo;
 use crate::cluster::free_address;
 use serde_json::{Value, json};
 use synod::runtime::crdt::Map;
+use synod::runtime::host::{Feature, Members};
 use synod::runtime::replica::{Engine, Error, Options};
+use synod::runtime::store::Owner;
 use synod_test_support::od;
 use synod_test_support::wait::{soon, until_async};
 use tokio::io::{self, AsyncRead, AsyncReadExt, AsyncWriteExt};
@@ -183,4 +185,44 @@ async fn an_old_replica_is_assigned_an_id() {
         let fields = ["founders", "version", "addresses", "started"].map(|key| response["Ok"][key].clone());
         assert_eq!(fields, [json!(1), json!(version), addresses, json!([0])], "{response}");
     }
+}
+
+#[tokio::test]
+async fn a_join_begins_as_before() {
+    let member = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let options = Options::new(directory.path(), 0, [free_address()]);
+    let options = options.join_through([member.local_addr().unwrap().to_string()]);
+    let hello = async { read_handshake(&mut member.accept().await.unwrap().0).await.unwrap() };
+    let hello = tokio::select! {
+        biased;
+        hello = soon(hello) => hello,
+        _ = ledger::open_in_memory(options) => panic!("no member has responded"),
+    };
+    assert_eq!(hello, read_handshake(&mut &Recording::load("join").dialer[..]).await.unwrap());
+}
+
+/// Both replicas have run this release, so its features have started. Then replica 0 returns to the old one.
+#[tokio::test]
+async fn a_member_may_return_to_a_release_without_features() {
+    let fixture = Fixture::new(RELEASE, "raft_memory", 2);
+    let file = fixture.path(1).join("replica.json");
+    let mut record: Value = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
+    record.as_object_mut().unwrap().remove("checksum");
+    let announcement = json!({"version": "0.1.1", "features": ["context"]});
+    record["features"] = json!({"started": ["context"], "announced": {"0": announcement}});
+    std::fs::write(&file, record.to_string()).unwrap();
+
+    let mut config = fixture.config(1, None);
+    config.timers.scale = 1000.0;
+    let follower = ledger::open_in_memory(Options::from_config(fixture.path(1), config)).await;
+    let _connection = Recording::load("raft_memory").dial(&fixture.addresses[1]).await;
+    soon(follower.status().wait_for(|status| status.applied_index == ENTRIES + 2)).await.unwrap();
+    follower.shutdown().await.unwrap();
+
+    let owner = Owner { cluster: String::new(), node: 1.into(), algorithm: String::new() };
+    let record = Members::read(&file, owner).unwrap().unwrap();
+    assert!(record.has_started(Feature::Context) && !record.has_started(Feature::Progress));
+    assert_eq!(record.members_without(Feature::Context), [0]);
+    assert_eq!(record.synod_versions()[&0], None);
 }
