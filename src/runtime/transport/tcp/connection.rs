@@ -17,6 +17,7 @@ use super::ended::Ended;
 use super::handshake::number;
 use super::peers::{Counted, Holds, Peer, Shared};
 use super::queue::Carries;
+use super::wire::Incarnation;
 use super::{receive, send};
 use crate::runtime::env;
 use serde::de::DeserializeOwned;
@@ -29,12 +30,14 @@ use tokio::sync::{OwnedMutexGuard, watch};
 pub(super) struct Connection {
     pub(super) stream: Box<dyn Stream>,
     /// The peer's incarnation.
-    pub(super) incarnation: u64,
+    pub(super) incarnation: Incarnation,
     /// The lock for receiving the peer's messages. An accepted connection holds it from the start. A dialed one must
     /// wait for it, if it receives messages at all.
     pub(super) turn: Option<OwnedMutexGuard<()>>,
     /// Whether the peer knows [control frames](super::control). On an accepted connection, its first frame shows that.
     pub(super) knows_control: Option<bool>,
+    /// Whether the handshake had [introductions](super::introduction).
+    pub(super) is_introduced: bool,
 }
 
 impl<W> Shared<W> {
@@ -49,10 +52,15 @@ pub(super) async fn serve<W>(shared: &Shared<W>, peer: &Peer, connection: Connec
 where
     W: DeserializeOwned + Send,
 {
-    let Connection { stream, incarnation, turn, knows_control } = connection;
+    let Connection { stream, incarnation, turn, knows_control, is_introduced } = connection;
     let (node, id, dialled) = (shared.identity.number(), number(peer.id), turn.is_none());
-    tracing::info!(node, peer = id, incarnation, %place, dialled, "connected");
-    shared.host().inspect(|host| host.on_connection(peer.id));
+    tracing::info!(node, peer = id, incarnation = incarnation.to_bits(), %place, dialled, "connected");
+    if let Some(host) = shared.host() {
+        if !is_introduced {
+            host.on_missing_introduction(peer.id);
+        }
+        host.on_connection(peer.id);
+    }
     let is_common = dialled == shared.leads(peer.id);
     let _common = is_common.then(|| Counted::new(&peer.common));
     let (reader, mut writer) = stream.halves();

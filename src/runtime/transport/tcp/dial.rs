@@ -4,9 +4,9 @@
 use super::backoff::Backoff;
 use super::connection::{self, Connection};
 use super::gossip;
-use super::handshake::{self, Failure, number};
+use super::handshake::{self, Failure, Welcome, number};
 use super::peers::{Peer, Shared};
-use super::storage_ids::addressee;
+use super::wire::Opening;
 use crate::runtime::env::net::{TcpStream, lookup_host};
 use crate::runtime::transport::Addresses;
 use crate::runtime::transport::counters::{Refusal, worth_telling};
@@ -40,7 +40,7 @@ pub(super) fn follow<W: DeserializeOwned + Send + 'static>(
 async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &Peer) {
     let (settings, leads) = (&shared.settings, shared.leads(peer.id));
     let seed = [shared.identity.node, peer.id].map(number);
-    let seed = seed[0] << 32 ^ seed[1] << 16 ^ shared.identity.incarnation;
+    let seed = seed[0] << 32 ^ seed[1] << 16 ^ shared.incarnation().to_bits();
     let mut backoff = Backoff::new(settings.backoff, settings.backoff_limit, seed);
     let (mut address, mut latest) = (peer.address.subscribe(), peer.latest.subscribe());
     let mut failures = 0;
@@ -138,16 +138,20 @@ async fn connect<W>(shared: &Shared<W>, peer: &Peer, target: &str) -> Result<Con
 async fn greet<W>(shared: &Shared<W>, peer: &Peer, stream: TcpStream) -> Result<Connection, Failure> {
     stream.set_nodelay(true)?;
     let mut channel = shared.protection.connect(stream, &shared.identity, peer.id).await?;
-    let known = shared.known.as_ref().and_then(|known| known.others.store_of(peer.id));
-    let looked_for = (peer.id, addressee(peer.id, known));
-    let (incarnation, knows_control) =
-        handshake::present_to(&mut channel.stream, &shared.identity, looked_for, shared.origin(), shared.host())
-            .await?;
+    let opening = Opening::Peer { greeting: shared.greeting(peer.id), incarnation: shared.incarnation() };
+    let Welcome { incarnation, knows_control, is_introduced } =
+        handshake::open(&mut channel.stream, &shared.identity.cluster, opening, peer.id, shared.host()).await?;
     shared.check_store(peer.id, incarnation).await?;
     // This comes first, because an old copy may have a low incarnation, and must learn why it is rejected.
     shared.compare(&mut channel.stream, peer, incarnation).await?;
     if !peer.is_current(incarnation) {
         return Err(Failure::Refused(Refusal::Incarnation));
     }
-    Ok(Connection { stream: channel.stream, incarnation, turn: None, knows_control: Some(knows_control) })
+    Ok(Connection {
+        stream: channel.stream,
+        incarnation,
+        turn: None,
+        knows_control: Some(knows_control),
+        is_introduced,
+    })
 }

@@ -1,6 +1,6 @@
 //! Fingerprints of a node's state, by which replicas detect that they differ.
 //!
-//! The **origin** identifies the initial state. The dialing node appends it to the cluster name in its handshake, so
+//! The **origin** identifies the initial state. The dialing node sends it in its [handshake](super::wire), so that
 //! earlier releases, which have no origin, reject a node that has one, and talk to all others as before.
 //!
 //! The **digest** describes a later state, and accompanies every keepalive. Its frame begins like those of
@@ -8,7 +8,7 @@
 
 use super::Tcp;
 use super::frame::HEADER;
-use super::handshake::{Failure, Hello, number, with_origin};
+use super::handshake::{Failure, number};
 use super::peers::Shared;
 use super::storage_ids::Known;
 use crate::runtime::store::Moment;
@@ -114,8 +114,8 @@ impl<W> Shared<W> {
 
     /// Rejects a dialing node with another origin. This must precede anything that records the node's storage ID, so
     /// that the node can return with the right storage.
-    pub(super) fn check_origin(&self, peer: Id, hello: &Hello) -> Result<(), Failure> {
-        if hello.is_query() || hello.cluster == with_origin(&self.identity.cluster, self.origin()) {
+    pub(super) fn check_origin(&self, peer: Id, origin: Option<u64>) -> Result<(), Failure> {
+        if origin == self.origin() {
             return Ok(());
         }
         if let Some(known) = self.known.as_ref().filter(|_| self.peer(peer).is_some())

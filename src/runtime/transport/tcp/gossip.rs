@@ -5,16 +5,16 @@
 //! everyone, and cannot learn why. So a node that has no [common](super::connection) connection to a peer periodically
 //! opens a short connection, on which both send their [view of the membership](super::PeerRegistry::membership).
 //!
-//! The connection begins like a query for a storage ID, with incarnation 0, which earlier releases answer and close.
+//! The connection begins as a [query](Opening::Query) for a storage ID, which earlier releases answer and close.
 //! Each view is sent as its length (four bytes, big-endian) and its bytes.
 
 use super::channel::Stream;
-use super::handshake::{self, Answer, Failure, Hello, with_origin};
+use super::handshake::{self, Failure};
 use super::introduction;
 use super::peers::{Peer, Shared};
-use super::storage_ids::{self, Known, addressee};
+use super::storage_ids::Known;
+use super::wire::{Answer, Greeting, Opening};
 use crate::runtime::env::net::TcpStream;
-use crate::runtime::transport::Identity;
 use stateright::actor::Id;
 use tokio::time::{sleep, timeout};
 
@@ -45,11 +45,11 @@ pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
 }
 
 async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), Failure> {
-    let identity = Identity { incarnation: storage_ids::incarnation(known.store, 0), ..shared.identity.clone() };
     let address = peer.address.borrow().clone();
-    let mut stream = shared.protection.connect(TcpStream::connect(&address).await?, &identity, peer.id).await?.stream;
-    let expected = (peer.id, addressee(peer.id, known.others.store_of(peer.id)));
-    match handshake::present_to(&mut stream, &identity, expected, shared.origin(), shared.host()).await {
+    let stream = TcpStream::connect(&address).await?;
+    let mut stream = shared.protection.connect(stream, &shared.identity, peer.id).await?.stream;
+    let opening = Opening::Query { greeting: shared.greeting(peer.id), store: known.store };
+    match handshake::open(&mut stream, &shared.identity.cluster, opening, peer.id, shared.host()).await {
         Err(Failure::Connected) => {
             send(known, &mut stream).await?;
             receive(known, &mut stream, peer.id).await
@@ -58,18 +58,18 @@ async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), F
     }
 }
 
-/// Returns whether the node that has sent this may gossip. One with another origin, or that knows this node by another
-/// store, belongs to another cluster of the same name.
-pub(super) fn is_welcome<W>(shared: &Shared<W>, hello: &Hello) -> bool {
-    let Some(known) = shared.known.as_ref().filter(|_| hello.is_query()) else { return false };
-    hello.cluster == with_origin(&shared.identity.cluster, shared.origin())
-        && storage_ids::store(hello.to).is_none_or(|store| store == known.store)
+/// Returns whether the node that has sent a query may gossip. One with another origin, or that knows this node by
+/// another store, belongs to another cluster of the same name.
+pub(super) fn is_welcome<W>(shared: &Shared<W>, greeting: &Greeting) -> bool {
+    let Some(known) = &shared.known else { return false };
+    greeting.origin == shared.origin()
+        && greeting.expected_store.is_none_or(|store| store == known.store)
         && known.others.membership().is_some()
 }
 
 /// Answers a query, and exchanges views if the other node goes on to send one.
 pub(super) async fn answer<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, from: Id) -> Result<(), Failure> {
-    handshake::say(stream, &Answer::Connected).await?;
+    handshake::answer(stream, Answer::Connected).await?;
     let Some(known) = &shared.known else { return Ok(()) };
     receive(known, stream, from).await?;
     send(known, stream).await

@@ -6,14 +6,15 @@
 //! version can report a mismatch to an earlier one. No payload above 256 bytes is read, and nothing beyond the
 //! handshake. Two nodes that send storage IDs continue in the same format; see `rollback`.
 //!
-//! A node that supports control frames signals this in its reply, by encoding the length of the cluster name with one
-//! redundant byte. Earlier releases decode the same length, whereas they would reject any other extension. The dialing
-//! node offers an introduction in the same way.
+//! `wire` encodes the payloads, and says what their fields mean.
+
+pub use super::wire::Hello;
 
 use super::introduction::{self, Introductions};
+use super::wire::{self, Answer, Greeting, Incarnation, Opening};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::{Serialize, de::DeserializeOwned};
 use stateright::actor::Id;
 use std::io;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
@@ -28,61 +29,6 @@ pub(super) const NAME_LIMIT: usize = 200;
 
 /// The maximum length of a handshake payload, in bytes.
 const LIMIT: usize = 256;
-
-/// The bit that is set in every byte of an encoded number but the last.
-const CONTINUES: u8 = 0x80;
-
-/// The character between the cluster name and the [origin](super::fingerprints) in a [`Hello`].
-const BEFORE_ORIGIN: char = '\0';
-
-/// The sender and the receiver of a [join](super::join).
-pub(super) const NO_NODE: u64 = u64::MAX;
-
-/// The message of the node that dials.
-#[derive(Debug, Serialize, Deserialize)]
-pub struct Hello {
-    /// The cluster name, followed by the node's origin if it has one.
-    pub cluster: String,
-    pub from: u64,
-    pub to: u64,
-    pub incarnation: u64,
-}
-
-impl Hello {
-    pub(super) fn is_join(&self) -> bool {
-        (self.from, self.to) == (NO_NODE, NO_NODE)
-    }
-
-    /// Returns `true` if the node only asks whether its storage ID is known.
-    pub(super) fn is_query(&self) -> bool {
-        self.incarnation > 0 && life(self.incarnation) == 0
-    }
-}
-
-/// Returns the cluster field of a node with this origin.
-pub(super) fn with_origin(cluster: &str, origin: Option<u64>) -> String {
-    origin.map_or_else(|| cluster.to_owned(), |origin| format!("{cluster}{BEFORE_ORIGIN}{origin:016x}"))
-}
-
-/// The reply of the accepting node.
-#[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Answer {
-    Welcome {
-        cluster: String,
-        node: u64,
-        incarnation: u64,
-    },
-    Refused(Refusal),
-    /// The handshake is valid, but a common connection already exists.
-    Connected,
-    /// The accepting node is not the expected one. Sent only to nodes that send a storage ID, because earlier versions
-    /// cannot decode it.
-    Mistaken {
-        node: u64,
-    },
-    /// Introductions follow, and then another reply. Sent only to nodes that have offered one.
-    Introduction,
-}
 
 /// The reason why a handshake failed.
 #[derive(Debug)]
@@ -117,46 +63,72 @@ impl std::fmt::Display for Failure {
     }
 }
 
+/// What the accepting node has said about itself.
+pub(super) struct Welcome {
+    pub incarnation: Incarnation,
+    /// Whether it supports [control frames](super::control).
+    pub knows_control: bool,
+    /// Whether the nodes have exchanged introductions.
+    pub is_introduced: bool,
+}
+
 /// Presents `identity`, on the dialling side, to what should be node `peer`; returns the peer's incarnation.
 pub async fn present<S>(stream: &mut S, identity: &Identity, peer: Id) -> Result<u64, Failure>
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    present_to(stream, identity, (peer, number(peer)), None, None).await.map(|(incarnation, _)| incarnation)
+    let incarnation = Incarnation::new(None, identity.incarnation);
+    let opening = Opening::Peer { greeting: greeting(identity.node, peer), incarnation };
+    let welcome = open(stream, &identity.cluster, opening, peer, None).await?;
+    Ok(welcome.incarnation.to_bits())
 }
 
-/// Like [`present`], with `to` as the ID field to send. Also returns whether the peer supports control frames.
-pub(super) async fn present_to<S>(
+/// Returns the greeting of a node that has only its ID.
+pub(super) fn greeting(from: Id, to: Id) -> Greeting {
+    Greeting { from: number(from), to: number(to), expected_store: None, origin: None, offers_introduction: false }
+}
+
+/// Sends an opening to what should be node `peer`, and reads its reply. A node that offers an introduction must pass
+/// its `host`.
+pub(super) async fn open<S>(
     stream: &mut S,
-    identity: &Identity,
-    (peer, to): (Id, u64),
-    origin: Option<u64>,
+    own_cluster: &str,
+    opening: Opening,
+    peer: Id,
     host: Option<&dyn Introductions>,
-) -> Result<(u64, bool), Failure>
+) -> Result<Welcome, Failure>
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    let (cluster, from) = (with_origin(&identity.cluster, origin), number(identity.node));
-    let hello = encode(&Hello { cluster, from, to, incarnation: identity.incarnation })?;
-    say_bytes(stream, &if host.is_some() { padded(hello, 0) } else { hello }).await?;
-    let mut answer = hear_bytes(stream).await?;
-    if let (Answer::Introduction, Some(host)) = (parse(&answer)?, host) {
+    let mut answer = ask(stream, own_cluster, opening).await?;
+    let mut is_introduced = false;
+    if let (Answer::Introduction, Some(host)) = (&answer, host) {
         introduction::give(host, stream, peer).await?;
-        answer = hear_bytes(stream).await?;
-    } else if let (Answer::Welcome { node, .. }, Some(host)) = (parse(&answer)?, host)
-        && node == number(peer)
-    {
-        host.on_missing_introduction(peer);
+        is_introduced = true;
+        answer = hear_answer(stream).await?;
     }
-    match parse(&answer)? {
-        Answer::Welcome { cluster, .. } if cluster != identity.cluster => Err(Failure::Refused(Refusal::Cluster)),
+    match answer {
+        Answer::Welcome { cluster, .. } if cluster != own_cluster => Err(Failure::Refused(Refusal::Cluster)),
         Answer::Welcome { node, .. } if node != number(peer) => Err(Failure::Refused(Refusal::Node)),
-        Answer::Welcome { incarnation, .. } => Ok((incarnation, is_padded(&answer, 1))),
+        Answer::Welcome { incarnation, knows_control, .. } => Ok(Welcome { incarnation, knows_control, is_introduced }),
         Answer::Refused(why) => Err(Failure::RefusedByPeer(why)),
         Answer::Connected => Err(Failure::Connected),
         Answer::Mistaken { node } => Err(Failure::Mistaken { node }),
         Answer::Introduction => Err(Failure::Refused(Refusal::Garbage)),
     }
+}
+
+/// Sends an opening, and returns the first reply.
+pub(super) async fn ask<S>(stream: &mut S, cluster: &str, opening: Opening) -> Result<Answer, Failure>
+where
+    S: AsyncRead + AsyncWrite + Unpin,
+{
+    say_bytes(stream, &opening.encode(cluster)).await?;
+    hear_answer(stream).await
+}
+
+async fn hear_answer<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Answer, Failure> {
+    Answer::decode(&hear_bytes(stream).await?).map_err(Failure::Refused)
 }
 
 /// Reads, on the dialled side, the message of a node that wants to talk to `identity`. The node is of the same cluster
@@ -165,68 +137,52 @@ pub async fn listen<S>(stream: &mut S, identity: &Identity) -> Result<Hello, Fai
 where
     S: AsyncRead + Unpin,
 {
-    let (hello, _) = listen_for_offer(stream, identity).await?;
-    if hello.is_join() { Err(Failure::Refused(Refusal::Node)) } else { Ok(hello) }
-}
-
-/// Like [`listen`], but accepts a join too. Also returns whether the node offers an introduction.
-pub(super) async fn listen_for_offer<S>(stream: &mut S, identity: &Identity) -> Result<(Hello, bool), Failure>
-where
-    S: AsyncRead + Unpin,
-{
     let bytes = hear_bytes(stream).await?;
-    let hello: Hello = parse(&bytes)?;
-    let origin = hello.cluster.strip_prefix(&identity.cluster);
-    if !origin.is_some_and(|origin| origin.is_empty() || origin.starts_with(BEFORE_ORIGIN)) {
-        Err(Failure::Refused(Refusal::Cluster))
-    } else if !hello.is_join() && life(hello.to) != number(identity.node) || hello.from == number(identity.node) {
-        let names_store = life(hello.incarnation) != hello.incarnation;
-        Err(if names_store { Failure::Mistaken { node: identity.number() } } else { Failure::Refused(Refusal::Node) })
-    } else {
-        Ok((hello, is_padded(&bytes, 0)))
+    match opening_for(identity, &bytes)? {
+        Opening::Join => Err(Failure::Refused(Refusal::Node)),
+        Opening::Peer { .. } | Opening::Query { .. } => wire::decode(&bytes).map_err(Failure::Refused),
     }
 }
 
-/// Sends the accepting node's positive reply.
-pub(super) async fn welcome<S: AsyncWrite + Unpin>(stream: &mut S, identity: &Identity) -> io::Result<()> {
-    let (cluster, node, incarnation) = (identity.cluster.clone(), number(identity.node), identity.incarnation);
-    say_bytes(stream, &padded(encode(&Answer::Welcome { cluster, node, incarnation })?, 1)).await
+/// Like [`listen`], but accepts a join too, and returns what the message means.
+pub(super) async fn hear_opening<S: AsyncRead + Unpin>(
+    stream: &mut S,
+    identity: &Identity,
+) -> Result<Opening, Failure> {
+    opening_for(identity, &hear_bytes(stream).await?)
 }
 
-/// Adds a redundant byte to the length of the cluster name, which begins at `start`.
-fn padded(mut message: Vec<u8>, start: usize) -> Vec<u8> {
-    let end = end_of_length(&message, start);
-    message[end] |= CONTINUES;
-    message.insert(end + 1, 0);
-    message
+/// Decodes an opening, and refuses one that is not meant for this node.
+fn opening_for(identity: &Identity, bytes: &[u8]) -> Result<Opening, Failure> {
+    let opening = Opening::decode(bytes, &identity.cluster).map_err(Failure::Refused)?;
+    let (greeting, has_store) = match opening {
+        Opening::Peer { greeting, incarnation } => (greeting, incarnation.store().is_some()),
+        Opening::Query { greeting, .. } => (greeting, true),
+        Opening::Join => return Ok(opening),
+    };
+    if greeting.to == identity.number() && greeting.from != identity.number() {
+        Ok(opening)
+    } else if has_store {
+        Err(Failure::Mistaken { node: identity.number() })
+    } else {
+        Err(Failure::Refused(Refusal::Node))
+    }
 }
 
-/// The last byte of the length is zero only if it is redundant, because a cluster name is never empty.
-fn is_padded(message: &[u8], start: usize) -> bool {
-    message.get(end_of_length(message, start)) == Some(&0)
-}
-
-fn end_of_length(message: &[u8], start: usize) -> usize {
-    start + message.iter().skip(start).take_while(|&byte| byte & CONTINUES != 0).count()
+/// Sends a reply of the accepting node.
+pub(super) async fn answer<S: AsyncWrite + Unpin>(stream: &mut S, answer: Answer) -> io::Result<()> {
+    say_bytes(stream, &answer.encode()).await
 }
 
 /// Sends the reason for a rejection, unless the client does not speak the protocol, and shuts the stream down.
 pub(super) async fn refuse<S: AsyncWrite + Unpin>(stream: &mut S, failure: &Failure) -> io::Result<()> {
     match failure {
         Failure::Refused(Refusal::Garbage) | Failure::RefusedByPeer(_) | Failure::Broken(_) => {}
-        Failure::Refused(why) => say(stream, &Answer::Refused(*why)).await?,
-        Failure::Connected => say(stream, &Answer::Connected).await?,
-        Failure::Mistaken { node } => say(stream, &Answer::Mistaken { node: *node }).await?,
+        Failure::Refused(why) => answer(stream, Answer::Refused(*why)).await?,
+        Failure::Connected => answer(stream, Answer::Connected).await?,
+        Failure::Mistaken { node } => answer(stream, Answer::Mistaken { node: *node }).await?,
     }
     stream.shutdown().await
-}
-
-/// The number of low bits that hold an incarnation or an ID in a handshake. The storage ID is above them.
-pub(super) const BELOW: u32 = 32;
-
-/// Returns the incarnation or the ID in a number of the handshake, without the storage ID.
-pub(super) fn life(incarnation: u64) -> u64 {
-    incarnation & u64::from(u32::MAX)
 }
 
 /// A node's id as a number.
@@ -242,11 +198,7 @@ impl Identity {
 }
 
 pub(super) async fn say<S: AsyncWrite + Unpin, T: Serialize>(stream: &mut S, what: &T) -> io::Result<()> {
-    say_bytes(stream, &encode(what)?).await
-}
-
-fn encode<T: Serialize>(what: &T) -> io::Result<Vec<u8>> {
-    postcard::to_stdvec(what).map_err(io::Error::other)
+    say_bytes(stream, &wire::encode(what)).await
 }
 
 async fn say_bytes<S: AsyncWrite + Unpin>(stream: &mut S, what: &[u8]) -> io::Result<()> {
@@ -257,7 +209,7 @@ async fn say_bytes<S: AsyncWrite + Unpin>(stream: &mut S, what: &[u8]) -> io::Re
 }
 
 pub(super) async fn hear<S: AsyncRead + Unpin, T: DeserializeOwned>(stream: &mut S) -> Result<T, Failure> {
-    parse(&hear_bytes(stream).await?)
+    wire::decode(&hear_bytes(stream).await?).map_err(Failure::Refused)
 }
 
 async fn hear_bytes<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, Failure> {
@@ -279,11 +231,4 @@ async fn hear_bytes<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, Fai
         return Err(Failure::Refused(Refusal::Garbage));
     }
     Ok(what)
-}
-
-fn parse<T: DeserializeOwned>(what: &[u8]) -> Result<T, Failure> {
-    match postcard::take_from_bytes(what) {
-        Ok((said, [])) => Ok(said),
-        _ => Err(Failure::Refused(Refusal::Garbage)),
-    }
 }

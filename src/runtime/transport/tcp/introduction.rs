@@ -3,9 +3,10 @@
 //!
 //! The dialing node offers one in its [handshake](super::handshake), in a way that earlier releases ignore. If the
 //! accepting node takes the offer, each sends its introduction as a length (four bytes, big-endian) and bytes, and the
-//! handshake continues.
+//! handshake continues. An introduction also announces the [features](crate::runtime::host::Feature) of its sender.
 
-use super::handshake::{self, Answer, Failure};
+use super::handshake::{self, Failure};
+use super::wire::Answer;
 use crate::runtime::Encoding;
 use crate::runtime::env::BoxFuture;
 use crate::runtime::transport::counters::Refusal;
@@ -81,7 +82,7 @@ pub(super) async fn take<S>(host: &dyn Introductions, stream: &mut S, caller: Id
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    handshake::say(stream, &Answer::Introduction).await?;
+    handshake::answer(stream, Answer::Introduction).await?;
     send(stream, &host.introduce(caller)).await?;
     receive(stream, LIMIT).await
 }

@@ -1,11 +1,12 @@
 //! Requests from a node that has no ID yet. A connection carries one request and its response, which the hosts encode.
 //!
-//! The caller sends a [`Hello`] from and to no node, which earlier releases reject. With TLS, both sides must have a
-//! certificate that is valid for every ID. They prove that for the highest one.
+//! The caller sends [`Opening::Join`], which earlier releases reject. With TLS, both sides must have a certificate that
+//! is valid for every ID. They prove that for the highest one.
 
 use super::channel::{Proof, Stream};
-use super::handshake::{self, Answer, Failure, Hello, NO_NODE};
+use super::handshake::{self, Failure};
 use super::peers::Shared;
+use super::wire::{Answer, Opening};
 use super::{Settings, Tcp, introduction};
 use crate::quorum::ProcessSet;
 use crate::runtime::env::net::TcpStream;
@@ -31,9 +32,7 @@ impl Tcp {
         let exchange = async {
             let stream = TcpStream::connect(address).await?;
             let stream = &mut protection.connect(stream, &identity, identity.node).await?.stream;
-            handshake::say(stream, &Hello { cluster: cluster.into(), from: NO_NODE, to: NO_NODE, incarnation: 0 })
-                .await?;
-            if let Answer::Refused(why) = handshake::hear(stream).await? {
+            if let Answer::Refused(why) = handshake::ask(stream, cluster, Opening::Join).await? {
                 return Err(Failure::RefusedByPeer(why));
             }
             introduction::send(stream, request).await?;
@@ -51,7 +50,7 @@ pub(super) async fn answer<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, 
         return Err(Failure::Refused(Refusal::Identity));
     }
     let handler = shared.host().and_then(|host| host.join_handler()).ok_or(Failure::Refused(Refusal::Node))?;
-    handshake::say(stream, &Answer::Connected).await?;
+    handshake::answer(stream, Answer::Connected).await?;
     let response = handler.respond(introduction::receive(stream, LIMIT).await?).await;
     introduction::send(stream, &response).await
 }

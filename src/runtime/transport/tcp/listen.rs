@@ -4,9 +4,10 @@ use super::channel::{Channel, Proof, Stream};
 use super::connection::{self, Connection};
 use super::gossip;
 use super::half_open::HalfOpen;
-use super::handshake::{self, Failure, Hello};
+use super::handshake::{self, Failure};
 use super::peers::{Peer, Shared};
-use super::{introduction, join};
+use super::wire::{Answer, Greeting, Incarnation, Opening};
+use super::{StoreNumber, introduction, join};
 use crate::runtime::env::net::{TcpListener, TcpStream};
 use crate::runtime::env::{self, Tunable};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
@@ -97,10 +98,17 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
     match recognise(shared, &mut stream, &proof).await {
         Ok(Caller::Answered) => Err(Failure::Connected),
         Ok(Caller::Gossip(id)) => gossip::answer(shared, &mut stream, id).await.and(Err(Failure::Connected)),
-        Ok(Caller::Peer(Known { peer, incarnation, turn, end })) => {
-            handshake::welcome(&mut stream, &shared.identity).await?;
+        Ok(Caller::Peer(Known { peer, incarnation, is_introduced, turn, end })) => {
+            let welcome = Answer::Welcome {
+                cluster: shared.identity.cluster.clone(),
+                node: shared.identity.number(),
+                incarnation: shared.incarnation(),
+                knows_control: true,
+            };
+            handshake::answer(&mut stream, welcome).await?;
             shared.compare(&mut stream, &peer, incarnation).await?;
-            Ok(Met { connection: Connection { stream, incarnation, turn: Some(turn), knows_control: None }, peer, end })
+            let connection = Connection { stream, incarnation, turn: Some(turn), knows_control: None, is_introduced };
+            Ok(Met { connection, peer, end })
         }
         Err(failure) => {
             // The rejected side may have disconnected already.
@@ -122,43 +130,48 @@ enum Caller {
 /// A peer whose connection holds the lock for receiving its messages.
 struct Known {
     peer: Arc<Peer>,
-    incarnation: u64,
+    incarnation: Incarnation,
+    is_introduced: bool,
     turn: OwnedMutexGuard<()>,
     end: CancellationToken,
 }
 
-/// Checks that the remote side is a peer in its latest incarnation, and needs a connection.
+/// Reads what the remote side wants, and checks that it may have that.
 async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Caller, Failure> {
-    let (hello, is_offered) = handshake::listen_for_offer(stream, &shared.identity).await?;
-    if hello.is_join() {
-        return join::answer(shared, stream, proof).await.map(|()| Caller::Answered);
+    match handshake::hear_opening(stream, &shared.identity).await? {
+        Opening::Peer { greeting, incarnation } => {
+            let id = authenticate(shared, proof, &greeting)?;
+            shared.check_origin(id, greeting.origin)?;
+            check_cluster(shared, stream, id, &greeting).await?;
+            accept_peer(shared, id, &greeting, incarnation).await.map(Caller::Peer)
+        }
+        // A node asks before it opens its storage, so it need not know its origin.
+        Opening::Query { greeting, store } => {
+            let id = authenticate(shared, proof, &greeting)?;
+            check_cluster(shared, stream, id, &greeting).await?;
+            accept_query(shared, id, &greeting, store).map(|()| Caller::Gossip(id))
+        }
+        Opening::Join => join::answer(shared, stream, proof).await.map(|()| Caller::Answered),
     }
-    let Hello { from, to, incarnation, .. } = hello;
-    let id = usize::try_from(from).map(Id::from).map_err(|_| Failure::Refused(Refusal::Stranger))?;
-    if !proof.allows(&shared.identity, id) {
-        return Err(Failure::Refused(Refusal::Identity));
-    }
-    shared.check_origin(id, &hello)?;
-    check_cluster(shared, stream, (id, &hello), is_offered).await?;
-    let may_gossip = gossip::is_welcome(shared, &hello);
-    let Some(peer) = shared.peer(id) else {
-        return if may_gossip { Ok(Caller::Gossip(id)) } else { Err(Failure::Refused(Refusal::Stranger)) };
-    };
-    if shared.is_refused() {
-        // A rejection from this node would make the peer conclude that it has lost its own storage.
-        return Err(Failure::RefusedByPeer(Refusal::Store));
-    }
-    if shared.known.as_ref().is_some_and(|known| !known.is_meant(id, incarnation, to)) {
-        return Err(Failure::Refused(Refusal::Node));
-    }
+}
+
+/// Returns the caller's ID, if its certificate allows that.
+fn authenticate<W>(shared: &Shared<W>, proof: &Proof, greeting: &Greeting) -> Result<Id, Failure> {
+    let id = usize::try_from(greeting.from).map(Id::from).map_err(|_| Failure::Refused(Refusal::Stranger))?;
+    if proof.allows(&shared.identity, id) { Ok(id) } else { Err(Failure::Refused(Refusal::Identity)) }
+}
+
+/// Checks that the caller is a peer in its latest incarnation, and needs a connection.
+async fn accept_peer<W>(
+    shared: &Shared<W>,
+    id: Id,
+    greeting: &Greeting,
+    incarnation: Incarnation,
+) -> Result<Known, Failure> {
+    let peer = shared.peer(id).ok_or(Failure::Refused(Refusal::Stranger))?;
+    check_own_storage(shared, id, incarnation.store(), greeting)?;
     shared.check_store(id, incarnation).await?;
-    if hello.is_query() {
-        return if may_gossip { Ok(Caller::Gossip(id)) } else { Err(Failure::Connected) };
-    }
     let end = peer.replace(incarnation).ok_or(Failure::Refused(Refusal::Incarnation))?;
-    if let Some(host) = shared.host().filter(|_| !is_offered) {
-        host.on_missing_introduction(id);
-    }
     let turn = tokio::select! {
         biased;
         // Both nodes dialed at once, or only the peer has seen the common connection break. A keepalive will detect
@@ -166,19 +179,50 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
         () = peer.has_common(true), if shared.leads(id) => return Err(Failure::Connected),
         turn = peer.turn.clone().lock_owned() => turn,
     };
-    Ok(Caller::Peer(Known { peer, incarnation, turn, end }))
+    Ok(Known { peer, incarnation, is_introduced: greeting.offers_introduction, turn, end })
+}
+
+/// Returns `Ok` if the caller may go on to gossip. The failure is the answer to its query.
+fn accept_query<W>(shared: &Shared<W>, id: Id, greeting: &Greeting, store: StoreNumber) -> Result<(), Failure> {
+    let may_gossip = gossip::is_welcome(shared, greeting);
+    if shared.peer(id).is_none() {
+        return if may_gossip { Ok(()) } else { Err(Failure::Refused(Refusal::Stranger)) };
+    }
+    check_own_storage(shared, id, Some(store), greeting)?;
+    if shared.known.as_ref().is_some_and(|known| known.knows_another(id, store)) {
+        return Err(Failure::Refused(Refusal::Store));
+    }
+    if may_gossip { Ok(()) } else { Err(Failure::Connected) }
+}
+
+/// Fails if this node's storage is not the one that the caller or another peer has recorded. This must precede the
+/// check of the caller's storage, `theirs`: a rejection from such a node would make the caller conclude that it has
+/// lost its own.
+fn check_own_storage<W>(
+    shared: &Shared<W>,
+    id: Id,
+    theirs: Option<StoreNumber>,
+    greeting: &Greeting,
+) -> Result<(), Failure> {
+    if shared.is_refused() {
+        Err(Failure::RefusedByPeer(Refusal::Store))
+    } else if shared.known.as_ref().is_some_and(|known| !known.is_meant(id, theirs, greeting.expected_store)) {
+        Err(Failure::Refused(Refusal::Node))
+    } else {
+        Ok(())
+    }
 }
 
 /// Rejects a caller of another cluster. That may also be the cluster in which this node had lost storage.
 async fn check_cluster<W>(
     shared: &Shared<W>,
     stream: &mut Box<dyn Stream>,
-    (id, hello): (Id, &Hello),
-    is_offered: bool,
+    id: Id,
+    greeting: &Greeting,
 ) -> Result<(), Failure> {
     let (Some(known), Some(host)) = (&shared.known, shared.host()) else { return Ok(()) };
-    let theirs = if is_offered { Some(introduction::take(host, stream, id).await?) } else { None };
-    let is_other = known.is_other_storage(hello.to);
+    let theirs = if greeting.offers_introduction { Some(introduction::take(host, stream, id).await?) } else { None };
+    let is_other = known.is_other_storage(greeting.expected_store);
     let is_misdialed = is_other && theirs.as_deref().is_some_and(|theirs| host.may_be_misdialed(theirs));
     if is_other && !is_misdialed && host.may_have_replaced(id, theirs.as_deref()) {
         known.refused_by(id);

@@ -93,6 +93,7 @@ mod send;
 mod settings;
 #[cfg(feature = "nodes-tls")]
 pub mod tls;
+mod wire;
 
 pub use crate::compat::tcp::*;
 pub(in crate::runtime) use cbor::CborTcp;
@@ -101,8 +102,8 @@ pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
 pub(in crate::runtime) use introduction::{Introductions, JoinHandler};
 pub use settings::{Settings, TlsFiles};
-pub(in crate::runtime) use storage_ids::START_TIMES;
 pub use storage_ids::{PeerRegistry, StoreNumber};
+pub(in crate::runtime) use wire::START_TIMES;
 
 use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
 use crate::runtime::env;
@@ -183,7 +184,7 @@ impl Tcp {
     fn start_with<W: DeserializeOwned + Send + 'static>(
         self,
         codec: Option<cbor::Codec<W>>,
-        mut identity: Identity,
+        identity: Identity,
         mut addresses: watch::Receiver<Addresses>,
         inbox: mpsc::Sender<Inbound<W>>,
     ) -> Result<TcpOutbox<W>, Error> {
@@ -192,9 +193,6 @@ impl Tcp {
             return Err(Error::Cluster { name: identity.cluster });
         }
         let protection = self.protection(&identity)?;
-        if let Some(known) = &self.known {
-            identity.incarnation = storage_ids::incarnation(known.store, identity.incarnation);
-        }
         let end = CancellationToken::new();
         let shared =
             Shared::new((identity, self.known), codec, self.settings, protection, self.counters, inbox, end.clone());

@@ -7,6 +7,7 @@ use super::handshake::{Failure, number};
 use super::intake::Intake;
 use super::queue::Queue;
 use super::storage_ids::Known;
+use super::wire::Incarnation;
 use crate::runtime::env::{Spawner, invariant, thread};
 use crate::runtime::transport::counters::{Line, Refusal, worth_telling};
 use crate::runtime::transport::{Addresses, Counters, Identity, Inbound};
@@ -19,7 +20,6 @@ use tokio_util::sync::CancellationToken;
 
 /// What all tasks of one transport share.
 pub(super) struct Shared<W> {
-    /// The incarnation includes the storage ID, if the node has one.
     pub(super) identity: Identity,
     pub(super) known: Option<Known>,
     pub(super) codec: Option<Codec<W>>,
@@ -36,7 +36,7 @@ pub(super) struct Shared<W> {
     pub(super) runtime: Spawner,
     peers: Mutex<BTreeMap<Id, Arc<Peer>>>,
     /// The latest incarnation seen of each node, removed ones included: an id is never used again.
-    newest: Mutex<BTreeMap<Id, watch::Sender<u64>>>,
+    newest: Mutex<BTreeMap<Id, watch::Sender<Incarnation>>>,
 }
 
 /// One peer.
@@ -48,8 +48,8 @@ pub(super) struct Peer {
     pub(super) line: Arc<Line>,
     /// Cancelled when the peer is removed.
     pub(super) end: CancellationToken,
-    /// The latest incarnation that was seen, or 0. A connection with an earlier one ends.
-    pub(super) latest: watch::Sender<u64>,
+    /// The latest incarnation that was seen, or the default. A connection with an earlier one ends.
+    pub(super) latest: watch::Sender<Incarnation>,
     /// How many [common](super::connection) connections there are: more than one only while one takes the place of
     /// another.
     pub(super) common: watch::Sender<usize>,
@@ -148,7 +148,7 @@ impl<W> Shared<W> {
     }
 
     /// Fails if the peer's storage ID has changed, or cannot be recorded.
-    pub(super) async fn check_store(&self, id: Id, incarnation: u64) -> Result<(), Failure> {
+    pub(super) async fn check_store(&self, id: Id, incarnation: Incarnation) -> Result<(), Failure> {
         let Some(known) = &self.known else { return Ok(()) };
         let is_accepted = match known.others.store_of(id) {
             Some(_) => known.accepts(id, incarnation),
@@ -163,7 +163,10 @@ impl<W> Shared<W> {
                 // The incarnations of replaced storage do not count.
                 let is_replaced =
                     |peer: &Arc<Peer>| known.store_in(*peer.latest.borrow()).is_some_and(|it| it != store);
-                self.peer(id).filter(is_replaced).into_iter().for_each(|peer| _ = peer.latest.send_replace(0));
+                self.peer(id)
+                    .filter(is_replaced)
+                    .into_iter()
+                    .for_each(|peer| _ = peer.latest.send_replace(Incarnation::default()));
                 Ok(())
             }
             None if is_accepted => Ok(()),
@@ -192,13 +195,13 @@ impl<W> Shared<W> {
         &self,
         stream: &mut Box<dyn Stream>,
         peer: &Peer,
-        incarnation: u64,
+        incarnation: Incarnation,
     ) -> Result<(), Failure> {
         let Some(known) = self.known.as_ref().filter(|_| self.both_have_stores(incarnation)) else { return Ok(()) };
         let compared = known.compare(stream, peer.id).await;
         if compared.is_err() {
             // The original storage may return with a lower incarnation than the old copy has reached.
-            peer.latest.send_replace(0);
+            peer.latest.send_replace(Incarnation::default());
         }
         compared
     }
@@ -214,7 +217,7 @@ impl<W> Shared<W> {
 
 impl Peer {
     /// Records an incarnation of the peer, and returns `true` unless a later one has been seen.
-    pub(super) fn is_current(&self, incarnation: u64) -> bool {
+    pub(super) fn is_current(&self, incarnation: Incarnation) -> bool {
         self.latest.send_if_modified(|latest| {
             let is_later = *latest < incarnation;
             *latest = incarnation.max(*latest);
@@ -224,7 +227,7 @@ impl Peer {
     }
 
     /// Waits until a later incarnation than this has been seen.
-    pub(super) async fn outlives(&self, incarnation: u64) {
+    pub(super) async fn outlives(&self, incarnation: Incarnation) {
         let _ = self.latest.subscribe().wait_for(|latest| *latest > incarnation).await;
     }
 
@@ -235,7 +238,7 @@ impl Peer {
 
     /// Replaces the incoming connection with a new one from this incarnation, unless a later incarnation has been seen.
     /// The new connection lasts until the token is cancelled.
-    pub(super) fn replace(&self, incarnation: u64) -> Option<CancellationToken> {
+    pub(super) fn replace(&self, incarnation: Incarnation) -> Option<CancellationToken> {
         let mut incoming = lock(&self.incoming);
         if !self.is_current(incarnation) {
             return None;

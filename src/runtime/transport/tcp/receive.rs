@@ -4,9 +4,9 @@ use super::Settings;
 use super::control::{self, Control};
 use super::ended::Ended;
 use super::frame::{self, Frames, HEADER};
-use super::handshake::life;
 use super::intake::Mark;
 use super::peers::{Peer, Shared};
+use super::wire::Incarnation;
 use crate::runtime::env::invariant;
 use crate::runtime::transport::Inbound;
 use crate::runtime::transport::counters::Refusal;
@@ -22,12 +22,12 @@ use tokio::time::{Instant, sleep, timeout};
 pub(super) async fn messages<W: DeserializeOwned + Send>(
     shared: &Shared<W>,
     peer: &Peer,
-    incarnation: u64,
+    incarnation: Incarnation,
     mut reader: impl AsyncRead + Unpin,
     knows_control: &watch::Sender<Option<bool>>,
 ) -> Ended {
     let is_latest = move || *peer.latest.borrow() <= incarnation;
-    let incarnation = life(incarnation);
+    let incarnation = incarnation.number();
     let mut frames = Frames::new(shared.settings.frame_limit.max(control::LIMIT_MIN));
     let mut fragments = Vec::new();
     let mut is_first = knows_control.borrow().is_none();

@@ -3,13 +3,10 @@
 //!
 //! Each node's storage has a random ID. Nodes exchange these IDs when they connect, and each persists those of its
 //! peers. The dialing node also sends the storage ID that it has recorded for the peer, so both sides detect a change.
-//!
-//! The storage ID occupies the high bits of the handshake's incarnation field, above the incarnation number. An earlier
-//! release, which has no storage IDs, therefore reads the field as an incarnation later than any that it has seen.
-//! Likewise, the peer's storage ID, if the peer has sent one before, occupies the bits above the expected node ID.
 
-use super::handshake::{self, BELOW, Failure, life, number};
+use super::handshake::{self, Failure};
 use super::peers::Shared;
+use super::wire::{Greeting, Incarnation, Opening};
 use super::{Error, Fingerprints, Introductions, Tcp};
 use crate::runtime::env::invariant;
 use crate::runtime::env::net::TcpStream;
@@ -19,7 +16,6 @@ use crate::runtime::transport::counters::Refusal;
 use stateright::actor::Id;
 use std::fmt::Debug;
 use std::num::NonZeroU32;
-use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -27,10 +23,6 @@ use tokio::time::timeout;
 
 /// A storage ID: a random number that is drawn when a node's storage is created.
 pub type StoreNumber = NonZeroU32;
-
-/// The high bits of a time in microseconds between the years 2005 and 2112, which a node without durable storage sends
-/// as its incarnation. New storage IDs are above this range.
-pub(in crate::runtime) const START_TIMES: Range<u32> = 1 << 18..1 << 20;
 
 /// A durable registry of the peers' storage IDs, used to detect a peer whose storage was lost or rolled back.
 pub trait PeerRegistry: Debug + Send + Sync + 'static {
@@ -81,22 +73,6 @@ pub(super) struct Known {
     is_refused: watch::Sender<bool>,
 }
 
-/// Packs the storage ID and the incarnation number into the handshake's incarnation field.
-pub(super) fn incarnation(store: StoreNumber, life: u64) -> u64 {
-    invariant!(life >> BELOW == 0, "incarnation {life} overlaps the storage ID");
-    u64::from(store.get()) << BELOW | life
-}
-
-/// Packs the peer's ID and its expected storage ID into the field that the dialing node sends.
-pub(super) fn addressee(peer: Id, store: Option<StoreNumber>) -> u64 {
-    u64::from(store.map_or(0, StoreNumber::get)) << BELOW | number(peer)
-}
-
-/// Extracts the storage ID, if any, from the bits above an incarnation number or a node ID.
-pub(super) fn store(number: u64) -> Option<StoreNumber> {
-    StoreNumber::new((number >> BELOW) as u32)
-}
-
 impl Known {
     fn new(store: StoreNumber, history: History, others: Arc<dyn PeerRegistry>) -> Self {
         let (fingerprints, is_refused) = (Fingerprints::default(), watch::Sender::new(false));
@@ -131,34 +107,38 @@ impl Known {
         let _ = self.is_refused.subscribe().wait_for(|is_refused| *is_refused).await;
     }
 
-    /// Returns the storage ID in a peer's incarnation field, if it has one.
-    pub(super) fn store_in(&self, incarnation: u64) -> Option<StoreNumber> {
-        let may_be_time = self.host.as_ref().is_some_and(|host| host.has_volatile_peers());
-        store(incarnation).filter(|store| !(may_be_time && START_TIMES.contains(&store.get())))
+    /// Returns the storage ID of a peer with this incarnation, if it has one.
+    pub(super) fn store_in(&self, incarnation: Incarnation) -> Option<StoreNumber> {
+        let may_be_volatile = self.host.as_ref().is_some_and(|host| host.has_volatile_peers());
+        incarnation.store().filter(|_| !(may_be_volatile && incarnation.may_be_start_time()))
     }
 
     /// Returns `true` if a peer has dialed this node expecting storage that this node neither has nor replaces.
-    pub(super) fn is_other_storage(&self, addressee: u64) -> bool {
+    pub(super) fn is_other_storage(&self, expected: Option<StoreNumber>) -> bool {
         // A peer that does not accept a replacement says so when the replacement dials.
-        store(addressee).is_some_and(|store| store != self.store)
+        expected.is_some_and(|store| store != self.store)
             && !self.host.as_ref().is_some_and(|host| host.is_replacement())
     }
 
     /// Returns `true` unless the peer's storage ID conflicts with the recorded one. Earlier versions send none.
-    pub(super) fn accepts(&self, peer: Id, incarnation: u64) -> bool {
+    pub(super) fn accepts(&self, peer: Id, incarnation: Incarnation) -> bool {
         let Some(store) = self.store_in(incarnation) else { return true };
         match self.others.store_of(peer) {
             Some(known) => known == store,
-            // A query has incarnation 0, and records nothing.
-            None => life(incarnation) == 0 || self.others.meet(peer, store),
+            None => self.others.meet(peer, store),
         }
+    }
+
+    /// Returns `true` if another storage ID is recorded for the node that has sent a query. A query records nothing.
+    pub(super) fn knows_another(&self, peer: Id, store: StoreNumber) -> bool {
+        self.others.store_of(peer).is_some_and(|known| known != store)
     }
 
     /// Returns `true` unless the peer expects this node to have another storage ID. That is evidence of a loss, unless
     /// the peer's own storage ID is wrong too, as it is in another cluster.
-    pub(super) fn is_meant(&self, peer: Id, incarnation: u64, addressee: u64) -> bool {
-        let is_meant = !self.is_other_storage(addressee);
-        if !is_meant && self.others.store_of(peer).is_none_or(|known| store(incarnation) == Some(known)) {
+    pub(super) fn is_meant(&self, peer: Id, theirs: Option<StoreNumber>, expected: Option<StoreNumber>) -> bool {
+        let is_meant = !self.is_other_storage(expected);
+        if !is_meant && self.others.store_of(peer).is_none_or(|known| theirs == Some(known)) {
             self.refused_by(peer);
         }
         is_meant
@@ -170,8 +150,23 @@ impl<W> Shared<W> {
         self.known.as_ref()?.host.as_deref()
     }
 
-    /// Returns `true` if both this node and the peer with this incarnation field have a storage ID.
-    pub(super) fn both_have_stores(&self, incarnation: u64) -> bool {
+    /// Returns this node's incarnation, with its storage ID.
+    pub(super) fn incarnation(&self) -> Incarnation {
+        Incarnation::new(self.known.as_ref().map(|known| known.store), self.identity.incarnation)
+    }
+
+    /// Returns what this node says when it dials `peer`.
+    pub(super) fn greeting(&self, peer: Id) -> Greeting {
+        Greeting {
+            expected_store: self.known.as_ref().and_then(|known| known.others.store_of(peer)),
+            origin: self.origin(),
+            offers_introduction: self.host().is_some(),
+            ..handshake::greeting(self.identity.node, peer)
+        }
+    }
+
+    /// Returns `true` if both this node and the peer with this incarnation have a storage ID.
+    pub(super) fn both_have_stores(&self, incarnation: Incarnation) -> bool {
         self.known.as_ref().is_some_and(|known| known.store_in(incarnation).is_some())
     }
 }
@@ -211,12 +206,13 @@ impl Tcp {
         (peer, address): (Id, &str),
         reply_timeout: Duration,
     ) -> Result<bool, Error> {
-        let identity = Identity { cluster: cluster.to_owned(), node, incarnation: incarnation(store, 0) };
+        let identity = Identity { cluster: cluster.to_owned(), node, incarnation: 0 };
         let protection = super::protection(settings, &identity)?;
         let asked = async {
             let stream = TcpStream::connect(address).await?;
             let mut channel = protection.connect(stream, &identity, peer).await?;
-            handshake::present(&mut channel.stream, &identity, peer).await
+            let opening = Opening::Query { greeting: handshake::greeting(node, peer), store };
+            handshake::open(&mut channel.stream, cluster, opening, peer, None).await
         };
         Ok(matches!(timeout(reply_timeout, asked).await, Ok(Err(Failure::RefusedByPeer(Refusal::Store)))))
     }
@@ -254,11 +250,11 @@ mod tests {
         let [first, second] = [7, u32::MAX].map(|store| StoreNumber::new(store).expect("a positive number"));
         let (others, peer) = (Arc::new(Book::default()), Id::from(1));
         let known = Known::new(first, History::default(), others.clone());
-        assert!(known.accepts(peer, incarnation(second, 0)) && others.store_of(peer).is_none(), "it has only asked");
+        let incarnation = |store, number| Incarnation::new(Some(store), number);
+        assert!(!known.knows_another(peer, second) && others.store_of(peer).is_none(), "it has only asked");
         assert!(known.accepts(peer, incarnation(second, 3)));
-        assert!(!known.accepts(peer, incarnation(first, 900)) && !known.accepts(peer, incarnation(first, 0)));
+        assert!(!known.accepts(peer, incarnation(first, 900)) && known.knows_another(peer, first));
         assert!(known.accepts(peer, incarnation(second, 4)) && known.accepts(Id::from(2), incarnation(first, 1)));
-        assert!(known.accepts(peer, 17), "an earlier version names no store");
-        assert_eq!([incarnation(second, 4), 17].map(life), [4, 17]);
+        assert!(known.accepts(peer, Incarnation::new(None, 17)), "an earlier version names no store");
     }
 }
