@@ -96,10 +96,10 @@ fn assert_invalid<T: std::fmt::Debug>(result: Result<T, Error>, reason: &str) {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_changed_encoding_or_initial_state_is_refused_and_loses_nothing() {
+async fn a_changed_postcard_encoding_or_initial_state_is_refused_and_loses_nothing() {
     simulated(async {
         let cluster = Cluster::of_one(Engine::Raft);
-        let options = || cluster.options(0);
+        let options = || cluster.options(0).encoding(Encoding::Postcard);
         let old = open::<First>(options()).await.unwrap();
         old.propose(First::Withdraw { amount: 30 }).await.unwrap();
         old.backup(cluster.path(8)).await.unwrap();

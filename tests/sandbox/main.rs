@@ -8,4 +8,5 @@ mod features;
 mod handles;
 mod locks;
 mod pbft_types;
+mod releases;
 mod restarts;

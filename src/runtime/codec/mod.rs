@@ -21,6 +21,7 @@ mod defaults;
 mod digest;
 mod input;
 mod large;
+mod new_fields;
 mod ser;
 mod shape;
 #[cfg(test)]
@@ -29,6 +30,7 @@ mod tests;
 pub(super) use bounded::decode_bounded;
 pub(super) use digest::Digest;
 pub(super) use large::cbor_length;
+pub(super) use new_fields::without_new_fields;
 pub(super) use shape::{Format, Shape};
 
 use super::env::stack::{self, StackLimit};

@@ -67,21 +67,53 @@ impl Shape {
         names.filter(|name| !name.is_empty()).map(String::from).collect()
     }
 
+    /// Like [`appended_variants`](Self::appended_variants) for CBOR, in which fields and variants may move.
+    pub fn added_variants(&self, old: &Shape) -> BTreeSet<String> {
+        let mut added = BTreeSet::new();
+        let mut pending = Vec::from_iter(self.root().zip(old.root()));
+        while let Some((new, old)) = pending.pop() {
+            for (index, name) in new.names.iter().enumerate().filter(|_| new.kind == old.kind) {
+                if name.is_empty() {
+                    pending.extend(new.child(index).zip(old.child(index)));
+                } else if new.kind == VARIANTS && old.lacks(name) {
+                    added.insert(name.to_string());
+                } else {
+                    pending.extend(new.child(index).zip(old.named(name)));
+                }
+            }
+        }
+        added
+    }
+
+    pub(super) fn root(&self) -> Option<Node<'_>> {
+        self.node(String::new())
+    }
+
     fn node(&self, path: String) -> Option<Node<'_>> {
         let mut words = self.0.get(&path)?.split(',');
         Some(Node { shape: self, kind: words.next()?, names: words.collect(), path })
     }
 }
 
-struct Node<'s> {
+pub(super) struct Node<'s> {
     shape: &'s Shape,
     path: String,
-    kind: &'s str,
-    names: Vec<&'s str>,
+    pub kind: &'s str,
+    /// They are all empty if the type has aliases.
+    pub names: Vec<&'s str>,
 }
 
 impl<'s> Node<'s> {
-    fn child(&self, index: usize) -> Option<Node<'s>> {
+    pub fn named(&self, name: &str) -> Option<Node<'s>> {
+        self.child(self.names.iter().position(|known| !name.is_empty() && *known == name)?)
+    }
+
+    /// Returns whether the names are known, and this is none of them.
+    pub fn lacks(&self, name: &str) -> bool {
+        !self.names.contains(&"") && !self.names.contains(&name)
+    }
+
+    pub fn child(&self, index: usize) -> Option<Node<'s>> {
         self.shape.node(format!("{}/{index}", self.path))
     }
 

@@ -26,17 +26,20 @@ pub enum Feature {
     Progress,
     /// A command carries a time, an idempotency key or a lock operation.
     Context,
+    /// An operator confirms a version of the application that is held back.
+    Confirmation,
 }
 
 impl Feature {
     /// The features of this release. A new variant must be added here, or it never starts.
-    const ALL: &[Feature] = &[Feature::Progress, Feature::Context];
+    const ALL: &[Feature] = &[Feature::Progress, Feature::Context, Feature::Confirmation];
 
     /// Returns the name in announcements and in the member record. It must never change, or be used again.
     pub fn name(self) -> &'static str {
         match self {
             Feature::Progress => "progress",
             Feature::Context => "context",
+            Feature::Confirmation => "confirmation",
         }
     }
 }

@@ -50,6 +50,15 @@ impl Members {
         self.live().announced.insert(key.into(), serde_json::to_value(value).expect("the fields are plain data"));
     }
 
+    /// Returns what this node has [announced](Self::announce).
+    pub(in crate::runtime) fn announced<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
+        T::deserialize(self.live().announced.get(key)?).ok()
+    }
+
+    pub(in crate::runtime) fn algorithm(&self) -> &str {
+        &self.owner.algorithm
+    }
+
     fn announced_fields(&self) -> Map<String, Value> {
         let mut fields = self.record().application.clone();
         fields.extend(self.live().announced.clone());
@@ -61,6 +70,11 @@ impl Members {
         let live = self.live();
         let field = |id: &usize| Some((*id, T::deserialize(live.introductions.get(id)?.application.get(key)?).ok()?));
         live.connected.iter().filter_map(field).collect()
+    }
+
+    /// Like [`of_peers`](Self::of_peers), for one peer.
+    pub(in crate::runtime) fn of_peer<T: DeserializeOwned>(&self, id: usize, key: &str) -> Option<T> {
+        T::deserialize(self.live().introductions.get(&id)?.application.get(key)?).ok()
     }
 
     /// Returns why a peer was rejected, if one was and has not been accepted since.

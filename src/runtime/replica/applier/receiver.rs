@@ -20,7 +20,8 @@ pub(super) const TIMEOUT: Tunable<Duration> =
     Tunable::new("fetch timeout", Duration::from_secs(14), Duration::from_secs(4)..=Duration::from_secs(20));
 
 pub(super) struct Receiver {
-    peer: Id,
+    pub peer: Id,
+    peeked: Option<Item>,
     /// The next item.
     cursor: Cursor,
     /// The longest wait for an item.
@@ -29,13 +30,16 @@ pub(super) struct Receiver {
 
 impl Receiver {
     pub fn new(peer: Id, limit: Duration) -> Self {
-        Receiver { peer, limit, cursor: Cursor { transfer: env::random(), item: 0 } }
+        Receiver { peer, peeked: None, limit, cursor: Cursor { transfer: env::random(), item: 0 } }
     }
 
     /// Blocks until the next item arrives. Returns `None` if the transfer is given up, or the replica stops.
     ///
     /// A peer may take up to the limit for an item, as long as it is connected and no other peer offers its state.
     pub fn next<O>(&mut self, mailbox: &mut Mailbox<O>) -> Option<Item> {
+        if let Some(item) = self.peeked.take() {
+            return Some(item);
+        }
         if self.cursor.item == 0 {
             self.request(mailbox);
         }
@@ -70,6 +74,12 @@ impl Receiver {
                 Err(RecvTimeoutError::Disconnected) => return None,
             }
         }
+    }
+
+    /// Like [`next`](Self::next), which then returns the same item.
+    pub fn peek<O>(&mut self, mailbox: &mut Mailbox<O>) -> Option<&Item> {
+        self.peeked = self.next(mailbox);
+        self.peeked.as_ref()
     }
 
     /// Lets the sender release its snapshot and its spool.

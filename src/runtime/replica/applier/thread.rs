@@ -1,5 +1,6 @@
 //! The loop of the machine's thread.
 
+mod first_state;
 mod invariants;
 mod transfers;
 mod upgrade;
@@ -94,7 +95,8 @@ impl<A: Application> Thread<A> {
             let version = self.machine.journal().map_or(self.shared.upgrades.version(), |journal| journal.version);
             self.shared.journal_version.store(version, Relaxed);
             self.shared.is_replacing.store(false, Relaxed);
-            let timeout = if self.is_upgrading() || self.is_rewriting() { POLL.get() } else { IDLE.get() };
+            let timeout =
+                if self.is_upgrading() || self.is_rewriting() || self.awaits_state() { POLL.get() } else { IDLE.get() };
             match self.mailbox.deferred.pop_front().map_or_else(|| self.mailbox.receive(timeout), Ok) {
                 Ok(Work::Committed(committed)) => self.on_committed(committed)?,
                 Ok(Work::Local(call)) => self.perform(call).map_err(Error::machine)?,
@@ -127,6 +129,8 @@ impl<A: Application> Thread<A> {
             let takes_snapshot = self.machine.journal().is_some_and(is_cheap);
             if takes_snapshot { self.checkpoint() } else { self.flush() }.map_err(Error::machine)?;
         }
+        self.obtain_first_state(false)?;
+        self.record_first_state();
         self.senders.retain(|peer, sender| !sender.is_idle() || self.shared.reachable().contains(*peer));
         if let Some(marker) = self.auditor.poll(self.applied)? {
             self.mailbox.send(Input::Propose(marker));
@@ -156,6 +160,7 @@ impl<A: Application> Thread<A> {
         if let Some(image) = image.filter(|image| image.index > self.applied) {
             self.install(image).map_err(Error::machine)?;
         }
+        self.obtain_first_state(!commands.is_empty())?;
         if first > self.applied + 1 {
             let (applied, stored) = (self.applied, first - 1);
             return Err(Error::LostState(format!("its machine had stored {stored} commands, and now has {applied}")));

@@ -235,11 +235,17 @@ impl<C, O> Replica<C, O> {
             .map_or_else(Spawner::current, |process| Spawner::Simulated(Process::clone(process)))
     }
 
+    /// Fails if the replica can no longer store anything.
+    pub(super) fn check_files(&self) -> Result<(), Error> {
+        let Some(file) = self.shared.members.deleted() else { return Ok(()) };
+        let advice = "reads and Replica::backup work until it stops";
+        Err(Error::LostState(format!("{} was deleted while in use ({advice})", file.display())))
+    }
+
     pub(crate) async fn call(&self, action: Action) -> Reply<O> {
         let is_read = action.is_read();
-        if let Some(file) = self.shared.members.deleted().filter(|_| !is_read) {
-            let advice = "reads and Replica::backup work until it stops";
-            return Err(Error::LostState(format!("{} was deleted while in use ({advice})", file.display())));
+        if !is_read {
+            self.check_files()?;
         }
         let (shared, claim, admitted) = (&self.shared, Claim::default(), OnceLock::new());
         let answer = async {

@@ -6,6 +6,7 @@
 //! - **Invariant:** a call holds its share of the memory limit until the replica has answered it.
 
 pub mod backup;
+mod deployment;
 pub mod handle;
 pub mod proposal;
 pub mod reconfigure;

@@ -2,7 +2,7 @@
 
 use super::handle::Replica;
 use crate::runtime::replica::COMMAND_LIMIT;
-use crate::runtime::replica::error::Error;
+use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::tag::Tag;
@@ -24,13 +24,13 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// Converts a command to the version that is in effect, and waits for one that can express it.
     pub(crate) async fn tag(&self, command: Blob, session: u64) -> Result<Command, Error> {
         let shared = &self.shared;
-        if !shared.new_variants.borrow().is_empty() {
+        if !shared.restrictions.borrow().variants.is_empty() {
             Box::pin(self.wait_for_variants(&command)).await?;
         }
         loop {
             let version = *shared.version.borrow();
             let tag = Tag::new(version, Encoding::of(command.bytes()));
-            let converted = shared.upgrades.downgrade(tag, command.clone());
+            let converted = self.downgrade(tag, command.clone());
             if let Some(bytes) = converted.map_err(|error| Error::Invalid(error.to_string()))? {
                 return Ok(Tagged { bytes, tag, session }.into());
             }
@@ -41,20 +41,33 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
                 Err(_) => {
                     return Err(Error::Unavailable(format!(
                         "the command needs a version after {version}, which not all members are ready for; upgrade and \
-                         start them, or remove them"
+                         start them or remove them, and confirm a version that is held"
                     )));
                 }
             }
         }
     }
 
+    /// Returns `None` if the version of the tag cannot express the command.
+    fn downgrade(&self, tag: Tag, command: Blob) -> Result<Option<Blob>, MachineError> {
+        let shared = &self.shared;
+        let own = shared.upgrades.version();
+        if tag.version == own {
+            return shared.upgrades.downgrade(tag, command);
+        }
+        let restrictions = shared.restrictions.borrow();
+        let Some(old) = &restrictions.old_command else { return shared.upgrades.downgrade(tag, command) };
+        let reduced = codec::without_new_fields::<C>(command.bytes(), &shared.formats[&own].command, old)?;
+        reduced.map_or(Ok(None), |bytes| shared.upgrades.downgrade(tag, bytes[..].into()))
+    }
+
     async fn wait_for_variants(&self, command: &Blob) -> Result<(), Error> {
-        let mut variants = self.shared.new_variants.clone();
+        let mut restrictions = self.shared.restrictions.clone();
         loop {
-            let names = variants.borrow_and_update().clone();
+            let names = restrictions.borrow_and_update().variants.clone();
             let found = codec::decode::<C>(command.bytes()).and_then(|command| codec::find_name(&command, &names));
             let Some(name) = found.map_err(|error| Error::Invalid(error.to_string()))? else { return Ok(()) };
-            match timeout(self.shared.timeout, variants.changed()).await {
+            match timeout(self.shared.timeout, restrictions.changed()).await {
                 Ok(Ok(())) => {}
                 Ok(Err(_)) => return Err(self.stopped().await),
                 Err(_) => {

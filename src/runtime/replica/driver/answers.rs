@@ -9,6 +9,7 @@ use crate::runtime::replica::log::actor::{Indication, Note};
 use crate::runtime::replica::log::command::{Command, Output};
 use crate::runtime::replica::log::retries::LastCommands;
 use crate::runtime::replica::shared::call::{Action, Call, Committed};
+use std::sync::atomic::Ordering::Relaxed;
 
 type Answer = raft::Indication<Output>;
 
@@ -46,7 +47,9 @@ impl<O: Send + 'static> Driver<O> {
             Indication::Step { first, image, commands, answers, last_commands, updates } => {
                 let active = updates.versions.as_ref().map_or(0, |versions| versions.active());
                 let seen = commands.iter().map(|command| command.tag.version).fold(active, u32::max);
-                if seen > self.deployment.program.common_version {
+                let confirmed = updates.versions.as_ref().map_or(self.deployment.confirmed, |it| it.confirmed());
+                if seen > self.deployment.program.common_version || confirmed != self.deployment.confirmed {
+                    self.deployment.confirmed = confirmed;
                     self.compare_programs(seen);
                 }
                 let committed = Committed { first, image, commands, updates, proposals: Vec::new(), reads: Vec::new() };
@@ -58,10 +61,11 @@ impl<O: Send + 'static> Driver<O> {
             }
             Indication::Received(peer, Note::Transfer(message)) => self.applier.received(peer, message),
             Indication::Received(peer, Note::Probe(probe)) => self.on_probe(peer, probe),
+            Indication::Received(peer, Note::Progress(applied)) => self.promotions.on_report(peer, applied),
             Indication::Received(peer, Note::Roster(roster)) => self.shared.members.hear(peer, roster.view()),
             Indication::Foreign(peer) => self.shared.note(format!(
-                "replica {} was created with another initial state, engine or number of founders, and is ignored; a \
-                 replica that is added later needs Options::join, and the program of a member",
+                "replica {} was created with another initial state, engine or number of founders, and is ignored; \
+                 founders need the same release, and a replica that is added later needs Options::join",
                 usize::from(peer)
             )),
         }
@@ -121,7 +125,10 @@ impl<O: Send + 'static> Driver<O> {
     fn verify(&mut self, answer: &Answer) {
         let Some(applied) = self.unverified else { return };
         match *answer {
-            Answer::Answered { output: Output::Index(index), .. } if index >= applied => self.unverified = None,
+            Answer::Answered { output: Output::Index(index), .. } if index >= applied => {
+                self.unverified = None;
+                self.shared.is_cluster_empty.store(index == 0, Relaxed);
+            }
             Answer::Answered { output: Output::Index(index), .. } => {
                 let evidence =
                     format!("its machine has applied {applied} commands, but the cluster's log has only {index}");

@@ -4,7 +4,7 @@ use crate::quorum::ProcessSet;
 use crate::runtime::env::Tunable;
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::versions::probe::Peers;
-use crate::runtime::replica::versions::program::{ORIGIN, PROGRAM, Program, vouched_origin};
+use crate::runtime::replica::versions::program::{FOUNDING_VERSION, ORIGIN, PROGRAM, Program, adopted_origin};
 use stateright::actor::Id;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -17,6 +17,8 @@ const GRACE: Tunable<Duration> =
 pub(super) struct Deployment {
     pub program: Program,
     pub is_withdrawing: bool,
+    /// The version that an operator has confirmed last.
+    pub confirmed: Option<u32>,
     /// The peers whose programs are known.
     introduced: ProcessSet,
     grace_end: Option<Instant>,
@@ -24,7 +26,7 @@ pub(super) struct Deployment {
 
 impl Deployment {
     pub fn new(program: Program, is_withdrawing: bool) -> Self {
-        Deployment { program, is_withdrawing, introduced: ProcessSet::new(), grace_end: None }
+        Deployment { program, is_withdrawing, confirmed: None, introduced: ProcessSet::new(), grace_end: None }
     }
 
     /// Returns whether calls must wait. It is called only while a leader is known.
@@ -32,7 +34,8 @@ impl Deployment {
         let mut is_early = || Instant::now() < *self.grace_end.get_or_insert(Instant::now() + GRACE.get());
         let is_imminent =
             shared.is_deployed.load(Relaxed) || shared.journal_version.load(Relaxed) < self.program.common_version;
-        self.is_withdrawing || shared.is_replacing.load(Relaxed) || is_imminent && is_early()
+        let lacks_state = shared.is_replacing.load(Relaxed) || shared.awaits_state.load(Relaxed);
+        self.is_withdrawing || lacks_state || is_imminent && is_early()
     }
 
     /// Returns `None` if no member has another build.
@@ -49,9 +52,6 @@ impl Deployment {
         let (members, program) = (&shared.members, &mut self.program);
         let (peers, ids, version) = (members.of_peers(PROGRAM), members.ids(), program.version());
         let mut has_changed = program.compare_variants(&ids, &peers);
-        if has_changed {
-            senders.new_variants.send_replace(program.new_variants());
-        }
         has_changed |= program.compare_builds(&ids, &peers);
         self.introduced = ids.iter().copied().filter(|id| peers.contains_key(id)).map(Id::from).collect();
         let others = || ids.iter().filter(|id| **id != shared.id).map(|id| peers.get(id));
@@ -61,17 +61,24 @@ impl Deployment {
             common = common.max(others().map(|peer| peer.map_or(0, Program::version)).min().unwrap_or(0));
         }
         if common.min(version) > program.common_version {
-            (program.common_version, has_changed) = (common.min(version), true);
+            program.common_version = common.min(version);
+            program.format_in_effect = None;
+            has_changed = true;
             senders.version.send_replace(program.common_version);
         }
+        has_changed |= program.learn_format_in_effect(peers.values());
         let is_active = program.common_version == version;
         let is_deployed = others().all(|peer| peer.is_some_and(|peer| peer.version() == version));
-        shared.is_deployed.store(is_deployed && !is_active, Relaxed);
+        let is_held = shared.upgrades.is_held()
+            && self.confirmed != Some(version)
+            && members.get(FOUNDING_VERSION) != Some(version);
+        shared.is_deployed.store(is_deployed && !is_active && !is_held, Relaxed);
         // A leader shows that a majority accepts this program's types.
         has_changed |= program.previous.take_if(|_| is_active && shared.view.borrow().leader.is_some()).is_some();
         if has_changed {
             program.record(members);
+            senders.restrictions.send_replace(program.restrictions(&shared.upgrades));
         }
-        vouched_origin(members, program, &peers).inspect(|origin| members.set(ORIGIN, origin))
+        adopted_origin(members, program, &peers).inspect(|origin| members.set(ORIGIN, origin))
     }
 }

@@ -12,11 +12,13 @@ mod invariants;
 mod leadership;
 mod pending;
 mod probing;
+mod promotion;
 mod submit;
 
 use deployment::Deployment;
 use leadership::Transfers;
 use pending::{Purpose, Requests};
+use promotion::Promotions;
 
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::host::Reconciler;
@@ -84,6 +86,7 @@ pub(crate) struct Driver<O> {
     deployment: Deployment,
     prober: Prober,
     reconciler: Option<Reconciler>,
+    promotions: Promotions,
     transfers: Transfers,
 }
 
@@ -99,6 +102,8 @@ impl<O: Send + 'static> Driver<O> {
         senders: Senders,
         program: Program,
     ) -> Self {
+        // The read also shows a later member whether the cluster has any commands.
+        let needs_read = readiness.stored > 0 || shared.awaits_state.load(Relaxed);
         Driver {
             deployment: Deployment::new(program, shared.participant.is_withdrawing()),
             node,
@@ -113,10 +118,11 @@ impl<O: Send + 'static> Driver<O> {
             is_paused: false,
             readiness,
             reported: Some(readiness),
-            unverified: (readiness.stored > 0).then_some(readiness.stored),
+            unverified: needs_read.then_some(readiness.stored),
             failure: None,
             prober: Prober::new(Instant::now(), env::random()),
             reconciler: None,
+            promotions: Promotions::default(),
             transfers: Transfers::default(),
         }
     }
@@ -272,6 +278,7 @@ impl<O: Send + 'static> Driver<O> {
         self.is_paused = false;
         self.applier.release();
         self.readiness.is_hung = self.applier.is_hung();
+        self.report_progress();
         self.queue.retain(|_, call| !call.reply.is_closed());
         self.shared.subscribers.report_gaps();
         self.senders.status.report(&self.shared);

@@ -112,9 +112,19 @@ impl<O: Send + 'static> Driver<O> {
         let roster = &view.roster;
         let figures = lock(&self.shared.figures);
         let commit = figures.committed_log_index;
-        let begin = || Reconciler::new(own, commit, roster.version, roster.voters(), roster.members());
-        let reconciler = self.reconciler.get_or_insert_with(begin);
-        reconciler.next_request(view.configuration, &figures.matched, || self.shared.reachable())
+        let reconciler = self.reconciler.get_or_insert_with(|| {
+            self.promotions.required = figures.committed_index;
+            Reconciler::new(own, commit, roster.version, roster.voters(), roster.members())
+        });
+        let candidates = roster.voters().difference(view.configuration.voters());
+        let working = || {
+            let reachable = self.shared.reachable();
+            reachable
+                .iter()
+                .filter(|id| !candidates.contains(*id) || self.promotions.permits(*id, &self.shared))
+                .collect()
+        };
+        reconciler.next_request(view.configuration, &figures.matched, working)
     }
 }
 

@@ -100,6 +100,8 @@ pub(crate) enum Note {
     Transfer(Transfer),
     /// Only a replica that has announced its build can decode it.
     Probe(Probe),
+    /// The index that a learner's machine has applied. The receiver must have `Feature::Progress`.
+    Progress(u64),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -303,7 +305,7 @@ mod tests {
         for (stored, committed) in [(0, 3), (1, 6), (6, 6)] {
             cluster.request(0, Request::Ready(ready(stored)));
             cluster.settle();
-            assert_eq!(cluster.processes[0].state.indicated, committed, "{}", E::NAME);
+            assert_eq!(cluster.processes[0].state.indicated, committed, "{}", std::any::type_name::<E>());
         }
     }
 

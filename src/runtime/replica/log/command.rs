@@ -18,6 +18,8 @@ pub(crate) enum Command {
     Tagged(Tagged),
     Join(Box<Join>),
     Report(Box<Report>),
+    /// An operator lets this held version take effect. It needs `Feature::Confirmation`.
+    Confirm(u32),
     /// The marker at which replicas compare their states. It must stay last, because it has no stored position.
     #[serde(skip)]
     Compare,
@@ -63,7 +65,7 @@ impl Command {
             Command::Join(join) => (size_of::<Join>() + join.address.len()) as u64,
             Command::Report(_) => size_of::<Report>() as u64,
             Command::Member(_, role) => (size_of::<Command>() + role.address().map_or(0, str::len)) as u64,
-            Command::Compare => size_of::<Command>() as u64,
+            Command::Confirm(_) | Command::Compare => size_of::<Command>() as u64,
         }
     }
 }

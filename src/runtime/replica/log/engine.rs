@@ -93,7 +93,6 @@ pub(crate) trait Consensus:
         Storage: Patch + Serialize + DeserializeOwned + From<DurableOf<StandIn>>,
     >
 {
-    const NAME: &str;
     const ELECTION: Self::Timer;
 
     fn create(machine: StandIn, founders: usize, limits: Limits) -> Self;
@@ -139,7 +138,6 @@ fn load_of<O>(part: &snapshot::Part<Piece<Part, O>>) -> Load<'_> {
 
 // `inline` leaves the engines' code to the programs that open a replica.
 impl Consensus for Raft<StandIn> {
-    const NAME: &str = "raft";
     const ELECTION: raft::Timer = raft::Timer::Election;
 
     #[inline]
@@ -224,7 +222,6 @@ impl Consensus for Raft<StandIn> {
 }
 
 impl Consensus for MultiPaxos<StandIn, Majority> {
-    const NAME: &str = "multi_paxos";
     const ELECTION: multi_paxos::Timer = multi_paxos::Timer::Election;
 
     #[inline]

@@ -36,6 +36,8 @@ pub(crate) enum Part {
     MemoryHead(u64, Arc<Roster>, bool),
     TaggedBacklog(Vec<Tagged>),
     Versions(Arc<Versions>),
+    /// A version that is confirmed, and not in effect yet. It follows the part with the versions.
+    Confirmed(u32),
 }
 
 /// A whole state from a snapshot of commit 28eb5bf0.
@@ -159,6 +161,11 @@ impl StateMachine for StandIn {
             Command::Member(id, role) => {
                 return Output::Member(Arc::make_mut(&mut self.roster).change(*id, role.clone()));
             }
+            Command::Confirm(version) => {
+                Arc::make_mut(&mut self.versions).confirm(*version);
+                self.updates.versions = Some(self.versions.clone());
+                return Output::Member(Ok(()));
+            }
             Command::Compare => {
                 self.updates.marker = Some(self.index);
                 return Output::Member(Ok(()));
@@ -202,6 +209,7 @@ impl StateMachine for StandIn {
         });
         // Earlier releases cannot read this part.
         let versions = (*self.versions != Versions::default()).then(|| Part::Versions(self.versions.clone()));
+        let versions = versions.into_iter().chain(self.versions.confirmed().map(Part::Confirmed));
         let parts =
             Vec::from_iter(iter::once(head).chain(versions).chain(chunks.into_iter().map(Part::Chunk)).chain(backlog));
         // An image takes the place of the last commands.
@@ -225,6 +233,10 @@ impl StateMachine for StandIn {
                 }
                 Part::Versions(versions) => {
                     (self.versions, self.updates.versions) = (versions.clone(), Some(versions.clone()))
+                }
+                Part::Confirmed(version) => {
+                    Arc::make_mut(&mut self.versions).confirm(*version);
+                    self.updates.versions = Some(self.versions.clone());
                 }
                 Part::Chunk(chunk) => chunks.push(chunk.clone()),
                 Part::Backlog(commands) => commands.iter().for_each(|bytes| self.push(Tagged::plain(bytes))),

@@ -5,7 +5,6 @@ use crate::runtime::codec::Digest;
 use crate::runtime::codec::Format;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::Journal;
-use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, Parts};
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
@@ -31,13 +30,8 @@ pub(crate) trait Application: Send + 'static {
         Ok(())
     }
 
-    /// Returns whether the initial state is the one in `file`, which is written if it does not exist.
-    fn has_initial_state(
-        &self,
-        _file: &Medium,
-        _upgrades: &Upgrades,
-        _may_convert: bool,
-    ) -> Result<bool, MachineError> {
+    /// Returns whether the state, which must still be the initial one, equals this snapshot.
+    fn is_initial_state(&self, _tag: Tag, _chunks: Chunks<'_>, _upgrades: &Upgrades) -> Result<bool, MachineError> {
         Ok(true)
     }
 
@@ -106,7 +100,7 @@ pub(crate) fn restore(
     let Tag { version, encoding } = tag;
     if let Some(journal) = machine.journal_mut()
         && version >= journal.version
-        && (is_old || journal.is_held || index < journal.index)
+        && (is_old || journal.is_held || index < journal.index || index == 0)
     {
         if encoding == Encoding::Cbor {
             journal.use_cbor();

@@ -6,7 +6,7 @@ use crate::runtime::codec::Digest;
 use crate::runtime::codec::Format;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::{CHUNK, Journal};
-use crate::runtime::replica::storage::state_file::{Header, Medium, Reader};
+use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::values::encoding::{self, Chunks, OwnedChunks, Parts};
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
@@ -39,11 +39,6 @@ pub(crate) struct Journaled<S> {
 impl<S: State> Journaled<S> {
     pub fn new(state: S) -> Self {
         Journaled { state, journal: Journal::new(Medium::default(), Upgrades::default(), 0) }
-    }
-
-    fn read_snapshot(&self, header: &Header, reader: &mut Reader, upgrades: &Upgrades) -> Result<S, MachineError> {
-        upgrades.since(header.tag)?;
-        self.state.restored(&mut encoding::parts(reader.chunks()).map(|part| upgrades.part(header.tag, part?)))
     }
 
     fn replay(&mut self) -> Result<(), MachineError> {
@@ -82,29 +77,18 @@ impl<S: State> Application for Journaled<S> {
         self.state.hash(checksum, self.initial_encoding())
     }
 
-    /// The states are compared in the current encoding, which may differ from the file's.
-    fn has_initial_state(&self, file: &Medium, upgrades: &Upgrades, may_convert: bool) -> Result<bool, MachineError> {
+    /// Both states are decoded and encoded again, because the snapshot may have another version or encoding.
+    fn is_initial_state(&self, tag: Tag, chunks: Chunks<'_>, upgrades: &Upgrades) -> Result<bool, MachineError> {
+        upgrades.since(tag)?;
+        let stored = self.state.restored(&mut encoding::parts(chunks).map(|part| upgrades.part(tag, part?)))?;
         let encoding = self.initial_encoding();
-        let (current_tag, snapshot) =
-            (Tag::new(upgrades.version(), encoding), || self.state.snapshot(CHUNK.get(), encoding));
+        let own = self.state.snapshot(CHUNK.get(), encoding)?;
+        let current = self.state.restored(&mut encoding::parts(own).map(|part| Ok(encoding.embed(part?))))?;
         let checksum = |state: &S| {
             let mut hasher = crc32fast::Hasher::new();
             state.hash(&mut hasher, encoding).map(|()| hasher.finalize())
         };
-        let mut version = None;
-        if let Some((header, mut reader)) = file.open()? {
-            let stored = self.read_snapshot(&header, &mut reader, upgrades)?;
-            let current =
-                self.state.restored(&mut encoding::parts(snapshot()?).map(|part| Ok(encoding.embed(part?))))?;
-            if checksum(&stored)? != checksum(&current)? {
-                return Ok(false);
-            }
-            version = Some(header.tag);
-        }
-        if version.is_none_or(|version| may_convert && version != current_tag) {
-            file.replace(&Header::new(current_tag, 0, None), &mut snapshot()?)?;
-        }
-        Ok(true)
+        Ok(checksum(&stored)? == checksum(&current)?)
     }
 
     fn journal(&self) -> Option<&Journal> {

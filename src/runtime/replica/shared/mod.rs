@@ -28,10 +28,10 @@ use crate::runtime::replica::log::engine::{Engine, View};
 use crate::runtime::replica::log::figures::Figures;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use crate::runtime::replica::versions::activation::Participant;
-use crate::runtime::replica::versions::program::Program;
+use crate::runtime::replica::versions::program::{AWAITS_STATE, Program, Restrictions};
 use crate::runtime::transport::Counters;
 use crate::runtime::transport::tcp::Fingerprints;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
@@ -80,7 +80,7 @@ pub(crate) struct Shared {
     pub version: watch::Receiver<u32>,
     /// The replica's part in activations, as it was at the start.
     pub participant: Participant,
-    /// Whether all members were last seen with this program's version, which has not taken effect.
+    /// Whether all members were last seen with this program's version, which has not taken effect and is not held.
     pub is_deployed: AtomicBool,
     /// The version of the machine's journal, or the program's if there is none.
     pub journal_version: AtomicU32,
@@ -89,8 +89,11 @@ pub(crate) struct Shared {
     pub compares_states: bool,
     pub fingerprints: Fingerprints,
     pub comparison: Mutex<Comparison>,
-    /// The variants of commands that some member may lack.
-    pub new_variants: watch::Receiver<BTreeSet<String>>,
+    pub restrictions: watch::Receiver<Restrictions>,
+    /// Whether the machine of a later member has no state of the cluster yet. It gets no calls until then.
+    pub awaits_state: AtomicBool,
+    /// Whether a linearizable read has shown such a machine that the cluster has no commands.
+    pub is_cluster_empty: AtomicBool,
     /// The index of the last command that the machine has applied.
     pub applied: Isolated<AtomicU64>,
     /// The index of the last command that a completed flush has stored. Only invariants read it.
@@ -121,7 +124,7 @@ impl<T> Deref for Isolated<T> {
 /// The driver's ends of the channels in [`Shared`].
 pub(crate) struct Senders {
     pub version: watch::Sender<u32>,
-    pub new_variants: watch::Sender<BTreeSet<String>>,
+    pub restrictions: watch::Sender<Restrictions>,
     pub status: Reporter,
     pub end: watch::Sender<Option<Error>>,
 }
@@ -146,7 +149,8 @@ impl Shared {
         let view = watch::Sender::new(View::new(members.founders()));
         let status = watch::Sender::new(Status::default());
         let version = watch::Sender::new(program.common_version);
-        let new_variants = watch::Sender::new(program.new_variants());
+        let restrictions = watch::Sender::new(program.restrictions(&settings.upgrades));
+        let awaits_state = AtomicBool::new(members.get(AWAITS_STATE) == Some(true));
         let end = watch::Sender::new(None);
         let participant = program.participant(&members);
         let shared = Shared {
@@ -173,7 +177,9 @@ impl Shared {
             compares_states: settings.compares_states,
             fingerprints: Fingerprints::default(),
             comparison: Mutex::default(),
-            new_variants: new_variants.subscribe(),
+            restrictions: restrictions.subscribe(),
+            awaits_state,
+            is_cluster_empty: AtomicBool::new(false),
             applied: Isolated(AtomicU64::new(0)),
             stored: AtomicU64::new(0),
             is_out_of_space: AtomicBool::new(false),
@@ -183,7 +189,7 @@ impl Shared {
             obstacle: Mutex::new(None),
         };
         let status = Reporter::new(status, &settings.cluster, shared.id);
-        (Arc::new(shared), Senders { version, new_variants, status, end }, view)
+        (Arc::new(shared), Senders { version, restrictions, status, end }, view)
     }
 
     /// Notes an obstacle, which explains the timeouts of the calls that it holds up.

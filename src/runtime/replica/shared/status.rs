@@ -39,6 +39,9 @@ pub struct Status {
     pub applied_index: u64,
     /// The [version](super::Upgrade) that is known to have taken effect.
     pub version: u32,
+    /// The oldest version whose types this replica still needs. Once that is `n` on all members, a release may drop the
+    /// upgrades to the versions up to `n`, except the one that declares its own. A backup needs those of its version.
+    pub oldest_needed_version: u32,
     /// The encoding in which this replica writes commands, once it has been admitted to its cluster.
     pub encoding: Option<Encoding>,
     /// On the leader, the number of log entries that each other member has not acknowledged.
@@ -72,11 +75,13 @@ impl Reporter {
         let last = figures.last_log_index;
         let others = figures.matched.iter().filter(|(id, _)| *id != shared.id.into());
         let is_learner = figures.role == Role::Follower && !view.configuration.voters().contains(shared.id.into());
+        let version = *shared.version.borrow();
         let status = Status {
             role: if is_learner { Role::Learner } else { figures.role },
             leader: view.leader.map(usize::from),
             applied_index: shared.applied.load(Relaxed),
-            version: *shared.version.borrow(),
+            version,
+            oldest_needed_version: version.min(shared.journal_version.load(Relaxed)),
             encoding: shared.members.is_admitted().then(|| shared.members.encoding()),
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             last_contact: self.last_contact(shared, &view),
@@ -119,6 +124,7 @@ impl Reporter {
             ("synod_replica_committed_index", status.committed_index),
             ("synod_replica_applied_index", status.applied_index),
             ("synod_replica_version", status.version.into()),
+            ("synod_replica_oldest_needed_version", status.oldest_needed_version.into()),
             ("synod_replica_state_differs", status.state_differs.len() as u64),
         ] {
             gauge!(name, self.labels.clone()).set(value as f64);

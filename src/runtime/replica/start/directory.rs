@@ -1,5 +1,6 @@
 //! Opens a replica's directory, and checks that the program fits what is in it.
 
+use super::initial_state;
 use super::options::Options;
 use super::seed::{self, Seed};
 use crate::consensus::replicated_log::DurableOf;
@@ -12,19 +13,27 @@ use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::storage::state_file::Medium;
 use crate::runtime::replica::storage::{INITIAL, RECORD, STATE};
-use crate::runtime::replica::values::encoding::Unencodable;
+use crate::runtime::replica::values::encoding::{self, Unencodable};
 use crate::runtime::replica::values::tag::Tag;
-use crate::runtime::replica::versions::program::{ORIGIN, PROGRAM, Program};
+use crate::runtime::replica::values::tagged::Tagged;
+use crate::runtime::replica::values::upgrade::Upgrades;
+use crate::runtime::replica::versions::program::{AWAITS_STATE, FOUNDING_VERSION, ORIGIN, PROGRAM, Program, convert};
 use crate::runtime::store::Disk;
 use crate::runtime::store::disk::{self, Changes};
 use crate::runtime::{Encoding, Store};
 use std::any::type_name;
+use std::fmt::Display;
 use std::path::Path;
 
 /// Describes the program, before its machine is loaded.
-fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founders: usize) -> Result<Program, Error> {
+pub(super) fn describe<A: Application>(
+    machine: &A,
+    options: &Options,
+    algorithm: &str,
+    founders: usize,
+) -> Result<Program, Error> {
     let mut checksum = crc32fast::Hasher::new();
-    checksum.update(format!("{} {founders}", site.owner.algorithm).as_bytes());
+    checksum.update(format!("{algorithm} {founders}").as_bytes());
     let hashed = machine.hash_initial_state(&mut checksum);
     hashed.map_err(|error| Error::Invalid(format!("cannot encode the initial state: {error}")))?;
     let formats = options.upgrades.formats(A::format()).map_err(Error::Invalid)?;
@@ -40,6 +49,7 @@ fn describe<A: Application>(machine: &A, options: &Options, site: &Site, founder
         activates: true,
         build: Some(crc32fast::hash(build.as_bytes())),
         other_builds: Default::default(),
+        format_in_effect: None,
         previous: None,
     })
 }
@@ -71,13 +81,13 @@ pub(crate) fn open<E: Consensus, A: Application>(
     site: &Site,
 ) -> Result<(Disk<E::Storage, Changes>, Members, Program), Error> {
     let (mut store, members) = open_log::<E>(options, site)?;
-    let has_entries = store.found().map(E::durable).is_some_and(|durable| durable.log.last().index > 0);
+    let log = store.found().map(E::durable).filter(|durable| durable.log.last().index > 0);
     let mut start = Start::new(machine, options, site, &members)?;
-    let first_log = match &options.seed {
-        Some(Seed::Backup(file)) if members.is_new() => Some(start.restore(file)?),
-        Some(Seed::Survivor(directory)) if members.is_new() => Some(start.recover::<E>(directory)?),
-        _ if has_entries => start.restart().map(|()| None)?,
-        _ => start.first().map(|()| None)?,
+    let first_log = match (options.seed.as_ref().filter(|_| members.is_new()), log) {
+        (Some(Seed::Backup(file)), _) => Some(start.restore(file)?),
+        (Some(Seed::Survivor(directory)), _) => Some(start.recover::<E>(directory)?),
+        (None, Some(log)) => start.restart(log).map(|()| None)?,
+        (None, None) => start.first().map(|()| None)?,
     };
     let program = start.finish(first_log.is_some())?;
     // The machine is durable by now, so the log may claim that it has the commands up to its snapshot.
@@ -133,7 +143,7 @@ struct Start<'s, A> {
 
 impl<'s, A: Application> Start<'s, A> {
     fn new(machine: &'s mut A, options: &'s Options, site: &'s Site, members: &'s Members) -> Result<Self, Error> {
-        let mut program = describe(machine, options, site, members.founders())?;
+        let mut program = describe(machine, options, &site.owner.algorithm, members.founders())?;
         // A joining replica may have adopted postcard since it recorded its program.
         let recorded = members.get::<Program>(PROGRAM).map(|it| Program { has_names: members.wants_cbor(), ..it });
         members.choose_encoding(options.config.encoding).map_err(Error::Invalid)?;
@@ -150,18 +160,25 @@ impl<'s, A: Application> Start<'s, A> {
     /// Starts with an empty log. Nothing depends on the program of an earlier attempt, so any other may take over.
     fn first(&mut self) -> Result<(), Error> {
         self.discard_earlier_attempt()?;
-        self.load(None)
+        if self.members.id() < self.members.founders() {
+            self.members.set(FOUNDING_VERSION, self.program.version());
+        } else {
+            self.members.set(AWAITS_STATE, true);
+        }
+        self.load(None, Vec::new)
     }
 
     /// Continues with the stored state, if this program can take over from the last one.
-    fn restart(&mut self) -> Result<(), Error> {
+    fn restart(&mut self, log: &DurableOf<StandIn>) -> Result<(), Error> {
         let recorded = self.recorded.take();
-        self.load(recorded)
+        let machine = StandIn::new(A::IS_ON_DISK, self.members.founders());
+        self.load(recorded, || seed::apply_all(log, machine).commands_after(0))
     }
 
     /// Begins with the state in a backup, and returns the log of the new cluster.
     fn restore(&mut self, file: &Path) -> Result<DurableOf<StandIn>, Error> {
-        self.first()?;
+        self.discard_earlier_attempt()?;
+        self.load(None, Vec::new)?;
         seed::restore(file, self.machine, &mut self.program, self.options)
     }
 
@@ -169,7 +186,7 @@ impl<'s, A: Application> Start<'s, A> {
     fn recover<E: Consensus>(&mut self, directory: &Path) -> Result<DurableOf<StandIn>, Error> {
         self.discard_earlier_attempt()?;
         let survivor = seed::read_survivor::<E>(directory, self.site, A::IS_ON_DISK)?;
-        self.load(survivor.program.clone())?;
+        self.load(survivor.program.clone(), || survivor.machine.commands_after(0))?;
         self.program.seed = Some(self.members.store().get().into());
         Ok(survivor.recover(self.machine.applied().map_err(Error::machine)?, self.members))
     }
@@ -179,8 +196,8 @@ impl<'s, A: Application> Start<'s, A> {
             self.state.remove().map_err(Error::store)?;
         }
         // Peers may know the origin already, so it stays as long as the initial state does.
-        let has_initial_state = || self.machine.has_initial_state(&self.initial, &self.options.upgrades, false);
-        if self.recorded.is_none() || !has_initial_state().is_ok_and(|has| has) {
+        let is_unchanged = || initial_state::matches(self.machine, &self.initial, &self.options.upgrades);
+        if self.recorded.is_none() || !is_unchanged().is_ok_and(|is_unchanged| is_unchanged) {
             self.initial.remove().map_err(Error::store)?;
             self.members.set(ORIGIN, self.program.initial);
         }
@@ -214,36 +231,89 @@ impl<'s, A: Application> Start<'s, A> {
         Ok(program)
     }
 
-    /// Loads the machine from its files, if the program can take over from the `recorded` one.
-    fn load(&mut self, recorded: Option<Program>) -> Result<(), Error> {
-        let Start { machine, options, program, state, initial, .. } = self;
-        if let Some(recorded) = recorded {
-            let (version, format) =
-                recorded.formats.last_key_value().ok_or_else(|| Error::store("the record has no format"))?;
-            let encoding = if recorded.has_names { Encoding::Cbor } else { Encoding::Postcard };
-            program.check_reads(Tag::new(*version, encoding), format).map_err(Error::Invalid)?;
-            program.common_version = recorded.common_version.min(program.version());
-            program.previous = Some(recorded.formats);
-        } else if program.version() > 0 {
-            program.previous = Some(program.formats.clone().into_iter().rev().skip(1).collect());
+    /// Loads the machine from its files, if the program can take over from the `recorded` one, and can read the
+    /// commands that the log retains.
+    fn load(&mut self, recorded: Option<Program>, log: impl FnOnce() -> Vec<Tagged>) -> Result<(), Error> {
+        let Some(recorded) = recorded else {
+            if self.program.version() > 0 {
+                self.program.previous = Some(self.program.announced().formats.into_iter().rev().skip(1).collect());
+            }
+            return self.load_machine(&self.options.upgrades, false);
+        };
+        let (&version, written) =
+            recorded.formats.last_key_value().ok_or_else(|| Error::store("the record has no format"))?;
+        let encoding = if recorded.has_names { self.members.encoding() } else { Encoding::Postcard };
+        let tag = Tag::new(version, encoding);
+        let reader = self.program.reader(tag, written, &self.options.upgrades).map_err(Error::Invalid)?;
+        let has_changed = self.program.formats[&version] != *written;
+        self.program.common_version = recorded.common_version.min(self.program.version());
+        self.program.learn_format_in_effect([&recorded]);
+        self.program.previous = Some(recorded.formats);
+        // A follower may need any of these commands, even those that this machine has applied.
+        for command in if has_changed { log() } else { Vec::new() } {
+            if command.tag.version == version {
+                reader.check_command(command.tag, &command.bytes).map_err(|error| unreadable(version, &error))?;
+            }
         }
+        self.load_machine(&reader, has_changed).map_err(|error| match error {
+            Error::Machine(error) if has_changed && error.to_string().contains(encoding::UNDECODABLE) => {
+                unreadable(version, &error)
+            }
+            error => error,
+        })
+    }
+
+    fn load_machine(&mut self, reader: &Upgrades, has_changed_types: bool) -> Result<(), Error> {
+        self.compare_initial_state(reader, has_changed_types)?;
+        let Start { machine, options, state, .. } = self;
+        if let Some(journal) = machine.journal_mut() {
+            state.sync_or_rewrite().map_err(|error| Error::machine(state.named(error.into())))?;
+            *journal = Journal::new(state.clone(), reader.clone(), options.limits.journal());
+        }
+        machine.load().map_err(Error::machine)?;
+        if let Some(journal) = machine.journal_mut() {
+            // From now on it may have postcard of this program's own types.
+            journal.upgrades = options.upgrades.clone();
+        }
+        Ok(())
+    }
+
+    /// Fails if the initial state has changed. The machine must not be loaded yet.
+    fn compare_initial_state(&self, reader: &Upgrades, has_changed_types: bool) -> Result<(), Error> {
+        let Start { machine, program, initial, .. } = self;
         let failed = |error| Error::machine(initial.named(error));
-        // The file may be that of a program that was rolled back, or older than the upgrades that the data needs.
-        if initial.open().map_err(failed)?.is_some_and(|(header, _)| options.upgrades.since(header.tag).is_err()) {
+        // The file may be that of a program that was rolled back, or older than the upgrades that the data needs, or in
+        // postcard that other types could misread.
+        let is_unreadable = |tag: Tag| {
+            reader.since(tag).is_err() || reader.changed_layout.is_some() && tag.encoding == Encoding::Postcard
+        };
+        if initial_state::tag(initial).map_err(failed)?.is_some_and(is_unreadable) {
             initial.remove().map_err(Error::store)?;
         }
-        let may_convert = program.common_version == program.version() && !program.has_undeclared_change();
-        if !machine.has_initial_state(initial, &options.upgrades, may_convert).map_err(failed)? {
+        if !initial_state::matches(&**machine, initial, reader).map_err(failed)? {
             return Err(Error::Invalid(
                 "the initial state differs from the one with which this replica was created; undo that, and make the \
-             change with a command"
+                 change with a command"
                     .into(),
             ));
         }
-        if let Some(journal) = machine.journal_mut() {
-            state.sync_or_rewrite().map_err(|error| Error::machine(state.named(error.into())))?;
-            *journal = Journal::new(state.clone(), options.upgrades.clone(), options.limits.journal());
+        // The previous program may return, and could not read a file with the new types.
+        if has_changed_types {
+            return Ok(());
         }
-        machine.load().map_err(Error::machine)
+        let encoding = self.members.encoding();
+        let tag = Tag::new(program.version(), encoding);
+        initial_state::store(&**machine, initial, tag, program.common_version == program.version()).map_err(failed)
+    }
+}
+
+/// Returns the refusal of a program whose changed types cannot read the data of this version.
+fn unreadable(version: u32, cause: &dyn Display) -> Error {
+    let cause = cause.to_string();
+    match cause.split_once(encoding::UNDECODABLE) {
+        Some((cause, _)) => {
+            Error::Invalid(format!("the types of version {version} have changed: {cause}; {}", convert(version)))
+        }
+        None => Error::Invalid(cause),
     }
 }

@@ -5,6 +5,7 @@
 //! - **Invariant:** a first start can be interrupted anywhere and repeated, because the member record is completed last.
 
 pub mod directory;
+mod initial_state;
 pub mod join;
 pub mod open;
 pub mod options;

@@ -5,6 +5,7 @@ use super::{directory, join};
 use crate::consensus::multi_paxos::MultiPaxos;
 use crate::consensus::raft::{Raft, StateMachine};
 use crate::quorum::{Majority, ProcessSet};
+use crate::runtime::env::BoxFuture;
 use crate::runtime::env::thread::{spawn_blocking, spawn_blocking_deep};
 use crate::runtime::host::{Policy, Site, lock};
 use crate::runtime::node::Builder;
@@ -25,14 +26,15 @@ use crate::runtime::replica::shared::call::Input;
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::storage::RECORD;
 use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::versions::program::{Exchanges, ORIGIN, Program};
 use crate::runtime::transport::Transport;
 use crate::runtime::transport::tcp::Tcp;
 use crate::runtime::{Encoding, Handle, Node, env, node};
 use serde::{Serialize, de::DeserializeOwned};
 use std::marker::PhantomData;
-use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::{mpsc, watch};
 
 impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
@@ -113,7 +115,8 @@ async fn start_tasks<A: Application>(
     given: Options,
 ) -> Result<(Arc<Inputs<A::Output>>, Arc<Shared>), Error> {
     let tcp = Site::bind(&given.config).await?;
-    let options = if given.may_be_assigned() { Box::pin(join::resolve(&given)).await? } else { given.clone() };
+    let (machine, options) =
+        if given.may_be_assigned() { Box::pin(resolve(machine, &given)).await? } else { (machine, given.clone()) };
     options.check()?;
     let Started { machine, node, shared, readiness, senders, program } = match options.engine {
         Engine::Raft => Box::pin(start_on::<Raft<StandIn>, A>(machine, options, tcp)).await?,
@@ -136,6 +139,19 @@ async fn start_tasks<A: Application>(
     Ok((inputs, shared))
 }
 
+/// Finds the replica's ID, and checks its program if it joins.
+async fn resolve<A: Application>(machine: A, given: &Options) -> Result<(A, Options), Error> {
+    let machine = Arc::new(Mutex::new(machine));
+    let check = |description: join::Description| -> BoxFuture<Result<(), Error>> {
+        let machine = machine.clone();
+        let options = given.clone();
+        Box::pin(blocking::<A, _>(move || description.check(&*lock(&machine), &options)))
+    };
+    let options = join::resolve(given, &check).await?;
+    let machine = Arc::into_inner(machine).expect("each check has ended");
+    Ok((machine.into_inner().unwrap_or_else(PoisonError::into_inner), options))
+}
+
 struct Started<A> {
     machine: A,
     node: Handle<Request, Indication>,
@@ -146,7 +162,7 @@ struct Started<A> {
 }
 
 async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tcp: Tcp) -> Result<Started<A>, Error> {
-    let algorithm = format!("{} replica {}", E::NAME, if A::IS_ON_DISK { "on disk" } else { "in memory" });
+    let algorithm = options.algorithm::<A>();
     let mut site = Site::new(options.directory.clone(), RECORD, options.config.clone(), algorithm);
     site.founders = options.founders;
     site.is_admitted = options.sandbox.is_some();
@@ -163,7 +179,13 @@ async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tc
         return Err(Error::store(format!("{RECORD} in {} is not a replica's", options.directory.display())));
     };
     let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
-    let (shared, senders, views) = Shared::new(options.settings(), Arc::new(members), &program, counters);
+    let mut settings = options.settings();
+    // During a trial, the old program may still write postcard: a command that is too large with its names.
+    if let Some(written) = &program.format_in_effect {
+        let tag = Tag::new(program.common_version, Encoding::Cbor);
+        settings.upgrades = program.reader(tag, written, &options.upgrades).map_err(Error::Invalid)?;
+    }
+    let (shared, senders, views) = Shared::new(settings, Arc::new(members), &program, counters);
     shared.applied.store(stored, Relaxed);
     shared.stored.store(stored, Relaxed);
     let readiness = Readiness { origin, stored, is_hung: false };
@@ -208,8 +230,13 @@ async fn off_thread<A: Application, T: Send + 'static>(
     work: fn(&mut A, &Options, &Site) -> Result<T, Error>,
 ) -> Result<(A, T), Error> {
     let place = place.clone();
-    let run =
-        move || catch_panic(|| work(&mut machine, &place.0, &place.1)).map(|result| result.map(|it| (machine, it)));
+    blocking::<A, _>(move || work(&mut machine, &place.0, &place.1).map(|result| (machine, result))).await
+}
+
+async fn blocking<A: Application, T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, Error> + Send + 'static,
+) -> Result<T, Error> {
+    let run = move || catch_panic(work);
     let result = if A::has_deep_stack() { spawn_blocking_deep(run).await } else { spawn_blocking(run).await };
     result.map_err(node::Error::Panicked)?.unwrap_or_else(|text| Err(Error::machine(format!("it panicked: {text}"))))
 }

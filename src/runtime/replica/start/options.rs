@@ -8,6 +8,7 @@ use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::log::engine::Engine;
+use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::members::FIXED_MEMBERS;
 use crate::runtime::replica::shared::Settings;
 use crate::runtime::replica::values::upgrade::{Upgrade, Upgrades};
@@ -92,8 +93,9 @@ impl Options {
     /// options need only its own address: `Options::new(directory, 0, [address]).join_through([member])`. Raft only.
     ///
     /// The first `open` needs a live majority, and fails with [`Error::Unavailable`] after the
-    /// [timeout](Self::timeout). Later starts take the ID from the directory. With TLS, the certificates of this
-    /// replica and of the members must be valid for every ID.
+    /// [timeout](Self::timeout). It fails with [`Error::Invalid`], before the members change, if the cluster runs
+    /// another application or a version that this program lacks. Later starts take the ID from the directory. With TLS,
+    /// the certificates of this replica and of the members must be valid for every ID.
     pub fn join_through(self, members: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Options { contacts: Some(members.into_iter().map(Into::into).collect()), ..self }
     }
@@ -175,6 +177,15 @@ impl Options {
             upgrades: self.upgrades.clone(),
             compares_states: self.compares_states,
         }
+    }
+
+    /// Returns the name under which the directory and the peers know a replica of this kind.
+    pub(super) fn algorithm<A: Application>(&self) -> String {
+        let engine = match self.engine {
+            Engine::Raft => "raft",
+            Engine::MultiPaxos => "multi_paxos",
+        };
+        format!("{engine} replica {}", if A::IS_ON_DISK { "on disk" } else { "in memory" })
     }
 
     pub(crate) fn address(&self) -> &str {

@@ -87,14 +87,15 @@ pub(crate) fn restore<A: Application>(
 ) -> Result<DurableOf<StandIn>, Error> {
     let mut restore = || -> Result<_, MachineError> {
         let (Header { index, tag, .. }, backup, mut reader) = open_backup(file)?;
-        program.check_reads(tag, &backup.types)?;
+        let upgrades = program.reader(tag, &backup.types, &options.upgrades)?;
         // An interrupted start may have restored it already.
         if ![0, index].contains(&machine.applied()?) {
             return Err("the state machine is not empty".into());
         }
-        application::restore(machine, (index, tag), &options.upgrades, &mut reader.chunks())?;
+        application::restore(machine, (index, tag), &upgrades, &mut reader.chunks())?;
         program.seed = Some(backup.id);
         program.common_version = tag.version;
+        program.format_in_effect = (tag.version < program.version()).then_some(backup.types);
         let mut stand_in = StandIn::new(A::IS_ON_DISK, options.founders);
         stand_in.index = index;
         Ok(first_log(&stand_in, options.founders, backup.log_index))
@@ -105,7 +106,7 @@ pub(crate) fn restore<A: Application>(
 /// What a stopped replica has left.
 pub(crate) struct Survivor {
     pub program: Option<Program>,
-    machine: StandIn,
+    pub machine: StandIn,
     last: Position,
 }
 
@@ -140,7 +141,7 @@ impl Survivor {
 }
 
 /// A replica alone cannot know which of its last entries were committed, and any of them may have been acknowledged.
-fn apply_all(durable: &DurableOf<StandIn>, mut machine: StandIn) -> StandIn {
+pub(super) fn apply_all(durable: &DurableOf<StandIn>, mut machine: StandIn) -> StandIn {
     let (mut clients, mut proposed, mut first) = (Default::default(), Sessions::default(), 1);
     if let Some(snapshot) = &durable.snapshot {
         clients = compaction::restore(&mut machine, snapshot);

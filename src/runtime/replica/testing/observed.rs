@@ -168,8 +168,8 @@ impl<A: Application> Application for Observed<A> {
         self.machine.hash_initial_state(checksum)
     }
 
-    fn has_initial_state(&self, file: &Medium, upgrades: &Upgrades, may_convert: bool) -> Result<bool, MachineError> {
-        self.machine.has_initial_state(file, upgrades, may_convert)
+    fn is_initial_state(&self, tag: Tag, chunks: Chunks<'_>, upgrades: &Upgrades) -> Result<bool, MachineError> {
+        self.machine.is_initial_state(tag, chunks, upgrades)
     }
 
     fn journal(&self) -> Option<&Journal> {

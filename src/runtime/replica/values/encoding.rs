@@ -20,6 +20,9 @@ use std::{fmt, iter};
 /// The bytes that a command is assumed to take besides its encoding.
 const OVERHEAD: u64 = 128;
 
+/// The end of the error for a value that cannot be decoded. A start replaces it with a more exact remedy.
+pub(crate) const UNDECODABLE: &str = "; run a version of the program that knows all replicated data";
+
 /// The bytes in front of each part in a stream, which hold its length.
 const PREFIX: usize = size_of::<u32>();
 
@@ -80,7 +83,7 @@ pub(crate) fn encode<T: Serialize + DeserializeOwned>(value: &T, encoding: Encod
 pub(crate) fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<T, MachineError> {
     codec::decode(bytes).map_err(|cause| {
         let name = type_name::<T>();
-        format!("cannot decode a {name} ({cause}); run a version of the program that knows all replicated data").into()
+        format!("cannot decode a {name} ({cause}){UNDECODABLE}").into()
     })
 }
 

@@ -17,8 +17,9 @@ type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + S
 /// The step from one version of an application's data to the next, for [`Options::upgrade`](super::Options::upgrade).
 /// `examples/upgrade.rs` shows one.
 ///
-/// An application starts at version 0. A change of its command type or its snapshot type needs a new version, unless it
-/// only appends enum variants. Keep the old types in the program, and convert from them.
+/// An application starts at version 0. A release that changes the command type or the snapshot type declares the next
+/// version. If the new types read the old data without loss, as after adding a field with `#[serde(default)]`,
+/// `Upgrade::to(1)` is enough. Otherwise, and in a cluster that uses postcard, keep the old types and convert from them.
 ///
 /// Replicas can then be upgraded one at a time, and rolled back. Once all members run the new version, it takes effect
 /// at one index of the log, and there is no way back. Until then a command must have the same effect in both programs;
@@ -29,6 +30,7 @@ pub struct Upgrade {
     version: u32,
     commands: Option<Conversion>,
     parts: Option<Conversion>,
+    is_held: bool,
 }
 
 #[derive(Clone)]
@@ -40,9 +42,9 @@ struct Conversion {
 }
 
 impl Upgrade {
-    /// Creates the step from `version - 1` to `version`. Types without a conversion must be unchanged.
+    /// Creates the step from `version - 1` to `version`. Types without a conversion must read their old data.
     pub fn to(version: u32) -> Self {
-        Upgrade { version, commands: None, parts: None }
+        Upgrade { version, commands: None, parts: None, is_held: false }
     }
 
     /// Sets the conversions of commands. `up` converts the commands in the log. `down` converts a new proposal while a
@@ -63,6 +65,14 @@ impl Upgrade {
         New: Serialize + DeserializeOwned + 'static,
     {
         Upgrade { parts: Some(Conversion::new(up, |_| None)), ..self }
+    }
+
+    /// Holds this version back until an operator calls [`confirm_version`](super::Replica::confirm_version), even if all
+    /// members run it. Until then they can be rolled back, and the journal of a machine in memory keeps growing.
+    ///
+    /// A cluster that is founded with this program has nothing to return to, and begins with its version.
+    pub fn hold_until_confirmed(self) -> Self {
+        Upgrade { is_held: true, ..self }
     }
 
     pub(in crate::runtime) fn converts_parts(&self) -> bool {
@@ -126,6 +136,9 @@ pub(crate) struct Upgrades {
     steps: Vec<Upgrade>,
     /// Changes the encoding of a current command, once its type is known.
     pub recode: Option<fn(&Blob, Encoding) -> Result<Blob, MachineError>>,
+    /// A version whose types have changed without a conversion, with the reason to refuse its postcard. Postcard has no
+    /// names, so it may decode as another value.
+    pub changed_layout: Option<(u32, String)>,
 }
 
 impl Upgrades {
@@ -138,13 +151,19 @@ impl Upgrades {
         self.steps.last().map_or(0, |last| last.version)
     }
 
+    /// Returns whether the program's version waits for a confirmation.
+    pub fn is_held(&self) -> bool {
+        self.steps.last().is_some_and(|last| last.is_held)
+    }
+
     /// Returns the format of each version that the program reads, given the current one.
     pub fn formats(&self, mut format: Format) -> Result<BTreeMap<u32, Format>, String> {
         if self.version() >= Tag::VERSION_LIMIT {
             return Err(format!("the version ({}) must be below {}", self.version(), Tag::VERSION_LIMIT));
         }
         let mut formats = BTreeMap::from([(self.version(), format.clone())]);
-        for (expected, Upgrade { version, commands, parts }) in (0..=self.version()).rev().zip(self.steps.iter().rev())
+        for (expected, Upgrade { version, commands, parts, .. }) in
+            (0..=self.version()).rev().zip(self.steps.iter().rev())
         {
             if *version != expected || *version == 0 {
                 return Err(format!(
@@ -174,6 +193,7 @@ impl Upgrades {
 
     /// Converts a command with this tag to one of the same or a later `version`.
     pub fn command_in<'c>(&self, version: u32, tag: Tag, command: &'c Blob) -> Result<Cow<'c, Blob>, MachineError> {
+        self.check_layout(tag, command.bytes())?;
         let upgrades = self.since(tag)?.iter().filter(|upgrade| upgrade.version <= version);
         let mut conversions = upgrades.filter_map(|upgrade| upgrade.commands.as_ref());
         let command = match tag.encoding {
@@ -183,6 +203,23 @@ impl Upgrades {
         conversions.try_fold(command, |old, it| Ok(Cow::Owned(it.up(old.bytes())?[..].into())))
     }
 
+    fn check_layout(&self, tag: Tag, value: &[u8]) -> Result<(), MachineError> {
+        let Some((version, reason)) = &self.changed_layout else { return Ok(()) };
+        let is_postcard = tag.encoding == Encoding::Postcard || Encoding::of(value) == Encoding::Postcard;
+        if is_postcard && tag.version == *version { Err(reason.as_str().into()) } else { Ok(()) }
+    }
+
+    /// Fails unless a command with this tag can be converted and decoded.
+    pub fn check_command(&self, tag: Tag, command: &Blob) -> Result<(), MachineError> {
+        let current = self.command(tag, command)?;
+        self.recode.map_or(Ok(()), |recode| recode(&current, Encoding::Cbor).map(drop))
+    }
+
+    /// Returns whether the commands of this version have a type of their own in this program.
+    pub fn converts_commands_of(&self, version: u32) -> bool {
+        self.steps.iter().any(|upgrade| upgrade.version > version && upgrade.commands.is_some())
+    }
+
     /// Returns whether the snapshots of this version differ from the current ones.
     pub fn converts_parts_of(&self, version: u32) -> bool {
         self.steps.iter().any(|upgrade| upgrade.version > version && upgrade.converts_parts())
@@ -190,6 +227,7 @@ impl Upgrades {
 
     /// Converts a snapshot part with this tag to a current one.
     pub fn part(&self, tag: Tag, part: Vec<u8>) -> Result<Vec<u8>, MachineError> {
+        self.check_layout(tag, &part)?;
         let mut conversions = self.since(tag)?.iter().filter_map(|upgrade| upgrade.parts.as_ref());
         conversions.try_fold(tag.encoding.embed(part), |old, conversion| conversion.up(&old))
     }

@@ -3,7 +3,7 @@
 //! An upgraded replica is *on trial*: it serves, and keeps its journal in the old version. It has converted the last
 //! snapshot of the old program, its *base*, and applies the later commands itself. Its state depends on that base.
 //!
-//! 1. Once all members run the new version, each reports its base in the log.
+//! 1. Once all members run the new version, and a held one is confirmed, each reports its base in the log.
 //! 2. A member with an earlier base than another fetches that snapshot, replays its commands, and reports again.
 //! 3. The version takes effect at the report that makes all bases equal. Each replica then converts its journal.
 //!
@@ -44,6 +44,10 @@ pub(crate) struct Activation {
 pub(crate) struct Versions {
     reports: BTreeMap<usize, Report>,
     activations: Vec<Activation>,
+    /// A held version that an operator has confirmed, until it takes effect. A snapshot stores it separately, because
+    /// earlier releases read this struct.
+    #[serde(skip)]
+    confirmed: Option<u32>,
 }
 
 impl Versions {
@@ -56,6 +60,7 @@ impl Versions {
         // A new cluster has no state to agree on, and must not wait for a founder that is down.
         if report.version > self.active() && (is_agreed || index == 0) {
             self.activations.push(Activation { version: report.version, index, base });
+            self.confirmed.take_if(|confirmed| *confirmed <= report.version);
         }
         invariant!(
             self.activations
@@ -63,6 +68,16 @@ impl Versions {
             "versions must take effect once, and in order: {:?}",
             self.activations
         );
+    }
+
+    pub fn confirm(&mut self, version: u32) {
+        if version > self.active() {
+            self.confirmed = Some(version);
+        }
+    }
+
+    pub fn confirmed(&self) -> Option<u32> {
+        self.confirmed
     }
 
     pub fn active(&self) -> u32 {

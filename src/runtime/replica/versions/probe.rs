@@ -6,7 +6,6 @@
 
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
-use crate::runtime::Encoding;
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::error::catch_panic;
 use crate::runtime::replica::values::tagged::Tagged;
@@ -43,10 +42,7 @@ pub(crate) enum Probe {
 
 impl Probe {
     pub fn respond(round: u64, commands: &[Tagged], upgrades: &Upgrades) -> Self {
-        let check = |command: &Tagged| {
-            let current = upgrades.command(command.tag, &command.bytes)?;
-            upgrades.recode.map(|recode| recode(&current, Encoding::Cbor)).transpose()
-        };
+        let check = |command: &Tagged| upgrades.check_command(command.tag, &command.bytes);
         let refusals = commands.iter().enumerate().filter_map(|(position, command)| {
             let reason = catch_panic(|| check(command)).map_or_else(Some, |it| it.err().map(|it| it.to_string()))?;
             Some((position, reason.chars().take(MAX_REASON).collect()))

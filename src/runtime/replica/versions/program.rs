@@ -1,10 +1,11 @@
 //! What a replica records about the application, and compares with its peers and with later programs.
 
 use super::activation::Participant;
-use crate::runtime::codec::Format;
+use crate::runtime::codec::{Format, Shape};
 use crate::runtime::host::{Extension, Members, View};
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::values::tag::Tag;
+use crate::runtime::replica::values::upgrade::Upgrades;
 use crate::runtime::{Encoding, env};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Map, Value};
@@ -19,6 +20,12 @@ pub(crate) const PROGRAM: &str = "program";
 
 /// The field with the version that the replica may have [reported](Participant::reported).
 pub(crate) const REPORTED: &str = "reported_version";
+
+/// The field that is `true` on a later member until its machine has a state of the cluster.
+pub(crate) const AWAITS_STATE: &str = "awaits_state";
+
+/// The field with the version of the program with which this replica has founded an empty cluster.
+pub(crate) const FOUNDING_VERSION: &str = "founding_version";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Program {
@@ -52,6 +59,10 @@ pub(crate) struct Program {
     /// The members that have another build, or had one when they were last seen.
     #[serde(default)]
     pub other_builds: BTreeSet<usize>,
+    /// During a trial, the types of the program whose version is in effect, once they are known. `formats` has the
+    /// current types in their place unless an upgrade converts them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub format_in_effect: Option<Format>,
     /// The formats of the previous program, while that may return. The record has them in place of `formats`.
     #[serde(skip)]
     pub previous: Option<BTreeMap<u32, Format>>,
@@ -71,9 +82,47 @@ impl Program {
     }
 
     pub fn record(&self, members: &Members) {
-        members.announce(PROGRAM, self);
+        members.announce(PROGRAM, self.announced());
         members
             .set(PROGRAM, Program { formats: self.previous.as_ref().unwrap_or(&self.formats).clone(), ..self.clone() });
+    }
+
+    /// Returns what peers see. In CBOR a type may change without a conversion, so its former shape is left open.
+    pub fn announced(&self) -> Program {
+        let mut announced = self.clone();
+        if let Some(own) = self.formats.get(&self.version()).filter(|_| self.has_names) {
+            for (_, older) in announced.formats.range_mut(..self.version()) {
+                for (shape, current) in [(&mut older.command, &own.command), (&mut older.part, &own.part)] {
+                    if shape == current {
+                        *shape = Shape::default();
+                    }
+                }
+            }
+        }
+        announced
+    }
+
+    /// Returns the types that an [announced](Self::announced) program needs in postcard of this version.
+    fn postcard_format(&self, version: u32) -> Option<Format> {
+        let own = self.formats.get(&self.version())?;
+        let format = self.formats.get(&version)?;
+        let known = |shape: &Shape, current: &Shape| if shape.0.is_empty() { current.clone() } else { shape.clone() };
+        Some(Format { command: known(&format.command, &own.command), part: known(&format.part, &own.part) })
+    }
+
+    /// Returns why two announced programs must not talk.
+    pub fn objection(&self, peer: &Program) -> Option<String> {
+        let has_names = self.has_names && peer.has_names;
+        self.formats.iter().find_map(|(version, format)| {
+            let difference = if has_names {
+                let theirs = peer.formats.get(version)?;
+                format.difference(theirs, false).or_else(|| format.renaming(theirs, true))?
+            } else {
+                self.postcard_format(*version)?.difference(&peer.postcard_format(*version)?, false)?
+            };
+            let remedy = if has_names { declare(*version) } else { convert(*version) };
+            Some(format!("its program encodes version {version} differently: {difference}; {remedy}"))
+        })
     }
 
     /// Returns whether the previous program has this version, and could not read what this one writes.
@@ -84,21 +133,60 @@ impl Program {
         })
     }
 
-    /// Fails unless this program can read data of this tag and format.
-    pub fn check_reads(&self, tag: Tag, written: &Format) -> Result<(), String> {
+    /// Fails unless this program has the types of this version, or converts from them.
+    pub fn check_version(&self, version: u32) -> Result<&Format, String> {
         let own = self.version();
-        let Tag { version, encoding } = tag;
-        let Some(format) = self.formats.get(&version) else {
+        self.formats.get(&version).ok_or_else(|| {
             let remedy = if version > own { "run a newer program" } else { "keep the upgrades from that version on" };
-            return Err(format!("the data has version {version}, and this program has version {own}; {remedy}"));
-        };
-        let renaming = format.renaming(written, false).filter(|_| encoding == Encoding::Cbor);
-        format.difference(written, true).or(renaming).map_or(Ok(()), |difference| {
-            Err(format!(
-                "the encoding of version {version} has changed: {difference}; undo that, or keep the old types and \
-                 declare a new version with Options::upgrade"
-            ))
+            format!("the data has version {version}, and this program has version {own}; {remedy}")
         })
+    }
+
+    /// Returns the upgrades with which to read data of this tag and format, or why it cannot be read.
+    ///
+    /// CBOR has names, so decoding a value shows whether it is read without loss. Only postcard needs equal types.
+    pub fn reader(&self, tag: Tag, written: &Format, upgrades: &Upgrades) -> Result<Upgrades, String> {
+        let mut reader = upgrades.clone();
+        let version = tag.version;
+        if let Some(difference) = self.check_version(version)?.difference(written, true) {
+            let reason = format!("the encoding of version {version} has changed: {difference}; {}", convert(version));
+            if tag.encoding == Encoding::Postcard {
+                return Err(reason);
+            }
+            reader.changed_layout = Some((version, reason));
+        }
+        Ok(reader)
+    }
+
+    /// Learns the types of the version in effect from a program that has or knows them. Returns whether they are new.
+    pub fn learn_format_in_effect<'p>(&mut self, others: impl IntoIterator<Item = &'p Program>) -> bool {
+        let version = self.common_version;
+        if version == self.version() {
+            return self.format_in_effect.take().is_some();
+        }
+        let known = |other: &'p Program| {
+            let learned = other.format_in_effect.as_ref().filter(|_| other.common_version == version);
+            let own = other.formats.get(&version).filter(|_| other.version() == version);
+            learned.or(own).filter(|format| !format.command.0.is_empty())
+        };
+        let Some(format) = others.into_iter().find_map(known).filter(|_| self.format_in_effect.is_none()) else {
+            return false;
+        };
+        self.format_in_effect = Some(format.clone());
+        true
+    }
+
+    /// Returns what commands must avoid, so that every member and a rolled-back program can read them.
+    pub fn restrictions(&self, upgrades: &Upgrades) -> Restrictions {
+        let own = &self.formats[&self.version()].command;
+        let is_converted = upgrades.converts_commands_of(self.common_version);
+        let in_effect = self.format_in_effect.as_ref().map(|format| &format.command);
+        let old_command = in_effect.filter(|old| !is_converted && *old != own);
+        let mut variants = BTreeSet::from_iter(self.lacking.values().flatten().cloned());
+        if let Some(old) = old_command {
+            variants.extend(own.added_variants(old));
+        }
+        Restrictions { variants, old_command: old_command.cloned() }
     }
 
     /// Assumes that the `peers` still run what this replica ran before, or something older.
@@ -128,26 +216,51 @@ impl Program {
         std::mem::replace(&mut self.lacking, lacking) != self.lacking
     }
 
-    /// Returns the variants that some member may lack.
-    pub fn new_variants(&self) -> BTreeSet<String> {
-        self.lacking.values().flatten().cloned().collect()
-    }
-
     fn variants_after(&self, old: &Program) -> BTreeSet<String> {
         let formats = self.formats.get(&self.version()).zip(old.formats.get(&self.version()));
         formats.map(|(new, old)| new.command.appended_variants(&old.command)).unwrap_or_default()
     }
 }
 
-/// Returns the cluster's origin for a replica that has joined with a newer program, whose encoding of the initial state
-/// differs from the founders'. A member that runs the same program vouches that the state is the same.
-pub(crate) fn vouched_origin(members: &Members, own: &Program, peers: &BTreeMap<usize, Program>) -> Option<u32> {
-    if members.id() < members.founders() || members.get(ORIGIN) != Some(own.initial) {
+/// What commands must avoid during a deployment.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Restrictions {
+    /// The variants that some member may lack.
+    pub variants: BTreeSet<String>,
+    /// The command type of the version in effect, if it is another and has no conversion.
+    pub old_command: Option<Shape>,
+}
+
+/// The remedy for a changed type in CBOR.
+fn declare(version: u32) -> String {
+    format!("add `.upgrade(Upgrade::to({}))` to the options of the newer release", version + 1)
+}
+
+/// The remedy for a type that cannot read its old data.
+pub(crate) fn convert(version: u32) -> String {
+    format!(
+        "undo that, or keep the old types and add `.upgrade(Upgrade::to({}).commands(up, down).snapshots(up))` to the \
+         options",
+        version + 1
+    )
+}
+
+/// Returns the cluster's origin for a replica whose newer or older program encodes the initial state differently.
+///
+/// A replica may take the origin of a peer in two cases. Either the peer runs the same program, and so vouches that the
+/// initial state is the same. Or the replica runs another version, and will not use its own initial state at all.
+pub(crate) fn adopted_origin(members: &Members, own: &Program, peers: &BTreeMap<usize, Program>) -> Option<u32> {
+    if members.get(ORIGIN) != Some(own.initial) {
         return None;
     }
     let origins = members.of_peers::<u32>(ORIGIN);
-    let vouching = peers.iter().filter(|(_, peer)| peer.initial == own.initial);
-    vouching.filter_map(|(id, _)| origins.get(id).copied()).find(|origin| *origin != own.initial)
+    let awaits_state = members.get(AWAITS_STATE) == Some(true);
+    let joiners = members.of_peers::<bool>(AWAITS_STATE);
+    let may_adopt = |(id, peer): &(&usize, &Program)| {
+        let knows_origin = joiners.get(id) != Some(&true);
+        peer.initial == own.initial || awaits_state && knows_origin && peer.version() != own.version()
+    };
+    peers.iter().filter(may_adopt).filter_map(|(id, _)| origins.get(id).copied()).find(|origin| *origin != own.initial)
 }
 
 /// The replica's part in the exchanges between hosts.
@@ -161,12 +274,7 @@ impl Extension for Exchanges {
         if are_founders && own.seed != peer.seed {
             return Some("the two did not restore the same backup".to_string());
         }
-        own.formats.iter().find_map(|(version, format)| {
-            let theirs = peer.formats.get(version)?;
-            let renaming = format.renaming(theirs, true).filter(|_| own.has_names && peer.has_names);
-            let difference = format.difference(theirs, false).or(renaming)?;
-            Some(format!("its program encodes version {version} differently: {difference}; see Options::upgrade"))
-        })
+        own.objection(&peer)
     }
 
     /// Commit 28eb5bf0 sends only the origin and the roster, and ignores the rest.

@@ -14,8 +14,11 @@ use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
 use tokio::time::timeout;
 
-/// The maximum size of a request or a response, in bytes.
+/// The maximum size of a request, in bytes.
 const LIMIT: usize = 64 << 10;
+
+/// The maximum size of a response, which may describe the application. Earlier releases accept only `LIMIT`.
+const RESPONSE_LIMIT: usize = 8 << 20;
 
 const HIGHEST_ID: usize = ProcessSet::LIMIT - 1;
 
@@ -36,7 +39,7 @@ impl Tcp {
                 return Err(Failure::RefusedByPeer(why));
             }
             introduction::send(stream, request).await?;
-            introduction::receive(stream, LIMIT).await
+            introduction::receive(stream, RESPONSE_LIMIT).await
         };
         timeout(settings.handshake, exchange).await.map_err(|_| "no response")?.map_err(|failure| match failure {
             Failure::RefusedByPeer(Refusal::Node) => "it is not a replica that can assign IDs".to_string(),

@@ -39,7 +39,7 @@ impl<A: Application> Thread<A> {
 
     fn next_item(&mut self, peer: Id, cursor: Cursor) -> Result<Option<Item>, MachineError> {
         let size = self.shared.limits.batch();
-        if cursor.item == 0 && self.applied > 0 && self.senders.get(&peer).is_none_or(|it| !it.serves(cursor)) {
+        if cursor.item == 0 && !self.awaits_state() && self.senders.get(&peer).is_none_or(|it| !it.serves(cursor)) {
             self.senders.remove(&peer);
             let spool = Spool::new(&self.shared.directory, peer, self.shared.limits.spool());
             let source = self.source(size as usize)?;
@@ -80,18 +80,20 @@ impl<A: Application> Thread<A> {
         self.flush()
     }
 
-    fn catch_up(&mut self, mut receiver: Receiver) -> Result<(), MachineError> {
-        let Some((mut index, tag)) = self.begin(&mut receiver) else { return Ok(()) };
-        let (theirs, ours) = (tag.version, self.machine.journal().map(|journal| journal.version));
-        let continues = if (index, theirs) > (self.applied, ours.unwrap_or(theirs)) {
+    /// Returns whether the machine has, or has reached, the state with which the transfer begins.
+    pub(super) fn catch_up(&mut self, mut receiver: Receiver) -> Result<bool, MachineError> {
+        let Some((mut index, tag)) = self.begin(&mut receiver) else { return Ok(false) };
+        let ours = self.machine.journal().map(|journal| journal.version);
+        let continues = if index == 0 && self.applied == 0 && self.awaits_state() {
+            self.receive_initial_state(&mut receiver, tag)?
+        } else if (index, tag.version) > (self.applied, ours.unwrap_or(tag.version)) {
             self.receive(&mut receiver, index, tag)?
         } else {
             // A pinned journal may have an early snapshot, and then only its commands are needed.
-            let mut items = iter::from_fn(|| receiver.next(&mut self.mailbox));
-            Some(theirs) <= ours && items.find(|item| !matches!(item, Item::Chunk(_))) == Some(Item::EndOfSnapshot)
+            Some(tag.version) <= ours && self.skip_snapshot(&mut receiver)
         };
         if !continues {
-            return Ok(());
+            return Ok(false);
         }
         while let Some(Item::Commands(commands)) = receiver.next(&mut self.mailbox) {
             for command in &commands {
@@ -106,7 +108,13 @@ impl<A: Application> Thread<A> {
                 flushed => flushed?,
             }
         }
-        Ok(())
+        Ok(true)
+    }
+
+    /// Returns whether the snapshot has ended, so that commands follow.
+    pub(super) fn skip_snapshot(&mut self, receiver: &mut Receiver) -> bool {
+        let mut items = iter::from_fn(|| receiver.next(&mut self.mailbox));
+        items.find(|item| !matches!(item, Item::Chunk(_))) == Some(Item::EndOfSnapshot)
     }
 
     /// Replaces a state that was found to differ in an earlier run.
@@ -169,7 +177,7 @@ impl<A: Application> Thread<A> {
     }
 
     /// Restores the peer's snapshot. Returns `false` if the state is unchanged.
-    fn receive(&mut self, receiver: &mut Receiver, index: u64, tag: Tag) -> Result<bool, MachineError> {
+    pub(super) fn receive(&mut self, receiver: &mut Receiver, index: u64, tag: Tag) -> Result<bool, MachineError> {
         let (mut is_whole, mut is_broken) = (false, false);
         let mut chunks = iter::from_fn(|| match (!is_broken).then(|| receiver.next(&mut self.mailbox)).flatten() {
             Some(Item::Chunk(chunk)) => Some(Ok(chunk)),

@@ -68,6 +68,9 @@ impl<A: Application> Thread<A> {
         if version > participant.version {
             return Err(Error::machine(format!("version {version} has taken effect; run a newer program")));
         }
+        if self.awaits_state() {
+            return Ok(());
+        }
         let Some(journal) = self.machine.journal().filter(|journal| journal.version < version) else { return Ok(()) };
         if !participant.may_convert(activation, journal.base, journal.index) {
             if self.replace_state(version, "that version has taken effect without it")? {
@@ -83,7 +86,7 @@ impl<A: Application> Thread<A> {
     pub(super) fn poll_upgrade(&mut self) -> Result<(), Error> {
         let view = self.shared.view.borrow().clone();
         // The versions and the base are current only once all committed work is done.
-        if view.leader.is_none() || !self.mailbox.deferred.is_empty() {
+        if view.leader.is_none() || self.awaits_state() || !self.mailbox.deferred.is_empty() {
             return Ok(());
         }
         let base = self.machine.journal().filter(|_| self.is_on_trial()).map(|journal| journal.base);

@@ -1,7 +1,8 @@
 //! The joining replica's side of a join.
 
-use super::Membership;
-use crate::runtime::env::{self, Tunable};
+use super::{Description, INVALID_REQUEST, Membership, Request};
+use crate::runtime::Config;
+use crate::runtime::env::{self, BoxFuture, Tunable};
 use crate::runtime::host::{Members, Site, blocking};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::members::roster::Join;
@@ -16,22 +17,25 @@ use tokio::time::{Instant, sleep};
 const RETRY: Tunable<Duration> =
     Tunable::new("join retry", Duration::from_millis(500), Duration::from_millis(125)..=Duration::from_secs(1));
 
+/// Checks the replica's program against a member's.
+pub(crate) type Check<'c> = &'c (dyn Fn(Description) -> BoxFuture<Result<(), Error>> + Sync);
+
 /// Returns the options with the ID that the replica's directory has, or else with one from the cluster. They are
 /// unchanged for a founder that finds no running cluster.
-pub(crate) async fn resolve(options: &Options) -> Result<Options, Error> {
+pub(crate) async fn resolve(options: &Options, check: Check<'_>) -> Result<Options, Error> {
     let Some(stored) = read_record(options).await? else {
         let may_found = options.contacts.is_none() && options.config.found != Some(false);
-        return if may_found && request(options, None).await.is_err() {
+        return if may_found && request(options, Request::Read).await.is_err() {
             Ok(options.clone())
         } else {
-            join(options, None).await
+            join(options, None, check).await
         };
     };
     let mut addresses = stored.configured();
     // Storage that was never admitted is empty, and may be discarded.
     let is_discardable = options.replaces_lost && !stored.is_admitted();
     if is_discardable && (stored.was_refused() || is_superseded(options, stored.id()).await) {
-        join(options, Some(stored.id())).await
+        join(options, Some(stored.id()), check).await
     } else if options.contacts.is_none() && stored.id() == options.config.id {
         Ok(options.clone())
     } else if let Some(own) = addresses.get_mut(stored.id())
@@ -60,7 +64,7 @@ pub(crate) async fn watch(options: &Options, members: &Members) -> Option<Error>
 }
 
 async fn is_superseded(options: &Options, id: usize) -> bool {
-    request(options, None)
+    request(options, Request::Read)
         .await
         .is_ok_and(|membership| membership.id_at(options.address()).is_some_and(|now| now != id))
 }
@@ -80,10 +84,13 @@ async fn read_record(options: &Options) -> Result<Option<Members>, Error> {
 }
 
 /// An ID that no storage has used is taken over, so that a replica that fails to start does not use up the IDs.
-async fn join(options: &Options, lost: Option<usize>) -> Result<Options, Error> {
-    let (address, start, mut change) = (options.address(), Instant::now(), None);
+async fn join(options: &Options, lost: Option<usize>, check: Check<'_>) -> Result<Options, Error> {
+    let address = options.address();
+    let start = Instant::now();
+    let mut next = None;
     loop {
-        let membership = match request(options, change.take()).await {
+        // A change is requested only after the check, because it evicts the member that has this address.
+        let mut membership = match request(options, next.take().unwrap_or(Request::Describe { describe: true })).await {
             Ok(membership) => membership,
             Err(reason) if start.elapsed() >= options.timeout => {
                 return Err(Error::Unavailable(format!("cannot join the cluster: {reason}")));
@@ -93,6 +100,9 @@ async fn join(options: &Options, lost: Option<usize>) -> Result<Options, Error> 
                 continue;
             }
         };
+        if let Some(description) = membership.description.take() {
+            check(description).await?;
+        }
         match membership.id_at(address) {
             Some(id) if lost != Some(id) && !membership.started.contains(&id) => {
                 let options = assigned(options, id, membership.founders, membership.addresses);
@@ -102,7 +112,9 @@ async fn join(options: &Options, lost: Option<usize>) -> Result<Options, Error> 
                 let path = options.directory.display();
                 return Err(Error::LostState(format!("{address} is replica {id}, but {path} has no storage")));
             }
-            replaces => change = Some(Join { version: membership.version, address: address.into(), replaces }),
+            replaces => {
+                next = Some(Request::Join(Join { version: membership.version, address: address.into(), replaces }))
+            }
         }
     }
 }
@@ -114,16 +126,21 @@ fn assigned(options: &Options, id: usize, founders: usize, addresses: Vec<String
 }
 
 /// Sends the request to all contacts, and returns the first success, or all reasons.
-async fn request(options: &Options, join: Option<Join>) -> Result<Membership, String> {
-    let (request, (sender, mut responses)) =
-        (serde_json::to_vec(&join).expect("it is plain data"), mpsc::unbounded_channel());
+async fn request(options: &Options, request: Request) -> Result<Membership, String> {
+    let (sender, mut responses) = mpsc::unbounded_channel();
     for contact in options.contacts() {
-        let (config, contact, request, sender) =
-            (options.config.clone(), contact.clone(), request.clone(), sender.clone());
+        let config = options.config.clone();
+        let contact = contact.clone();
+        let request = request.clone();
+        let sender = sender.clone();
         env::spawn(async move {
-            let response = Tcp::request_join(&config.transport, &config.cluster, &contact, &request).await;
-            let response =
-                response.and_then(|bytes| serde_json::from_slice(&bytes).map_err(|error| error.to_string())?);
+            let response = match exchange(&config, &contact, &request).await {
+                // An earlier release gives no description. The replica then gets a vote only if it works.
+                Err(reason) if reason.starts_with(INVALID_REQUEST) && matches!(request, Request::Describe { .. }) => {
+                    exchange(&config, &contact, &Request::Read).await
+                }
+                response => response,
+            };
             sender.send(response.map_err(|reason| format!("{contact}: {reason}")))
         });
     }
@@ -136,4 +153,10 @@ async fn request(options: &Options, join: Option<Join>) -> Result<Membership, St
         }
     }
     Err(reasons.join("; "))
+}
+
+async fn exchange(config: &Config, contact: &str, request: &Request) -> Result<Membership, String> {
+    let request = serde_json::to_vec(request).expect("it is plain data");
+    let response = Tcp::request_join(&config.transport, &config.cluster, contact, &request).await?;
+    serde_json::from_slice(&response).map_err(|error| error.to_string())?
 }

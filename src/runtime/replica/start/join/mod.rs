@@ -3,13 +3,30 @@
 //! The replica reads the membership from any member, and requests a change of exactly that version. A request that is
 //! repeated or delayed therefore has no effect, and cannot replace a replica that has joined meanwhile.
 
+mod check;
 mod client;
 mod server;
 
+pub(crate) use check::Description;
 pub(crate) use client::{resolve, watch};
 pub(crate) use server::Server;
 
+use crate::runtime::replica::members::roster::Join;
 use serde::{Deserialize, Serialize};
+
+/// The beginning of the response to a request that a member cannot decode, in every release.
+const INVALID_REQUEST: &str = "invalid request";
+
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(untagged)]
+enum Request {
+    Read,
+    Join(Join),
+    /// Like `Read`, and also asks for the [`Description`]. Earlier releases refuse it, and could not receive a large one.
+    Describe {
+        describe: bool,
+    },
+}
 
 /// The response to every request, unless the member gives a reason instead. Both are sent as JSON.
 #[derive(Serialize, Deserialize)]
@@ -20,6 +37,9 @@ struct Membership {
     addresses: Vec<String>,
     /// The members that are known to have had storage.
     started: Vec<usize>,
+    /// Only in the response to [`Request::Describe`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    description: Option<Description>,
 }
 
 impl Membership {

@@ -1,7 +1,8 @@
 //! The member's side of a join.
 
-use super::Membership;
+use super::{Description, INVALID_REQUEST, Membership, Request};
 use crate::runtime::env::{BoxFuture, Tunable};
+use crate::runtime::host::blocking;
 use crate::runtime::replica::calls::handle::{Inputs, Replica};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;
@@ -28,26 +29,34 @@ impl<O: Send + 'static> JoinHandler for Server<O> {
         let parts = self.0.upgrade().zip(self.1.upgrade());
         let response = async move {
             let (inputs, shared) = parts.ok_or("the replica is stopping")?;
-            let join = serde_json::from_slice(&request).map_err(|error| format!("invalid request: {error}"))?;
+            let request = serde_json::from_slice(&request).map_err(|error| format!("{INVALID_REQUEST}: {error}"))?;
             let replica = Replica { inputs, shared, command: PhantomData };
-            let response = timeout(TIMEOUT.get(), serve(&replica, join)).await;
+            let response = timeout(TIMEOUT.get(), serve(&replica, request)).await;
             response.unwrap_or_else(|_| Err(replica.shared.unavailable())).map_err(|error| error.to_string())
         };
         Box::pin(async { serde_json::to_vec(&response.await).expect("it is plain data") })
     }
 }
 
-async fn serve<O>(replica: &Replica<(), O>, join: Option<Join>) -> Result<Membership, Error> {
+async fn serve<O>(replica: &Replica<(), O>, request: Request) -> Result<Membership, Error> {
     let shared = &replica.shared;
     if !shared.members.is_admitted() {
         return Err(shared.unavailable());
     }
     replica.call(Action::Read(Task::Query(Box::new(|_| ())))).await?;
-    if let Some(join) = join {
-        objection(replica, &join).map(Error::Invalid).map_or(Ok(()), Err)?;
-        replica.call(Action::Propose(Command::Join(Box::new(join)))).await?;
+    let mut description = None;
+    match request {
+        Request::Read => {}
+        Request::Join(join) => {
+            objection(replica, &join).map(Error::Invalid).map_or(Ok(()), Err)?;
+            replica.call(Action::Propose(Command::Join(Box::new(join)))).await?;
+        }
+        Request::Describe { .. } => {
+            let shared = shared.clone();
+            description = blocking(move || Description::of(&shared)).await?;
+        }
     }
-    Ok(membership(shared))
+    Ok(Membership { description, ..membership(shared) })
 }
 
 fn objection<O>(replica: &Replica<(), O>, join: &Join) -> Option<String> {
@@ -75,7 +84,7 @@ fn membership(shared: &Shared) -> Membership {
         id < founders || id == shared.id || is_recorded || view.configuration.voters().contains(id.into())
     };
     let started = (0..addresses.len()).filter(has_started).collect();
-    Membership { founders, version: view.roster.version, addresses, started }
+    Membership { founders, version: view.roster.version, addresses, started, description: None }
 }
 
 impl<O> fmt::Debug for Server<O> {
