@@ -105,6 +105,9 @@ async fn a_feature_starts_with_the_last_upgrade_and_never_stops() {
     sleep(SETTLE).await;
     assert!(!cluster.has_started(0) && !cluster.has_started(1));
     assert_eq!(cluster.record(0).members_without(Feature::Context), [2]);
+    let own = two[0].status().borrow().synod_versions[&0].clone();
+    assert!(own.is_some());
+    assert_eq!(two[0].status().borrow().synod_versions, [(0, own.clone()), (1, own), (2, None)].into());
 
     let third = cluster.open([2]).await;
     sleep(SETTLE).await;

@@ -36,6 +36,7 @@ pub async fn status<K: Backend>(State(Context { backend, integrity, .. }): State
         "origin": integrity.origin,
         "other_origin": foreign(&integrity),
         "comparison": *integrity.comparison(),
+        "synod_versions": backend.members().synod_versions(),
         "peers": peers,
         "queue": { "clients": backend.pending(), "node": status.waiting },
         "done": status.done,

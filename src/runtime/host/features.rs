@@ -162,6 +162,15 @@ impl Members {
                 missing.join(", ")
             );
         }
+        let unknown = Vec::from_iter(theirs.started.difference(&Announcement::of_this_release().features).cloned());
+        if !unknown.is_empty() {
+            tracing::warn!(
+                node = self.id(),
+                "this node runs Synod {VERSION}, which lacks features that have started in this cluster ({}); it \
+                 cannot follow once the application uses them, so upgrade Synod on this node before that",
+                unknown.join(", ")
+            );
+        }
     }
 
     /// Starts in the record the features that are due, and forgets the announcements of former peers.

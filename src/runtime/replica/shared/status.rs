@@ -49,6 +49,9 @@ pub struct Status {
     /// The members whose state differed from this replica's when they were last
     /// [compared](super::Options::compare_states). Their number is the gauge `synod_replica_state_differs`.
     pub state_differs: BTreeSet<usize>,
+    /// The version of Synod that each member ran when it last connected to this replica, and this replica's own. It is
+    /// `None` for a member that has not connected yet, or that runs a release before 0.1.1.
+    pub synod_versions: BTreeMap<usize, Option<String>>,
 }
 
 pub(crate) struct Reporter {
@@ -81,6 +84,7 @@ impl Reporter {
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             last_contact: self.last_contact(shared, &view),
             state_differs: lock(&shared.comparison).different().clone(),
+            synod_versions: shared.members.synod_versions(),
             term: figures.term,
             last_log_index: last,
             committed_log_index: figures.committed_log_index,
