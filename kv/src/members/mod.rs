@@ -11,7 +11,7 @@ use crate::refusal;
 use std::path::Path;
 use synod::runtime::host::FILE;
 
-/// The feature level of this build: which log entries it can decode. A build that adds a kind of entry increments it.
+/// The feature level of this build: which log entries it can decode. Later kinds of entry are features of the host.
 pub const LEVEL: u64 = 1;
 
 /// The field of the record that holds the feature level of the build that initialized the node.

@@ -48,8 +48,11 @@ const CONTINUES: u8 = 0x80;
 pub struct Hello {
     /// The cluster name, followed by the node's origin if it has one.
     pub cluster: String,
+    /// The caller's ID.
     pub from: u64,
+    /// The callee's ID, below the storage ID that the caller has recorded for it.
     pub to: u64,
+    /// The caller's incarnation, below its storage ID.
     pub incarnation: u64,
 }
 
