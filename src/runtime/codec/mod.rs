@@ -31,7 +31,7 @@ pub(super) use digest::Digest;
 pub(super) use large::cbor_length;
 pub(super) use shape::{Format, Shape};
 
-use super::env::stack::{self, StackLimit};
+use super::env::stack::StackLimit;
 use super::{round_trip, type_trace};
 use defaults::Truncated;
 use input::{Input, Token};
@@ -77,12 +77,6 @@ impl Encoding {
         let mut encoder = Encoder::new(self);
         encoder.encode(value)?;
         Ok(encoder.bytes)
-    }
-
-    /// Refuses a key or a value that a node could not store. Messages and saves nest it further.
-    pub(super) fn admit<T: Serialize + DeserializeOwned>(self, value: &T) -> Result<(), super::node::Error> {
-        let refusal = |error| super::node::Error::Encoding(format!("cannot store a {}: {error}", type_name::<T>()));
-        stack::with_margin(|| self.encode(value)).map(drop).map_err(refusal)
     }
 
     /// Converts a value in this encoding to the form that [`decode`] reads.

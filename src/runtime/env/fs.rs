@@ -193,6 +193,9 @@ pub fn sync_dir(path: &Path) -> io::Result<()> {
 }
 
 /// Waits for the lock of a directory. Some systems lock only regular files, and simulated blocking work is atomic.
-pub fn lock_dir(path: &Path) -> Option<fs::File> {
+pub fn lock_dir(path: &Path) -> Option<DirectoryLock> {
     Location::of(path).is_none().then(|| fs::File::open(path).ok().filter(|directory| directory.lock().is_ok()))?
 }
+
+/// An open directory, which is locked until it is dropped.
+pub type DirectoryLock = fs::File;

@@ -22,6 +22,7 @@ pub(super) use invariant::invariant;
 pub(super) use tunable::Tunable;
 
 use simulated::Process;
+use std::any::Any;
 use std::fs::File;
 use std::future::poll_fn;
 use std::hash::{BuildHasher, RandomState};
@@ -65,6 +66,12 @@ pub(super) async fn catching<T>(mut future: impl Future<Output = T> + Unpin) -> 
         Err(panic) => Poll::Ready(Err(panic)),
     })
     .await
+}
+
+/// Returns the message of a panic.
+pub(super) fn panic_message(panic: &(dyn Any + Send)) -> String {
+    let text = panic.downcast_ref::<&str>().copied().or(panic.downcast_ref::<String>().map(String::as_str));
+    text.unwrap_or("(the panic payload is not a string)").to_string()
 }
 
 /// Returns the first output. The futures take turns in being polled first, so that neither can starve the other.

@@ -9,7 +9,7 @@ use super::site::{FILE, LOG, failed};
 use super::{Members, blocking, micros};
 use crate::consensus::raft;
 use crate::consensus::replicated_log::Durable;
-use crate::runtime::env::Tunable;
+use crate::runtime::env::{Tunable, fs};
 use crate::runtime::node::Error;
 use crate::runtime::store::disk::{self, Form};
 use crate::runtime::store::{Disk, Owner, Patch};
@@ -81,7 +81,7 @@ impl Exporter {
         if !group.contains(&lost) || !group.contains(&status.id) {
             return Err(refused(&format!("it is not a replica in the group of node {}", status.id)));
         }
-        if directory.read_dir().into_iter().flatten().flatten().any(|entry| !is_system_entry(&entry.file_name())) {
+        if fs::list(&directory).unwrap_or_default().iter().any(|name| !is_system_entry(name)) {
             return Err(refused(&format!("{} is not empty", directory.display())));
         }
         let is_connected = || node.status().traffic.peers.get(&(lost as u64)).is_some_and(|peer| peer.connected);

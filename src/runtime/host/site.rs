@@ -14,7 +14,6 @@ use crate::runtime::store::disk::{self, Fault, Form, sync_parent};
 use crate::runtime::store::{Disk, Owner};
 use crate::runtime::transport::tcp::{StoreNumber, Tcp};
 use serde::{Serialize, de::DeserializeOwned};
-use std::fs::File;
 use std::io;
 use std::io::ErrorKind::{AlreadyExists, NotFound};
 use std::path::{Path, PathBuf};
@@ -248,7 +247,7 @@ impl Site {
     }
 
     /// Creates the directory if it is missing, and excludes other processes until the storage has its own lock.
-    fn lock_directory(&self) -> io::Result<Option<File>> {
+    fn lock_directory(&self) -> io::Result<Option<fs::DirectoryLock>> {
         // An earlier start may have been killed between creating a directory or a record and syncing its name. A
         // directory that was there before may be on a file system that cannot sync.
         if let Some(last) = self.directory.ancestors().find(|it| fs::exists(it)) {

@@ -3,6 +3,7 @@
 use crate::mutex::{Indication, Request};
 use crate::replication::group;
 use crate::runtime::Handle;
+use crate::runtime::env;
 use crate::runtime::node::Error;
 use tokio::sync::{mpsc, oneshot};
 
@@ -69,7 +70,7 @@ impl Lock {
 
     fn with<I: Send + 'static>(node: Handle<Request, I>, inner: fn(I) -> Option<Indication>) -> Self {
         let (sender, mut waiters) = mpsc::unbounded_channel::<Waiter>();
-        tokio::spawn(async move {
+        env::spawn(async move {
             while let Some(waiter) = waiters.recv().await {
                 match enter(&node, inner, &waiter).await {
                     Ok(Some(token)) => hold(&node, inner, waiter, token).await,

@@ -86,7 +86,7 @@ impl Options {
     ///
     /// See [`process`](Self::process) and [`Builder::open`](node::Builder::open).
     pub async fn open(self, config: Config, directory: impl Into<PathBuf>) -> Result<ProcessHandle, Error> {
-        let node = Node::builder(self.process(config.id)?).config(config);
+        let node = Node::builder(self.process(config.id)?).config(config).replaceable();
         Ok(node.open_with::<Whole>(directory.into(), "map_reduce".into(), None, |_| {}).await?)
     }
 

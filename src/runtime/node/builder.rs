@@ -5,7 +5,7 @@ mod hosted;
 use super::calls::Calls;
 use super::committer::Committer;
 use super::config::{Config, ConfigError};
-use super::error::{Error, said};
+use super::error::Error;
 use super::handle::{Handle, Outcome, Shared};
 use super::inbox::Inbox;
 use super::indications::Queue;
@@ -30,7 +30,6 @@ use crate::runtime::transport::Identity;
 use crate::runtime::{Core, Runnable, Store, Transport};
 use crate::step::MayPrecedeSave;
 use stateright::actor::Id;
-use std::any::TypeId;
 use std::io;
 use std::num::NonZeroUsize;
 use std::ops::Range;
@@ -81,7 +80,7 @@ struct Parts<A: Module> {
 }
 
 impl<A: Module> Builder<A> {
-    pub(super) fn new(actor: A) -> Self {
+    pub(in crate::runtime) fn new(actor: A) -> Self {
         let config = Config::new(0, [] as [String; 0]);
         let parts = Parts {
             actor,
@@ -93,8 +92,7 @@ impl<A: Module> Builder<A> {
             check_promise: None,
             expected: 0,
             allows_restart: false,
-            // Released programs start these nodes without a builder of their own.
-            is_replaceable: TypeId::of::<A>() == TypeId::of::<crate::runtime::map_reduce::Process>(),
+            is_replaceable: false,
             throttles_peers: false,
             request_limit: REQUEST_LIMIT,
             save_timeout: None,
@@ -441,7 +439,7 @@ fn is_own(config: &Config, owner: Option<&Owner>) -> Result<(), Error> {
 /// Refuses the restart of a crash-stop algorithm.
 fn can_restart<A: Module>(actor: &A, id: Id) -> Result<(), Error> {
     let assumed = catch_unwind(AssertUnwindSafe(|| crash_stop::assumed_by(actor, id)));
-    assumed.map_err(|panic| Error::Panicked(said(&*panic)))?.map(Error::CrashStop).map_or(Ok(()), Err)
+    assumed.map_err(|panic| Error::Panicked(env::panic_message(&*panic)))?.map(Error::CrashStop).map_or(Ok(()), Err)
 }
 
 /// Starts the recording of this incarnation, if recording is enabled.
@@ -470,7 +468,8 @@ fn first_step<A: Module>(
         tape.start(processes, durable.as_ref());
     }
     let start = || Core::start(actor, Id::from(config.id), processes, durable);
-    let started = catch_unwind(AssertUnwindSafe(start)).map_err(|panic| Error::Panicked(said(&*panic)))??;
+    let started =
+        catch_unwind(AssertUnwindSafe(start)).map_err(|panic| Error::Panicked(env::panic_message(&*panic)))??;
     let durations = Durations { scale: config.timers.scale, special };
     let seed = config.seed.unwrap_or_else(env::random);
     let own = seed ^ Random::new(config.id as u64).next_number();
@@ -496,7 +495,7 @@ async fn watch_over<I>(
     };
     traffic.tell();
     let outcome = match ended_how {
-        Ok(outcome) => outcome.unwrap_or_else(|panic| Err(Error::Panicked(said(&*panic)))),
+        Ok(outcome) => outcome.unwrap_or_else(|panic| Err(Error::Panicked(env::panic_message(&*panic)))),
         // Tasks are cancelled only when their runtime shuts down.
         Err(_) => Err(Error::RuntimeEnded),
     };

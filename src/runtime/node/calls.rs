@@ -1,7 +1,7 @@
 //! Calls: requests whose callers wait for the indication that answers them.
 
-use super::error::{Error, said};
-use crate::runtime::env::{Tunable, invariant};
+use super::error::Error;
+use crate::runtime::env::{self, Tunable, invariant};
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use tokio::sync::oneshot;
@@ -129,7 +129,7 @@ impl<R: Clone, I> Calls<R, I> {
                     found = Some(age);
                     break;
                 }
-                Err(panic) => over.push((age, Some(said(&*panic)))),
+                Err(panic) => over.push((age, Some(env::panic_message(&*panic)))),
             }
         }
         for (age, panic) in over {
@@ -170,7 +170,7 @@ impl<I> Numbered<I> {
             }
             Err(panic) => {
                 for caller in std::mem::take(&mut self.callers).into_values() {
-                    let _ = caller.answer.send(Err(Error::AnswersPanicked(said(&*panic))));
+                    let _ = caller.answer.send(Err(Error::AnswersPanicked(env::panic_message(&*panic))));
                 }
                 None
             }

@@ -5,10 +5,10 @@
 //! looks like one that is slow for an hour. Restarting the process from the disk's contents would also be safe, since
 //! that is a crash, but it would fail pending requests that only need disk space.
 
-use super::error::{Cause, Error, said};
+use super::error::{Cause, Error};
 use super::suspension::{Failing, Trouble, Unresponsive};
 use crate::event::Module;
-use crate::runtime::env::{Tunable, thread};
+use crate::runtime::env::{self, Tunable, thread};
 use crate::runtime::record::Tape;
 use crate::runtime::{Batch, Store};
 use std::sync::Arc;
@@ -136,7 +136,7 @@ impl<A: Module> Committer<A> {
 
 /// Returns the outcome of a thread that has nothing left to do.
 fn outcome(thread: JoinHandle<()>) -> Result<(), Error> {
-    thread.join().map_err(|panic| Error::Panicked(said(&*panic)))
+    thread.join().map_err(|panic| Error::Panicked(env::panic_message(&*panic)))
 }
 
 fn serve<A: Module>(

@@ -64,13 +64,15 @@
 mod text;
 mod validate;
 
+pub(super) use crate::runtime::transport::address::is_address;
+pub use crate::runtime::transport::address::no_address;
+
 use crate::runtime::one_line::OneLine;
 use crate::runtime::record;
 use crate::runtime::transport::tcp::Settings;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize};
 use std::fmt;
-use std::net::SocketAddrV6;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use toml::de::DeTable;
@@ -363,29 +365,6 @@ fn in_words(reason: &str) -> String {
         other => other,
     };
     format!("{value}, expected {expected}")
-}
-
-/// Returns whether a text is `host:port`; the host is not looked up.
-pub(super) fn is_address(text: &str) -> bool {
-    let Some((host, port)) = text.rsplit_once(':') else { return false };
-    let is_host = match host.starts_with('[') {
-        true => text.parse::<SocketAddrV6>().is_ok(),
-        false => !host.is_empty() && !host.contains(|char: char| char.is_whitespace() || ":/[]@".contains(char)),
-    };
-    is_host && port.parse::<u16>().is_ok()
-}
-
-/// Returns the reason why `text` is not a valid `host:port` address, or `None` if it is valid.
-pub fn no_address(text: &str) -> Option<String> {
-    if is_address(text) {
-        return None;
-    }
-    let hint = match text.split_once("://") {
-        Some((scheme, _)) => format!("; remove {scheme}://"),
-        None if text.matches(':').count() > 1 => "; put an IPv6 address in brackets, as in [::1]:7400".to_string(),
-        None => String::new(),
-    };
-    Some(format!("\"{text}\" is not of the form host:port{hint}"))
 }
 
 fn positive(number: usize) -> NonZeroUsize {

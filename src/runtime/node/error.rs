@@ -3,7 +3,6 @@
 use super::config::ConfigError;
 use crate::runtime::store::Owner;
 use crate::step::Misuse;
-use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 
@@ -171,10 +170,4 @@ impl<E> From<Error> for CallError<E> {
     fn from(error: Error) -> Self {
         CallError::Node(error)
     }
-}
-
-/// Returns the message of a panic.
-pub(in crate::runtime) fn said(panic: &(dyn Any + Send)) -> String {
-    let text = panic.downcast_ref::<&str>().copied().or(panic.downcast_ref::<String>().map(String::as_str));
-    text.unwrap_or("(the panic payload is not a string)").to_string()
 }

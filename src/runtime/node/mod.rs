@@ -83,6 +83,7 @@ mod builder;
 mod calls;
 mod committer;
 pub mod config;
+mod encoding;
 mod error;
 mod handle;
 mod inbox;
@@ -102,7 +103,6 @@ mod volatile;
 
 pub use builder::{Builder, REQUEST_LIMIT};
 pub use config::{Bounds, Config, ConfigError, TimerConfig};
-pub(super) use error::said as panic_message;
 pub use error::{CallError, Cause, Error};
 pub use handle::Handle;
 pub use indications::Indications;
@@ -112,15 +112,6 @@ pub use suspension::Suspension;
 pub use transport_source::{Named, OverTcp};
 pub use volatile::Volatile;
 
-use crate::event::Module;
-
 /// The entry point for running an actor as a node: [`Node::builder`] returns a builder, which starts the node and
 /// returns its [`Handle`].
 pub struct Node;
-
-impl Node {
-    /// Returns a builder for a node that runs `actor`.
-    pub fn builder<A: Module>(actor: A) -> Builder<A> {
-        Builder::new(actor)
-    }
-}

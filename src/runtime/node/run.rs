@@ -5,7 +5,7 @@
 
 use super::calls::{Answer, Calls, Matcher};
 use super::committer::{Committer, Work};
-use super::error::{Error, said};
+use super::error::Error;
 use super::inbox::Inbox;
 use super::indications::Queue;
 use super::ledger::Ledger;
@@ -16,7 +16,7 @@ use super::status::Told;
 use super::suspension::{self, Suspended, Trouble};
 use super::timers;
 use crate::event::Module;
-use crate::runtime::env::{Tunable, invariant};
+use crate::runtime::env::{self, Tunable, invariant};
 use crate::runtime::host::Supervisor;
 use crate::runtime::transport::{Counters, Inbound, Outbox};
 use crate::runtime::{Batch, Departure, burst};
@@ -204,7 +204,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             let started = Instant::now();
             // After a panic, too, the store and the port must be released before the node is reported as stopped.
             let handled = catch_unwind(AssertUnwindSafe(|| self.handle(woken, started)));
-            handled.map_err(|panic| Error::Panicked(said(&*panic)))??;
+            handled.map_err(|panic| Error::Panicked(env::panic_message(&*panic)))??;
             let steps = self.process.batch.steps();
             if steps > 0 {
                 self.meters.step.record(started.elapsed().as_secs_f64() / steps as f64);

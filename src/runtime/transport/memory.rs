@@ -6,6 +6,7 @@
 
 use super::counters::Line;
 use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
+use crate::runtime::env;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
 use std::error;
@@ -126,7 +127,7 @@ impl<W: Send + 'static> Transport<W> for Memory<W> {
         cluster.insert(identity.node, mailbox.clone());
         drop(nodes);
         let carried = mailbox.clone();
-        tokio::spawn(async move { carried.end.run_until_cancelled(carried.deliver(inbox)).await });
+        env::spawn(async move { carried.end.run_until_cancelled(carried.deliver(inbox)).await });
         Ok(MemoryOutbox { identity, hub: self.hub, addresses, counters: self.counters, mailbox })
     }
 

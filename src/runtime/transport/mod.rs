@@ -7,6 +7,7 @@
 //! [`tcp`] connects machines, and [`memory`] connects the nodes of one program. Both count traffic, drops and
 //! rejections in [`Counters`].
 
+pub(super) mod address;
 pub mod counters;
 pub mod memory;
 pub mod tcp;

@@ -3,8 +3,8 @@
 //! The ready tasks are a set, because tokio's `watch` wakes its receivers in a random order.
 
 use super::{Process, World};
+use crate::runtime::env::panic_message;
 use crate::runtime::env::{BoxFuture, lock};
-use crate::runtime::node::panic_message;
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::Pin;

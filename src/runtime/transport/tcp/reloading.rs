@@ -1,11 +1,11 @@
 //! Reloads certificates when their files change.
 
+use crate::runtime::env::{self, fs, thread::spawn_blocking};
 use std::fmt::{self, Debug, Display, Formatter};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
-use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 /// The time between two reads of the files.
@@ -42,7 +42,7 @@ impl<T: Clone + Send + Sync + 'static> Reloading<T> {
         let mut contents = read(&files);
         let (sender, receiver) = watch::channel(load()?);
         let source = Arc::new((files, load));
-        tokio::spawn(async move {
+        env::spawn(async move {
             while timeout(INTERVAL, sender.closed()).await.is_err() {
                 let (source, sender) = (source.clone(), sender.clone());
                 let reloaded = spawn_blocking(move || {
@@ -79,5 +79,5 @@ impl<T: Clone + Send + Sync + 'static> Reloading<T> {
 
 /// Compares contents, not times of modification, which a copy or a swapped symbolic link may preserve.
 fn read(files: &[PathBuf]) -> Vec<Option<Vec<u8>>> {
-    files.iter().map(|file| std::fs::read(file).ok()).collect()
+    files.iter().map(|file| fs::read(file).ok()).collect()
 }
