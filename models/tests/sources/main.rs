@@ -13,6 +13,7 @@ mod pages;
 #[path = "../../mutants/patches.rs"]
 mod patches;
 mod registry;
+mod runtime;
 mod thresholds;
 
 use diffy::{Hunk, Line, Patch};
