@@ -46,6 +46,7 @@ impl Record {
         // A node that has promised nothing may correct its founders, and then starts over.
         if self.founders == saved.founders {
             invariant!(saved.cluster.is_none() || self.cluster == saved.cluster, "the cluster must keep its ID");
+            invariant!(self.features.started.is_superset(&saved.features.started), "a feature must not stop");
             invariant!(
                 self.stage >= saved.stage || self.stage == Stage::Suspected,
                 "the stage {:?} must not follow {:?}",
