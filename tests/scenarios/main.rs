@@ -79,11 +79,8 @@ fn new_seeds_pass() {
 #[ignore = "takes minutes; .ci/long runs it"]
 async fn the_known_defects_are_found() {
     let defects = [
-        ("NextReleaseCannotReplace", "does not survive a deployment on new machines"),
         ("IdsRunOut", "all 64 IDs"),
         ("FoundingHangs", "does not recover"),
-        ("MixedFounders", "does not recover"),
-        ("ReplacedBackup", "holds another cluster's data"),
         ("RetryDoubles", "applied twice"),
         ("FirstAttemptExpires", "a first attempt has an unknown outcome"),
         ("TokensRepeat", "a token has not grown"),
@@ -92,10 +89,7 @@ async fn the_known_defects_are_found() {
     ];
     let mut missing = Vec::new();
     for (defect, symptom) in defects {
-        // Only these seeds simulate two releases whose states differ.
-        let needs_releases = matches!(defect, "NextReleaseCannotReplace" | "MixedFounders");
-        let seeds = (0..4000).filter(|seed| !needs_releases || seed % 11 == 7);
-        let mut runs = seeds.filter_map(|seed| Some((seed, scenario(seed).exposing(defect)?))).take(300);
+        let mut runs = (0..4000).filter_map(|seed| Some((seed, scenario(seed).exposing(defect)?))).take(300);
         loop {
             let Some((seed, scenario)) = runs.next() else { break missing.push(defect) };
             if let Some(failure) = scenario.run(seed).await.failure() {

@@ -2,16 +2,10 @@
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Defect {
-    /// Machines are replaced, with their disks, by the next release. The cluster ignores them and loses its majority.
-    NextReleaseCannotReplace,
     /// Every replacement uses up one of 64 IDs.
     IdsRunOut,
     /// Under an orchestrator, a founder that is wiped during the founding blocks the others.
     FoundingHangs,
-    /// A founder first starts with the next release. The others ignore it, even once they run that release too.
-    MixedFounders,
-    /// The option `restore` stays in place, and a later backup replaces its file. No replica restarts.
-    ReplacedBackup,
     /// A retry has other bytes, as with a timestamp. The error advises to propose it again, which doubles it.
     RetryDoubles,
     /// With more clients than sessions, a first attempt has an unknown outcome.

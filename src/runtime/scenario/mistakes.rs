@@ -217,7 +217,7 @@ impl<S: Service> Target<S> {
             Mistake::Id(other) => !is_alone && !cluster.service.is_orchestrated() && cluster.has_founded(*other),
             // A new node is known only by its address, and is admitted under another one as a further member.
             _ if cluster.service.is_orchestrated() => {
-                *mistake == Mistake::ClusterName && self.id >= cluster.service.founders()
+                matches!(mistake, Mistake::ClusterName | Mistake::Application) && self.id >= cluster.service.founders()
             }
             _ => !is_alone && !is_witness,
         }

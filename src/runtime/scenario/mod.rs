@@ -127,7 +127,8 @@ impl Scenario {
     }
 
     /// Lets the operator deploy the `next` release of a state machine, and roll it back, between the other faults. Each
-    /// run ends with the deployment complete. `upgrade` must lead to version 1.
+    /// run ends with the deployment complete. `upgrade` must lead to version 1. If it is
+    /// [held](Upgrade::hold_until_confirmed), rollbacks must work until the operator confirms it.
     ///
     /// # Panics
     ///
@@ -137,10 +138,12 @@ impl Scenario {
             panic!("an upgrade needs two scenarios of a state machine, each with one release")
         };
         let is_final = next.is_on_disk && upgrade.converts_parts();
+        let is_held = upgrade.is_held();
         let (open, upgrade) = (next.opener.clone(), upgrade.numbered());
         let opener: observed::Opener =
             Arc::new(move |options, observer| open(options.upgrade(upgrade.clone()), observer));
-        Self::of_releases(vec![first.clone(), Release { opener, is_final, ..next.clone() }]).encoding(self.encoding)
+        Self::of_releases(vec![first.clone(), Release { opener, is_final, is_held, ..next.clone() }])
+            .encoding(self.encoding)
     }
 
     /// Lets each run also take the action that exposes a known defect of Synod, so that many runs fail. Returns `None`
@@ -215,7 +218,7 @@ impl Scenario {
         command: impl Fn(u64) -> C + Send + Sync + 'static,
     ) -> Self {
         let command: replica::Workload = Arc::new(move |number, encoding| observed::encode(&command(number), encoding));
-        Self::of_releases(vec![Release { opener, command, is_on_disk, is_final: false }])
+        Self::of_releases(vec![Release { opener, command, is_on_disk, is_final: false, is_held: false }])
     }
 
     fn of_releases(releases: Vec<Release>) -> Self {

@@ -171,7 +171,7 @@ impl Plan {
             time += Duration::from_millis(random.below(longest) as u64);
             steps.push(Step::draw(time, &actions, &mut random));
         }
-        if deploys && defect != Some(Defect::NextReleaseCannotReplace) {
+        if deploys {
             let deployments = weighted([(Action::DeployEverywhere, 1), (Action::RollBack, 3), (Action::Deploy, 4)]);
             for _ in 0..STEPS / 3 {
                 steps.push(Step::draw(steps[random.below(STEPS)].time, &deployments, &mut random));
@@ -185,7 +185,7 @@ impl Plan {
         let kinds = weighted(WEIGHTED_EXERCISES);
         let mut exercises = Vec::from_iter((0..EXERCISES).map(|_| Step::draw(Duration::ZERO, &kinds, &mut random)));
         if let Some(defect) = defect {
-            if matches!(defect, Defect::ReplacedBackup | Defect::TokensRepeat) {
+            if defect == Defect::TokensRepeat {
                 exercises[0].kind = Exercise::Restore;
             }
             exercises[1].kind = Exercise::Expose(defect);

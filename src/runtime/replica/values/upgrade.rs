@@ -75,6 +75,10 @@ impl Upgrade {
         Upgrade { is_held: true, ..self }
     }
 
+    pub(in crate::runtime) fn is_held(&self) -> bool {
+        self.is_held
+    }
+
     pub(in crate::runtime) fn converts_parts(&self) -> bool {
         self.parts.is_some()
     }
@@ -153,7 +157,7 @@ impl Upgrades {
 
     /// Returns whether the program's version waits for a confirmation.
     pub fn is_held(&self) -> bool {
-        self.steps.last().is_some_and(|last| last.is_held)
+        self.steps.last().is_some_and(Upgrade::is_held)
     }
 
     /// Returns the format of each version that the program reads, given the current one.

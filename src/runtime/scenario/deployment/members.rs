@@ -48,6 +48,14 @@ impl<S: OnReplicas> Cluster<S> {
         }
     }
 
+    /// Fails unless each of these replicas passes its readiness probe.
+    pub async fn check_readiness(&self, members: &[(usize, S::Handle)]) -> Result<(), String> {
+        for (id, handle) in members {
+            S::replica(handle).ready().await.map_err(|error| format!("{} is not ready: {error}", self.name(*id)))?;
+        }
+        Ok(())
+    }
+
     /// Fails unless each of these replicas lists exactly the wanted members, as voters.
     pub fn check_members(&self, members: &[(usize, S::Handle)]) -> Result<(), String> {
         let ids = self.those(|member| member.is_wanted);

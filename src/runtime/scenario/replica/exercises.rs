@@ -11,6 +11,7 @@ use crate::runtime::scenario::member::Member;
 use crate::runtime::scenario::operator::Target;
 use crate::runtime::scenario::plan::Impairment;
 use crate::runtime::scenario::service::Service;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
@@ -26,7 +27,9 @@ impl Target<Replicas> {
         let members = self.cluster.those(Member::is_healthy);
         self.id = self.pick(&members);
         match (defect, self.random.below(10)) {
-            (Some(Defect::NextReleaseCannotReplace), _) => self.replace_with_next_release(members).await,
+            (None, _) if self.cluster.service.is_postponed.load(Relaxed) => {
+                self.replace_with_next_release(members).await
+            }
             (None, 0..2) if members.len() >= 3 => self.diverge().await,
             (None, 2) if members.len() >= 2 => self.call_without_majority().await,
             (None, 0..5) => self.load().await,
@@ -127,18 +130,27 @@ impl Target<Replicas> {
         }
     }
 
-    /// An orchestrator moves on a while after each new machine has started.
+    /// Each machine is replaced by one with the next release. Sometimes the first is replaced again, as a rollback.
     async fn replace_with_next_release(&mut self, members: Vec<usize>) {
-        let service = &self.cluster.service;
-        if !service.is_orchestrated() || service.releases.len() < 2 || members.len() < 3 {
-            return;
+        let cluster = self.cluster.clone();
+        let mut steps = Vec::from_iter((0..members.len()).map(|position| (position, true)));
+        if self.one_in(2) {
+            steps.splice(0..0, [(0, true), (0, false)]);
         }
-        for id in members {
-            let target = self.on(id);
-            target.member(|member| member.is_upgraded = true);
-            target.wipe();
-            sleep(Duration::from_secs(60)).await;
+        let mut machines = members;
+        for (position, is_next) in steps {
+            let target = self.on(machines[position]);
+            if cluster.service.is_orchestrated() && machines.len() >= 3 {
+                target.member(|member| member.is_upgraded = is_next);
+                target.wipe();
+            } else if !cluster.service.is_orchestrated() && target.grow() {
+                machines[position] = cluster.size() - 1;
+                cluster.member(machines[position], |member| member.is_upgraded = is_next);
+                self.must_recover("the addition of a machine with another release").await;
+                target.shrink();
+            }
+            self.must_recover("a deployment on new machines").await;
         }
-        self.must_recover("a deployment on new machines").await;
+        cluster.service.is_postponed.store(false, Relaxed);
     }
 }

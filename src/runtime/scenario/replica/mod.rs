@@ -42,13 +42,18 @@ pub(super) struct Release {
     pub is_on_disk: bool,
     /// Whether it converts its own files, and so cannot be rolled back.
     pub is_final: bool,
+    /// Whether its version waits for a confirmation.
+    pub is_held: bool,
 }
 
 pub(super) struct Replicas {
     releases: Vec<Release>,
     /// Whether the cluster was founded with the next release.
     starts_upgraded: bool,
-    /// Whether all members that were sure to count have been started with it at some time.
+    /// Whether it is left to an exercise, which deploys it on new machines.
+    is_postponed: AtomicBool,
+    /// Whether all members that were sure to count have been started with it at some time. A held release counts only
+    /// once the operator has tried to confirm it.
     was_deployed: AtomicBool,
     deployment: Deployment,
     ledger: Arc<Mutex<Ledger>>,
@@ -64,13 +69,15 @@ pub(super) struct Replicas {
 impl Replicas {
     pub fn new(run: &Run, releases: Vec<Release>) -> Self {
         let founders = [1, 2, 3, 3, 3, 3, 5][run.world.below(7)];
-        Self::of(releases, Deployment::new(run, founders), Ledger::default())
+        let is_postponed = (releases.len() > 1 && founders >= 3 && run.one_in(3)).into();
+        Replicas { is_postponed, ..Self::of(releases, Deployment::new(run, founders), Ledger::default()) }
     }
 
     fn of(releases: Vec<Release>, deployment: Deployment, ledger: Ledger) -> Self {
         Replicas {
             releases,
             starts_upgraded: false,
+            is_postponed: false.into(),
             was_deployed: false.into(),
             deployment,
             ledger: Arc::new(Mutex::new(ledger)),
@@ -116,7 +123,22 @@ impl Cluster<Replicas> {
 
     fn note_deployment(&self) {
         let is_blocked = !self.those(|member| member.is_healthy() && !member.was_upgraded).is_empty();
-        self.service.was_deployed.fetch_or(!is_blocked, Relaxed);
+        let is_held = self.service.releases.last().is_some_and(|last| last.is_held) && !self.service.starts_upgraded;
+        self.service.was_deployed.fetch_or(!is_blocked && !is_held, Relaxed);
+    }
+
+    /// Upgrades all members, and fails until the next release has taken effect.
+    async fn complete_deployment(&self, members: &[(usize, Handle)]) -> Result<(), String> {
+        for id in self.those(|member| !member.is_retired) {
+            Replicas::deploy(self, id, true).await;
+        }
+        let version = self.service.releases.len() as u32 - 1;
+        let Some((id, replica)) = members.iter().find(|(_, it)| it.status().borrow().version < version) else {
+            return Ok(());
+        };
+        self.service.was_deployed.store(true, Relaxed);
+        let confirmed = replica.confirm_version(version).await;
+        Err(format!("{}: the next release has not taken effect ({confirmed:?})", self.name(*id)))
     }
 }
 
@@ -145,15 +167,8 @@ impl Service for Replicas {
     const ADDRESSES: Option<usize> = None;
     const MIN_MEMBERS: usize = 1;
     const BURST_CALLS: u64 = 1500;
-    const DEFECTS: &[Defect] = &[
-        Defect::NextReleaseCannotReplace,
-        Defect::IdsRunOut,
-        Defect::FoundingHangs,
-        Defect::MixedFounders,
-        Defect::ReplacedBackup,
-        Defect::RetryDoubles,
-        Defect::FirstAttemptExpires,
-    ];
+    const DEFECTS: &[Defect] =
+        &[Defect::IdsRunOut, Defect::FoundingHangs, Defect::RetryDoubles, Defect::FirstAttemptExpires];
 
     fn founders(&self) -> usize {
         self.deployment.founders
@@ -245,9 +260,7 @@ impl Service for Replicas {
 
     async fn deploy(cluster: &Cluster<Self>, id: usize, is_next: bool) {
         let service = &cluster.service;
-        let is_founded = !cluster.those(|member| member.has_served).is_empty();
-        let may_mix = is_founded || cluster.run.exposes(Defect::MixedFounders);
-        let may_change = service.releases.len() > 1 && !service.starts_upgraded && may_mix;
+        let may_change = service.releases.len() > 1 && !service.starts_upgraded && !service.is_postponed.load(Relaxed);
         if !may_change || cluster.member(id, |it| std::mem::replace(&mut it.is_upgraded, is_next)) == is_next {
             return;
         }
@@ -298,17 +311,13 @@ impl Service for Replicas {
 
     /// Completes the deployment of the next release.
     async fn is_settled(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
-        if !cluster.run.exposes(Defect::NextReleaseCannotReplace) {
-            for id in cluster.those(|member| !member.is_retired) {
-                Self::deploy(cluster, id, true).await;
-            }
-            let is_old =
-                |replica: &Handle| replica.status().borrow().version as usize + 1 < cluster.service.releases.len();
-            if let Some((id, _)) = members.iter().find(|(_, replica)| is_old(replica)) {
-                return Err(format!("{}: the next release has not taken effect", cluster.name(*id)));
-            }
+        if !cluster.service.is_postponed.load(Relaxed) {
+            cluster.complete_deployment(members).await?;
         }
-        cluster.check_members(members)
+        cluster.check_members(members)?;
+        let mut wanted = members.to_vec();
+        wanted.retain(|(id, _)| cluster.member(*id, |member| member.is_wanted));
+        cluster.check_readiness(&wanted).await
     }
 
     async fn verify(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
