@@ -39,5 +39,9 @@ async fn serve(directory: &str, address: &String, founders: &[String]) -> Result
     };
     let total = Replicated::open(Total::default(), options.replace_if_wiped()).await?;
     println!("replica {} has started", total.id());
+    while let Err(Error::Unavailable(obstacle)) = total.ready().await {
+        eprintln!("not ready: {obstacle}");
+    }
+    // A service answers its readiness probe with the result of `ready`.
     Err(total.stopped().await)
 }

@@ -72,18 +72,6 @@ impl MemoryStateMachine for Account {
     }
 }
 
-fn upgrade() -> Upgrade {
-    let up = |old| match old {
-        v0::Command::Deposit(amount) => Command::Deposit(amount),
-        v0::Command::Withdraw(amount) => Command::Withdraw { amount, fee: 0 },
-    };
-    let down = |new| match new {
-        Command::Deposit(amount) => Some(v0::Command::Deposit(amount)),
-        Command::Withdraw { amount, fee } => (fee == 0).then_some(v0::Command::Withdraw(amount)),
-    };
-    Upgrade::to(1).commands(up, down).snapshots(|v0::Account(balance)| Account { fees: 0, balance })
-}
-
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let (directory, mut addresses) = (tempfile::tempdir()?, Vec::new());
@@ -121,4 +109,16 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         replica.shutdown().await?;
     }
     Ok(())
+}
+
+fn upgrade() -> Upgrade {
+    let up = |old| match old {
+        v0::Command::Deposit(amount) => Command::Deposit(amount),
+        v0::Command::Withdraw(amount) => Command::Withdraw { amount, fee: 0 },
+    };
+    let down = |new| match new {
+        Command::Deposit(amount) => Some(v0::Command::Deposit(amount)),
+        Command::Withdraw { amount, fee } => (fee == 0).then_some(v0::Command::Withdraw(amount)),
+    };
+    Upgrade::to(1).commands(up, down).snapshots(|v0::Account(balance)| Account { fees: 0, balance })
 }

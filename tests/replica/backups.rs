@@ -41,7 +41,7 @@ async fn a_backup_taken_under_load_founds_a_new_cluster(engine: Engine) {
     assert!(matches!(new[0].propose_once(&mut session, push(0)).await, Err(Error::SessionExpired)));
 
     new.stop(0).await;
-    assert!(matches!(new.open(new.options(0).restore(&other)).await, Err(Error::Invalid(_))));
+    new.open(new.options(0).restore(&other)).await.unwrap().shutdown().await.unwrap();
     assert!(matches!(old.open(old.options(0).restore(&file)).await, Err(Error::Invalid(_))));
     fs::remove_file(&file).unwrap();
     new.replicas.insert(0, new.open(new.options(0).restore(&file)).await.unwrap());

@@ -83,11 +83,13 @@ async fn a_wiped_replica_is_replaced_only_on_request_and_with_a_majority() {
 
 #[tokio::test(start_paused = true)]
 async fn an_impossible_join_names_its_cause() {
-    let cluster = Cluster::simulated(Engine::MultiPaxos).started().await;
+    let fixed = Cluster::simulated(Engine::MultiPaxos).started().await;
+    let error = fixed.open(joining(&fixed, 3, 0)).await.unwrap_err();
+    assert!(error.to_string().contains("multi_paxos replica"), "{error}");
+    let cluster = Cluster::simulated(Engine::Raft).started().await;
     let mut twin = cluster.config(1);
     twin.listen = Some("elsewhere:1".into());
     for (options, cause) in [
-        (joining(&cluster, 3, 0), "Multi-Paxos"),
         (joining(&cluster, 3, 0).join_through(["nowhere"]), "port"),
         (joining(&cluster, 3, 0).join_through(["new-3:1"]), "another member"),
         (joining(&cluster, 3, 0).join_through(["down:1"]), "down:1: connection refused"),

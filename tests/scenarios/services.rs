@@ -18,6 +18,8 @@ pub fn scenario(seed: u64) -> Scenario {
         chain.capacity = capacity;
         chain
     };
+    let is_held = random.below(2) == 0;
+    let hold = |upgrade: Upgrade| if is_held { upgrade.hold_until_confirmed() } else { upgrade };
     let scenario = match seed % 11 {
         0 | 1 => Scenario::in_memory(initial, command),
         2 => Scenario::checkable(initial, command),
@@ -27,9 +29,9 @@ pub fn scenario(seed: u64) -> Scenario {
         7 => {
             let next = move || Next { converted_at: 0, chain: initial() };
             let edit = move |number: u64| Edit { is_new: number.is_multiple_of(50), command: command(number) };
-            Scenario::in_memory(initial, command).upgrade(Scenario::in_memory(next, edit), upgrade())
+            Scenario::in_memory(initial, command).upgrade(Scenario::in_memory(next, edit), hold(upgrade()))
         }
-        8 => Scenario::on_disk(initial, command).upgrade(Scenario::on_disk(initial, command), Upgrade::to(1)),
+        8 => Scenario::on_disk(initial, command).upgrade(Scenario::on_disk(initial, command), hold(Upgrade::to(1))),
         _ => Scenario::locks(),
     };
     scenario.encoding(if random.below(4) == 0 { Encoding::Postcard } else { Encoding::Cbor })

@@ -59,13 +59,36 @@
 //! Commands and snapshots use the cluster's [`Encoding`](super::Encoding). A command that cannot be decoded again is
 //! refused, and such a snapshot fails. Members that run another build decode each command before it enters the log. A
 //! replica that was down meanwhile stops rather than ignore a field; its log is intact, so an upgraded program can take
-//! over. A replica refuses to open if the types or the initial state have changed; [`Upgrade`] changes them.
+//! over. A replica refuses to open if its types would lose stored data, or the initial state has changed; see
+//! [`Upgrade`].
+//!
+//! # The journal
+//!
+//! A machine in memory has a journal, `replica.state`: a snapshot and the commands since. It is rewritten when it has
+//! doubled and has grown by four times [`Options::log_bytes`]. A shutdown also rewrites it, and so does an idle second
+//! if the last snapshot was below 64 KiB and no retry needs the commands.
+//!
+//! Calls wait while the state is copied, but a large snapshot is then written between commands. A
+//! [`MemoryStateMachine`] is decoded again to verify it. That needs memory for a second copy or for the encoded state,
+//! whichever is larger; with postcard, for the copy and two encodings.
+//!
+//! # Slow replicas
+//!
+//! A compaction of the log copies no state, because the machine is its own snapshot. A follower that is behind the
+//! compacted log streams the state from the leader, followed by the commands applied meanwhile, which the leader keeps
+//! in temporary files. The transfer restarts if the waiting commands exceed the size of the snapshot so far, four times
+//! `log_bytes` and 8 MiB. It has no time limit while the sender is connected and no other replica offers its state.
+//!
+//! A leader whose machine has applied nothing for 3 s, or has no room on the disk, falls silent once its backlog is
+//! full (half of `log_bytes`, at most 8 MiB). The others then elect a new one. It does not stand for election until its
+//! machine recovers. A machine in memory has 60 s for a snapshot, and calls do not time out meanwhile.
 //!
 //! # Lost disks
 //!
 //! A replica that has lost its directory, or runs on an old copy, has forgotten its votes and must not participate
-//! again. Its [host](super::host) detects that, and it fails with [`Error::LostState`]. In production,
-//! use [`Options::never_found`] after the first start.
+//! again. Its [host](super::host) detects that, and it fails with [`Error::LostState`]. So does a replica whose
+//! machine is ahead of the log, or behind what it has flushed. In production, use
+//! [`Options::never_found`] after the first start.
 //!
 //! | what is lost | remedy |
 //! | --- | --- |

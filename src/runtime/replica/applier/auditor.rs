@@ -33,7 +33,8 @@ pub(super) struct Sample {
     pub index: u64,
     /// Digests are comparable only if this checksum of the state's type and version is equal.
     pub format: u32,
-    /// A state [on trial](crate::runtime::replica::versions::activation) is provisional, so its differences are only reported.
+    /// A state [on trial](crate::runtime::replica::versions::activation) is provisional, so its differences are only
+    /// reported.
     pub is_on_trial: bool,
     pub digest: Digest,
 }

@@ -12,8 +12,8 @@ use std::sync::atomic::Ordering::Relaxed;
 use tokio::time::timeout;
 
 impl<C, O> Replica<C, O> {
-    /// Waits until this replica is a caught-up member whose state machine works. Use it for a readiness probe, so that a
-    /// deployment stops at a replica that cannot take its predecessor's place.
+    /// Waits until this replica is a caught-up member whose state machine works. Use it for a readiness probe, so that
+    /// a deployment stops at a replica that cannot take its predecessor's place.
     ///
     /// On success, the machine has applied every command that was acknowledged before the call, and the replica votes
     /// unless it was added as a learner. The call is a linearizable read, so it needs a majority.
@@ -49,8 +49,8 @@ impl<C, O> Replica<C, O> {
         }
     }
 
-    /// Lets a [held](super::Upgrade::hold_until_confirmed) version take effect, and returns once it has. There is no way
-    /// back afterwards. One call on any member is enough, and it may be repeated.
+    /// Lets a [held](super::Upgrade::hold_until_confirmed) version take effect, and returns once it has. There is no
+    /// way back afterwards. One call on any member is enough, and it may be repeated.
     ///
     /// # Errors
     ///

@@ -16,7 +16,8 @@ use std::sync::{Arc, OnceLock};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::sleep;
 
-/// A running replica of a state machine with commands `C` and outputs `O`. See [the module](crate::runtime::replica) for an example.
+/// A running replica of a state machine with commands `C` and outputs `O`. See [the module](crate::runtime::replica)
+/// for an example.
 ///
 /// Clones are cheap, and share the replica. When the last is dropped, the replica shuts down in the background; use
 /// [`shutdown`](Self::shutdown) to wait for that.

@@ -10,8 +10,8 @@ use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use std::any::Any;
 
-/// A [`DiskStateMachine`](super::DiskStateMachine), or a machine in memory with a [journal](crate::runtime::replica::storage::journal). The
-/// methods have the contracts of that trait.
+/// A [`DiskStateMachine`](super::DiskStateMachine), or a machine in memory with a
+/// [journal](crate::runtime::replica::storage::journal). The methods have the contracts of that trait.
 pub(crate) trait Application: Send + 'static {
     type Output: Send + 'static;
 

@@ -264,7 +264,16 @@ impl<'s, A: Application> Start<'s, A> {
     }
 
     fn load_machine(&mut self, reader: &Upgrades, has_changed_types: bool) -> Result<(), Error> {
-        self.compare_initial_state(reader, has_changed_types)?;
+        // The file may be that of a program that was rolled back, or older than the upgrades that the data needs, or in
+        // postcard that other types could misread.
+        let is_unreadable = |tag: Tag| {
+            reader.since(tag).is_err() || reader.changed_layout.is_some() && tag.encoding == Encoding::Postcard
+        };
+        let stored = initial_state::tag(&self.initial).map_err(|error| Error::machine(self.initial.named(error)))?;
+        let is_unreadable = stored.is_some_and(is_unreadable);
+        if !is_unreadable {
+            self.compare_initial_state(reader, has_changed_types)?;
+        }
         let Start { machine, options, state, .. } = self;
         if let Some(journal) = machine.journal_mut() {
             state.sync_or_rewrite().map_err(|error| Error::machine(state.named(error.into())))?;
@@ -275,6 +284,10 @@ impl<'s, A: Application> Start<'s, A> {
             // From now on it may have postcard of this program's own types.
             journal.upgrades = options.upgrades.clone();
         }
+        // This comes last, so that a start that is refused changes nothing. The next start writes the file again.
+        if is_unreadable {
+            self.initial.remove().map_err(Error::store)?;
+        }
         Ok(())
     }
 
@@ -282,14 +295,6 @@ impl<'s, A: Application> Start<'s, A> {
     fn compare_initial_state(&self, reader: &Upgrades, has_changed_types: bool) -> Result<(), Error> {
         let Start { machine, program, initial, .. } = self;
         let failed = |error| Error::machine(initial.named(error));
-        // The file may be that of a program that was rolled back, or older than the upgrades that the data needs, or in
-        // postcard that other types could misread.
-        let is_unreadable = |tag: Tag| {
-            reader.since(tag).is_err() || reader.changed_layout.is_some() && tag.encoding == Encoding::Postcard
-        };
-        if initial_state::tag(initial).map_err(failed)?.is_some_and(is_unreadable) {
-            initial.remove().map_err(Error::store)?;
-        }
         if !initial_state::matches(&**machine, initial, reader).map_err(failed)? {
             return Err(Error::Invalid(
                 "the initial state differs from the one with which this replica was created; undo that, and make the \

@@ -1,4 +1,5 @@
-//! The file with the initial state of a machine in memory, with which later programs and joining replicas compare theirs.
+//! The file with the initial state of a machine in memory, with which later programs and joining replicas compare
+//! theirs.
 
 use crate::runtime::Encoding;
 use crate::runtime::replica::error::MachineError;

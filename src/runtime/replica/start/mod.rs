@@ -2,7 +2,8 @@
 //!
 //! - **Thread:** the caller's task. Files and the application's machine are used on a blocking thread.
 //! - **Invariant:** a start that is refused leaves the stored state as it was.
-//! - **Invariant:** a first start can be interrupted anywhere and repeated, because the member record is completed last.
+//! - **Invariant:** a first start can be interrupted anywhere and repeated, because the member record is completed
+//!   last.
 
 pub mod directory;
 mod initial_state;

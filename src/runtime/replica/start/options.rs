@@ -145,6 +145,8 @@ impl Options {
 
     /// Sets whether this replica compares digests of its state with its peers, and stops with [`Error::Diverged`] if it
     /// differs. The default is `true`. Turn it off if the serialized state is meant to differ between replicas.
+    ///
+    /// The interval between comparisons is 100 times the duration of a digest, at least 3 s and at most 10 minutes.
     pub fn compare_states(self, compares_states: bool) -> Self {
         Options { compares_states, ..self }
     }

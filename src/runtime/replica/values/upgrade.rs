@@ -19,7 +19,8 @@ type Convert = dyn Fn(&[u8]) -> Result<Option<Vec<u8>>, MachineError> + Send + S
 ///
 /// An application starts at version 0. A release that changes the command type or the snapshot type declares the next
 /// version. If the new types read the old data without loss, as after adding a field with `#[serde(default)]`,
-/// `Upgrade::to(1)` is enough. Otherwise, and in a cluster that uses postcard, keep the old types and convert from them.
+/// `Upgrade::to(1)` is enough. Otherwise, and in a cluster that uses postcard, keep the old types and convert from
+/// them.
 ///
 /// Replicas can then be upgraded one at a time, and rolled back. Once all members run the new version, it takes effect
 /// at one index of the log, and there is no way back. Until then a command must have the same effect in both programs;
@@ -67,8 +68,8 @@ impl Upgrade {
         Upgrade { parts: Some(Conversion::new(up, |_| None)), ..self }
     }
 
-    /// Holds this version back until an operator calls [`confirm_version`](super::Replica::confirm_version), even if all
-    /// members run it. Until then they can be rolled back, and the journal of a machine in memory keeps growing.
+    /// Holds this version back until an operator calls [`confirm_version`](super::Replica::confirm_version), even if
+    /// all members run it. Until then they can be rolled back, and the journal of a machine in memory keeps growing.
     ///
     /// A cluster that is founded with this program has nothing to return to, and begins with its version.
     pub fn hold_until_confirmed(self) -> Self {

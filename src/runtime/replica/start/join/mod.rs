@@ -22,7 +22,8 @@ const INVALID_REQUEST: &str = "invalid request";
 enum Request {
     Read,
     Join(Join),
-    /// Like `Read`, and also asks for the [`Description`]. Earlier releases refuse it, and could not receive a large one.
+    /// Like `Read`, and also asks for the [`Description`]. Earlier releases refuse it, and could not receive a large
+    /// one.
     Describe {
         describe: bool,
     },
