@@ -99,6 +99,9 @@ impl Record {
 
     /// Admits node `own` if enough peers have recorded its storage.
     pub fn try_admit(&mut self, own: usize, voters: Option<ProcessSet>) {
+        if self.is_founding(own) {
+            return;
+        }
         let is_member = own < self.founders || voters.is_some_and(|voters| !self.is_lost_voter(own, voters));
         if matches!(self.stage, Stage::Waiting | Stage::Suspected) && is_member && self.awaited(own, voters).is_empty()
         {
@@ -123,6 +126,7 @@ impl Record {
         });
         (self.store, self.stores) = (unused.store, unused.stores);
         self.waiting_incarnation = unused.waiting_incarnation;
+        self.founding = unused.founding;
     }
 
     /// Derives the cluster's ID, if node `own` has recorded the storage IDs of all founders.
@@ -130,7 +134,9 @@ impl Record {
         let store = |id| if id == own { Some(self.store) } else { self.stores.get(&id).copied() };
         // FNV-1a, on whole storage IDs. It must be the same in every release.
         let mix = |hash: u64, id| Some((hash ^ u64::from(store(id)?.get())).wrapping_mul(0x100_0000_01b3));
-        if self.cluster.is_none() && self.founders > 0 {
+        // Until the founding is complete, the storage of a founder may still be replaced.
+        let is_final = self.founding.is_none() || self.stage == Stage::Admitted;
+        if self.cluster.is_none() && self.founders > 0 && is_final {
             self.cluster = (0..self.founders).try_fold(0xcbf2_9ce4_8422_2325, mix);
         }
     }

@@ -3,6 +3,7 @@
 use super::Members;
 use super::decisions::Credentials;
 use super::features::Announcement;
+use super::founding::Standing;
 use super::record::Stage;
 use crate::runtime::Encoding;
 use crate::runtime::transport::tcp::{Introductions, JoinHandler};
@@ -12,6 +13,7 @@ use serde_json::{Map, Value};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use tokio::sync::watch;
 
 /// The field of the program that has its label for the cluster.
 const LABEL: &str = "cluster_label";
@@ -28,6 +30,8 @@ pub(super) struct Introduction {
     encoding: Encoding,
     #[serde(default)]
     synod: Announcement,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    founding: Option<Standing>,
     application: Map<String, Value>,
 }
 
@@ -132,6 +136,7 @@ impl Introductions for Members {
     fn introduce(&self, peer: Id) -> Vec<u8> {
         let application = self.announced_fields();
         let synod = self.announcement();
+        let founding = self.standing();
         let record = self.record();
         let introduction = Introduction {
             algorithm: self.owner.algorithm.clone(),
@@ -139,6 +144,7 @@ impl Introductions for Members {
             generation: record.generation,
             encoding: record.encoding,
             synod,
+            founding,
             application,
         };
         serde_json::to_vec(&introduction).expect("it is plain data")
@@ -149,7 +155,11 @@ impl Introductions for Members {
         // Any node may dial, with any ID, so only the introductions of peers are kept.
         let is_peer = self.peer_addresses().get(peer).is_some_and(|address| !address.is_empty());
         let objection = self.objection(peer, &theirs);
+        self.note_standing(peer, theirs.founding.as_ref());
         if objection.is_none() {
+            if let Some(standing) = &theirs.founding {
+                self.hear_standing(peer, standing);
+            }
             self.accept_replacement(peer, &theirs);
             self.live().encodings.extend(u16::try_from(peer).map(|peer| (peer, theirs.encoding)));
             // The transport is about to reject a node with other storage, which must not speak for the member.
@@ -192,6 +202,7 @@ impl Introductions for Members {
 
     fn may_have_replaced(&self, peer: Id, introduction: Option<&[u8]>) -> bool {
         let theirs = introduction.and_then(|bytes| serde_json::from_slice::<Introduction>(bytes).ok());
+        self.note_standing(peer.into(), theirs.as_ref().and_then(|theirs| theirs.founding.as_ref()));
         let is_first_run = self.live().is_first_run;
         let record = self.record();
         let is_alike = |theirs: Introduction| {
@@ -201,7 +212,14 @@ impl Introductions for Members {
         theirs.is_none_or(is_alike) && record.may_have_replaced(peer.into(), is_first_run)
     }
 
+    fn may_be_replaced(&self, peer: Id) -> bool {
+        self.may_replace_founder(peer.into())
+    }
+
     fn believes_refusal(&self, peer: Id) -> bool {
+        if self.may_be_taken_by(peer.into()) {
+            return false;
+        }
         let (founders, mut live) = (self.founders(), self.live());
         let Some(faulty) = live.byzantine else { return true };
         if usize::from(peer) < founders {
@@ -211,7 +229,13 @@ impl Introductions for Members {
     }
 
     fn needs_gossip(&self) -> bool {
-        !self.is_admitted() && self.id() >= self.founders()
+        // Each exchange of views also repeats the introductions, which carry the founders' confirmations.
+        let is_founding = self.record().founding.is_some();
+        !self.is_admitted() && (self.id() >= self.founders() || is_founding)
+    }
+
+    fn news(&self) -> watch::Receiver<()> {
+        self.live().founding.news.subscribe()
     }
 
     fn on_connection(&self, peer: Id) {
@@ -231,7 +255,7 @@ impl Introductions for Members {
     }
 
     fn is_replacement(&self) -> bool {
-        self.record().generation > 0
+        self.has_replaced_founder() || self.record().generation > 0
     }
 
     fn has_volatile_peers(&self) -> bool {

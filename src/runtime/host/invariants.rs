@@ -34,9 +34,10 @@ impl Record {
         invariant!(self.store == saved.store, "the storage must keep its ID");
         invariant!(self.version >= saved.version, "membership {} must not replace {}", self.version, saved.version);
         invariant!(self.waiting_incarnation >= saved.waiting_incarnation, "an incarnation must not be used again");
+        let was_founding = saved.founding.as_ref().is_some_and(|founding| !founding.is_complete);
         invariant!(
             saved.stores.iter().all(|(peer, store)| match self.stores.get(peer) {
-                Some(now) => now == store || self.generations.get(peer) > saved.generations.get(peer),
+                Some(now) => now == store || was_founding || self.generations.get(peer) > saved.generations.get(peer),
                 None => false,
             }),
             "only a later generation may replace a peer's storage: {:?} became {:?}",

@@ -4,6 +4,7 @@
 //! learned, so editing the configuration cannot change what counts as a majority. A node that has missed changes hears
 //! of them from its peers' gossip, which only provides peer addresses: it is not saved, and never changes the voters.
 
+use super::founding::Hearing;
 use super::identity::Introduction;
 use super::record::{Record, Stage};
 use super::{Changes, lock};
@@ -85,6 +86,7 @@ pub(super) struct Live {
     pub is_admitted: bool,
     /// The features whose start is durable.
     pub started: BTreeSet<String>,
+    pub founding: Hearing,
     /// Whether the node has listened for former peers long enough.
     pub has_listened: bool,
     /// Whether no earlier incarnation has been admitted.
@@ -200,6 +202,7 @@ impl Members {
             (live.has_listened && live.refused_by.is_none(), live.heard_voters.map(|(_, voters)| voters))
         };
         if may_be_admitted {
+            self.advance_founding();
             self.record().try_admit(self.id(), voters);
         }
         // This follows the admission, so that it counts the announcement of every peer that has allowed that.
@@ -211,8 +214,10 @@ impl Members {
         };
         let is_admitted = record.stage == Stage::Admitted;
         let started = record.features.started.clone();
+        let founding = record.founding.clone();
         write(&mut saved, record)?;
         self.live().started = started;
+        self.live().founding.on_save(founding);
         if is_admitted && !std::mem::replace(&mut self.live().is_admitted, true) {
             self.notify();
         }
@@ -313,6 +318,9 @@ impl Members {
 
     /// Returns the peers whose first contact the node still waits for.
     pub(in crate::runtime) fn awaited(&self) -> Vec<usize> {
+        if self.record().is_founding(self.id()) {
+            return self.unreachable_founders();
+        }
         let voters = self.live().heard_voters.map(|(_, voters)| voters);
         self.record().awaited(self.id(), voters)
     }

@@ -18,6 +18,9 @@
 //! Until its admission a node has promised nothing, so the first start can be interrupted at any point, and repeated
 //! with another cluster name, algorithm or list of founders. Its ID can change until it has met a peer.
 //!
+//! Founders with [`replace_if_wiped`](super::replica::Options::replace_if_wiped) also agree on their storage IDs before
+//! any of them is admitted. Until then, a founder that has lost its storage starts over under the same ID.
+//!
 //! A node whose application opens the storage itself, instead of calling [`open`](super::node::Builder::open), is
 //! admitted at once, and its cluster has no identity. Only peers that have met it can detect the loss of its disk.
 //!
@@ -56,6 +59,7 @@ mod decisions;
 mod encoding;
 mod fallback;
 mod features;
+mod founding;
 mod identity;
 mod invariants;
 mod members;

@@ -8,6 +8,7 @@
 
 use super::Changes;
 use super::features::Features;
+use super::founding::Founding;
 use crate::runtime::Encoding;
 use crate::runtime::env::{self, fs};
 use crate::runtime::store::Moment;
@@ -76,6 +77,9 @@ pub(super) struct Record {
     /// The last incarnation that may have begun before the admission.
     #[serde(default)]
     pub waiting_incarnation: u64,
+    /// This founder's part in the agreement on the founders' storage, if it takes part in one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub founding: Option<Founding>,
     /// The storage IDs of the peers.
     pub stores: BTreeMap<usize, StoreNumber>,
     /// The generations of those peers' storage, where they are not 0.
@@ -134,6 +138,7 @@ impl Record {
             unconfirmed: BTreeSet::new(),
             was_refused: false,
             waiting_incarnation: 0,
+            founding: None,
             stores: BTreeMap::new(),
             generations: BTreeMap::new(),
             seen: BTreeMap::new(),
@@ -208,6 +213,8 @@ impl Record {
                 return Err(io::Error::other(reason));
             }
             record.changes = record.changes.at(record.version);
+            // An earlier release keeps the field, and admits the node by its own rule.
+            record.founding.take_if(|founding| record.stage == Stage::Admitted && !founding.is_complete);
             if record.application.contains_key("addresses") {
                 record.convert(serde_json::from_slice(&text)?);
             }

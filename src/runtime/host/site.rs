@@ -4,6 +4,7 @@
 //! storage is complete, which makes the creation atomic.
 
 use super::decisions::may_create;
+use super::founding::Founding;
 use super::record::{Record, Stage};
 use super::{Changes, Extension, Members, micros};
 use crate::runtime::Config;
@@ -47,6 +48,8 @@ pub(in crate::runtime) struct Site {
     pub is_admitted: bool,
     /// Whether storage that was never admitted may be replaced, because the cluster has assigned another ID.
     pub discards_unused: bool,
+    /// Whether a founder that loses its storage during the founding starts over under the same ID.
+    pub restarts_founding: bool,
     /// The types of the application's keys and values.
     pub types: Option<Format>,
     file: PathBuf,
@@ -70,6 +73,7 @@ impl Site {
             is_replaceable,
             is_admitted,
             discards_unused,
+            restarts_founding: false,
             types: None,
             config,
         }
@@ -212,6 +216,11 @@ impl Site {
     pub fn complete(&self, members: &Members) -> Result<(), Error> {
         let mut record = members.record();
         record.stage = record.stage.max(if self.must_wait(&record) { Stage::Waiting } else { Stage::Admitted });
+        // A peer that it has met may count on the ordinary rule of admission.
+        let is_unknown_founder = self.config.id < record.founders && record.stores.is_empty();
+        if self.restarts_founding && is_unknown_founder && record.stage == Stage::Waiting && record.founding.is_none() {
+            record.founding = Some(Founding::new(self.config.id, record.store));
+        }
         if self.is_admitted {
             // Only a sandbox admits a node without its peers, and all its machines run this release.
             record.features.start_all();

@@ -130,9 +130,10 @@ async fn follow(members: Arc<Members>, mut current: Vec<String>, peers: Peers, c
     loop {
         let mut wanted = members.peer_addresses();
         let configuration = members.live().configuration;
+        let reachable = counters.reachable().into_iter().chain([own]);
+        let reachable: ProcessSet = reachable.filter(|id| usize::from(*id) < ProcessSet::LIMIT).collect();
+        members.set_reachable(reachable);
         if let Some(configuration) = configuration {
-            let reachable = counters.reachable().into_iter().filter(|id| usize::from(*id) < ProcessSet::LIMIT);
-            let reachable: ProcessSet = reachable.chain([own]).collect();
             let has_majority = configuration.is_quorum(reachable);
             wanted = fallback.addresses(wanted, &members.configured(), reachable, has_majority, Instant::now());
         }

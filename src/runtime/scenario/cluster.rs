@@ -1,6 +1,5 @@
 //! The operator's inventory of a cluster.
 
-use super::defect::Defect;
 use super::member::{self, Member};
 use super::run::{OPERATOR, Run};
 use super::service::Service;
@@ -258,9 +257,9 @@ impl<S: Service> Cluster<S> {
         let has_founder = |fits| self.those(fits).first().is_some_and(|id| *id < self.service.founders());
         let is_founding_broken = has_founder(|member| member.is_wanted && !member.is_damaged && !member.has_served)
             && has_founder(|member| member.is_damaged || !member.is_wanted);
-        if is_founding_broken && self.service.is_orchestrated() && self.run.exposes(Defect::FoundingHangs) {
-            return false;
-        }
+        // Under an orchestrator the founding starts over, but only with all founders.
+        let is_founding_broken =
+            is_founding_broken && (!self.service.is_orchestrated() || has_founder(|member| !member.is_wanted));
         let has_majority = self.those(Member::is_healthy).len() > lost;
         is_founding_broken || lost > 0 && !(has_majority && self.service.can_change_members())
     }

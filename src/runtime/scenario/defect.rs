@@ -4,8 +4,6 @@
 pub(super) enum Defect {
     /// Every replacement uses up one of 64 IDs.
     IdsRunOut,
-    /// Under an orchestrator, a founder that is wiped during the founding blocks the others.
-    FoundingHangs,
     /// A retry has other bytes, as with a timestamp. The error advises to propose it again, which doubles it.
     RetryDoubles,
     /// With more clients than sessions, a first attempt has an unknown outcome.

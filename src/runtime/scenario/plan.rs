@@ -177,9 +177,11 @@ impl Plan {
                 steps.push(Step::draw(steps[random.below(STEPS)].time, &deployments, &mut random));
             }
         }
-        if defect == Some(Defect::FoundingHangs) {
+        // Random steps rarely wipe a founder that has met some of the others, but not all.
+        if random.below(8) == 0 {
+            let time = Duration::from_millis(random.below(8000) as u64);
             steps.push(Step::draw(Duration::ZERO, &[Action::Impair(Impairment::Down)], &mut random));
-            steps.push(Step::draw(Duration::from_secs(4), &[Action::Wipe], &mut random));
+            steps.push(Step::draw(time, &[Action::Wipe], &mut random));
         }
         steps.sort_by_key(|step| step.time);
         let kinds = weighted(WEIGHTED_EXERCISES);

@@ -167,6 +167,7 @@ async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tc
     site.founders = options.founders;
     site.is_admitted = options.sandbox.is_some();
     site.discards_unused = options.discards_unused;
+    site.restarts_founding = options.replaces_lost;
     site.extension = Some(&Exchanges);
     let place = Arc::new((options, site));
     let (options, site) = &*place;

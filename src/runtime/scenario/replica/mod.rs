@@ -167,8 +167,7 @@ impl Service for Replicas {
     const ADDRESSES: Option<usize> = None;
     const MIN_MEMBERS: usize = 1;
     const BURST_CALLS: u64 = 1500;
-    const DEFECTS: &[Defect] =
-        &[Defect::IdsRunOut, Defect::FoundingHangs, Defect::RetryDoubles, Defect::FirstAttemptExpires];
+    const DEFECTS: &[Defect] = &[Defect::IdsRunOut, Defect::RetryDoubles, Defect::FirstAttemptExpires];
 
     fn founders(&self) -> usize {
         self.deployment.founders

@@ -25,10 +25,22 @@ const LIMIT: usize = 64 << 10;
 /// that waits for its admission does so anyway, since it has no log from which to learn the members.
 pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
     let Some(known) = shared.known.as_ref().filter(|known| known.others.membership().is_some()) else { return };
-    while !known.is_refused() && shared.host().is_some_and(|host| host.needs_gossip()) {
-        let was_connected = *peer.common.borrow() > 0;
-        let _ = timeout(shared.settings.handshake, dial(shared, known, peer)).await;
-        let _ = timeout(shared.settings.keep_alive, peer.has_common(!was_connected)).await;
+    if let Some(host) = shared.host().filter(|host| host.needs_gossip()) {
+        let mut news = host.news();
+        while !known.is_refused() {
+            // One more exchange follows the admission, since the peer may wait for that news.
+            let is_last = !host.needs_gossip();
+            let was_connected = *peer.common.borrow() > 0;
+            let _ = timeout(shared.settings.handshake, dial(shared, known, peer)).await;
+            if is_last {
+                break;
+            }
+            tokio::select! {
+                biased;
+                Ok(()) = news.changed() => {}
+                _ = timeout(shared.settings.keep_alive, peer.has_common(!was_connected)) => {}
+            }
+        }
     }
     while !known.is_refused() {
         peer.has_common(false).await;

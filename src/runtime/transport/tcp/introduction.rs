@@ -38,6 +38,12 @@ pub(in crate::runtime) trait Introductions: Debug + Send + Sync + 'static {
     /// Returns whether this node needs the views of its peers even while it is connected to them.
     fn needs_gossip(&self) -> bool;
 
+    /// Returns a channel that reports news for which such an exchange should not wait.
+    fn news(&self) -> tokio::sync::watch::Receiver<()>;
+
+    /// Returns whether new storage of `peer` may still take the place of the recorded one.
+    fn may_be_replaced(&self, peer: Id) -> bool;
+
     /// Notes that `peer` has rejected this node's storage, and returns whether the evidence of a loss now suffices.
     fn believes_refusal(&self, peer: Id) -> bool;
 

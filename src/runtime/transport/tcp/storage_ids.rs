@@ -132,6 +132,7 @@ impl Known {
     /// Returns `true` if another storage ID is recorded for the node that has sent a query. A query records nothing.
     pub(super) fn knows_another(&self, peer: Id, store: StoreNumber) -> bool {
         self.others.store_of(peer).is_some_and(|known| known != store)
+            && !self.host.as_ref().is_some_and(|host| host.may_be_replaced(peer))
     }
 
     /// Returns `true` unless the peer expects this node to have another storage ID. That is evidence of a loss, unless

@@ -1,0 +1,83 @@
+//! Machines whose options never change, and which are restarted whenever they stop.
+
+use crate::chain::Chain;
+use std::time::Duration;
+use synod::consensus::raft::StateMachine;
+use synod::runtime::replica::{Error, Options, Replica, Role, Sandbox};
+use tokio::time::sleep;
+
+pub type Pod = Replica<(u64, String), u64>;
+
+pub struct Orchestrator {
+    pub sandbox: Sandbox,
+    pub pods: Vec<Option<Pod>>,
+    /// The state after the commands that were acknowledged.
+    expected: Chain,
+}
+
+impl Orchestrator {
+    pub fn new(founders: usize) -> Self {
+        Orchestrator { sandbox: Sandbox::new(founders), pods: vec![None; founders], expected: Chain::default() }
+    }
+
+    pub fn options(&self, machine: usize) -> Options {
+        let addresses = (0..self.pods.len()).map(|founder| self.sandbox.address(founder));
+        Options::new(self.sandbox.directory(machine), machine, addresses).replace_if_wiped()
+    }
+
+    pub async fn open(&self, machine: usize, options: Options) -> Result<Pod, Error> {
+        self.sandbox.run(machine, Replica::open(Chain::default(), options)).await
+    }
+
+    pub fn pod(&self, machine: usize) -> &Pod {
+        self.pods[machine].as_ref().expect("the machine runs")
+    }
+
+    /// Makes one attempt to start the machine, unless it runs.
+    pub async fn start(&mut self, machine: usize) {
+        if self.pods[machine].as_ref().is_none_or(|pod| pod.status().borrow().role == Role::Stopped) {
+            self.pods[machine] = self.open(machine, self.options(machine)).await.ok();
+        }
+    }
+
+    pub async fn crash(&mut self, machine: usize) {
+        if let Some(pod) = self.pods[machine].take() {
+            self.sandbox.crash(&pod).await;
+        }
+    }
+
+    pub async fn wipe(&mut self, machine: usize) {
+        self.crash(machine).await;
+        self.sandbox.wipe(machine);
+    }
+
+    /// Restarts stopped machines until all are the voters, and returns whether that happens within a minute.
+    pub async fn settle(&mut self) -> bool {
+        for _ in 0..120 {
+            for machine in 0..self.pods.len() {
+                self.start(machine).await;
+            }
+            if self.pods.iter().all(|pod| pod.as_ref().is_some_and(|pod| self.is_settled(pod))) {
+                return true;
+            }
+            sleep(Duration::from_millis(500)).await;
+        }
+        false
+    }
+
+    fn is_settled(&self, pod: &Pod) -> bool {
+        let ids = Vec::from_iter(self.pods.iter().flatten().map(Pod::id));
+        let members = pod.members();
+        let are_voters = members.iter().all(|member| member.is_voter && ids.contains(&member.id));
+        pod.leader().is_some_and(|leader| ids.contains(&leader)) && are_voters && members.len() == self.pods.len()
+    }
+
+    /// Proposes a command on each machine, and checks that it follows all earlier ones.
+    pub async fn write_everywhere(&mut self) {
+        for pod in self.pods.iter().flatten() {
+            let command = (self.expected.index, String::new());
+            let output = StateMachine::apply(&mut self.expected, &command);
+            assert_eq!(pod.propose(command).await.unwrap(), output);
+        }
+    }
+}
