@@ -10,3 +10,4 @@ mod locks;
 mod pbft_types;
 mod releases;
 mod restarts;
+mod retries;

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use synod::consensus::raft::StateMachine;
-use synod::runtime::replica::{DiskStateMachine, MachineError, MemoryStateMachine};
+use synod::runtime::replica::{DiskStateMachine, MachineError, MemoryStateMachine, OutputCodec};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Chain {
@@ -66,8 +66,12 @@ impl MemoryStateMachine for Chain {
     type Query = ();
     type Answer = ();
 
+    const OUTPUTS: OutputCodec<u64> = OutputCodec::serde();
+
     fn apply(&mut self, index: u64, command: Self::Command) -> u64 {
-        assert_eq!(index, self.index + 1);
+        // A retry with a known key takes an index too.
+        assert!(index > self.index);
+        self.index = index - 1;
         self.push(command)
     }
 
@@ -106,6 +110,7 @@ impl DiskStateMachine for Chain {
     }
 
     fn apply(&mut self, index: u64, command: Self::Command) -> Result<u64, MachineError> {
+        assert_eq!(index, self.index + 1);
         Ok(MemoryStateMachine::apply(self, index, command))
     }
 

@@ -81,8 +81,6 @@ async fn the_known_defects_are_found() {
     let defects = [
         ("IdsRunOut", "all 64 IDs"),
         ("FoundingHangs", "does not recover"),
-        ("RetryDoubles", "applied twice"),
-        ("FirstAttemptExpires", "a first attempt has an unknown outcome"),
         ("TokensRepeat", "a token has not grown"),
         ("LockOutlivesRestarts", "a failed holder keeps its lock"),
         ("OtherInitialValue", "the replicas differ"),

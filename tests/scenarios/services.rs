@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::sync::LazyLock;
 use synod::random::Random;
 use synod::runtime::Encoding;
-use synod::runtime::replica::{COMMAND_LIMIT, MemoryStateMachine, Upgrade};
+use synod::runtime::replica::{COMMAND_LIMIT, MemoryStateMachine, OutputCodec, Upgrade};
 use synod::runtime::scenario::Scenario;
 
 pub fn scenario(seed: u64) -> Scenario {
@@ -91,6 +91,8 @@ impl MemoryStateMachine for Next {
     type Output = u64;
     type Query = ();
     type Answer = ();
+
+    const OUTPUTS: OutputCodec<u64> = OutputCodec::serde();
 
     fn apply(&mut self, index: u64, edit: Edit) -> u64 {
         MemoryStateMachine::apply(&mut self.chain, index, edit.command)

@@ -5,7 +5,7 @@ use super::{Body, Role};
 use crate::consensus::replicated_log::forwarding::{Trigger, forward_within};
 use crate::consensus::replicated_log::operations::{carry_out, entries_of, weight_of_entry};
 use crate::consensus::replicated_log::{
-    Indication, Operation, Payload, Proposal, Refusal, Request, Run, SESSIONS, Sessions, StateMachine, Turn,
+    Indication, Operation, Payload, Proposal, Refusal, Request, Run, Sessions, StateMachine, Turn,
 };
 use crate::event::Emit;
 use crate::quorum::{ProcessSet, Quorums};
@@ -21,7 +21,9 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
             Request::ProposeAll { number, commands } => {
                 self.propose(number, commands.into_iter().map(Operation::Apply))
             }
-            Request::Open { number } => self.propose(number, [Operation::Open { limit: SESSIONS }].into_iter()),
+            Request::Open { number } => {
+                self.propose(number, [Operation::Open { limit: self.paxos.sessions }].into_iter())
+            }
             Request::ProposeOnce { number, session, serial, command } => {
                 self.propose(number, [Operation::ApplyOnce { session, serial, command }].into_iter());
             }

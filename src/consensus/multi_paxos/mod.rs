@@ -71,6 +71,7 @@ pub use message::{Body, Message};
 pub use state::{Follower, Leader, Role, State, Timer};
 pub use votes::{Span, Votes, source};
 
+use crate::consensus::replicated_log::SESSIONS;
 use crate::consensus::replicated_log::compaction::Compaction;
 use crate::consensus::replicated_log::forwarding::PROPOSALS;
 use crate::consensus::replicated_log::limits::Limits;
@@ -110,6 +111,7 @@ pub struct MultiPaxos<M, Q> {
     forwarded: u64,
     stalled: u8,
     window: usize,
+    sessions: u64,
     compaction: Option<Compaction>,
 }
 
@@ -127,6 +129,7 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
             forwarded: PROPOSALS,
             stalled: STALLED,
             window: WINDOW,
+            sessions: SESSIONS,
             compaction: None,
         }
     }
@@ -190,6 +193,17 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
     /// Limits the number of pending proposals, and of pending reads, at a server. The default is [`WINDOW`].
     pub fn max_pending_requests(self, window: usize) -> Self {
         MultiPaxos { window, ..self }
+    }
+
+    /// Sets the maximum number of client sessions, which is enforced whenever a session is opened through this server.
+    /// The default is [`SESSIONS`].
+    ///
+    /// # Panics
+    ///
+    /// Panics if `sessions` is 0.
+    pub fn sessions(self, sessions: u64) -> Self {
+        assert!(sessions > 0, "sessions must be at least 1, but is 0");
+        MultiPaxos { sessions, ..self }
     }
 
     /// Enables log compaction. By default, the log keeps all commands.

@@ -42,12 +42,18 @@ pub enum Error {
     Removed,
     /// The underlying node failed to start, or has stopped.
     Node(node::Error),
-    /// An earlier call in the [session](super::Session), whose outcome was unknown, has applied a different command.
-    /// This one was not applied. The session has moved on, so the call can be repeated.
+    /// An earlier attempt in the [session](super::Session) was applied, and its command had other bytes than this one.
+    /// The request is therefore done, and proposing it again would apply it twice. The session has moved on.
+    ///
+    /// A caller that gives up on a command must call [`Session::skip`](super::Session::skip). Otherwise its next
+    /// command counts as such an attempt, and is not applied in addition.
     NotARetry,
     /// This replica's state [differs](super::Options::compare_states) from the others', and it has stopped. At its next
     /// start it fetches their state.
     Diverged(String),
+    /// The [key](super::Replica::propose_with_key) is new, and the keys that have not expired fill their
+    /// [limit](super::Options::key_bytes).
+    TooManyKeys,
 }
 
 /// Whether the command of a failed call was applied. The three cases (no, yes, unknown) are exhaustive.
@@ -66,7 +72,7 @@ impl Error {
     pub fn outcome(&self) -> Outcome {
         match self {
             Error::Unknown(_) | Error::SessionExpired => Outcome::Unknown,
-            Error::OutputLost => Outcome::Applied,
+            Error::OutputLost | Error::NotARetry => Outcome::Applied,
             _ => Outcome::NotApplied,
         }
     }
@@ -103,10 +109,17 @@ impl Display for Error {
             ),
             Error::Machine(error) => write!(f, "the state machine failed: {error}"),
             Error::QueryPanicked(message) => write!(f, "the query panicked: {message}"),
-            Error::SessionExpired => f.write_str("the session has expired or has moved on; open a new one"),
-            Error::NotARetry => {
-                f.write_str("the session has applied an earlier command instead; propose this one again")
-            }
+            Error::SessionExpired => f.write_str(
+                "the session has expired or has moved on, and an earlier attempt may have applied the command; use a new \
+                 session for other commands",
+            ),
+            Error::NotARetry => f.write_str(
+                "the session has already applied this request, with the other bytes of an earlier attempt; before a \
+                 command that is no retry, call Session::skip",
+            ),
+            Error::TooManyKeys => f.write_str(
+                "there is no room for a new key; retry once older keys have expired, or raise Options::key_bytes",
+            ),
             Error::Removed => f.write_str("this replica was removed from the cluster; use another"),
             Error::Node(error) => error.fmt(f),
         }

@@ -6,10 +6,6 @@ pub(super) enum Defect {
     IdsRunOut,
     /// Under an orchestrator, a founder that is wiped during the founding blocks the others.
     FoundingHangs,
-    /// A retry has other bytes, as with a timestamp. The error advises to propose it again, which doubles it.
-    RetryDoubles,
-    /// With more clients than sessions, a first attempt has an unknown outcome.
-    FirstAttemptExpires,
     /// A restored cluster hands out tokens again that the old one has used.
     TokensRepeat,
     /// A dead holder keeps its lock while the replicas restart in turn.

@@ -39,6 +39,8 @@ pub struct Faults {
     pub drift_percent: u32,
     /// The time by which its date is behind.
     pub date_lag: Duration,
+    /// The time by which its date is ahead.
+    pub date_lead: Duration,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -87,7 +87,16 @@ impl World {
 
     /// Returns the date that a machine shows.
     pub fn unix_time(&self, machine: usize) -> Duration {
-        START + self.elapsed() - self.faults(machine, |faults| faults.date_lag)
+        let right = START + self.elapsed();
+        self.faults(machine, |faults| right + faults.date_lead - faults.date_lag)
+    }
+
+    pub fn set_unix_time(&self, machine: usize, time: Duration) {
+        let right = START + self.elapsed();
+        self.faults(machine, |faults| {
+            faults.date_lead = time.saturating_sub(right);
+            faults.date_lag = right.saturating_sub(time);
+        });
     }
 
     /// Reads or changes the faults of a machine.

@@ -86,7 +86,7 @@ impl<O: Send + 'static> Applier<O> {
         );
         let is_contiguous = committed.first == self.committed + 1 && committed.image.is_none();
         self.committed = committed.first + committed.commands.len() as u64 - 1;
-        let mut bytes: u64 = committed.commands.iter().map(|command| command.bytes.weight()).sum();
+        let mut bytes: u64 = committed.commands.iter().map(|logged| logged.weight()).sum();
         if let Some((mut held, weight)) = self.held.take_if(|_| is_contiguous) {
             held.commands.append(&mut committed.commands);
             committed = Committed { first: held.first, image: held.image, commands: held.commands, ..committed };

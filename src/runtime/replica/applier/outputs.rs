@@ -1,4 +1,5 @@
-//! The output of each session's last command, for a retry.
+//! The output of the last command of recent sessions, for a retry. Unlike the table of keys it needs no encoding, and
+//! is not replicated.
 
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::machine::application::Application;
@@ -10,17 +11,18 @@ use tokio::time::Instant;
 const SLOW_REPLAY: Tunable<Duration> =
     Tunable::new("slow replay", Duration::from_secs(1), Duration::from_millis(0)..=Duration::from_secs(1));
 
+/// The number of sessions whose outputs are kept. Their size is unknown, so that is far fewer than the engine has.
+const KEPT: Tunable<usize> = Tunable::new("session outputs", 1024, 24..=32);
+
 pub(super) struct Outputs<A: Application> {
     /// Each session's index, and its output unless a caller has taken the only copy.
     sessions: BTreeMap<u64, (u64, Option<A::Output>)>,
-    /// The number of sessions that the engine keeps.
-    limit: u64,
     next_replay: Instant,
 }
 
 impl<A: Application> Outputs<A> {
-    pub fn new(limit: u64) -> Self {
-        Outputs { sessions: BTreeMap::new(), limit, next_replay: Instant::now() }
+    pub fn new() -> Self {
+        Outputs { sessions: BTreeMap::new(), next_replay: Instant::now() }
     }
 
     pub fn keep(&mut self, session: u64, index: u64, output: Option<A::Output>) {
@@ -29,7 +31,7 @@ impl<A: Application> Outputs<A> {
             "output {index} must not replace a later one of session {session}"
         );
         self.sessions.insert(session, (index, output));
-        if self.sessions.len() as u64 > self.limit {
+        if self.sessions.len() > KEPT.get() {
             let oldest = self.sessions.iter().min_by_key(|(_, (index, _))| *index).map(|(session, _)| *session);
             self.sessions.remove(&oldest.expect("there are some"));
             invariant!(self.sessions.contains_key(&session), "the newest output, {index}, must not be evicted");

@@ -1,5 +1,6 @@
 //! The loop of the machine's thread.
 
+mod commands;
 mod first_state;
 mod invariants;
 mod transfers;
@@ -14,15 +15,15 @@ use super::spool;
 use crate::runtime::Encoding;
 use crate::runtime::env::{self, Tunable, invariant, lock};
 use crate::runtime::replica::error::{Error, MachineError, catch_panic};
-use crate::runtime::replica::log::engine;
+use crate::runtime::replica::log::command::Logged;
 use crate::runtime::replica::log::transfer::Transfer;
-use crate::runtime::replica::machine::application::{Application, Invocation};
+use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::shared::Shared;
 use crate::runtime::replica::shared::call::{Action, Call, Committed, Export, Input, Task};
 use crate::runtime::replica::storage::NoSpace;
 use crate::runtime::replica::storage::journal::Journal;
-use crate::runtime::replica::values::encoding::{Blob, Chunks, Unencodable};
-use crate::runtime::replica::values::tag::Tag;
+use crate::runtime::replica::values::encoding::{Chunks, Unencodable};
+use crate::runtime::replica::values::layout::Layout;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::iter;
@@ -49,6 +50,8 @@ pub(super) struct Thread<A: Application> {
     exports: Vec<(Weak<Export>, Chunks<'static>)>,
     machine: A,
     applied: u64,
+    /// A replicated time that is no earlier than that of any applied command. It is 0 until the first envelope.
+    time: u64,
     /// The bytes of commands since the last flush.
     unflushed: u64,
     /// The applied index, and the time when it last changed.
@@ -67,20 +70,20 @@ pub(super) struct Thread<A: Application> {
 impl<A: Application> Thread<A> {
     pub fn new(machine: A, mailbox: Mailbox<A::Output>, answers: Answers<A::Output>) -> Self {
         let shared = mailbox.shared.clone();
-        let outputs = Outputs::new(engine::sessions(shared.engine));
         let applied = shared.applied.load(Relaxed);
         Thread {
             senders: BTreeMap::new(),
             exports: Vec::new(),
             machine,
             applied,
+            time: 0,
             unflushed: 0,
             progress: (applied, Instant::now()),
             full_since: None,
             upgrade: upgrade::Progress::new(shared.participant),
             auditor: Auditor::new(shared.clone()),
             next_poll: Instant::now(),
-            outputs,
+            outputs: Outputs::new(),
             answers,
             shared,
             mailbox,
@@ -90,6 +93,7 @@ impl<A: Application> Thread<A> {
     /// Runs until the driver disconnects, or the machine fails.
     pub fn run(mut self) -> Result<(), Error> {
         spool::remove_leftovers(&self.shared.directory);
+        self.follow_runtime();
         self.repair()?;
         loop {
             let version = self.machine.journal().map_or(self.shared.upgrades.version(), |journal| journal.version);
@@ -157,6 +161,9 @@ impl<A: Application> Thread<A> {
         if let Some(versions) = updates.versions {
             (self.upgrade.versions, self.next_poll) = (versions, Instant::now());
         }
+        // A machine on disk that has these commands already does not know their time.
+        let last_envelope = commands.last().and_then(|logged| logged.envelope.as_ref());
+        self.time = self.time.max(updates.time.unwrap_or(0)).max(last_envelope.map_or(0, |envelope| envelope.time));
         if let Some(image) = image.filter(|image| image.index > self.applied) {
             self.install(image).map_err(Error::machine)?;
         }
@@ -169,7 +176,7 @@ impl<A: Application> Thread<A> {
         // A retry in a session has the index of its first attempt.
         proposals.sort_by_key(|(index, _)| *index);
         let mut proposals = proposals.into_iter().peekable();
-        for (index, command) in (first..).zip(commands) {
+        for (index, Logged { envelope, command }) in (first..).zip(commands) {
             while let Some((earlier, call)) = proposals.next_if(|(proposed, _)| *proposed < index) {
                 self.answer_retry(earlier, call);
             }
@@ -177,19 +184,11 @@ impl<A: Application> Thread<A> {
             if index <= self.applied {
                 continue;
             }
-            let output = self.apply(command.tag, &command.bytes).map_err(Error::machine)?;
+            let effect = self.apply(command.tag, envelope.as_ref(), &command.bytes).map_err(Error::machine)?;
             invariant!(self.applied == index, "command {index} must not be applied as {}", self.applied);
             let is_awaited = |call: &Call<_>| command.session == 0 || !call.reply.is_closed();
-            match proposals.next_if(|(proposed, call)| *proposed == index && is_awaited(call)) {
-                Some((_, call)) => {
-                    if command.session > 0 {
-                        self.outputs.keep(command.session, index, A::clone_output(&output));
-                    }
-                    self.answers.add(call, Ok((index, Some(output))));
-                }
-                None if command.session > 0 => self.outputs.keep(command.session, index, Some(output)),
-                None => self.answers.send_if_due(),
-            }
+            let call = proposals.next_if(|(proposed, call)| *proposed == index && is_awaited(call));
+            self.answer(effect, command.session, call.map(|(_, call)| call));
             if self.unflushed >= self.shared.limits.in_flight() / 4 {
                 self.flush().map_err(Error::machine)?;
             }
@@ -199,17 +198,6 @@ impl<A: Application> Thread<A> {
         self.between_commands(&mut updates.marker)?;
         invariant!(self.applied >= last, "reads must wait for command {last}, but the machine is at {}", self.applied);
         reads.into_iter().try_for_each(|call| self.perform(call)).map_err(Error::machine)
-    }
-
-    /// Answers a proposal whose command was applied earlier.
-    fn answer_retry(&mut self, index: u64, call: Call<A::Output>) {
-        invariant!(index <= self.applied, "command {index} must be applied before it is answered");
-        let session = match call.action {
-            Action::ProposeOnce { session, .. } if !call.reply.is_closed() => Some(session),
-            _ => None,
-        };
-        let output = session.and_then(|session| self.outputs.get(session, index, &self.machine));
-        self.answers.add(call, Ok((index, output)));
     }
 
     fn perform(&mut self, mut call: Call<A::Output>) -> Result<(), MachineError> {
@@ -240,7 +228,9 @@ impl<A: Application> Thread<A> {
                 *lock(&export.chunk) = Some(Err("the replica has caught up from a snapshot meanwhile".into()));
                 return Ok(());
             }
-            let chunks = match self.saving(|machine| machine.snapshot(EXPORTED.get(), export.encoding)) {
+            export.time.store(self.time, Relaxed);
+            let layout = Layout::at(self.time, export.encoding);
+            let chunks = match self.saving(|machine| machine.snapshot(EXPORTED.get(), layout)) {
                 Err(error) if is_harmless(&error) => Box::new(iter::once(Err(error))),
                 chunks => chunks?,
             };
@@ -248,26 +238,6 @@ impl<A: Application> Thread<A> {
         }
         *lock(&export.chunk) = self.exports.iter_mut().find(|it| is_this(it)).and_then(|(_, chunks)| chunks.next());
         Ok(())
-    }
-
-    fn apply(&mut self, tag: Tag, command: &Blob) -> Result<A::Output, MachineError> {
-        let current = self.shared.upgrades.command(tag, command)?;
-        let version = self.version_for(tag.version);
-        invariant!(
-            self.upgrade.versions.at(self.applied).is_none_or(|activation| activation.version <= version),
-            "version {version} must not govern the command after {}, once a later one has taken effect",
-            self.applied
-        );
-        let is_old = version < self.shared.upgrades.version();
-        let old = is_old.then(|| self.shared.upgrades.command_in(version, tag, command)).transpose()?;
-        let (index, stored) = (self.applied + 1, old.as_ref().unwrap_or(&current));
-        let output =
-            self.machine.apply(Invocation { index, version, command: current.bytes(), stored: stored.bytes() })?;
-        self.advance_to(index);
-        self.unflushed += current.weight();
-        self.shared.subscribers.publish(index, &current);
-        self.senders.retain(|_, sender| sender.record(version, stored));
-        Ok(output)
     }
 
     /// Does what the log has after the last applied command.

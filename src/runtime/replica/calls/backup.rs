@@ -7,9 +7,10 @@ use crate::runtime::replica::error::{Error, MachineError};
 use crate::runtime::replica::shared::call::{Action, Export, Task};
 use crate::runtime::replica::storage::state_file::{Header, Medium, Provenance, open_backup};
 use crate::runtime::replica::values::encoding;
-use crate::runtime::replica::values::tag::Tag;
+use crate::runtime::replica::values::layout::Layout;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::{fmt, iter};
 use tokio::sync::mpsc;
 
@@ -30,12 +31,13 @@ impl<C, O> Replica<C, O> {
             return Err(failed(&"it already exists; choose another name"));
         }
         let (encoding, (has_begun, chunk)) = (self.shared.members.encoding(), Default::default());
-        let export = Arc::new(Export { encoding, has_begun, chunk });
+        let export = Arc::new(Export { encoding, has_begun, time: 0.into(), chunk });
         let (index, _) = self.call(Action::Read(Task::Export(export.clone()))).await?;
         let (version, types) = self.shared.formats.last_key_value().expect("a program has a format");
         let (id, log_index) = (env::random(), self.shared.status.borrow().last_log_index);
-        let header =
-            Header::new(Tag::new(*version, encoding), index, Some(Provenance { id, log_index, types: types.clone() }));
+        let time = export.time.load(Relaxed);
+        let provenance = Provenance { id, log_index, types: types.clone(), time: (time > 0).then_some(time) };
+        let header = Header::with_layout(*version, Layout::at(time, encoding), index, Some(provenance));
         let ((chunks, mut received), medium) = (mpsc::channel(2), Medium(file.clone()));
         let writer = spawn_blocking(move || {
             let next = || blocking_recv(&mut received).unwrap_or(Some(Err("the backup was canceled".into())));

@@ -88,7 +88,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// See [`propose`](Self::propose).
     pub async fn propose_indexed(&self, command: C) -> Result<(u64, O), Error> {
         let command = self.encode(command)?;
-        let (index, output) = self.call(Action::Propose(self.tag(command, 0).await?)).await?;
+        let (index, output) = self.call(Action::Propose(self.tag(command, 0).await?.into())).await?;
         Ok((index, output.ok_or(Error::OutputLost)?))
     }
 

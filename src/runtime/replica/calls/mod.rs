@@ -8,6 +8,7 @@
 pub mod backup;
 mod deployment;
 pub mod handle;
+pub mod keys;
 pub mod proposal;
 pub mod reconfigure;
 pub mod replicated;

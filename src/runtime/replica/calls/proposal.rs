@@ -1,9 +1,9 @@
 //! Encodes a command in a form that all members can read.
 
 use super::handle::Replica;
+use crate::runtime::host::Feature;
 use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::{Error, MachineError};
-use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
@@ -22,7 +22,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     }
 
     /// Converts a command to the version that is in effect, and waits for one that can express it.
-    pub(crate) async fn tag(&self, command: Blob, session: u64) -> Result<Command, Error> {
+    pub(crate) async fn tag(&self, command: Blob, session: u64) -> Result<Tagged, Error> {
         let shared = &self.shared;
         if !shared.restrictions.borrow().variants.is_empty() {
             Box::pin(self.wait_for_variants(&command)).await?;
@@ -32,7 +32,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
             let tag = Tag::new(version, Encoding::of(command.bytes()));
             let converted = self.downgrade(tag, command.clone());
             if let Some(bytes) = converted.map_err(|error| Error::Invalid(error.to_string()))? {
-                return Ok(Tagged { bytes, tag, session }.into());
+                return Ok(Tagged { bytes, tag, session });
             }
             let upgraded = async { shared.version.clone().wait_for(|now| *now > version).await.is_ok() };
             match timeout(shared.timeout, upgraded).await {
@@ -59,6 +59,27 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         let Some(old) = &restrictions.old_command else { return shared.upgrades.downgrade(tag, command) };
         let reduced = codec::without_new_fields::<C>(command.bytes(), &shared.formats[&own].command, old)?;
         reduced.map_or(Ok(None), |bytes| shared.upgrades.downgrade(tag, bytes[..].into()))
+    }
+
+    /// Waits until all members can read an envelope.
+    pub(crate) async fn wait_for_envelopes(&self) -> Result<(), Error> {
+        let members = &self.shared.members;
+        // The subscription comes before the check, so that no change is missed between them.
+        let mut changes = members.subscribe();
+        let started = async { while !members.has_started(Feature::Context) && changes.changed().await.is_ok() {} };
+        tokio::select! {
+            biased;
+            _ = timeout(self.shared.timeout, started) => {}
+            reason = self.stopped() => return Err(reason),
+        }
+        if members.has_started(Feature::Context) {
+            return Ok(());
+        }
+        Err(Error::Unavailable(format!(
+            "the call needs a release of Synod that the members {:?} are not known to run; upgrade and start them, or \
+             remove them",
+            members.members_without(Feature::Context)
+        )))
     }
 
     async fn wait_for_variants(&self, command: &Blob) -> Result<(), Error> {

@@ -2,16 +2,21 @@
 
 use super::handle::Replica;
 use crate::runtime::Encoding;
+use crate::runtime::host::Feature;
 use crate::runtime::replica::error::{Error, Outcome};
+use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::shared::call::Action;
 use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::envelope::Request;
+use crate::runtime::replica::values::tagged::Tagged;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 /// A client's session, for [`Replica::propose_once`]. It works on every replica of its cluster, and can be stored, so
 /// that a client can retry after its own restart.
 ///
-/// A cluster keeps the 1,024 sessions that were used most recently.
+/// A cluster keeps the 250,000 sessions that were used most recently. If requests have names of their own, a
+/// [key](Replica::propose_with_key) is simpler.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
     id: u64,
@@ -45,21 +50,26 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// Like [`propose`](Self::propose), but a failed or canceled call can be repeated, on any replica: the command is
     /// applied at most once, and the retry returns its output.
     ///
-    /// The session moves on once the command is known to be applied. Until then each call is a retry. To propose
-    /// another command, call [`Session::skip`] first. Commands with a hash map or hash set have no fixed encoding, so
-    /// two of them count as the same if they differ only in the order of their bytes.
+    /// The session moves on once the command is known to be applied. Until then each call is a retry, whatever its
+    /// command is. To propose another command, call [`Session::skip`] first.
     ///
-    /// A replica that has already returned the output needs a copy for a retry; see
-    /// [`clone_output`](super::MemoryStateMachine::clone_output).
+    /// If the machine declares [`OUTPUTS`](super::MemoryStateMachine::OUTPUTS), the cluster keeps the session's last
+    /// output as it keeps that of a key. Otherwise a replica that has already returned the output needs a
+    /// [copy](super::MemoryStateMachine::clone_output), which it keeps for the last 1,024 sessions, and not across a
+    /// restart or a snapshot transfer.
     ///
     /// # Errors
     ///
-    /// Those of [`propose`](Self::propose), whose outcome describes this attempt alone, [`Error::SessionExpired`], and
-    /// [`Error::NotARetry`]. A retry gets [`Error::OutputLost`] from a replica that has restarted or caught up from a
-    /// snapshot since.
+    /// - Those of [`propose`](Self::propose), whose outcome describes this attempt alone.
+    /// - [`Error::NotARetry`] if an earlier attempt with other bytes was applied. Commands with a hash map or hash set
+    ///   have no fixed encoding, so two of them count as the same if they differ only in the order of their bytes.
+    /// - [`Error::OutputLost`] if this replica no longer has the output.
+    /// - [`Error::SessionExpired`].
     pub async fn propose_once(&self, session: &mut Session, command: C) -> Result<O, Error> {
         let (Session { id, serial }, bytes) = (session.clone(), self.encode(command)?);
-        let (command, mut is_unordered, mut is_submitted) = (self.tag(bytes.clone(), id).await?, false, false);
+        let command = self.keeping_output(self.tag(bytes.clone(), id).await?);
+        let mut is_unordered = false;
+        let mut is_submitted = false;
         let result = loop {
             match self.call(Action::ProposeOnce { session: id, serial, command: command.clone(), is_unordered }).await {
                 Ok((0, _)) => {}
@@ -75,6 +85,19 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         };
         session.skip();
         result
+    }
+
+    /// Asks the cluster to store the command's output, if it can. A session works without that.
+    fn keeping_output(&self, command: Tagged) -> Command {
+        let shared = &self.shared;
+        if !shared.declared.keeps_outputs
+            || !shared.has_room_for_keys()
+            || !shared.members.has_started(Feature::Context)
+        {
+            return command.into();
+        }
+        let request = Request::Session { session: command.session, retention_millis: shared.retention.millis() };
+        Command::enveloped(request, command)
     }
 }
 

@@ -46,7 +46,7 @@ impl<O: Send + 'static> Driver<O> {
         match indication {
             Indication::Step { first, image, commands, answers, last_commands, updates } => {
                 let active = updates.versions.as_ref().map_or(0, |versions| versions.active());
-                let seen = commands.iter().map(|command| command.tag.version).fold(active, u32::max);
+                let seen = commands.iter().map(|logged| logged.command.tag.version).fold(active, u32::max);
                 let confirmed = updates.versions.as_ref().map_or(self.deployment.confirmed, |it| it.confirmed());
                 if seen > self.deployment.program.common_version || confirmed != self.deployment.confirmed {
                     self.deployment.confirmed = confirmed;
@@ -62,6 +62,7 @@ impl<O: Send + 'static> Driver<O> {
             Indication::Received(peer, Note::Transfer(message)) => self.applier.received(peer, message),
             Indication::Received(peer, Note::Probe(probe)) => self.on_probe(peer, probe),
             Indication::Received(peer, Note::Progress(applied)) => self.promotions.on_report(peer, applied),
+            Indication::Received(peer, Note::Clock(note)) => self.on_clock_note(peer, note),
             Indication::Received(peer, Note::Roster(roster)) => self.shared.members.hear(peer, roster.view()),
             Indication::Foreign(peer) => self.shared.note(format!(
                 "replica {} was created with another initial state, engine or number of founders, and is ignored; \
@@ -89,9 +90,11 @@ impl<O: Send + 'static> Driver<O> {
     fn answer_call(&mut self, place: u64, call: Call<O>, answer: Answer, step: &mut Committed<O>, last: &LastCommands) {
         match answer {
             Answer::Applied { output: Output::Index(index), .. } => match &call.action {
-                Action::ProposeOnce { command: Command::Tagged(command), is_unordered, .. }
-                    if last.differs(index, command, *is_unordered, &self.shared.upgrades) =>
-                {
+                Action::ProposeOnce {
+                    command: Command::Tagged(command) | Command::Enveloped(_, command),
+                    is_unordered,
+                    ..
+                } if last.differs(index, command, *is_unordered, &self.shared.upgrades) => {
                     call.answer(Err(Error::NotARetry))
                 }
                 _ => step.proposals.push((index, call)),
@@ -109,7 +112,7 @@ impl<O: Send + 'static> Driver<O> {
                 call.answer(Err(Error::Invalid(format!("the request was refused: {reason:?}"))));
             }
             // A snapshot has covered the entry. Only another attempt shows whether it had this command.
-            _ if matches!(call.action, Action::ProposeOnce { .. }) => call.answer(Ok((0, None))),
+            _ if call.action.is_repeatable() => call.answer(Ok((0, None))),
             _ => call.answer(Err(Error::OutputLost)),
         }
     }

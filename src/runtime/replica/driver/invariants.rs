@@ -57,13 +57,13 @@ impl<O> Driver<O> {
         let command_at = |index: u64| step.commands.get(index.checked_sub(step.first)? as usize);
         let fits = match (answer, &call.action) {
             (Indication::Applied { output: Output::Index(index), .. }, Action::Propose(command)) => {
-                command_at(*index).is_some_and(|found| Some(found) == command.tagged().as_ref())
+                command_at(*index).zip(command.logged()).is_some_and(|(found, own)| found.command == own.command)
             }
             (Indication::Applied { output: Output::Index(index), .. }, Action::ProposeOnce { session, .. }) => {
-                *index < end && command_at(*index).is_none_or(|found| found.session == *session)
+                *index < end && command_at(*index).is_none_or(|found| found.command.session == *session)
             }
             (Indication::Applied { output: Output::Member(_), .. }, Action::Propose(command)) => {
-                command.tagged().is_none()
+                command.logged().is_none()
             }
             (Indication::Answered { output: Output::Index(index), .. }, Action::Read(_)) => *index < end,
             (Indication::Opened { .. }, Action::OpenSession) => true,

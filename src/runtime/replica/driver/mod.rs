@@ -7,14 +7,17 @@
 //!   has accepted a proposal, the engine itself carries it across leader changes and applies it once.
 
 mod answers;
+mod clocks;
 mod deployment;
 mod invariants;
 mod leadership;
 mod pending;
 mod probing;
 mod promotion;
+mod stamping;
 mod submit;
 
+use clocks::Clocks;
 use deployment::Deployment;
 use leadership::Transfers;
 use pending::{Purpose, Requests};
@@ -88,6 +91,12 @@ pub(crate) struct Driver<O> {
     reconciler: Option<Reconciler>,
     promotions: Promotions,
     transfers: Transfers,
+
+    clocks: Clocks,
+    /// Whether this replica or a peer needs the time. An application without it sends no notes for it.
+    reads_clocks: bool,
+    /// Whether the first call in the queue waits for the time.
+    is_missing_time: bool,
 }
 
 /// A request that is not durable yet. Its output has the number of the first call in it.
@@ -106,6 +115,9 @@ impl<O: Send + 'static> Driver<O> {
         let needs_read = readiness.stored > 0 || shared.awaits_state.load(Relaxed);
         Driver {
             deployment: Deployment::new(program, shared.participant.is_withdrawing()),
+            clocks: Clocks::new(shared.id.into()),
+            reads_clocks: shared.declared.uses_context || shared.declared.keeps_outputs,
+            is_missing_time: false,
             node,
             applier,
             shared,
@@ -280,6 +292,7 @@ impl<O: Send + 'static> Driver<O> {
         self.readiness.is_hung = self.applier.is_hung();
         self.report_progress();
         self.queue.retain(|_, call| !call.reply.is_closed());
+        self.read_new_clocks();
         self.shared.subscribers.report_gaps();
         self.senders.status.report(&self.shared);
     }
@@ -290,6 +303,7 @@ impl<O: Send + 'static> Driver<O> {
             let peers = self.node.peers().addresses().into_keys().filter(|peer| usize::from(*peer) != self.shared.id);
             self.notes.extend(peers.map(|peer| (peer, Note::Roster(roster.clone()))));
         }
+        self.read_all_clocks();
     }
 
     /// Passes the membership to the host.

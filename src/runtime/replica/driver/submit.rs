@@ -79,14 +79,22 @@ impl<O: Send + 'static> Driver<O> {
 
     /// Moves calls from the queue to the batch, in the order of their arrival.
     fn add_calls(&mut self, batch: &mut Batch) {
-        let needs_postcard = !self.queue.is_empty() && self.shared.members.encoding() == Encoding::Postcard;
+        if self.queue.is_empty() {
+            return;
+        }
+        let needs_postcard = self.shared.members.encoding() == Encoding::Postcard;
         let passed = if self.deployment.program.other_builds.is_empty() { u64::MAX } else { self.prober.passed };
         let mut room = WINDOW.get().saturating_sub(self.requests.in_window());
         let mut bytes = 0;
-        while let Some(entry) = self.queue.first_entry().filter(|entry| *entry.key() <= passed) {
+        let stamp = self.stamp();
+        self.is_missing_time = false;
+        while let Some(mut entry) = self.queue.first_entry().filter(|entry| *entry.key() <= passed) {
             let weight = entry.get().action.weight();
             if bytes > 0 && bytes + weight > self.shared.limits.batch() || room == 0 {
                 break;
+            }
+            if !stamp.put_on(&mut entry.get_mut().action) {
+                return self.on_missing_time();
             }
             let (place, mut call) = entry.remove_entry();
             if needs_postcard && let Err(error) = call.action.convert_to_postcard(&self.shared.upgrades) {

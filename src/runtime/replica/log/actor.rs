@@ -13,7 +13,8 @@
 //! Forwarded proposals wait for the backlog to shrink instead, because a follower retransmits large ones only after
 //! many seconds.
 
-use super::command::{Command, Output};
+use super::clock_note::ClockNote;
+use super::command::{Command, Logged, Output};
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
 use super::retries::LastCommands;
 use super::stand_in::{Image, Updates};
@@ -23,7 +24,6 @@ use crate::event::{Emit, Event, Module};
 use crate::quorum::ProcessSet;
 use crate::runtime::env::invariant;
 use crate::runtime::replica::members::roster::Roster;
-use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::versions::probe::Probe;
 use crate::size;
 use serde::{Deserialize, Serialize};
@@ -80,7 +80,7 @@ pub(crate) enum Indication {
         first: u64,
         /// The state before those commands, if the machine may lack it.
         image: Option<Image>,
-        commands: Vec<Tagged>,
+        commands: Vec<Logged>,
         answers: Vec<raft::Indication<Output>>,
         last_commands: LastCommands,
         updates: Updates,
@@ -102,6 +102,8 @@ pub(crate) enum Note {
     Probe(Probe),
     /// The index that a learner's machine has applied. The receiver must have `Feature::Progress`.
     Progress(u64),
+    /// Only a replica that has announced `Feature::Context` can decode it.
+    Clock(ClockNote),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

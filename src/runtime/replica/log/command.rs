@@ -2,6 +2,7 @@
 
 use crate::runtime::replica::members::roster::{Join, Role};
 use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::envelope::{Envelope, Request};
 use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::versions::activation::Report;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -20,6 +21,7 @@ pub(crate) enum Command {
     Report(Box<Report>),
     /// An operator lets this held version take effect. It needs `Feature::Confirmation`.
     Confirm(u32),
+    Enveloped(Box<Envelope>, Tagged),
     /// The marker at which replicas compare their states. It must stay last, because it has no stored position.
     #[serde(skip)]
     Compare,
@@ -50,23 +52,76 @@ impl From<Tagged> for Command {
 }
 
 impl Command {
-    /// Returns the application's command, if this is one.
+    /// The driver adds the time when it submits the command.
+    pub fn enveloped(request: Request, command: Tagged) -> Self {
+        Command::Enveloped(Box::new(Envelope::new(request)), command)
+    }
+
+    /// Returns the application's command, if this has one.
     pub fn tagged(&self) -> Option<Tagged> {
+        self.logged().filter(Logged::has_command).map(|logged| logged.command)
+    }
+
+    /// Returns what the machine's thread gets, if the command takes an index.
+    pub fn logged(&self) -> Option<Logged> {
         match self {
-            Command::Plain(bytes) => Some(Tagged::plain(bytes)),
-            Command::Tagged(command) => Some(command.clone()),
+            Command::Plain(bytes) => Some(Tagged::plain(bytes).into()),
+            Command::Tagged(command) => Some(command.clone().into()),
+            Command::Enveloped(envelope, command) => {
+                Some(Logged { envelope: Some(Envelope::clone(envelope)), command: command.clone() })
+            }
             _ => None,
+        }
+    }
+
+    pub fn envelope(&self) -> Option<&Envelope> {
+        match self {
+            Command::Enveloped(envelope, _) => Some(envelope),
+            _ => None,
+        }
+    }
+
+    /// Sets the time of a command that takes an index, and gives it an envelope if it has none.
+    pub fn set_time(&mut self, time: u64) {
+        if let Command::Enveloped(envelope, _) = self {
+            envelope.time = time;
+        } else if let Some(command) = self.tagged() {
+            *self = Command::Enveloped(Box::new(Envelope { time, request: Request::Plain }), command);
         }
     }
 
     pub fn weight(&self) -> u64 {
         match self {
             Command::Plain(bytes) | Command::Tagged(Tagged { bytes, .. }) => bytes.weight(),
+            Command::Enveloped(envelope, command) => envelope.weight() + command.bytes.weight(),
             Command::Join(join) => (size_of::<Join>() + join.address.len()) as u64,
             Command::Report(_) => size_of::<Report>() as u64,
             Command::Member(_, role) => (size_of::<Command>() + role.address().map_or(0, str::len)) as u64,
             Command::Confirm(_) | Command::Compare => size_of::<Command>() as u64,
         }
+    }
+}
+
+/// A committed command that has an index.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) struct Logged {
+    pub envelope: Option<Envelope>,
+    pub command: Tagged,
+}
+
+impl From<Tagged> for Logged {
+    fn from(command: Tagged) -> Self {
+        Logged { envelope: None, command }
+    }
+}
+
+impl Logged {
+    pub fn has_command(&self) -> bool {
+        self.envelope.as_ref().is_none_or(Envelope::has_command)
+    }
+
+    pub fn weight(&self) -> u64 {
+        self.envelope.as_ref().map_or(0, Envelope::weight) + self.command.bytes.weight()
     }
 }
 

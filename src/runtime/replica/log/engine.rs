@@ -34,8 +34,10 @@ const FLIGHT: Tunable<usize> = Tunable::new("messages in flight", 8, 1..=4);
 /// The number of requests that the engine accepts from its replica. One place is for the replica's own command.
 pub(crate) const WINDOW: Tunable<usize> = Tunable::new("pending requests", replicated_log::WINDOW, 2..=64);
 
+/// The number of client sessions that a cluster keeps.
+pub(crate) const SESSIONS: Tunable<u64> = Tunable::new("sessions", super::retries::SESSIONS, 2..=16);
+
 // The engines' own limits, which production leaves at their defaults.
-const RAFT_SESSIONS: Tunable<u64> = Tunable::new("sessions", replicated_log::SESSIONS, 2..=16);
 const MESSAGE_ENTRIES: Tunable<u64> = Tunable::new("entries in a message", raft::BATCH, 1..=16);
 const MESSAGE_BYTES: Tunable<u64> = Tunable::new("bytes in a message", replicated_log::BATCH_BYTES, 256..=64 << 10);
 const FLIGHT_BYTES: Tunable<u64> = Tunable::new("bytes in flight", replicated_log::FLIGHT_BYTES, 1 << 10..=256 << 10);
@@ -118,11 +120,6 @@ fn flight_bytes() -> u64 {
     FLIGHT_BYTES.get().min(MESSAGE_BYTES.get() * (replicated_log::FLIGHT_BYTES / replicated_log::BATCH_BYTES))
 }
 
-/// Returns the number of client sessions that a cluster keeps. Multi-Paxos has no setting for it.
-pub(crate) fn sessions(engine: Engine) -> u64 {
-    if engine == Engine::Raft { RAFT_SESSIONS.get() } else { replicated_log::SESSIONS }
-}
-
 /// A snapshot takes effect when the entries after it are the ones to retain. Storage then keeps them where they are,
 /// whereas it would have to rewrite retained entries from before the snapshot.
 fn compaction(limits: Limits) -> Compaction {
@@ -154,7 +151,7 @@ impl Consensus for Raft<StandIn> {
             .max_forwarded_proposals(FORWARDED.get())
             .max_stalled_heartbeats(STALLED.get())
             .max_pending_requests(WINDOW.get())
-            .sessions(RAFT_SESSIONS.get())
+            .sessions(SESSIONS.get())
             .snapshots(after, keep)
             .snapshots_ahead(ahead)
             .check_quorum()
@@ -235,6 +232,7 @@ impl Consensus for MultiPaxos<StandIn, Majority> {
             .max_forwarded_proposals(FORWARDED.get())
             .max_stalled_heartbeats(STALLED.get())
             .max_pending_requests(WINDOW.get())
+            .sessions(SESSIONS.get())
             .snapshots(compaction(limits))
     }
 

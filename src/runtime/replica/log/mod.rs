@@ -5,6 +5,7 @@
 //! - **Invariant:** no snapshot is acknowledged before the machine has stored its state.
 
 pub mod actor;
+pub mod clock_note;
 pub mod command;
 pub mod engine;
 pub mod figures;

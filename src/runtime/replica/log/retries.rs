@@ -1,6 +1,5 @@
 //! The digest of each session's last command, which distinguishes a retry from another command.
 
-use crate::consensus::replicated_log::SESSIONS;
 use crate::runtime::env::invariant;
 use crate::runtime::replica::values::encoding::{Blob, unordered_digest};
 use crate::runtime::replica::values::tag::Tag;
@@ -8,9 +7,20 @@ use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+/// The number of client sessions that a cluster keeps.
+pub(crate) const SESSIONS: u64 = 250_000;
+
+/// The number of digests beyond [`SESSIONS`] at which the oldest are dropped, all at once.
+const SURPLUS: u64 = SESSIONS / 8;
+
+/// The number of digests in a chunk of a snapshot. Earlier releases keep this many, and read only the first chunk.
+const CHUNK: usize = 4096;
 
 /// Replicated, and cheap to clone.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct LastCommands(OrdMap<u64, Digest>);
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -29,11 +39,12 @@ impl LastCommands {
             "command {index} must be the latest of session {session}"
         );
         self.0.insert(*session, Digest { index, tag: *tag, ordered, unordered });
-        // The engine also counts a retry as a use of its session, so more sessions are kept than it has.
-        if self.0.len() as u64 > 4 * SESSIONS {
-            let mut by_age = Vec::from_iter(self.0.iter().map(|(session, digest)| (digest.index, *session)));
-            by_age.sort_unstable();
-            by_age.iter().take(SESSIONS as usize).for_each(|(_, session)| _ = self.0.remove(session));
+        // The engine evicts the sessions with the oldest commands too, so each of its sessions keeps its digest.
+        if self.0.len() as u64 > SESSIONS + SURPLUS {
+            let oldest = Vec::from_iter(self.newest_first()[SESSIONS as usize..].iter().map(|(session, _)| **session));
+            for session in oldest {
+                self.0.remove(&session);
+            }
         }
     }
 
@@ -50,8 +61,23 @@ impl LastCommands {
         })
     }
 
-    pub fn encode(&self) -> Option<Blob> {
-        (!self.0.is_empty()).then(|| postcard::to_stdvec(self).expect("it is plain data")[..].into())
+    pub fn encode(&self) -> Vec<Blob> {
+        let encode = |digests: &[(&u64, &Digest)]| {
+            let map = BTreeMap::from_iter(digests.iter().copied());
+            Blob::from(&postcard::to_stdvec(&map).expect("it is plain data")[..])
+        };
+        self.newest_first().chunks(CHUNK).map(encode).collect()
+    }
+
+    pub fn decode(chunks: &[Blob]) -> Self {
+        let decode = |chunk: &Blob| postcard::from_bytes::<BTreeMap<u64, Digest>>(chunk.bytes()).unwrap_or_default();
+        LastCommands(chunks.iter().flat_map(decode).collect())
+    }
+
+    fn newest_first(&self) -> Vec<(&u64, &Digest)> {
+        let mut digests = Vec::from_iter(self.0.iter());
+        digests.sort_unstable_by_key(|(_, digest)| Reverse(digest.index));
+        digests
     }
 }
 
@@ -68,9 +94,12 @@ mod tests {
     #[test]
     fn only_the_oldest_sessions_are_dropped() {
         let command = |session, byte: u8| Tagged { bytes: [byte][..].into(), tag: Tag::PLAIN, session };
-        let (mut last, count) = (LastCommands::default(), 4 * SESSIONS + 1);
+        let (mut last, count) = (LastCommands::default(), SESSIONS + SURPLUS + 1);
         (1..=count).for_each(|session| last.record(session, &command(session, 1)));
         let is_known = |&session: &u64| last.differs(session, &command(session, 2), false, &Upgrades::default());
-        assert!((1..=count).filter(is_known).eq(SESSIONS + 1..=count));
+        assert!((1..=count).filter(is_known).eq(SURPLUS + 2..=count));
+        let chunks = last.encode();
+        assert!(LastCommands::decode(&chunks) == last);
+        assert_eq!(LastCommands::decode(&chunks[..1]).0.get_min().unwrap().0, count + 1 - CHUNK as u64);
     }
 }

@@ -1,13 +1,14 @@
 //! The state machine that the engine replicates: the membership, the command count, and the commands that the
 //! application's machine has not stored yet. That machine runs on [another thread](crate::runtime::replica::applier).
 
-use super::command::{Command, Output};
+use super::command::{Command, Logged, Output};
 use super::retries::LastCommands;
 use crate::consensus::replicated_log::operations::fitting;
 use crate::consensus::replicated_log::{BATCH_BYTES, StateMachine};
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::envelope::{Envelope, Request};
 use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::versions::activation::Versions;
 use serde::{Deserialize, Serialize};
@@ -26,7 +27,7 @@ pub(crate) enum Part {
     /// The first part, with the index of the last command. For a machine in memory, only commit 28eb5bf0 writes it, and
     /// the chunks of the whole state follow.
     Head(u64, Arc<Roster>),
-    /// A chunk of such a state. In a snapshot without one it holds the [`LastCommands`], which commit 5302dc45 ignores.
+    /// A chunk of such a state. In a snapshot without one, these hold the [`LastCommands`].
     Chunk(Blob),
     /// Plain commands of the backlog. They matter only to the replica that took the snapshot: another installs it only
     /// once its machine has stored them all.
@@ -38,6 +39,9 @@ pub(crate) enum Part {
     Versions(Arc<Versions>),
     /// A version that is confirmed, and not in effect yet. It follows the part with the versions.
     Confirmed(u32),
+    /// The replicated time. This part and the next exist only after the first envelope.
+    Time(u64),
+    LoggedBacklog(Vec<Logged>),
 }
 
 /// A whole state from a snapshot of commit 28eb5bf0.
@@ -52,11 +56,13 @@ pub(crate) struct StandIn {
     is_on_disk: bool,
     /// The number of the application's commands that are committed.
     pub index: u64,
+    /// The time of the last command, in milliseconds since the Unix epoch. It is 0 until the first envelope.
+    pub time: u64,
     pub roster: Arc<Roster>,
     /// The state before the backlog, until the machine has stored it.
     pub image: Option<Image>,
     /// The last commands, until they are indicated and the machine has stored them.
-    backlog: VecDeque<Tagged>,
+    backlog: VecDeque<Logged>,
     pub backlog_bytes: u64,
     pub last_commands: LastCommands,
     pub versions: Arc<Versions>,
@@ -70,11 +76,13 @@ pub(crate) struct Updates {
     pub versions: Option<Arc<Versions>>,
     /// The index of the command before the last [marker](Command::Compare).
     pub marker: Option<u64>,
+    /// The time of a snapshot that was restored.
+    pub time: Option<u64>,
 }
 
 impl Updates {
     pub fn is_empty(&self) -> bool {
-        self.versions.is_none() && self.marker.is_none()
+        self.versions.is_none() && self.marker.is_none() && self.time.is_none()
     }
 }
 
@@ -84,6 +92,7 @@ impl StandIn {
         StandIn {
             is_on_disk,
             index: 0,
+            time: 0,
             roster,
             image: None,
             backlog,
@@ -95,9 +104,14 @@ impl StandIn {
     }
 
     /// Returns the commands of the backlog after this index.
-    pub fn commands_after(&self, index: u64) -> Vec<Tagged> {
+    pub fn commands_after(&self, index: u64) -> Vec<Logged> {
         let count = self.index.saturating_sub(index).min(self.backlog.len() as u64) as usize;
         self.backlog.range(self.backlog.len() - count..).cloned().collect()
+    }
+
+    /// Returns the application's commands in the backlog.
+    pub fn application_commands(&self) -> Vec<Tagged> {
+        self.backlog.iter().filter(|logged| logged.has_command()).map(|logged| logged.command.clone()).collect()
     }
 
     /// Returns the index of the last command before the backlog.
@@ -109,7 +123,7 @@ impl StandIn {
     pub fn release(&mut self, index: u64) {
         self.image.take_if(|image| image.index <= index);
         let count = (self.backlog.len() as u64).saturating_sub(self.index.saturating_sub(index)) as usize;
-        self.backlog_bytes -= self.backlog.drain(..count).map(|command| command.bytes.weight()).sum::<u64>();
+        self.backlog_bytes -= self.backlog.drain(..count).map(|logged| logged.weight()).sum::<u64>();
         if count > 0 {
             self.check_invariants();
         }
@@ -117,7 +131,7 @@ impl StandIn {
 
     fn check_invariants(&self) {
         invariant!(
-            self.backlog_bytes == self.backlog.iter().map(|command| command.bytes.weight()).sum::<u64>(),
+            self.backlog_bytes == self.backlog.iter().map(Logged::weight).sum::<u64>(),
             "{} bytes must be the weight of the backlog",
             self.backlog_bytes
         );
@@ -132,9 +146,29 @@ impl StandIn {
         restored == *self
     }
 
-    fn push(&mut self, command: Tagged) {
-        self.backlog_bytes += command.bytes.weight();
-        self.backlog.push_back(command);
+    fn push(&mut self, logged: Logged) {
+        self.backlog_bytes += logged.weight();
+        self.backlog.push_back(logged);
+    }
+
+    /// Gives a command its index and its final time. After the first envelope every command gets one, so that a machine
+    /// on disk need not store the time.
+    fn commit(&mut self, mut logged: Logged) -> Output {
+        self.index += 1;
+        self.time = self.time.max(logged.envelope.as_ref().map_or(0, |envelope| envelope.time));
+        invariant!(
+            self.time > 0 || logged.envelope.is_none(),
+            "the envelope of command {} must have a time",
+            self.index
+        );
+        if self.time > 0 {
+            logged.envelope.get_or_insert(Envelope::new(Request::Plain)).time = self.time;
+        }
+        if logged.command.session > 0 {
+            self.last_commands.record(self.index, &logged.command);
+        }
+        self.push(logged);
+        Output::Index(self.index)
     }
 }
 
@@ -144,10 +178,11 @@ impl StateMachine for StandIn {
     type Part = Part;
 
     fn apply(&mut self, command: &Command) -> Output {
-        self.push(match command {
-            Command::Plain(bytes) => Tagged::plain(bytes),
-            Command::Tagged(command) => command.clone(),
-            Command::Join(join) => return Output::Member(self.roster.joined(join).map(|new| self.roster = new.into())),
+        match command {
+            Command::Plain(_) | Command::Tagged(_) | Command::Enveloped(..) => {
+                self.commit(command.logged().expect("these take an index"))
+            }
+            Command::Join(join) => Output::Member(self.roster.joined(join).map(|new| self.roster = new.into())),
             Command::Report(report) => {
                 Arc::make_mut(&mut self.versions).apply(
                     **report,
@@ -156,26 +191,19 @@ impl StateMachine for StandIn {
                     self.roster.version,
                 );
                 self.updates.versions = Some(self.versions.clone());
-                return Output::Member(Ok(()));
-            }
-            Command::Member(id, role) => {
-                return Output::Member(Arc::make_mut(&mut self.roster).change(*id, role.clone()));
+                Output::Member(Ok(()))
             }
             Command::Confirm(version) => {
                 Arc::make_mut(&mut self.versions).confirm(*version);
                 self.updates.versions = Some(self.versions.clone());
-                return Output::Member(Ok(()));
+                Output::Member(Ok(()))
             }
+            Command::Member(id, role) => Output::Member(Arc::make_mut(&mut self.roster).change(*id, role.clone())),
             Command::Compare => {
                 self.updates.marker = Some(self.index);
-                return Output::Member(Ok(()));
+                Output::Member(Ok(()))
             }
-        });
-        self.index += 1;
-        if let Command::Tagged(command @ Tagged { session: 1.., .. }) = command {
-            self.last_commands.record(self.index, command);
         }
-        Output::Index(self.index)
     }
 
     fn read(&self, _: &Command) -> Output {
@@ -197,21 +225,17 @@ impl StateMachine for StandIn {
         } else {
             Part::MemoryHead(index, roster, self.image.is_some())
         };
-        let chunks =
-            self.image.clone().map_or_else(|| Vec::from_iter(self.last_commands.encode()), |image| image.chunks);
+        let chunks = self.image.clone().map_or_else(|| self.last_commands.encode(), |image| image.chunks);
         let backlog = iter::from_fn(|| {
-            let count = fitting(CHUNK.get(), backlog.iter(), |command| command.bytes.weight()).count();
-            let is_plain = backlog.range(..count).all(Tagged::is_plain);
-            (count > 0).then(|| match is_plain {
-                true => Part::Backlog(backlog.drain(..count).map(|command| command.bytes).collect()),
-                false => Part::TaggedBacklog(backlog.drain(..count).collect()),
-            })
+            let count = fitting(CHUNK.get(), backlog.iter(), |logged| logged.weight()).count();
+            (count > 0).then(|| Part::of_backlog(backlog.drain(..count).collect()))
         });
         // Earlier releases cannot read this part.
         let versions = (*self.versions != Versions::default()).then(|| Part::Versions(self.versions.clone()));
         let versions = versions.into_iter().chain(self.versions.confirmed().map(Part::Confirmed));
-        let parts =
-            Vec::from_iter(iter::once(head).chain(versions).chain(chunks.into_iter().map(Part::Chunk)).chain(backlog));
+        let time = (self.time > 0).then_some(Part::Time(self.time));
+        let chunks = chunks.into_iter().map(Part::Chunk);
+        let parts = Vec::from_iter(iter::once(head).chain(versions).chain(time).chain(chunks).chain(backlog));
         // An image takes the place of the last commands.
         invariant!(
             self.image.is_some() || self.is_restored_by(&parts),
@@ -239,21 +263,33 @@ impl StateMachine for StandIn {
                     self.updates.versions = Some(self.versions.clone());
                 }
                 Part::Chunk(chunk) => chunks.push(chunk.clone()),
-                Part::Backlog(commands) => commands.iter().for_each(|bytes| self.push(Tagged::plain(bytes))),
-                Part::TaggedBacklog(commands) => commands.iter().for_each(|command| self.push(command.clone())),
+                Part::Backlog(commands) => commands.iter().for_each(|bytes| self.push(Tagged::plain(bytes).into())),
+                Part::TaggedBacklog(commands) => commands.iter().for_each(|command| self.push(command.clone().into())),
+                Part::LoggedBacklog(commands) => commands.iter().for_each(|logged| self.push(logged.clone())),
+                Part::Time(time) => {
+                    self.time = *time;
+                    self.updates.time = Some(*time);
+                }
             }
         }
-        self.last_commands = chunks
-            .first()
-            .filter(|_| !has_image)
-            .and_then(|it| postcard::from_bytes(it.bytes()).ok())
-            .unwrap_or_default();
+        self.last_commands = if has_image { LastCommands::default() } else { LastCommands::decode(&chunks) };
         self.image = has_image.then(|| Image { index: self.index - self.backlog.len() as u64, chunks });
         self.check_invariants();
     }
 }
 
 impl Part {
+    /// Returns the earliest kind of part that can hold these commands, so that earlier releases can read it.
+    fn of_backlog(commands: Vec<Logged>) -> Self {
+        if commands.iter().any(|logged| logged.envelope.is_some()) {
+            Part::LoggedBacklog(commands)
+        } else if commands.iter().all(|logged| logged.command.is_plain()) {
+            Part::Backlog(commands.into_iter().map(|logged| logged.command.bytes).collect())
+        } else {
+            Part::TaggedBacklog(commands.into_iter().map(|logged| logged.command).collect())
+        }
+    }
+
     /// Returns the index that the machine must have stored before a snapshot that begins with this part is installed.
     pub fn requires(&self, is_on_disk: bool) -> Option<u64> {
         match self {

@@ -1,11 +1,15 @@
 //! The replica's interface to the application's state machine, in terms of encoded values.
 
+use super::keys::Name;
+use super::runtime_state::RuntimeState;
 use crate::runtime::Encoding;
 use crate::runtime::codec::Digest;
 use crate::runtime::codec::Format;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, Parts};
+use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use std::any::Any;
@@ -24,6 +28,17 @@ pub(crate) trait Application: Send + 'static {
 
     fn format() -> Format;
     fn check_postcard() -> Result<(), String>;
+    fn declared(&self) -> Declared;
+
+    /// Returns `None` for a machine on disk, beside which the runtime keeps nothing.
+    fn runtime(&self) -> Option<&RuntimeState> {
+        None
+    }
+
+    /// Returns the index and the output of the command with this name, if that is stored and can be decoded.
+    fn kept_output(&self, _name: &Name) -> Option<(u64, Self::Output)> {
+        None
+    }
 
     /// Adds the initial state to a checksum. Called before [`load`](Self::load).
     fn hash_initial_state(&self, _checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
@@ -49,7 +64,7 @@ pub(crate) trait Application: Send + 'static {
     }
 
     fn applied(&self) -> Result<u64, MachineError>;
-    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Self::Output, MachineError>;
+    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<Self::Output>, MachineError>;
     fn digest(&self) -> Result<Option<Digest>, MachineError>;
     fn clone_output(output: &Self::Output) -> Option<Self::Output>;
 
@@ -72,8 +87,25 @@ pub(crate) trait Application: Send + 'static {
     fn state(&self) -> &dyn Any;
 
     /// Returns the state in chunks of at most `size` bytes.
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError>;
+    fn snapshot(&self, size: usize, layout: Layout) -> Result<Chunks<'static>, MachineError>;
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError>;
+}
+
+/// What the machine's trait declares. Either makes this replica write envelopes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Declared {
+    pub uses_context: bool,
+    pub keeps_outputs: bool,
+}
+
+/// What a committed command has done.
+pub(crate) enum Effect<O> {
+    /// The machine has applied it.
+    Applied(O),
+    /// An earlier command had its key.
+    Repeated(Name),
+    /// Its key is new, and its proposer has found no room for it.
+    KeysFull,
 }
 
 /// A committed command.
@@ -82,6 +114,7 @@ pub(crate) struct Invocation<'c> {
     pub index: u64,
     /// The version that is in effect.
     pub version: u32,
+    pub envelope: Option<&'c Envelope>,
     /// The command in the program's version.
     pub command: &'c [u8],
     /// The command in the version that is in effect.
@@ -102,8 +135,9 @@ pub(crate) fn restore(
         && version >= journal.version
         && (is_old || journal.is_held || index < journal.index || index == 0)
     {
-        if encoding == Encoding::Cbor {
-            journal.use_cbor();
+        // The journal already follows the cluster's encoding, so the values in such a stream are embedded postcard.
+        if encoding == Encoding::Cbor && journal.layout.stream() == Encoding::Postcard {
+            journal.extend();
         }
         journal.rebase(index, version, &mut encoding::parts(chunks).map(|part| Ok(encoding.embed(part?))))?;
         return machine.load();

@@ -1,11 +1,12 @@
 //! State machines that keep their state on disk.
 
-use super::application::{Application, Invocation};
-use crate::runtime::Encoding;
+use super::application::{Application, Declared, Effect, Invocation};
+use super::context::Context;
 use crate::runtime::codec::Format;
 use crate::runtime::codec::{Digest, check_postcard};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, Chunks, Parts};
+use crate::runtime::replica::values::layout::Layout;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
@@ -30,14 +31,28 @@ pub trait DiskStateMachine: Send + 'static {
     /// A part of a snapshot, such as one row. Only a few parts are in memory at a time.
     type Part: Serialize + DeserializeOwned + 'static;
 
+    /// Must be `true` if the machine implements [`apply_with`](Self::apply_with). See
+    /// [`MemoryStateMachine::USES_CONTEXT`](super::MemoryStateMachine::USES_CONTEXT).
+    const USES_CONTEXT: bool = false;
+
     /// Returns the index of the last command that was applied, or 0 if there was none.
     fn applied(&self) -> Result<u64, MachineError>;
 
-    /// Applies the command with this index, which is one more than the last. The change need not be durable yet.
-    fn apply(&mut self, index: u64, command: Self::Command) -> Result<Self::Output, MachineError>;
+    /// Applies a command, whose [index](Context::index) is one more than the last. The change need not be durable yet.
+    ///
+    /// It needs [`USES_CONTEXT`](Self::USES_CONTEXT). A replica calls only this method, whose default calls
+    /// [`apply_version`](Self::apply_version).
+    fn apply_with(&mut self, context: &Context<'_>, command: Self::Command) -> Result<Self::Output, MachineError> {
+        context.ignore();
+        self.apply_version(context.index(), context.version(), command)
+    }
 
-    /// Like [`apply`](Self::apply), with the version that is in effect. See
-    /// [`MemoryStateMachine::apply_version`](super::MemoryStateMachine::apply_version).
+    /// Like [`apply_with`](Self::apply_with), for a machine that needs only the index. It must implement one of them.
+    fn apply(&mut self, _index: u64, _command: Self::Command) -> Result<Self::Output, MachineError> {
+        Err("a state machine must implement `apply_with` or `apply`".into())
+    }
+
+    /// Like [`apply`](Self::apply), with the [version](Context::version) that is in effect. The default calls `apply`.
     fn apply_version(
         &mut self,
         index: u64,
@@ -99,12 +114,21 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
         check_postcard::<M::Command>().and(check_postcard::<M::Part>())
     }
 
+    fn declared(&self) -> Declared {
+        Declared { uses_context: M::USES_CONTEXT, keeps_outputs: false }
+    }
+
     fn applied(&self) -> Result<u64, MachineError> {
         self.0.applied()
     }
 
-    fn apply(&mut self, Invocation { index, version, command, .. }: Invocation<'_>) -> Result<M::Output, MachineError> {
-        self.0.apply_version(index, version, encoding::decode(command)?)
+    /// The log gives every command after the first envelope its final time, so nothing must be stored for it here.
+    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<M::Output>, MachineError> {
+        let time = invocation.envelope.map_or(0, |envelope| envelope.time);
+        let context = Context::on_replica(invocation.index, invocation.version, time, None);
+        let output = self.0.apply_with(&context, encoding::decode(invocation.command)?)?;
+        context.check_declared(M::USES_CONTEXT)?;
+        Ok(Effect::Applied(output))
     }
 
     fn digest(&self) -> Result<Option<Digest>, MachineError> {
@@ -127,8 +151,12 @@ impl<M: DiskStateMachine> Application for OnDisk<M> {
         &self.0
     }
 
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
-        Ok(Box::new(encoding::chunks(self.0.snapshot()?, size, encoding)))
+    fn snapshot(&self, size: usize, layout: Layout) -> Result<Chunks<'static>, MachineError> {
+        let chunks = encoding::chunks(self.0.snapshot()?, size, layout.values);
+        if layout.values == layout.stream() {
+            return Ok(Box::new(chunks));
+        }
+        Ok(Box::new(encoding::embed_chunks(chunks, size, layout)))
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {

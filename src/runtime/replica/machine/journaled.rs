@@ -1,13 +1,20 @@
 //! Makes a state machine in memory durable with a [`Journal`], so that it runs like one on disk.
 
-use super::application::{Application, Invocation};
+use super::application::{Application, Declared, Effect, Invocation};
+use super::context::Context;
+use super::keys::Name;
+use super::output_codec::OutputCodec;
+use super::runtime_state::RuntimeState;
 use crate::runtime::Encoding;
 use crate::runtime::codec::Digest;
 use crate::runtime::codec::Format;
+use crate::runtime::env::invariant;
 use crate::runtime::replica::error::MachineError;
-use crate::runtime::replica::storage::journal::{CHUNK, Journal};
+use crate::runtime::replica::storage::journal::{CHUNK, Journal, Snapshot};
 use crate::runtime::replica::storage::state_file::Medium;
-use crate::runtime::replica::values::encoding::{self, Chunks, OwnedChunks, Parts};
+use crate::runtime::replica::values::encoding::{self, Blob, Chunks, OwnedChunks, Parts};
+use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use std::any::Any;
@@ -16,9 +23,12 @@ use std::any::Any;
 pub(crate) trait State: Sized + Send + 'static {
     type Output: Send + 'static;
 
+    const USES_CONTEXT: bool = false;
+    const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::none();
+
     fn format() -> Format;
     fn check_postcard() -> Result<(), String>;
-    fn apply(&mut self, index: u64, version: u32, command: &[u8]) -> Result<Self::Output, MachineError>;
+    fn apply(&mut self, context: &Context<'_>, command: &[u8]) -> Result<Self::Output, MachineError>;
     fn clone_output(output: &Self::Output) -> Option<Self::Output>;
 
     fn read(&self, query: &[u8]) -> Result<Option<Self::Output>, MachineError>;
@@ -32,30 +42,85 @@ pub(crate) trait State: Sized + Send + 'static {
 }
 
 pub(crate) struct Journaled<S> {
-    state: S,
+    whole: Whole<S>,
     journal: Journal,
+}
+
+/// Everything that a snapshot holds.
+struct Whole<S> {
+    runtime: RuntimeState,
+    state: S,
+}
+
+impl<S: State> Whole<S> {
+    /// Returns the state of a snapshot, whose parts are in the program's version.
+    fn restored(&self, parts: Parts<'_>, upgrades: &Upgrades) -> Result<Self, MachineError> {
+        let mut parts = parts.peekable();
+        let runtime = RuntimeState::read(&mut parts, upgrades)?;
+        Ok(Whole { runtime, state: self.state.restored(&mut parts)? })
+    }
+
+    /// Takes a snapshot for a program of this version.
+    fn snapshot(&self, size: usize, layout: Layout, version: u32) -> Result<OwnedChunks, MachineError> {
+        let mut chunks = self.state.snapshot(size, layout.values)?;
+        if !layout.is_extended {
+            invariant!(self.runtime.time == 0, "a snapshot after the first envelope must have the runtime's state");
+            return Ok(chunks);
+        }
+        if layout.values != layout.stream() {
+            chunks = Box::new(encoding::embed_chunks(chunks, size, layout));
+        }
+        let own = self.runtime.parts(version).into_iter().map(Ok);
+        Ok(Box::new(encoding::rechunk(own, size, layout.stream()).chain(chunks)))
+    }
+
+    /// Applies an entry of a journal with this tag.
+    fn replay(
+        &mut self,
+        index: u64,
+        tag: Tag,
+        entry: &[u8],
+        upgrades: &Upgrades,
+    ) -> Result<Effect<S::Output>, MachineError> {
+        let (envelope, stored) = Envelope::split(tag, entry)?;
+        let envelope = envelope.as_ref();
+        let mut command = Blob::from(stored);
+        if envelope.is_none_or(Envelope::has_command) {
+            command = upgrades.command(tag, &command)?.into_owned();
+        }
+        let invocation = Invocation { index, version: tag.version, envelope, command: command.bytes(), stored };
+        self.runtime.apply(&mut self.state, invocation)
+    }
 }
 
 impl<S: State> Journaled<S> {
     pub fn new(state: S) -> Self {
-        Journaled { state, journal: Journal::new(Medium::default(), Upgrades::default(), 0) }
+        let whole = Whole { runtime: RuntimeState::default(), state };
+        Journaled { whole, journal: Journal::new(Medium::default(), Upgrades::default(), 0) }
     }
 
     fn replay(&mut self) -> Result<(), MachineError> {
         let Some((header, mut reader)) = self.journal.file.open()? else { return Ok(()) };
-        self.journal.upgrades.since(header.tag)?;
-        let convert = |part: Result<_, _>| self.journal.upgrades.part(header.tag, part?);
-        let mut parts = encoding::parts(reader.chunks()).map(convert).peekable();
+        let upgrades = self.journal.upgrades.clone();
+        upgrades.since(header.tag)?;
+        let mut parts = encoding::parts(reader.chunks()).map(|part| upgrades.part(header.tag, part?)).peekable();
         if header.index > 0 || parts.peek().is_some() {
-            self.state = self.state.restored(&mut parts)?;
+            self.whole = self.whole.restored(&mut parts, &upgrades)?;
         }
         drop(parts);
-        self.journal.replay(&header, reader, &mut |index, version, it| self.state.apply(index, version, it).map(drop))
+        let mut apply = |index, tag, entry: &[u8]| self.whole.replay(index, tag, entry, &upgrades).map(drop);
+        self.journal.replay(&header, reader, &mut apply)
+    }
+
+    /// Calls a method of the journal that may take a snapshot.
+    fn with_journal<T>(&mut self, method: impl FnOnce(&mut Journal, Snapshot<'_>) -> T) -> T {
+        let version = self.journal.upgrades.version();
+        method(&mut self.journal, &|layout| self.whole.snapshot(CHUNK.get(), layout, version))
     }
 
     /// The origin of a cluster must not depend on its encoding, which a joining replica does not know yet.
     fn initial_encoding(&self) -> Encoding {
-        let hashed = self.state.hash(&mut crc32fast::Hasher::new(), Encoding::Postcard);
+        let hashed = self.whole.state.hash(&mut crc32fast::Hasher::new(), Encoding::Postcard);
         if hashed.is_ok() { Encoding::Postcard } else { Encoding::Cbor }
     }
 }
@@ -73,17 +138,35 @@ impl<S: State> Application for Journaled<S> {
         S::check_postcard()
     }
 
+    fn declared(&self) -> Declared {
+        Declared { uses_context: S::USES_CONTEXT, keeps_outputs: S::OUTPUTS.keeps_outputs() }
+    }
+
+    fn runtime(&self) -> Option<&RuntimeState> {
+        Some(&self.whole.runtime)
+    }
+
+    fn kept_output(&self, name: &Name) -> Option<(u64, S::Output)> {
+        let runtime = &self.whole.runtime;
+        let record = runtime.keys.get(name, runtime.time)?;
+        let index = record.index;
+        let output = S::OUTPUTS.decode(record.output.as_ref()?.bytes())?.inspect_err(|error| {
+            tracing::warn!("the stored output of command {index} needs Upgrade::outputs: {error}");
+        });
+        Some((index, output.ok()?))
+    }
+
     fn hash_initial_state(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
-        self.state.hash(checksum, self.initial_encoding())
+        self.whole.state.hash(checksum, self.initial_encoding())
     }
 
     /// Both states are decoded and encoded again, because the snapshot may have another version or encoding.
     fn is_initial_state(&self, tag: Tag, chunks: Chunks<'_>, upgrades: &Upgrades) -> Result<bool, MachineError> {
         upgrades.since(tag)?;
-        let stored = self.state.restored(&mut encoding::parts(chunks).map(|part| upgrades.part(tag, part?)))?;
+        let stored = self.whole.state.restored(&mut encoding::parts(chunks).map(|part| upgrades.part(tag, part?)))?;
         let encoding = self.initial_encoding();
-        let own = self.state.snapshot(CHUNK.get(), encoding)?;
-        let current = self.state.restored(&mut encoding::parts(own).map(|part| Ok(encoding.embed(part?))))?;
+        let own = self.whole.state.snapshot(CHUNK.get(), encoding)?;
+        let current = self.whole.state.restored(&mut encoding::parts(own).map(|part| Ok(encoding.embed(part?))))?;
         let checksum = |state: &S| {
             let mut hasher = crc32fast::Hasher::new();
             state.hash(&mut hasher, encoding).map(|()| hasher.finalize())
@@ -107,12 +190,9 @@ impl<S: State> Application for Journaled<S> {
         Ok(self.journal.index)
     }
 
-    fn apply(
-        &mut self,
-        Invocation { index, version, command, stored }: Invocation<'_>,
-    ) -> Result<S::Output, MachineError> {
-        self.journal.push(stored, &|encoding| self.state.snapshot(CHUNK.get(), encoding))?;
-        self.state.apply(index, version, command)
+    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<S::Output>, MachineError> {
+        self.with_journal(|journal, snapshot| journal.push(invocation.envelope, invocation.stored, snapshot))?;
+        self.whole.runtime.apply(&mut self.whole.state, invocation)
     }
 
     fn clone_output(output: &S::Output) -> Option<S::Output> {
@@ -125,40 +205,48 @@ impl<S: State> Application for Journaled<S> {
             return Ok(());
         }
         let embedded = Tag::new(*version, Encoding::Cbor);
-        let mut state = self.state.restored(&mut journal.parts()?.map(|part| upgrades.part(embedded, part?)))?;
-        for (index, command) in (base + 1..).zip(journal.commands_after(*base)?) {
-            each(index, state.apply(index, *version, upgrades.command(embedded, &command?[..].into())?.bytes())?);
+        let mut parts = journal.parts()?.map(|part| upgrades.part(embedded, part?));
+        let mut copy = self.whole.restored(&mut parts, upgrades)?;
+        for (index, entry) in (base + 1..).zip(journal.commands_after(*base)?) {
+            if let Effect::Applied(output) = copy.replay(index, embedded, &entry?, upgrades)? {
+                each(index, output);
+            }
         }
         Ok(())
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {
-        self.journal.flush(&|encoding| self.state.snapshot(CHUNK.get(), encoding))
+        self.with_journal(Journal::flush)
     }
 
     fn checkpoint(&mut self) -> Result<(), MachineError> {
-        self.journal.checkpoint(&|encoding| self.state.snapshot(CHUNK.get(), encoding))
+        self.with_journal(Journal::checkpoint)
     }
 
     fn digest(&self) -> Result<Option<Digest>, MachineError> {
-        self.state.digest().map(Some)
+        let mut digest = self.whole.state.digest()?;
+        self.whole.runtime.add_to_digest(&mut digest);
+        Ok(Some(digest))
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<S::Output>, MachineError> {
-        self.state.read(query)
+        self.whole.state.read(query)
     }
 
     fn state(&self) -> &dyn Any {
-        self.state.value()
+        self.whole.state.value()
     }
 
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
-        Ok(self.state.snapshot(size, encoding)?)
+    fn snapshot(&self, size: usize, layout: Layout) -> Result<Chunks<'static>, MachineError> {
+        Ok(self.whole.snapshot(size, layout, self.journal.upgrades.version())?)
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
-        self.state = self.state.restored(parts)?;
+        self.whole = self.whole.restored(parts, &self.journal.upgrades)?;
         self.journal.restart(index, self.journal.upgrades.version());
+        if self.whole.runtime.time > 0 {
+            self.journal.extend();
+        }
         Ok(())
     }
 }

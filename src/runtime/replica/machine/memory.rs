@@ -1,6 +1,8 @@
 //! The two kinds of state machine in memory: ordinary values, and those that the model checker can run too.
 
+use super::context::Context;
 use super::journaled::State;
+use super::output_codec::OutputCodec;
 use crate::consensus::replicated_log::StateMachine;
 use crate::runtime::Encoding;
 use crate::runtime::codec::Format;
@@ -16,8 +18,9 @@ use std::any::Any;
 /// It runs on a dedicated thread, so a slow command, query or snapshot does not stall consensus. A snapshot is the
 /// serialized machine, which must be smaller than 4 GiB. Commands and queries wait while it is encoded.
 ///
-/// [`apply`](Self::apply) must have the same effect on every replica. It must not depend on the time, on randomness, or
-/// on the order in which a `HashMap` iterates. It must not panic: every replica would stop at that command.
+/// Implement [`apply_with`](Self::apply_with), which gets the time and the version, or else [`apply`](Self::apply).
+/// It must have the same effect on every replica. It must not depend on a clock, on randomness, or on the order in
+/// which a `HashMap` iterates. It must not panic: every replica would stop at that command.
 pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// A command, which changes the state.
     type Command: Serialize + DeserializeOwned;
@@ -28,13 +31,59 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// The answer to a query.
     type Answer: Send + 'static;
 
-    /// Applies a command. Its `index` is one more than that of the last, from 1 on, and is the same on all replicas.
-    fn apply(&mut self, index: u64, command: Self::Command) -> Self::Output;
-
-    /// Like [`apply`](Self::apply), with the [version](super::Upgrade) that is in effect at this index on all replicas.
-    /// A replica calls only this method, whose default calls `apply`.
+    /// Must be `true` if the machine implements [`apply_with`](Self::apply_with). Otherwise the replica stops at the
+    /// first command, and says so.
     ///
-    /// Implement it if a version changes what a command does, and keep the old behavior for earlier versions.
+    /// It puts the time on each command. Releases of Synod without [`Context`] cannot read that, so the cluster can no
+    /// longer return to one.
+    const USES_CONTEXT: bool = false;
+
+    /// Set it to [`OutputCodec::serde()`] to use [keys](super::Replica::propose_with_key). Every replica then stores
+    /// the outputs that a retry may need, also those of sessions.
+    const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::none();
+
+    /// Applies a command, with its index, version and time. It needs [`USES_CONTEXT`](Self::USES_CONTEXT). A replica
+    /// calls only this method, whose default calls [`apply_version`](Self::apply_version).
+    ///
+    /// ```
+    /// use std::time::{Duration, SystemTime};
+    /// use synod::runtime::replica::{Context, MemoryStateMachine, OutputCodec};
+    ///
+    /// #[derive(serde::Serialize, serde::Deserialize)]
+    /// struct Reminders(Vec<(SystemTime, String)>);
+    ///
+    /// impl MemoryStateMachine for Reminders {
+    ///     type Command = (String, u32);
+    ///     type Output = SystemTime;
+    /// #   type Query = ();
+    /// #   type Answer = ();
+    /// #   fn query(&self, (): ()) {}
+    ///
+    ///     const USES_CONTEXT: bool = true;
+    ///     const OUTPUTS: OutputCodec<SystemTime> = OutputCodec::serde();
+    ///
+    ///     fn apply_with(&mut self, context: &Context, (text, seconds): (String, u32)) -> SystemTime {
+    ///         let due = context.time() + Duration::from_secs(seconds.into());
+    ///         self.0.push((due, text));
+    ///         due
+    ///     }
+    /// }
+    /// ```
+    fn apply_with(&mut self, context: &Context<'_>, command: Self::Command) -> Self::Output {
+        context.ignore();
+        self.apply_version(context.index(), context.version(), command)
+    }
+
+    /// Applies a command, in a machine that needs only its [index](Context::index).
+    ///
+    /// # Panics
+    ///
+    /// The default panics, because a machine must implement this method or [`apply_with`](Self::apply_with).
+    fn apply(&mut self, _index: u64, _command: Self::Command) -> Self::Output {
+        panic!("a state machine must implement `apply_with` or `apply`")
+    }
+
+    /// Like [`apply`](Self::apply), with the [version](Context::version) that is in effect. The default calls `apply`.
     fn apply_version(&mut self, index: u64, _version: u32, command: Self::Command) -> Self::Output {
         self.apply(index, command)
     }
@@ -43,7 +92,7 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     fn query(&self, query: Self::Query) -> Self::Answer;
 
     /// Returns a copy of an output, which the replica keeps for a [retry](super::Replica::propose_once). An application
-    /// that uses sessions should return `Some(output.clone())`.
+    /// that uses sessions should declare [`OUTPUTS`](Self::OUTPUTS), or else return `Some(output.clone())`.
     ///
     /// Without a copy, the replica recomputes the output by applying its journal to a second instance of the machine.
     /// Calls wait meanwhile. That fails if it has taken a snapshot since, or if such replays have recently been slow.
@@ -57,6 +106,9 @@ pub(crate) struct Ordinary<M>(pub M);
 impl<M: MemoryStateMachine> State for Ordinary<M> {
     type Output = M::Output;
 
+    const USES_CONTEXT: bool = M::USES_CONTEXT;
+    const OUTPUTS: OutputCodec<M::Output> = M::OUTPUTS;
+
     fn format() -> Format {
         Format::of::<M::Command, M>()
     }
@@ -65,8 +117,10 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
         check_postcard::<M::Command>().and(check_postcard::<M>())
     }
 
-    fn apply(&mut self, index: u64, version: u32, command: &[u8]) -> Result<M::Output, MachineError> {
-        Ok(self.0.apply_version(index, version, encoding::decode(command)?))
+    fn apply(&mut self, context: &Context<'_>, command: &[u8]) -> Result<M::Output, MachineError> {
+        let output = self.0.apply_with(context, encoding::decode(command)?);
+        context.check_declared(M::USES_CONTEXT)?;
+        Ok(output)
     }
 
     fn clone_output(output: &M::Output) -> Option<M::Output> {
@@ -131,7 +185,7 @@ where
         check_postcard::<M::Command>().and(check_postcard::<M::Part>())
     }
 
-    fn apply(&mut self, _: u64, _: u32, command: &[u8]) -> Result<M::Output, MachineError> {
+    fn apply(&mut self, _: &Context<'_>, command: &[u8]) -> Result<M::Output, MachineError> {
         Ok(self.current.apply(&encoding::decode(command)?))
     }
 

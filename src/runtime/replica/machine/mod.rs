@@ -5,9 +5,13 @@
 //! - **Invariant:** a restore replaces the whole state, or nothing.
 
 pub mod application;
+pub mod context;
 pub mod disk;
 pub mod journaled;
+pub mod keys;
 pub mod memory;
+pub mod output_codec;
+pub mod runtime_state;
 
 // The links in the documentation of this group name public items through `super`.
 #[cfg(doc)]

@@ -17,6 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 #[non_exhaustive]
 pub struct Entry<C> {
     /// The position of the command among all commands of the cluster: 1, 2, 3, and so on, the same on every replica.
+    /// The stream leaves out a retry with a known [key](super::Replica::propose_with_key), which takes an index too.
     pub index: u64,
     /// The command.
     pub command: C,
@@ -26,7 +27,7 @@ pub struct Entry<C> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Lagged {
-    /// The number of commands that were skipped.
+    /// The number of indices that were skipped.
     pub skipped: u64,
 }
 
@@ -90,13 +91,16 @@ struct Subscriber {
     room: Arc<Semaphore>,
     /// The index up to which the stream has got each command, or a report of its absence.
     last: u64,
+    /// The number of indices up to `last` that had no command to show, since the stream's last item.
+    passed: u64,
 }
 
 impl Subscriber {
     fn skip_to(&mut self, last: u64) {
         if last > self.last {
-            let _ = self.items.send(Err(Lagged { skipped: last - self.last }));
+            let _ = self.items.send(Err(Lagged { skipped: last - self.last + self.passed }));
             self.last = last;
+            self.passed = 0;
         }
     }
 }
@@ -111,7 +115,7 @@ impl Subscribers {
         if !state.is_closed {
             let (room, last) = (Arc::new(Semaphore::new(self.limit as usize)), state.last);
             state.streams.retain(|stream| !stream.items.is_closed());
-            state.streams.push(Subscriber { items: sender, room, last });
+            state.streams.push(Subscriber { items: sender, room, last, passed: 0 });
         }
         Applied { items, decode: Blob::decode }
     }
@@ -131,10 +135,21 @@ impl Subscribers {
             if let Ok(room) = stream.room.clone().try_acquire_many_owned(command.weight() as u32) {
                 stream.skip_to(index - 1);
                 stream.last = index;
+                stream.passed = 0;
                 let _ = stream.items.send(Ok((index, command.clone(), room)));
             }
             !stream.items.is_closed()
         });
+    }
+
+    /// Notes an index at which the machine has applied nothing. That is no gap.
+    pub fn pass(&self, index: u64) {
+        let mut state = self.state();
+        state.last = index;
+        for stream in state.streams.iter_mut().filter(|stream| stream.last + 1 == index) {
+            stream.last = index;
+            stream.passed += 1;
+        }
     }
 
     /// Notes that a snapshot has brought the machine to this index.

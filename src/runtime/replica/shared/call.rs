@@ -2,7 +2,7 @@
 
 use crate::runtime::Encoding;
 use crate::runtime::replica::error::{Error, MachineError};
-use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::log::command::{Command, Logged};
 use crate::runtime::replica::log::stand_in::{Image, Updates};
 use crate::runtime::replica::log::transfer::Transfer;
 use crate::runtime::replica::values::encoding::Blob;
@@ -11,7 +11,7 @@ use crate::runtime::replica::values::tagged::Tagged;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use stateright::actor::Id;
 use std::any::Any;
-use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
@@ -65,6 +65,8 @@ pub(crate) enum Task {
 pub(crate) struct Export {
     pub encoding: Encoding,
     pub has_begun: AtomicBool,
+    /// The replicated time of the snapshot, once it has begun.
+    pub time: AtomicU64,
     pub chunk: Mutex<Option<Result<Blob, MachineError>>>,
 }
 
@@ -73,16 +75,28 @@ impl Action {
         matches!(self, Action::Read(_) | Action::Local(_))
     }
 
+    /// Returns whether making the call again only repeats its answer.
+    pub fn is_repeatable(&self) -> bool {
+        match self {
+            Action::Propose(command) => command.envelope().is_some_and(|envelope| envelope.is_repeatable()),
+            action => matches!(action, Action::ProposeOnce { .. }),
+        }
+    }
+
     /// A new replica encodes commands before it knows the encoding of its cluster.
     pub fn convert_to_postcard(&mut self, upgrades: &Upgrades) -> Result<(), MachineError> {
         if let Action::Propose(command) | Action::ProposeOnce { command, .. } = self
-            && let Command::Tagged(tagged) = command
+            && let Some(tagged) = command.tagged()
             && tagged.tag.encoding == Encoding::Cbor
         {
             let current = upgrades.command(tagged.tag, &tagged.bytes)?.into_owned();
             let tag = Tag::new(tagged.tag.version, Encoding::Postcard);
             let bytes = upgrades.downgrade(tag, current)?.ok_or("the cluster uses postcard")?;
-            *command = Tagged { bytes, tag, session: tagged.session }.into();
+            let converted = Tagged { bytes, tag, session: tagged.session };
+            match command {
+                Command::Enveloped(_, inner) => *inner = converted,
+                _ => *command = converted.into(),
+            }
         }
         Ok(())
     }
@@ -140,7 +154,7 @@ pub(crate) struct Committed<O> {
     /// The index of the first command.
     pub first: u64,
     pub image: Option<Image>,
-    pub commands: Vec<Tagged>,
+    pub commands: Vec<Logged>,
     pub updates: Updates,
     /// The calls that proposed some of them, or earlier ones, each with the index of its command.
     pub proposals: Vec<(u64, Call<O>)>,

@@ -6,6 +6,7 @@
 pub mod applied;
 pub mod call;
 mod progress;
+pub mod retention;
 pub mod status;
 
 // The links in the documentation of this group name public items through `super`.
@@ -26,6 +27,8 @@ use crate::runtime::replica::error::Error;
 use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::log::engine::{Engine, View};
 use crate::runtime::replica::log::figures::Figures;
+use crate::runtime::replica::machine::application::Declared;
+use crate::runtime::replica::shared::retention::Retention;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use crate::runtime::replica::versions::activation::Participant;
 use crate::runtime::replica::versions::program::{AWAITS_STATE, Program, Restrictions};
@@ -56,6 +59,8 @@ pub(crate) struct Settings {
     pub limits: Limits,
     pub upgrades: Upgrades,
     pub compares_states: bool,
+    pub retention: Retention,
+    pub declared: Declared,
 }
 
 pub(crate) struct Shared {
@@ -87,6 +92,10 @@ pub(crate) struct Shared {
     /// Whether the machine waits for a peer's state, which would cover new commands without their outputs.
     pub is_replacing: AtomicBool,
     pub compares_states: bool,
+    pub retention: Retention,
+    pub declared: Declared,
+    /// The bytes of the keys and outputs that the machine has.
+    pub key_bytes: AtomicU64,
     pub fingerprints: Fingerprints,
     pub comparison: Mutex<Comparison>,
     pub restrictions: watch::Receiver<Restrictions>,
@@ -175,6 +184,9 @@ impl Shared {
             journal_version: AtomicU32::new(0),
             is_replacing: AtomicBool::new(false),
             compares_states: settings.compares_states,
+            retention: settings.retention,
+            declared: settings.declared,
+            key_bytes: AtomicU64::new(0),
             fingerprints: Fingerprints::default(),
             comparison: Mutex::default(),
             restrictions: restrictions.subscribe(),
@@ -199,6 +211,10 @@ impl Shared {
             tracing::warn!(replica = self.id, "{obstacle}");
         }
         *noted = Some((Instant::now(), obstacle));
+    }
+
+    pub fn has_room_for_keys(&self) -> bool {
+        self.key_bytes.load(Relaxed) < self.retention.bytes
     }
 
     /// Returns this replica, and those that it is connected to.

@@ -172,7 +172,7 @@ impl<'s, A: Application> Start<'s, A> {
     fn restart(&mut self, log: &DurableOf<StandIn>) -> Result<(), Error> {
         let recorded = self.recorded.take();
         let machine = StandIn::new(A::IS_ON_DISK, self.members.founders());
-        self.load(recorded, || seed::apply_all(log, machine).commands_after(0))
+        self.load(recorded, || seed::apply_all(log, machine).application_commands())
     }
 
     /// Begins with the state in a backup, and returns the log of the new cluster.
@@ -186,7 +186,7 @@ impl<'s, A: Application> Start<'s, A> {
     fn recover<E: Consensus>(&mut self, directory: &Path) -> Result<DurableOf<StandIn>, Error> {
         self.discard_earlier_attempt()?;
         let survivor = seed::read_survivor::<E>(directory, self.site, A::IS_ON_DISK)?;
-        self.load(survivor.program.clone(), || survivor.machine.commands_after(0))?;
+        self.load(survivor.program.clone(), || survivor.machine.application_commands())?;
         self.program.seed = Some(self.members.store().get().into());
         Ok(survivor.recover(self.machine.applied().map_err(Error::machine)?, self.members))
     }

@@ -6,6 +6,7 @@ use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::machine::application::Application;
 use crate::runtime::replica::storage::journal::CHUNK;
 use crate::runtime::replica::storage::state_file::{Header, Medium};
+use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 
@@ -32,7 +33,7 @@ pub(super) fn store<A: Application>(
     }
     let write = |encoding| -> Result<(), MachineError> {
         let header = Header::new(Tag { encoding, ..wanted }, 0, None);
-        Ok(file.replace(&header, &mut machine.snapshot(CHUNK.get(), encoding)?).map(drop)?)
+        Ok(file.replace(&header, &mut machine.snapshot(CHUNK.get(), Layout::plain(encoding))?).map(drop)?)
     };
     // A cluster that uses postcard starts even if postcard cannot hold its state, and then fails its snapshots.
     write(wanted.encoding)

@@ -179,7 +179,7 @@ async fn start_on<E: Consensus, A: Application>(machine: A, options: Options, tc
         return Err(Error::store(format!("{RECORD} in {} is not a replica's", options.directory.display())));
     };
     let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
-    let mut settings = options.settings();
+    let mut settings = options.settings(machine.declared());
     // During a trial, the old program may still write postcard: a command that is too large with its names.
     if let Some(written) = &program.format_in_effect {
         let tag = Tag::new(program.common_version, Encoding::Cbor);

@@ -8,9 +8,10 @@ use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::limits::Limits;
 use crate::runtime::replica::log::engine::Engine;
-use crate::runtime::replica::machine::application::Application;
+use crate::runtime::replica::machine::application::{Application, Declared};
 use crate::runtime::replica::members::FIXED_MEMBERS;
 use crate::runtime::replica::shared::Settings;
+use crate::runtime::replica::shared::retention::Retention;
 use crate::runtime::replica::values::upgrade::{Upgrade, Upgrades};
 use crate::runtime::{Config, Encoding};
 use std::path::PathBuf;
@@ -28,6 +29,7 @@ pub struct Options {
     pub(crate) limits: Limits,
     pub(crate) upgrades: Upgrades,
     pub(crate) compares_states: bool,
+    pub(crate) retention: Retention,
     pub(crate) seed: Option<Seed>,
     /// The members through which the replica joins, if the cluster assigns its ID.
     pub(crate) contacts: Option<Vec<String>>,
@@ -61,6 +63,7 @@ impl Options {
             limits: Limits::new(16 << 20),
             upgrades: Upgrades::default(),
             compares_states: true,
+            retention: Retention::DEFAULT,
             seed: None,
             contacts: None,
             replaces_lost: false,
@@ -151,6 +154,23 @@ impl Options {
         Options { compares_states, ..self }
     }
 
+    /// Sets how long the cluster remembers a [key](super::Replica::propose_with_key) that is first proposed at this
+    /// replica, in [replicated time](super::Context::time). The default is a day, and the minimum is a second.
+    pub fn key_retention(mut self, time: Duration) -> Self {
+        self.retention.time = time;
+        self
+    }
+
+    /// Sets the bytes of keys and outputs from which this replica refuses new keys, with [`Error::TooManyKeys`]. No key
+    /// is forgotten early. The default is 1 GiB.
+    ///
+    /// A key counts with its length, that of its output in CBOR, and 200 bytes. Calls that are already in flight may
+    /// exceed the limit.
+    pub fn key_bytes(mut self, bytes: u64) -> Self {
+        self.retention.bytes = bytes;
+        self
+    }
+
     /// Founds a new cluster with the state in a [backup](super::Replica::backup). Every founder must restore the same
     /// file into a new directory; a machine on disk must be empty. The replicas of the old cluster must be stopped.
     ///
@@ -170,7 +190,7 @@ impl Options {
         Options { seed: Some(Seed::Survivor(survivor.into())), ..self }
     }
 
-    pub(crate) fn settings(&self) -> Settings {
+    pub(crate) fn settings(&self, declared: Declared) -> Settings {
         Settings {
             cluster: self.config.cluster.clone(),
             engine: self.engine,
@@ -178,6 +198,8 @@ impl Options {
             limits: self.limits,
             upgrades: self.upgrades.clone(),
             compares_states: self.compares_states,
+            retention: self.retention,
+            declared,
         }
     }
 
@@ -232,6 +254,10 @@ impl Options {
             format!("a recovered cluster begins with one replica, but there are {count} addresses")
         } else if self.limits.log < 4096 {
             format!("log_bytes ({}) must be at least 4096", self.limits.log)
+        } else if self.retention.time < Duration::from_secs(1) {
+            format!("key_retention ({:?}) must be at least a second", self.retention.time)
+        } else if self.retention.bytes == 0 {
+            "key_bytes must be at least 1".to_string()
         } else if transport.message_limit() < message {
             format!("transport.frame_limit ({}) must allow messages of {message} bytes", transport.frame_limit)
         } else {

@@ -11,6 +11,7 @@ use std::fmt;
 use std::panic::AssertUnwindSafe;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::{SystemTime, UNIX_EPOCH};
 
 /// Up to 64 simulated machines, for testing an application under the partitions and crashes that the test chooses.
 /// `runtime::scenario` chooses them at random instead.
@@ -114,6 +115,16 @@ impl Sandbox {
             }
             None => _ = replica.shutdown().await,
         }
+    }
+
+    /// Returns the date on machine `id`. All machines begin with the same one, which advances with tokio's clock.
+    pub fn date(&self, id: usize) -> SystemTime {
+        UNIX_EPOCH + self.world.unix_time(id)
+    }
+
+    /// Sets the date on machine `id`, from which its clock runs on. Timers are not affected.
+    pub fn set_date(&self, id: usize, date: SystemTime) {
+        self.world.set_unix_time(id, date.duration_since(UNIX_EPOCH).unwrap_or_default());
     }
 
     /// Deletes everything on the disk of machine `id`.

@@ -15,6 +15,7 @@ use crate::runtime::replica::machine::application::{self, Application};
 use crate::runtime::replica::members::roster::Roster;
 use crate::runtime::replica::storage::state_file::{Header, Medium, open_backup};
 use crate::runtime::replica::storage::{INITIAL, RECORD, STATE};
+use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::versions::program::{PROGRAM, Program};
 use crate::runtime::store::disk::{Changes, owner_of};
 use crate::runtime::store::{Disk, Owner};
@@ -86,11 +87,16 @@ pub(crate) fn restore<A: Application>(
     options: &Options,
 ) -> Result<DurableOf<StandIn>, Error> {
     let mut restore = || -> Result<_, MachineError> {
-        let (Header { index, tag, .. }, backup, mut reader) = open_backup(file)?;
-        let upgrades = program.reader(tag, &backup.types, &options.upgrades)?;
+        let (header, backup, mut reader) = open_backup(file)?;
+        let Header { index, tag, .. } = header;
+        let upgrades =
+            program.reader(Tag::new(tag.version, header.layout().values), &backup.types, &options.upgrades)?;
         // An interrupted start may have restored it already.
         if ![0, index].contains(&machine.applied()?) {
             return Err("the state machine is not empty".into());
+        }
+        if let Some(journal) = machine.journal_mut().filter(|_| program.has_names) {
+            journal.use_cbor();
         }
         application::restore(machine, (index, tag), &upgrades, &mut reader.chunks())?;
         program.seed = Some(backup.id);
@@ -98,6 +104,7 @@ pub(crate) fn restore<A: Application>(
         program.format_in_effect = (tag.version < program.version()).then_some(backup.types);
         let mut stand_in = StandIn::new(A::IS_ON_DISK, options.founders);
         stand_in.index = index;
+        stand_in.time = backup.time.unwrap_or(0);
         Ok(first_log(&stand_in, options.founders, backup.log_index))
     };
     restore().map_err(|error| Error::Invalid(format!("cannot restore {}: {error}", file.display())))

@@ -15,6 +15,8 @@ use crate::runtime::Encoding;
 use crate::runtime::env::{Tunable, invariant};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, Blob, OwnedChunks, Unencodable, Values};
+use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use std::io::{self, ErrorKind};
@@ -33,7 +35,7 @@ const PACE: Tunable<u64> = Tunable::new("journal pace", 8, 2..=16);
 const STEPS: Tunable<u64> = Tunable::new("journal rewrite steps", 16, 4..=256);
 
 /// Takes a snapshot of the machine.
-pub(crate) type Snapshot<'s> = &'s dyn Fn(Encoding) -> Result<OwnedChunks, MachineError>;
+pub(crate) type Snapshot<'s> = &'s dyn Fn(Layout) -> Result<OwnedChunks, MachineError>;
 
 pub(crate) struct Journal {
     pub file: Medium,
@@ -45,7 +47,7 @@ pub(crate) struct Journal {
     /// The index of the last command.
     pub index: u64,
     pub version: u32,
-    pub encoding: Encoding,
+    pub layout: Layout,
     /// Pins a journal that has the program's version.
     pub is_held: bool,
     /// The length of the file, and of the snapshot in it. `None` if the file must be replaced.
@@ -68,7 +70,7 @@ impl Journal {
             flushed: 0,
             index: 0,
             version: 0,
-            encoding: Encoding::Postcard,
+            layout: Layout::plain(Encoding::Postcard),
             is_held: false,
             lengths: None,
             min_growth,
@@ -97,10 +99,10 @@ impl Journal {
         &mut self,
         header: &Header,
         mut reader: Reader,
-        apply: &mut dyn FnMut(u64, u32, &[u8]) -> Result<(), MachineError>,
+        apply: &mut dyn FnMut(u64, Tag, &[u8]) -> Result<(), MachineError>,
     ) -> Result<(), MachineError> {
         self.version = header.tag.version;
-        self.encoding = header.tag.encoding;
+        self.layout = header.layout();
         self.base = header.index;
         self.index = header.index;
         let (snapshot, mut end) = (reader.position, reader.position);
@@ -108,7 +110,7 @@ impl Journal {
             end = reader.position;
             for command in split(&frame) {
                 self.index += 1;
-                apply(self.index, self.version, self.upgrades.command(header.tag, &command?[..].into())?.bytes())?;
+                apply(self.index, header.tag, &command?)?;
             }
         }
         self.flushed = self.index;
@@ -118,13 +120,26 @@ impl Journal {
 
     /// Makes the file CBOR from the next flush on.
     pub fn use_cbor(&mut self) {
-        if self.encoding != Encoding::Cbor {
-            for command in split(&std::mem::take(&mut self.pending)) {
-                let command = self.encoding.embed(command.expect("it was appended whole"));
-                encoding::append(&mut self.pending, &command).expect("a command is small");
-            }
-            (self.encoding, self.lengths) = (Encoding::Cbor, None);
+        self.change_layout(Layout { values: Encoding::Cbor, ..self.layout });
+    }
+
+    /// Lets the file hold the runtime's own data from the next flush on. Earlier releases then refuse it.
+    pub fn extend(&mut self) {
+        self.change_layout(Layout { is_extended: true, ..self.layout });
+    }
+
+    fn change_layout(&mut self, layout: Layout) {
+        if layout == self.layout {
+            return;
         }
+        invariant!(layout.stream() == Encoding::Cbor, "a journal must not return to a stream of postcard");
+        for command in split(&std::mem::take(&mut self.pending)) {
+            let command = self.layout.stream().embed(command.expect("it was appended whole"));
+            encoding::append(&mut self.pending, &command).expect("a command is small");
+        }
+        self.layout = layout;
+        // The header names the layout, so the file must be replaced.
+        self.lengths = None;
     }
 
     /// Makes the next flush a snapshot in this version, of a state that is not derived from the file.
@@ -135,16 +150,27 @@ impl Journal {
     }
 
     /// Must be called before the command is applied.
-    pub fn push(&mut self, command: &[u8], snapshot: Snapshot<'_>) -> Result<(), MachineError> {
-        if Encoding::of(command) == Encoding::Cbor {
+    pub fn push(
+        &mut self,
+        envelope: Option<&Envelope>,
+        command: &[u8],
+        snapshot: Snapshot<'_>,
+    ) -> Result<(), MachineError> {
+        if envelope.is_none_or(Envelope::has_command) && Encoding::of(command) == Encoding::Cbor {
             self.use_cbor();
+        }
+        if envelope.is_some() {
+            self.extend();
         }
         if self.index == 0 && self.lengths.is_none() && !self.is_pinned() {
             // The outputs of the first commands can then be recomputed. The next flush reports a failure.
             let _ = self.write_snapshot(snapshot);
         }
         self.index += 1;
-        encoding::append(&mut self.pending, self.encoding.extract(command).unwrap_or(command))
+        match envelope {
+            Some(envelope) => encoding::append(&mut self.pending, &envelope.wrap(command)),
+            None => encoding::append(&mut self.pending, self.layout.stream().extract(command).unwrap_or(command)),
+        }
     }
 
     pub fn flush(&mut self, snapshot: Snapshot<'_>) -> Result<(), MachineError> {
@@ -192,7 +218,12 @@ impl Journal {
     /// Replaces the snapshot with one that is no earlier, and keeps the commands after it.
     pub fn rebase(&mut self, index: u64, version: u32, parts: encoding::Parts<'_>) -> Result<(), MachineError> {
         self.rewrite = None;
-        let (header, encoding) = (Header::new(Tag::new(version, self.encoding), index, None), self.encoding);
+        let mut parts = parts.peekable();
+        if parts.peek().is_some_and(|part| part.as_ref().is_ok_and(|part| encoding::is_of_runtime(part))) {
+            self.extend();
+        }
+        let header = Header::with_layout(version, self.layout, index, None);
+        let encoding = self.layout.stream();
         let mut commands = self.commands_after(index)?;
         let mut frames = encoding::frames(&mut commands, CHUNK.get(), encoding);
         let written =
@@ -235,7 +266,7 @@ impl Journal {
     /// Returns the commands after this index, in the journal's version.
     pub fn commands_after(&self, index: u64) -> Result<Values, MachineError> {
         invariant!(index >= self.base, "the commands after {index} must not be in the snapshot at {}", self.base);
-        let encoding = self.encoding;
+        let encoding = self.layout.stream();
         let pending = split(&self.pending).map(move |command| Ok(encoding.embed(command?)));
         if index >= self.flushed {
             return Ok(Box::new(pending.skip(usize::try_from(index - self.flushed).unwrap_or(usize::MAX))));
@@ -271,8 +302,8 @@ impl Journal {
             Ok(rewrite)
         } else {
             self.retry_length = self.lengths.map_or(0, |(length, _)| 2 * (length + self.pending.len() as u64));
-            let header = Header::new(Tag::new(self.version, self.encoding), self.index, None);
-            Rewrite::begin(&self.file, header, snapshot(self.encoding)?)
+            let header = Header::with_layout(self.version, self.layout, self.index, None);
+            Rewrite::begin(&self.file, header, snapshot(self.layout)?)
         };
         let written = rewrite.and_then(|mut rewrite| Ok((rewrite.advance(bytes)?, rewrite)));
         let (is_complete, rewrite) = written.map_err(|error| match error.downcast::<Unencodable>() {
@@ -320,9 +351,11 @@ mod tests {
     /// The state is the list of all commands, and the snapshot has one part for each.
     fn put(journal: &mut Journal) -> Result<(), MachineError> {
         let snapshot_at = |index| {
-            move |encoding| Ok(Box::new(encoding::chunks((1..=index).map(Ok::<u64, _>), 8, encoding)) as OwnedChunks)
+            move |layout: Layout| {
+                Ok(Box::new(encoding::chunks((1..=index).map(Ok::<u64, _>), 8, layout.values)) as OwnedChunks)
+            }
         };
-        journal.push(&encoding::encode(&(journal.index + 1), Encoding::Cbor)?, &snapshot_at(journal.index))?;
+        journal.push(None, &encoding::encode(&(journal.index + 1), Encoding::Cbor)?, &snapshot_at(journal.index))?;
         journal.flush(&snapshot_at(journal.index))?;
         let (header, mut reader) = journal.file.open()?.expect("it was flushed");
         let mut stored = encoding::parts(reader.chunks()).collect::<Result<Vec<_>, _>>()?;

@@ -13,6 +13,7 @@ use crate::runtime::env::fs::{self, File, Mode};
 use crate::runtime::env::invariant;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{Blob, OwnedChunks};
+use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::store::disk::{Draft, replace_file, sync_parent};
 use serde::{Deserialize, Serialize};
@@ -23,8 +24,13 @@ use std::path::{Path, PathBuf};
 
 const MAGIC: &[u8] = b"synod state\n";
 
-/// The formats of files in postcard and in CBOR.
-const FORMATS: [u32; 2] = [1, 2];
+/// The number of each format. A release refuses those that it lacks.
+const FORMATS: [(u32, Layout); 4] = [
+    (1, Layout::plain(Encoding::Postcard)),
+    (2, Layout::plain(Encoding::Cbor)),
+    (3, Layout { values: Encoding::Postcard, is_extended: true }),
+    (4, Layout { values: Encoding::Cbor, is_extended: true }),
+];
 
 /// The bytes of a frame before its content.
 pub(crate) const OVERHEAD: u64 = 8;
@@ -50,11 +56,24 @@ pub(crate) struct Provenance {
     /// The length of the cluster's log.
     pub log_index: u64,
     pub types: Format,
+    /// The replicated time, which a machine on disk does not have in its snapshot.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time: Option<u64>,
 }
 
 impl Header {
     pub fn new(tag: Tag, index: u64, backup: Option<Provenance>) -> Self {
-        Header { format: FORMATS[usize::from(tag.encoding == Encoding::Cbor)], tag, index, backup }
+        Header::with_layout(tag.version, Layout::plain(tag.encoding), index, backup)
+    }
+
+    pub fn with_layout(version: u32, layout: Layout, index: u64, backup: Option<Provenance>) -> Self {
+        let (format, _) = FORMATS.into_iter().find(|(_, known)| *known == layout).expect("each layout has a format");
+        Header { format, tag: layout.tag(version), index, backup }
+    }
+
+    pub fn layout(&self) -> Layout {
+        let extended = FORMATS.into_iter().find(|(format, layout)| *format == self.format && layout.is_extended);
+        extended.map_or(Layout::plain(self.tag.encoding), |(_, layout)| layout)
     }
 }
 
@@ -160,7 +179,7 @@ impl Reader {
         }
         let mut reader = Reader { from, position: MAGIC.len() as u64 };
         let header: serde_json::Value = serde_json::from_slice(&reader.frame()?.ok_or(DAMAGED)?)?;
-        if FORMATS.iter().all(|format| header["format"] != *format) {
+        if FORMATS.iter().all(|(format, _)| header["format"] != *format) {
             return Err(format!("it has format {}; use a newer version of Synod", header["format"]).into());
         }
         Ok((Header::deserialize(header)?, reader))

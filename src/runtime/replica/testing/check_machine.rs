@@ -1,6 +1,7 @@
 //! Presents a [`MemoryStateMachine`] to the checks of [`crate::testing`].
 
 use crate::consensus::replicated_log::StateMachine;
+use crate::runtime::replica::machine::context::Context;
 use crate::runtime::replica::machine::memory::MemoryStateMachine;
 use crate::runtime::replica::values::encoding;
 use crate::testing::{self, Coverage, Engines};
@@ -10,17 +11,22 @@ use std::cmp::Ordering;
 use std::fmt::{self, Debug};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::iter;
+use std::time::{Duration, UNIX_EPOCH};
 
 /// The version that is in effect on a replica without upgrades.
 const VERSION: u32 = 0;
+
+/// The time of the first command, since the Unix epoch.
+const START: Duration = Duration::from_secs(1_800_000_000);
 
 /// Runs [`testing::check_machine`] on a [`MemoryStateMachine`]. Commands and snapshots pass through the encoding of a
 /// replica. The derives that it needs can be under `#[cfg_attr(test, …)]`.
 ///
 /// | method | is called |
 /// | --- | --- |
-/// | [`apply_version`](MemoryStateMachine::apply_version) | for each command, with version 0 |
-/// | [`apply`](MemoryStateMachine::apply) | only through `apply_version`, as on a replica |
+/// | [`apply_with`](MemoryStateMachine::apply_with) | for each command, with version 0 and a time that grows by 1 s |
+/// | `apply_version`, `apply` | only through `apply_with`, as on a replica |
+/// | [`OUTPUTS`](MemoryStateMachine::OUTPUTS) | on each output, which must be decoded as an equal one |
 /// | [`clone_output`](MemoryStateMachine::clone_output) | on each output and its copy, which must be equal |
 /// | [`query`](MemoryStateMachine::query) | never, because no query is given; call it in `invariant` |
 ///
@@ -67,17 +73,29 @@ where
     let commands = Vec::from_iter(commands);
     let changes_machine = |command: &Encoded| {
         let mut next = initial.value.machine.clone();
-        next.apply_version(1, VERSION, decode(&command.bytes));
+        apply(&mut next, 1, command);
         next != initial.value.machine
     };
     assert!(commands.iter().any(changes_machine), "{}", testing::VACUOUS);
     testing::check_for(Engines::MemoryReplica, initial, commands, move |replica| invariant(&replica.value.machine))
 }
 
+fn apply<M: MemoryStateMachine>(machine: &mut M, index: u64, command: &Encoded) -> M::Output {
+    let context = Context::new(index, VERSION, UNIX_EPOCH + START + Duration::from_secs(index - 1));
+    let output = machine.apply_with(&context, decode(&command.bytes));
+    context.check_declared(M::USES_CONTEXT).unwrap_or_else(|error| panic!("the state machine is invalid: {error}"));
+    output
+}
+
 /// A replica keeps a copy of an output, and answers each retry with a copy of that copy.
 fn check_copies<M: MemoryStateMachine<Output: Debug + PartialEq>>(output: &M::Output) {
     for copy in iter::successors(M::clone_output(output), M::clone_output).take(2) {
         assert!(copy == *output, "`clone_output` does not return a copy\n  output: {output:?}\n  copy: {copy:?}");
+    }
+    if let Some(stored) = M::OUTPUTS.encode(output) {
+        let stored = stored.unwrap_or_else(|error| panic!("cannot store the output {output:?}: {error}"));
+        let copy = M::OUTPUTS.decode(&stored).and_then(Result::ok);
+        assert!(copy.as_ref() == Some(output), "a stored output differs\n  output: {output:?}\n  copy: {copy:?}");
     }
 }
 
@@ -157,7 +175,7 @@ where
         let mut hasher = DefaultHasher::new();
         (self.hash, command).hash(&mut hasher);
         (self.hash, self.value.index) = (hasher.finish(), self.value.index + 1);
-        let output = self.value.machine.apply_version(self.value.index, VERSION, decode(&command.bytes));
+        let output = apply(&mut self.value.machine, self.value.index, command);
         check_copies::<M>(&output);
         Compared { value: output, hash: 0 }
     }

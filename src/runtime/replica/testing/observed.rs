@@ -8,15 +8,22 @@ use crate::runtime::codec::Format;
 use crate::runtime::env::{BoxFuture, fs};
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::{Error, MachineError};
-use crate::runtime::replica::machine::application::{Application, Invocation, restore};
+use crate::runtime::replica::log::engine;
+use crate::runtime::replica::machine::application::{Application, Declared, Effect, Invocation, restore};
+use crate::runtime::replica::machine::context::Context;
 use crate::runtime::replica::machine::disk::{DiskStateMachine, OnDisk};
 use crate::runtime::replica::machine::journaled::{Journaled, State};
+use crate::runtime::replica::machine::keys::Name;
 use crate::runtime::replica::machine::memory::{Checkable, MemoryStateMachine, Ordinary};
+use crate::runtime::replica::machine::output_codec::OutputCodec;
+use crate::runtime::replica::machine::runtime_state::RuntimeState;
 use crate::runtime::replica::start::open;
 use crate::runtime::replica::start::options::Options;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::storage::state_file::{Header, Medium};
 use crate::runtime::replica::values::encoding::{self, Chunks, OwnedChunks, Parts};
+use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::upgrade::Upgrades;
 use serde::{Serialize, de::DeserializeOwned};
@@ -64,6 +71,8 @@ pub struct Output {
     pub lineage: (u32, Option<u64>),
     /// The version that governed the command.
     pub version: u32,
+    /// The time of the command, in milliseconds.
+    pub time: u64,
     /// Whether the application's output can be cloned.
     pub has_copy: bool,
     /// In the output of [`Query::State`], whether the runtime compares the states of this machine.
@@ -75,6 +84,8 @@ pub struct Observer {
     pub on_apply: Box<dyn Fn(u64, Output) + Send>,
     /// Returns the bytes of a command that is applied instead of the next one, to make the state differ.
     pub substitute: Box<dyn Fn() -> Option<Bytes> + Send>,
+    /// Whether commands get the time even if the machine ignores it, and outputs are stored if the machine can do that.
+    pub uses_envelopes: bool,
     /// The simulated file that stands for the files of a machine on disk.
     pub file: PathBuf,
     /// The file that is read if that one does not exist.
@@ -102,6 +113,15 @@ pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) 
 
 pub fn version(replica: &Replica<Command, Output>) -> u32 {
     replica.shared.upgrades.version()
+}
+
+pub fn has_keys(replica: &Replica<Command, Output>) -> bool {
+    replica.shared.declared.keeps_outputs
+}
+
+/// Returns the number of sessions that a cluster keeps in this run.
+pub fn session_limit() -> u64 {
+    engine::SESSIONS.get()
 }
 
 fn opener<A: Application>(new: impl Fn() -> A + Send + Sync + 'static) -> Opener {
@@ -138,12 +158,35 @@ impl<A: Application> Observed<A> {
         Ok(Output { index, state, lineage, ..Output::default() })
     }
 
+    /// Reports the command with this number, if the machine has applied it.
+    fn observe(
+        &self,
+        effect: Effect<A::Output>,
+        number: u64,
+        invocation: Invocation<'_>,
+    ) -> Result<Effect<Output>, MachineError> {
+        let has_copy = match effect {
+            Effect::Applied(output) => A::clone_output(&output).is_some(),
+            Effect::Repeated(name) => return Ok(Effect::Repeated(name)),
+            Effect::KeysFull => return Ok(Effect::KeysFull),
+        };
+        let stamp = invocation.envelope.map_or(0, |envelope| envelope.time);
+        let time = self.machine.runtime().map_or(stamp, |runtime| runtime.time);
+        let output = Output { has_copy, version: invocation.version, time, ..self.output(false)? };
+        (self.observer.on_apply)(number, output);
+        Ok(Effect::Applied(output))
+    }
+
     fn state_digest(&self) -> Result<u64, MachineError> {
-        let mut digest = 0_u64;
+        let mut digest = self.machine.runtime().and_then(RuntimeState::checksum).unwrap_or(0);
         let mut bytes = 0;
-        for part in encoding::parts(self.machine.snapshot(CHUNK, Encoding::Cbor)?) {
+        for part in encoding::parts(self.machine.snapshot(CHUNK, Layout { values: Encoding::Cbor, is_extended: true })?)
+        {
             let part = part?;
-            digest = digest.wrapping_add(encoding::unordered_digest(&part));
+            // The stored outputs in the runtime's parts may differ.
+            if !encoding::is_of_runtime(&part) {
+                digest = digest.wrapping_add(encoding::unordered_digest(&part));
+            }
             bytes += part.len() as u64;
         }
         self.state_bytes.set(bytes);
@@ -162,6 +205,21 @@ impl<A: Application> Application for Observed<A> {
 
     fn check_postcard() -> Result<(), String> {
         A::check_postcard()
+    }
+
+    fn declared(&self) -> Declared {
+        let Declared { uses_context, keeps_outputs } = self.machine.declared();
+        let uses_envelopes = self.observer.uses_envelopes;
+        Declared { uses_context: uses_context || uses_envelopes, keeps_outputs: keeps_outputs && uses_envelopes }
+    }
+
+    fn runtime(&self) -> Option<&RuntimeState> {
+        self.machine.runtime()
+    }
+
+    fn kept_output(&self, name: &Name) -> Option<(u64, Output)> {
+        let (index, _) = self.machine.kept_output(name)?;
+        Some((index, Output { index, ..Output::default() }))
     }
 
     fn hash_initial_state(&self, checksum: &mut crc32fast::Hasher) -> Result<(), MachineError> {
@@ -192,7 +250,11 @@ impl<A: Application> Application for Observed<A> {
         self.machine.applied()
     }
 
-    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Output, MachineError> {
+    fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<Output>, MachineError> {
+        if !invocation.envelope.is_none_or(Envelope::has_command) {
+            let effect = self.machine.apply(invocation)?;
+            return self.observe(effect, 0, invocation);
+        }
         let (number, mut inner): Command = encoding::decode(invocation.command)?;
         let mut whole = Cow::Borrowed(invocation.command);
         if let Some(substitute) = (self.observer.substitute)() {
@@ -202,10 +264,8 @@ impl<A: Application> Application for Observed<A> {
         let command: &[u8] = if A::IS_ON_DISK { &inner } else { &whole };
         // The journal then keeps the difference, as a snapshot would.
         let stored: &[u8] = if let Cow::Owned(whole) = &whole { whole } else { invocation.stored };
-        let has_copy = A::clone_output(&self.machine.apply(Invocation { command, stored, ..invocation })?).is_some();
-        let output = Output { has_copy, version: invocation.version, ..self.output(false)? };
-        (self.observer.on_apply)(number, output);
-        Ok(output)
+        let effect = self.machine.apply(Invocation { command, stored, ..invocation })?;
+        self.observe(effect, number, invocation)
     }
 
     fn clone_output(output: &Output) -> Option<Output> {
@@ -221,7 +281,8 @@ impl<A: Application> Application for Observed<A> {
         if A::IS_ON_DISK {
             let version = if self.upgrades.converts_parts_of(0) { self.upgrades.version() } else { 0 };
             let header = Header::new(Tag::new(version, Encoding::Cbor), self.machine.applied()?, None);
-            Medium(self.observer.file.clone()).replace(&header, &mut self.machine.snapshot(CHUNK, Encoding::Cbor)?)?;
+            Medium(self.observer.file.clone())
+                .replace(&header, &mut self.machine.snapshot(CHUNK, Layout::plain(Encoding::Cbor))?)?;
         }
         Ok(())
     }
@@ -245,8 +306,8 @@ impl<A: Application> Application for Observed<A> {
         self.machine.state()
     }
 
-    fn snapshot(&self, size: usize, encoding: Encoding) -> Result<Chunks<'static>, MachineError> {
-        self.machine.snapshot(size, encoding)
+    fn snapshot(&self, size: usize, layout: Layout) -> Result<Chunks<'static>, MachineError> {
+        self.machine.snapshot(size, layout)
     }
 
     fn restore(&mut self, index: u64, parts: Parts<'_>) -> Result<(), MachineError> {
@@ -260,6 +321,9 @@ struct Numbered<S>(S);
 impl<S: State> State for Numbered<S> {
     type Output = S::Output;
 
+    const USES_CONTEXT: bool = S::USES_CONTEXT;
+    const OUTPUTS: OutputCodec<S::Output> = S::OUTPUTS;
+
     fn format() -> Format {
         S::format()
     }
@@ -268,8 +332,8 @@ impl<S: State> State for Numbered<S> {
         S::check_postcard()
     }
 
-    fn apply(&mut self, index: u64, version: u32, command: &[u8]) -> Result<S::Output, MachineError> {
-        self.0.apply(index, version, &encoding::decode::<Command>(command)?.1)
+    fn apply(&mut self, context: &Context<'_>, command: &[u8]) -> Result<S::Output, MachineError> {
+        self.0.apply(context, &encoding::decode::<Command>(command)?.1)
     }
 
     fn clone_output(output: &S::Output) -> Option<S::Output> {

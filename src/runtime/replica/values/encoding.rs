@@ -7,6 +7,7 @@
 //! The log, files and transfers name their encoding in the [tag](super::tag::Tag). In memory, postcard is
 //! [embedded](Encoding::embed) instead, so that a value can be decoded without knowing its source.
 
+use super::layout::Layout;
 use crate::random::Random;
 use crate::runtime::codec::{self, Encoder, Encoding};
 use crate::runtime::replica::COMMAND_LIMIT;
@@ -25,6 +26,10 @@ pub(crate) const UNDECODABLE: &str = "; run a version of the program that knows 
 
 /// The bytes in front of each part in a stream, which hold its length.
 const PREFIX: usize = size_of::<u32>();
+
+/// The first byte of the runtime's own data in an [extended](super::layout::Layout) stream. Neither CBOR nor embedded
+/// postcard begins with it.
+pub(crate) const RUNTIME: u8 = 0xfe;
 
 /// A snapshot, as it is sent and stored.
 pub(crate) type Chunks<'c> = Box<dyn Iterator<Item = Result<Blob, MachineError>> + 'c>;
@@ -167,6 +172,20 @@ pub(crate) fn rechunk(
     encoding: Encoding,
 ) -> impl Iterator<Item = Result<Blob, MachineError>> {
     cut(parts, size, move |stream, part| append(stream, extract(&part, encoding)?))
+}
+
+/// Converts the chunks of a snapshot in the layout's encoding of values to chunks of its stream.
+pub(crate) fn embed_chunks(
+    chunks: impl Iterator<Item = Result<Blob, MachineError>>,
+    size: usize,
+    layout: Layout,
+) -> impl Iterator<Item = Result<Blob, MachineError>> {
+    rechunk(parts(chunks).map(move |part| Ok(layout.values.embed(part?))), size, layout.stream())
+}
+
+/// Returns whether a part or a command with embedded postcard begins with the runtime's own data.
+pub(crate) fn is_of_runtime(value: &[u8]) -> bool {
+    value.starts_with(&[RUNTIME])
 }
 
 /// Groups whole commands into frames of about `size` bytes.

@@ -5,6 +5,8 @@
 //! - **Invariant:** bytes in the log, in a file or in a transfer have a [tag](tag::Tag) that says how to read them.
 
 pub mod encoding;
+pub mod envelope;
+pub mod layout;
 pub mod tag;
 pub mod tagged;
 pub mod upgrade;

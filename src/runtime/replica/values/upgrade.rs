@@ -31,6 +31,7 @@ pub struct Upgrade {
     version: u32,
     commands: Option<Conversion>,
     parts: Option<Conversion>,
+    outputs: Option<Conversion>,
     is_held: bool,
 }
 
@@ -45,7 +46,7 @@ struct Conversion {
 impl Upgrade {
     /// Creates the step from `version - 1` to `version`. Types without a conversion must read their old data.
     pub fn to(version: u32) -> Self {
-        Upgrade { version, commands: None, parts: None, is_held: false }
+        Upgrade { version, commands: None, parts: None, outputs: None, is_held: false }
     }
 
     /// Sets the conversions of commands. `up` converts the commands in the log. `down` converts a new proposal while a
@@ -66,6 +67,16 @@ impl Upgrade {
         New: Serialize + DeserializeOwned + 'static,
     {
         Upgrade { parts: Some(Conversion::new(up, |_| None)), ..self }
+    }
+
+    /// Sets the conversion of the outputs that are [stored](super::MemoryStateMachine::OUTPUTS) for retries. Without it,
+    /// a retry fails with [`Error::OutputLost`](super::Error::OutputLost) if the new type cannot read the first output.
+    pub fn outputs<Old, New>(self, up: fn(Old) -> New) -> Self
+    where
+        Old: Serialize + DeserializeOwned + 'static,
+        New: Serialize + DeserializeOwned + 'static,
+    {
+        Upgrade { outputs: Some(Conversion::new(up, |_| None)), ..self }
     }
 
     /// Holds this version back until an operator calls [`confirm_version`](super::Replica::confirm_version), even if
@@ -234,7 +245,18 @@ impl Upgrades {
     pub fn part(&self, tag: Tag, part: Vec<u8>) -> Result<Vec<u8>, MachineError> {
         self.check_layout(tag, &part)?;
         let mut conversions = self.since(tag)?.iter().filter_map(|upgrade| upgrade.parts.as_ref());
-        conversions.try_fold(tag.encoding.embed(part), |old, conversion| conversion.up(&old))
+        let part = tag.encoding.embed(part);
+        if encoding::is_of_runtime(&part) {
+            return Ok(part);
+        }
+        conversions.try_fold(part, |old, conversion| conversion.up(&old))
+    }
+
+    /// Converts a stored output of this version to a current one.
+    pub fn output(&self, version: u32, output: Blob) -> Result<Blob, MachineError> {
+        let upgrades = self.since(Tag::new(version, Encoding::Cbor))?;
+        let mut conversions = upgrades.iter().filter_map(|upgrade| upgrade.outputs.as_ref());
+        conversions.try_fold(output, |old, conversion| Ok(conversion.up(old.bytes())?[..].into()))
     }
 
     /// Converts a current command to one with this tag, if its version can express it.

@@ -18,7 +18,8 @@ impl Cluster<Replicas> {
             0..4 => _ = timeout(self.run.deadline(), self.read(id, &replica, Query::Index)).await,
             4..6 => _ = timeout(self.run.deadline(), self.read_stale(id, &replica)).await,
             6..9 => _ = timeout(self.run.deadline(), self.read_own_write(id, &replica)).await,
-            9..19 => self.call_in_session(id, &replica).await,
+            9..15 => self.call_in_session(id, &replica).await,
+            15..19 => self.call_with_key(id, &replica).await,
             19..23 => _ = tokio::join!(propose(), propose(), propose(), propose()),
             23 => self.ask_faulty_query(&replica).await,
             // Only the replica's own timeout ends this call.
@@ -125,7 +126,10 @@ impl Cluster<Replicas> {
         while let Some(item) = stream.next().await {
             last = match item {
                 Ok(entry) => {
-                    if let Some(last) = last.filter(|last| entry.index != last + 1) {
+                    let is_gap = |last: &u64| {
+                        entry.index <= *last || lock(&self.service.ledger).has_command_between(*last, entry.index)
+                    };
+                    if let Some(last) = last.filter(is_gap) {
                         self.run.fail(format!("a stream has an unreported gap: {} follows {last}", entry.index));
                     }
                     self.run.check(lock(&self.service.ledger).check_entry(entry.index, entry.command.0));

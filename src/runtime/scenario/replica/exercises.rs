@@ -32,6 +32,7 @@ impl Target<Replicas> {
             }
             (None, 0..2) if members.len() >= 3 => self.diverge().await,
             (None, 2) if members.len() >= 2 => self.call_without_majority().await,
+            (None, 3) if self.random.below(4) == 0 => self.cluster.take_turns().await,
             (None, 0..5) => self.load().await,
             _ => self.exercise_deployment(defect).await,
         }

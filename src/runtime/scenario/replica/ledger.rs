@@ -13,6 +13,8 @@ pub(super) struct Ledger {
     /// The digest of the state at each index, for each [lineage](Output::lineage).
     states: BTreeMap<(u64, (u32, Option<u64>)), u64>,
     commands: BTreeMap<u64, Command>,
+    /// The time of the command at each index.
+    times: BTreeMap<u64, u64>,
     /// The highest index that a finished call has seen.
     pub seen: u64,
     /// The member whose state is made to differ, and whether it has yet to apply the wrong command.
@@ -23,8 +25,11 @@ pub(super) struct Ledger {
 struct Command {
     /// The value of `seen` when it was proposed.
     after: u64,
+    /// The index at which it was last applied.
     index: Option<u64>,
     is_refused: bool,
+    /// If it has a key, the milliseconds after which it may be applied again.
+    retention: Option<u64>,
 }
 
 impl Ledger {
@@ -32,8 +37,10 @@ impl Ledger {
     /// other proposals may follow.
     pub fn fork(&self, index: u64, may_have_more: bool) -> Self {
         let mut commands = self.commands.clone();
-        commands.retain(|_, command| {
-            (command.after, command.index) = (0, command.index.filter(|known| *known <= index));
+        let kept = BTreeMap::from_iter(self.log.range(..=index).map(|(index, (number, _))| (*number, *index)));
+        commands.retain(|number, command| {
+            command.after = 0;
+            command.index = kept.get(number).copied();
             may_have_more || command.index.is_some()
         });
         // The new cluster may convert the last state at another index than the old one did.
@@ -42,27 +49,38 @@ impl Ledger {
             states,
             log: self.log.range(..=index).map(|(index, entry)| (*index, *entry)).collect(),
             commands,
+            times: self.times.range(..=index).map(|(index, time)| (*index, *time)).collect(),
             seen: index,
             diverging: None,
         }
     }
 
     pub fn propose(&mut self, number: u64) {
-        self.commands.insert(number, Command { after: self.seen, index: None, is_refused: false });
+        self.commands.insert(number, Command { after: self.seen, index: None, is_refused: false, retention: None });
+    }
+
+    /// Notes the first attempt of a request with a key, or a retry.
+    pub fn propose_with_key(&mut self, number: u64, retention: u64) {
+        let first = Command { after: self.seen, index: None, is_refused: false, retention: Some(retention) };
+        self.commands.entry(number).or_insert(first);
     }
 
     pub fn apply(
         &mut self,
         member: usize,
         number: u64,
-        output @ Output { index, version, .. }: Output,
+        output @ Output { index, version, time, .. }: Output,
     ) -> Result<(), String> {
+        self.check_time(index, time)?;
         let command = self.commands.get_mut(&number).ok_or(format!("a foreign command was applied: {number}"))?;
-        let (first, (other, other_version)) =
-            (*command.index.get_or_insert(index), *self.log.entry(index).or_insert((number, version)));
+        let is_new = !self.log.contains_key(&index);
+        let (other, other_version) = *self.log.entry(index).or_insert((number, version));
+        let first = command.index.unwrap_or(index);
+        let has_expired = command.retention.is_some_and(|retention| time.abs_diff(self.times[&first]) >= retention);
+        command.index = Some(first.max(index));
         if other != number {
             Err(format!("the logs differ: index {index} has the commands {other} and {number}"))
-        } else if first != index {
+        } else if is_new && first != index && !has_expired {
             Err(format!("a command was applied twice: {number}, at the indices {first} and {index}"))
         } else if command.is_refused {
             Err(format!("a refused command was applied: {number}"))
@@ -78,7 +96,12 @@ impl Ledger {
     /// The caller has learned that the command was applied, and perhaps its output. Returns its index.
     pub fn acknowledge(&mut self, number: u64, output: Option<Output>) -> Result<u64, String> {
         let index = self.commands[&number].index.ok_or(format!("an acknowledged command was not applied: {number}"))?;
-        self.seen = self.seen.max(index);
+        // A request whose key has expired has several indices.
+        let is_own = |output: &Output| self.log.get(&output.index).is_some_and(|(applied, _)| *applied == number);
+        let index = output.filter(is_own).map_or(index, |output| output.index);
+        if output.is_some() || self.commands[&number].retention.is_none() {
+            self.seen = self.seen.max(index);
+        }
         match output.filter(|output| output.index != index) {
             Some(output) => Err(format!("a call got another's output: that of index {}, not {index}", output.index)),
             None => Ok(index),
@@ -106,6 +129,24 @@ impl Ledger {
         match self.log.get(&index) {
             Some((applied, _)) if *applied == number => Ok(()),
             _ => Err(format!("a stream shows a wrong command: {number} at index {index}")),
+        }
+    }
+
+    /// Returns whether a command was applied between these indices. A retry with a known key leaves a gap.
+    pub fn has_command_between(&self, after: u64, before: u64) -> bool {
+        self.log.range(after + 1..).next().is_some_and(|(index, _)| *index < before)
+    }
+
+    fn check_time(&mut self, index: u64, time: u64) -> Result<(), String> {
+        let other = *self.times.entry(index).or_insert(time);
+        let earlier = self.times.range(..index).next_back().map_or(0, |(_, time)| *time);
+        let later = self.times.range(index + 1..).next().map_or(u64::MAX, |(_, time)| *time);
+        if other != time {
+            Err(format!("the times differ: index {index} has {other} and {time}"))
+        } else if !(earlier..=later).contains(&time) {
+            Err(format!("the time decreases: index {index} has {time}, between {earlier} and {later}"))
+        } else {
+            Ok(())
         }
     }
 
@@ -142,12 +183,12 @@ mod tests {
     use super::*;
 
     fn at(index: u64, state: u64) -> Output {
-        Output { index, state: Some(state), ..Output::default() }
+        Output { index, state: Some(state), time: 100, ..Output::default() }
     }
 
     #[test]
     fn each_violation_is_reported() {
-        let violations: [(&str, fn(&mut Ledger) -> Result<(), String>); 13] = [
+        let violations: [(&str, fn(&mut Ledger) -> Result<(), String>); 16] = [
             ("foreign", |it| it.apply(0, 9, at(6, 0))),
             ("logs differ", |it| it.apply(0, 2, at(5, 0))),
             ("twice", |it| it.apply(0, 1, at(6, 0))),
@@ -157,6 +198,13 @@ mod tests {
             ("states differ", |it| it.apply(0, 1, at(5, 1))),
             ("states differ", |it| it.read(0, 5, at(5, 1))),
             ("versions differ", |it| it.apply(0, 1, Output { version: 1, ..at(5, 0) })),
+            ("times differ", |it| it.apply(0, 1, Output { time: 101, ..at(5, 0) })),
+            ("decreases", |it| it.apply(0, 2, Output { time: 99, ..at(6, 0) })),
+            ("twice", |it| {
+                it.propose_with_key(3, 10);
+                it.apply(0, 3, at(6, 0)).and(it.apply(0, 3, Output { time: 110, ..at(7, 0) })).unwrap();
+                it.apply(0, 3, Output { time: 119, ..at(8, 0) })
+            }),
             ("misses", |it| it.read(0, 5, at(4, 0))),
             ("stream", |it| it.check_entry(5, 2)),
             ("not applied", |it| it.acknowledge(2, None).map(drop)),

@@ -2,6 +2,7 @@
 
 mod clients;
 mod exercises;
+mod keys;
 mod ledger;
 mod sessions;
 
@@ -59,6 +60,10 @@ pub(super) struct Replicas {
     ledger: Arc<Mutex<Ledger>>,
     /// The clients with a session that are not in a call.
     clients: Mutex<VecDeque<Client>>,
+    /// Whether the replicas use the time, and keys if the machine can.
+    uses_envelopes: bool,
+    /// The numbers of the requests with a key that may be retried.
+    keyed_requests: Mutex<Vec<u64>>,
     /// The highest ID of a session of this cluster, and of the clusters whose data it has taken over.
     last_session: AtomicU64,
     inherited_session: u64,
@@ -69,8 +74,13 @@ pub(super) struct Replicas {
 impl Replicas {
     pub fn new(run: &Run, releases: Vec<Release>) -> Self {
         let founders = [1, 2, 3, 3, 3, 3, 5][run.world.below(7)];
+        let uses_envelopes = !run.one_in(3);
         let is_postponed = (releases.len() > 1 && founders >= 3 && run.one_in(3)).into();
-        Replicas { is_postponed, ..Self::of(releases, Deployment::new(run, founders), Ledger::default()) }
+        Replicas {
+            is_postponed,
+            uses_envelopes,
+            ..Self::of(releases, Deployment::new(run, founders), Ledger::default())
+        }
     }
 
     fn of(releases: Vec<Release>, deployment: Deployment, ledger: Ledger) -> Self {
@@ -82,6 +92,8 @@ impl Replicas {
             deployment,
             ledger: Arc::new(Mutex::new(ledger)),
             clients: Mutex::default(),
+            uses_envelopes: false,
+            keyed_requests: Mutex::default(),
             last_session: 0.into(),
             inherited_session: 0,
             streamed: Mutex::default(),
@@ -118,7 +130,8 @@ impl Cluster<Replicas> {
             Origin::Survivor(directory) if id == 0 => Some(directory.with_file_name(MACHINE)),
             _ => None,
         };
-        Observer { on_apply, substitute, file: self.directory(id).with_file_name(MACHINE), survivor }
+        let uses_envelopes = self.service.uses_envelopes;
+        Observer { on_apply, substitute, uses_envelopes, file: self.directory(id).with_file_name(MACHINE), survivor }
     }
 
     fn note_deployment(&self) {
@@ -167,8 +180,7 @@ impl Service for Replicas {
     const ADDRESSES: Option<usize> = None;
     const MIN_MEMBERS: usize = 1;
     const BURST_CALLS: u64 = 1500;
-    const DEFECTS: &[Defect] =
-        &[Defect::IdsRunOut, Defect::FoundingHangs, Defect::RetryDoubles, Defect::FirstAttemptExpires];
+    const DEFECTS: &[Defect] = &[Defect::IdsRunOut, Defect::FoundingHangs];
 
     fn founders(&self) -> usize {
         self.deployment.founders
@@ -221,6 +233,8 @@ impl Service for Replicas {
         Some(Replicas {
             starts_upgraded: service.starts_upgraded || !cluster.those(|member| member.was_upgraded).is_empty(),
             clients: Mutex::new(clients),
+            uses_envelopes: service.uses_envelopes,
+            keyed_requests: Mutex::new(lock(&service.keyed_requests).clone()),
             last_session: inherited_session.into(),
             inherited_session,
             ..Self::of(service.releases.clone(), successor.deployment, ledger)
@@ -241,7 +255,7 @@ impl Service for Replicas {
         let release = &cluster.service.releases[usize::from(is_next)];
         cluster.member(id, |member| member.was_upgraded |= is_next);
         cluster.note_deployment();
-        Ok((release.opener)(options, cluster.observer(id, release)).await?)
+        Ok((release.opener)(cluster.with_key_options(options), cluster.observer(id, release)).await?)
     }
 
     async fn watch(cluster: &Cluster<Self>, id: usize, replica: &Handle) -> Exit {
@@ -323,7 +337,8 @@ impl Service for Replicas {
     async fn verify(cluster: &Cluster<Self>, members: &[(usize, Handle)]) -> Result<(), String> {
         for (id, replica) in members {
             let index = cluster.read_state(*id, replica).await?.index;
-            if let Some(streamed) = lock(&cluster.service.streamed).get(id).filter(|streamed| **streamed < index) {
+            let is_behind = |streamed: &&u64| lock(&cluster.service.ledger).has_command_between(**streamed, index + 1);
+            if let Some(streamed) = lock(&cluster.service.streamed).get(id).filter(is_behind) {
                 return Err(format!("the stream of {} has reached {streamed} of {index}", cluster.name(*id)));
             }
         }

@@ -5,12 +5,14 @@ use crate::runtime::env::lock;
 use crate::runtime::replica::observed::{self, Command};
 use crate::runtime::replica::{Error, Session};
 use crate::runtime::scenario::cluster::Cluster;
-use crate::runtime::scenario::defect::Defect;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::time::timeout;
 
 /// The number of idle sessions beyond which no further one is opened.
 const MAX_CLIENTS: usize = 24;
+
+/// The number of clients that take turns in an exercise.
+const MANY_CLIENTS: usize = 1100;
 
 pub(super) struct Client {
     session: Session,
@@ -24,6 +26,8 @@ struct Pending {
     command: Command,
     /// The version in which it is encoded.
     version: u32,
+    /// Whether the client has given up on an earlier command without skipping it.
+    is_ambiguous: bool,
 }
 
 impl Cluster<Replicas> {
@@ -36,9 +40,11 @@ impl Cluster<Replicas> {
         let is_first_attempt = client.pending.is_none();
         // After an unknown outcome, a client retries, skips the command, or goes on without skipping it.
         let retry = client.pending.take().filter(|pending| pending.version == version && !self.run.one_in(4));
-        if retry.is_none() && self.run.one_in(2) {
+        let skips = retry.is_none() && self.run.one_in(2);
+        if skips {
             client.session.skip();
         }
+        let is_ambiguous = retry.as_ref().map_or(!is_first_attempt && !skips, |pending| pending.is_ambiguous);
         let is_retry = retry.is_some();
         let mut command = retry.map_or_else(|| self.new_command(replica), |pending| pending.command);
         let number = command.0;
@@ -49,18 +55,19 @@ impl Cluster<Replicas> {
         let before = client.session.clone();
         let result =
             timeout(self.run.deadline(), replica.propose_once(&mut client.session, command.clone())).await.ok();
+        // Without the skip, the session takes this command for a retry of the earlier one, and its outcome is that one's.
+        if is_ambiguous && matches!(result, Some(Err(Error::NotARetry))) {
+            if !is_retry {
+                self.run.check(lock(&self.service.ledger).refuse(number));
+            }
+            return lock(&self.service.clients).push_back(client);
+        }
         let is_applied = result.as_ref().is_some_and(|result| self.on_result(id, number, result.as_ref()));
         match result {
-            Some(Err(Error::SessionExpired)) if is_first_attempt && self.run.exposes(Defect::FirstAttemptExpires) => {
+            Some(Err(Error::SessionExpired)) if is_first_attempt && keeps_all_sessions() => {
                 return self.run.fail("a first attempt has an unknown outcome: its session has expired".into());
             }
             Some(Err(Error::SessionExpired)) => return,
-            Some(Err(Error::NotARetry)) if !is_retry => self.run.check(lock(&self.service.ledger).refuse(number)),
-            // The client follows the advice of the error.
-            Some(Err(Error::NotARetry)) if self.run.exposes(Defect::RetryDoubles) => {
-                client.pending = Some(Pending { command, version });
-            }
-            Some(Err(Error::NotARetry)) => {}
             Some(Ok(output)) if self.run.one_in(6) => {
                 let retry = replica.propose_once(&mut before.clone(), command).await;
                 if self.on_result(id, number, retry.as_ref()) && retry.is_err() && output.has_copy {
@@ -70,12 +77,34 @@ impl Cluster<Replicas> {
             // The response is lost, and the retry comes later, on any replica.
             _ if is_applied && self.run.one_in(4) => {
                 client.session = before;
-                client.pending = Some(Pending { command, version });
+                client.pending = Some(Pending { command, version, is_ambiguous });
             }
             _ if is_applied => {}
-            _ => client.pending = Some(Pending { command, version }),
+            // The client follows the outcome of the error, and proposes the command again.
+            _ => client.pending = Some(Pending { command, version, is_ambiguous }),
         }
         lock(&self.service.clients).push_back(client);
+    }
+
+    /// Many clients open a session each, and then make their first calls. None may have lost its session by then.
+    pub(super) async fn take_turns(&self) {
+        let Some((id, replica)) = self.pick().filter(|_| keeps_all_sessions()) else { return };
+        self.run.note(format!("let {MANY_CLIENTS} clients take turns"));
+        let mut clients = Vec::new();
+        while clients.len() < MANY_CLIENTS {
+            let Ok(session) = replica.open_session().await else { return };
+            clients.push(session);
+        }
+        // The first ones have waited longest.
+        for mut session in clients.into_iter().take(MAX_CLIENTS) {
+            let command = self.new_command(&replica);
+            let number = command.0;
+            let result = replica.propose_once(&mut session, command).await;
+            self.on_result(id, number, result.as_ref());
+            if matches!(result, Err(Error::SessionExpired)) {
+                return self.run.fail("a first attempt has an unknown outcome: its session has expired".into());
+            }
+        }
     }
 
     /// Takes the client that has waited longest, or the one that was last in a call, or opens a session.
@@ -117,4 +146,9 @@ impl Cluster<Replicas> {
             _ => lock(&self.service.clients).push_back(client),
         }
     }
+}
+
+/// Some runs have a tiny limit instead of that of production, so that sessions expire.
+fn keeps_all_sessions() -> bool {
+    observed::session_limit() > MAX_CLIENTS as u64
 }

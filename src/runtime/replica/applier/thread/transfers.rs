@@ -14,6 +14,8 @@ use crate::runtime::replica::shared::HUNG_IN_SNAPSHOT;
 use crate::runtime::replica::shared::call::Input;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding;
+use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::layout::Layout;
 use crate::runtime::replica::values::tag::Tag;
 use stateright::actor::Id;
 use std::iter;
@@ -52,15 +54,17 @@ impl<A: Application> Thread<A> {
 
     fn source(&mut self, size: usize) -> Result<Source, MachineError> {
         if let Some(journal) = self.machine.journal().filter(|journal| journal.is_pinned()) {
-            let Journal { base: index, version, encoding, .. } = *journal;
+            let Journal { base: index, version, layout, .. } = *journal;
+            let encoding = layout.stream();
             let chunks = Box::new(encoding::rechunk(journal.parts()?, size, encoding));
             return Ok(Source { index, version, encoding, chunks, commands: journal.commands_after(index)? });
         }
         // A machine on disk can serve an old program if its parts are unchanged.
         let (upgrades, common) = (&self.shared.upgrades, *self.shared.version.borrow());
         let version = if A::IS_ON_DISK && !upgrades.converts_parts_of(common) { common } else { upgrades.version() };
-        let encoding = self.shared.members.encoding();
-        let chunks = self.saving(|machine| machine.snapshot(size, encoding))?;
+        let layout = Layout::at(self.time, self.shared.members.encoding());
+        let chunks = self.saving(|machine| machine.snapshot(size, layout))?;
+        let encoding = layout.stream();
         Ok(Source { index: self.applied, version, encoding, chunks, commands: Box::new(iter::empty()) })
     }
 
@@ -96,10 +100,11 @@ impl<A: Application> Thread<A> {
             return Ok(false);
         }
         while let Some(Item::Commands(commands)) = receiver.next(&mut self.mailbox) {
-            for command in &commands {
+            for entry in &commands {
                 index += 1;
                 if index > self.applied {
-                    self.apply(tag, command)?;
+                    let (envelope, command) = Envelope::split(tag, entry.bytes())?;
+                    self.apply(tag, envelope.as_ref(), &command.into())?;
                 }
             }
             // Not reported yet: the engine would commit more meanwhile, which could only wait in memory.
@@ -208,6 +213,7 @@ impl<A: Application> Thread<A> {
             "no transfer or backup may outlive its state, or it would skip the commands up to {index}"
         );
         self.advance_to(index);
+        self.follow_runtime();
         self.shared.subscribers.skip_to(index);
         self.auditor.reset();
     }

@@ -1,0 +1,107 @@
+//! Applies one command, and answers the call that has proposed it.
+
+use super::Thread;
+use crate::runtime::env::invariant;
+use crate::runtime::replica::error::{Error, MachineError};
+use crate::runtime::replica::machine::application::{Application, Effect, Invocation};
+use crate::runtime::replica::machine::keys::Name;
+use crate::runtime::replica::shared::call::{Action, Call, Reply};
+use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::envelope::Envelope;
+use crate::runtime::replica::values::tag::Tag;
+use std::borrow::Cow;
+use std::sync::atomic::Ordering::Relaxed;
+
+impl<A: Application> Thread<A> {
+    pub(super) fn apply(
+        &mut self,
+        tag: Tag,
+        envelope: Option<&Envelope>,
+        command: &Blob,
+    ) -> Result<Effect<A::Output>, MachineError> {
+        let has_command = envelope.is_none_or(Envelope::has_command);
+        let current = if has_command { self.shared.upgrades.command(tag, command)? } else { Cow::Borrowed(command) };
+        let version = self.version_for(tag.version);
+        invariant!(
+            self.upgrade.versions.at(self.applied).is_none_or(|activation| activation.version <= version),
+            "version {version} must not govern the command after {}, once a later one has taken effect",
+            self.applied
+        );
+        let is_old = has_command && version < self.shared.upgrades.version();
+        let old = is_old.then(|| self.shared.upgrades.command_in(version, tag, command)).transpose()?;
+        let stored = old.as_ref().unwrap_or(&current);
+        let index = self.applied + 1;
+        let invocation = Invocation { index, version, envelope, command: current.bytes(), stored: stored.bytes() };
+        let effect = self.machine.apply(invocation)?;
+        self.advance_to(index);
+        self.unflushed += current.weight();
+        if let Some(envelope) = envelope {
+            self.unflushed += envelope.weight();
+            self.time = self.time.max(envelope.time);
+            self.follow_runtime();
+        }
+        match effect {
+            Effect::Applied(_) => self.shared.subscribers.publish(index, &current),
+            _ => self.shared.subscribers.pass(index),
+        }
+        if !self.senders.is_empty() {
+            let wrapped = envelope.map(|envelope| Blob::from(&envelope.wrap(stored.bytes())[..]));
+            self.senders.retain(|_, sender| sender.record(version, wrapped.as_ref().unwrap_or(stored)));
+        }
+        Ok(effect)
+    }
+
+    /// Must be called whenever the runtime's state may have changed, and before a call is answered from it.
+    pub(super) fn follow_runtime(&mut self) {
+        if let Some(runtime) = self.machine.runtime() {
+            self.time = self.time.max(runtime.time);
+            self.shared.key_bytes.store(runtime.keys.bytes(), Relaxed);
+        }
+    }
+
+    /// Answers the call for the command that was just applied, and keeps the output of a session.
+    pub(super) fn answer(&mut self, effect: Effect<A::Output>, session: u64, call: Option<Call<A::Output>>) {
+        match (effect, call) {
+            (Effect::Applied(output), None) if session > 0 => self.outputs.keep(session, self.applied, Some(output)),
+            (_, None) => self.answers.send_if_due(),
+            (effect, Some(call)) => {
+                if let Effect::Applied(output) = &effect
+                    && session > 0
+                {
+                    self.outputs.keep(session, self.applied, A::clone_output(output));
+                }
+                let reply = self.reply_to(effect);
+                self.answers.add(call, reply);
+            }
+        }
+    }
+
+    fn reply_to(&self, effect: Effect<A::Output>) -> Reply<A::Output> {
+        match effect {
+            Effect::Applied(output) => Ok((self.applied, Some(output))),
+            Effect::Repeated(name) => {
+                let (index, output) = self.machine.kept_output(&name).ok_or(Error::OutputLost)?;
+                Ok((index, Some(output)))
+            }
+            Effect::KeysFull => Err(Error::TooManyKeys),
+        }
+    }
+
+    /// Answers a proposal whose command was applied earlier: as an earlier attempt, or within a state transfer.
+    pub(super) fn answer_retry(&mut self, index: u64, call: Call<A::Output>) {
+        invariant!(index <= self.applied, "command {index} must be applied before it is answered");
+        let output = match call.action {
+            Action::ProposeOnce { session, .. } if !call.reply.is_closed() => self.session_output(session, index),
+            _ => None,
+        };
+        self.answers.add(call, Ok((index, output)));
+    }
+
+    /// A stored output comes first, because the other may need a replay.
+    fn session_output(&mut self, session: u64, index: u64) -> Option<A::Output> {
+        match self.machine.kept_output(&Name::Session(session)) {
+            Some((kept, output)) if kept == index => Some(output),
+            _ => self.outputs.get(session, index, &self.machine),
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Proposals with an idempotency key.
+
+use super::handle::Replica;
+use crate::runtime::replica::error::{Error, Outcome};
+use crate::runtime::replica::log::command::Command;
+use crate::runtime::replica::shared::call::Action;
+use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::envelope::Request;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+/// The maximum length of a key, in bytes.
+const KEY_LIMIT: usize = 1024;
+
+impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
+    /// Like [`propose`](Self::propose), for a request that the caller names with its own key, such as the
+    /// `Idempotency-Key` of an HTTP request. The first command with a key is applied. Every later call with that key
+    /// returns the first output, whatever its command is, on any replica and after restarts.
+    ///
+    /// The cluster remembers a key for [a day](super::Options::key_retention). A call after that is a new request, and
+    /// its command is applied. All callers share one set of keys, so prefix a key that a client chooses with its name.
+    ///
+    /// The machine must be a [`MemoryStateMachine`](super::MemoryStateMachine) that declares
+    /// [`OUTPUTS`](super::MemoryStateMachine::OUTPUTS).
+    ///
+    /// # Errors
+    ///
+    /// After any error it is safe to call again with the same key. The [outcome](Error::outcome) describes this attempt
+    /// alone, so an earlier one may have been applied. The errors are those of [`propose`](Self::propose), and:
+    ///
+    /// - [`Error::Invalid`] if the key does not have 1 to 1,024 bytes, or the machine does not declare `OUTPUTS`.
+    /// - [`Error::TooManyKeys`] if the key is new, and the others have reached their [limit](super::Options::key_bytes).
+    /// - [`Error::OutputLost`] if the first output could not be stored, or is not of the present type; see
+    ///   [`Upgrade::outputs`](super::Upgrade::outputs).
+    /// - [`Error::Unavailable`] while a member runs a release of Synod without keys.
+    ///
+    /// # Cancel safety
+    ///
+    /// If the future is dropped, the command may still be applied. Call again with the same key.
+    #[doc(alias = "idempotency")]
+    pub async fn propose_with_key(&self, key: impl AsRef<[u8]>, command: C) -> Result<O, Error> {
+        let key = self.check_key(key.as_ref())?;
+        let command = self.encode(command)?;
+        self.wait_for_envelopes().await?;
+        let command = self.tag(command, 0).await?;
+        let retention_millis = self.shared.retention.millis();
+        let mut is_submitted = false;
+        loop {
+            // Even without room the request goes through the log: the key may be known, and its time expires others.
+            let has_room = self.shared.has_room_for_keys();
+            let request = Request::Keyed { key: key.clone(), retention_millis, has_room };
+            match self.call(Action::Propose(Command::enveloped(request, command.clone()))).await {
+                Ok((_, Some(output))) => return Ok(output),
+                // A snapshot has covered the entry. It has the output, which the next attempt returns.
+                Ok((_, None)) => is_submitted = true,
+                Err(Error::TooManyKeys) if self.shared.has_room_for_keys() => {}
+                Err(Error::TooManyKeys) => return Err(Error::TooManyKeys),
+                Err(error) if is_submitted && error.outcome() == Outcome::NotApplied => {
+                    return Err(Error::Unknown(error.into()));
+                }
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    fn check_key(&self, key: &[u8]) -> Result<Blob, Error> {
+        if !self.shared.declared.keeps_outputs {
+            return Err(Error::Invalid(
+                "keys need a MemoryStateMachine with `const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::serde();`; \
+                 with another kind of machine, use a session"
+                    .into(),
+            ));
+        }
+        // An empty key is a missing one, and would make all such requests the same.
+        if !(1..=KEY_LIMIT).contains(&key.len()) {
+            return Err(Error::Invalid(format!("a key must have 1 to {KEY_LIMIT} bytes, but has {}", key.len())));
+        }
+        Ok(key.into())
+    }
+}

@@ -1,0 +1,100 @@
+//! Reads the [clocks](super::clocks) of the voters, and puts the time on the commands that need it.
+
+use super::Driver;
+use super::clocks::Now;
+use crate::runtime::env;
+use crate::runtime::host::Feature;
+use crate::runtime::replica::log::actor::Note;
+use crate::runtime::replica::log::clock_note::ClockNote;
+use crate::runtime::replica::shared::call::Action;
+use stateright::actor::Id;
+use tokio::time::Instant;
+
+/// What the commands of one batch get.
+#[derive(Clone, Copy)]
+pub(super) struct Stamp {
+    /// `None` while too few clocks have been read.
+    time: Option<u64>,
+    /// Whether a command without an envelope gets one.
+    is_for_all: bool,
+}
+
+impl Stamp {
+    /// Puts the time on the action's command if it needs one. Returns `false` if it must wait for that.
+    pub fn put_on(self, action: &mut Action) -> bool {
+        let (Action::Propose(command) | Action::ProposeOnce { command, .. }) = action else { return true };
+        if command.envelope().is_none() && !(self.is_for_all && command.tagged().is_some()) {
+            return true;
+        }
+        let Some(time) = self.time else { return false };
+        command.set_time(time);
+        true
+    }
+}
+
+impl<O: Send + 'static> Driver<O> {
+    pub(super) fn stamp(&mut self) -> Stamp {
+        let configuration = self.shared.view.borrow().configuration;
+        let time = self.reads_clocks.then(|| self.clocks.time(configuration, now())).flatten();
+        let is_for_all = self.shared.declared.uses_context && self.shared.members.has_started(Feature::Context);
+        Stamp { time, is_for_all }
+    }
+
+    /// A command waits for the time.
+    pub(super) fn on_missing_time(&mut self) {
+        self.reads_clocks = true;
+        self.is_missing_time = true;
+    }
+
+    /// Requests the readings that are missing, which commands may be waiting for.
+    pub(super) fn read_new_clocks(&mut self) {
+        self.read_clocks(|driver, peer| !driver.clocks.has_read(peer));
+    }
+
+    pub(super) fn read_all_clocks(&mut self) {
+        if self.is_missing_time && !self.queue.is_empty() {
+            self.shared.note("commands wait for the clocks of a majority; check that it is reachable".into());
+        }
+        self.read_clocks(|_, _| true);
+    }
+
+    fn read_clocks(&mut self, is_due: fn(&Self, Id) -> bool) {
+        if !self.reads_clocks {
+            return;
+        }
+        let configuration = self.shared.view.borrow().configuration;
+        let reachable = self.shared.reachable();
+        for peer in configuration.members().intersection(reachable).iter() {
+            let id = usize::from(peer);
+            if id != self.shared.id && is_due(self, peer) && self.shared.members.peer_has(id, Feature::Context) {
+                self.send_clock_note(peer, ClockNote::Request);
+            }
+        }
+    }
+
+    pub(super) fn on_clock_note(&mut self, peer: Id, note: ClockNote) {
+        match note {
+            ClockNote::Request => {
+                // The peer may reach too few voters itself, and then relies on this replica's readings.
+                self.reads_clocks = true;
+                let reading = self.clocks.reading(self.shared.view.borrow().configuration, now());
+                self.send_clock_note(peer, ClockNote::Response(reading));
+            }
+            ClockNote::Response(reading) => self.clocks.record(peer, reading, now()),
+        }
+    }
+
+    /// Takes the place of an unsent note of the same kind, so that none pile up while the node is busy.
+    fn send_clock_note(&mut self, peer: Id, note: ClockNote) {
+        let is_request = |note: &ClockNote| *note == ClockNote::Request;
+        self.notes.retain(|(to, queued)| {
+            !matches!(queued, Note::Clock(queued) if *to == peer && is_request(queued) == is_request(&note))
+        });
+        self.notes.push_back((peer, Note::Clock(note)));
+    }
+}
+
+fn now() -> Now {
+    // The time 0 stands for none.
+    Now { instant: Instant::now(), millis: (env::unix_time().as_millis() as u64).max(1) }
+}

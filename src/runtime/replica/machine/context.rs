@@ -1,0 +1,77 @@
+//! What a state machine knows about a command besides its content.
+
+use super::runtime_state::RuntimeState;
+use crate::runtime::replica::error::MachineError;
+use std::cell::Cell;
+use std::fmt;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+/// The index, the version and the time of a command, for [`apply_with`](super::MemoryStateMachine::apply_with). They
+/// are the same on all replicas, and whenever the command is replayed.
+pub struct Context<'a> {
+    index: u64,
+    version: u32,
+    time: SystemTime,
+    /// `None` for a machine on disk, and in tests.
+    #[expect(dead_code)]
+    runtime: Option<&'a RuntimeState>,
+    /// Set by the default `apply_with`, so it stays `false` exactly if the machine has its own.
+    is_ignored: Cell<bool>,
+}
+
+impl<'a> Context<'a> {
+    /// Creates a context, for a test that calls a machine directly.
+    pub fn new(index: u64, version: u32, time: SystemTime) -> Self {
+        Context { index, version, time, runtime: None, is_ignored: Cell::new(false) }
+    }
+
+    pub(crate) fn on_replica(index: u64, version: u32, millis: u64, runtime: Option<&'a RuntimeState>) -> Self {
+        Context { runtime, ..Context::new(index, version, UNIX_EPOCH + Duration::from_millis(millis)) }
+    }
+
+    /// Returns the position of the command in the cluster's sequence, from 1 on. It grows with each command. A retry
+    /// with a known [key](super::Replica::propose_with_key) takes an index too, which the machine never sees.
+    pub fn index(&self) -> u64 {
+        self.index
+    }
+
+    /// Returns the [version](super::Upgrade) that is in effect. If a version changes what a command does, keep the old
+    /// behavior for earlier versions.
+    pub fn version(&self) -> u32 {
+        self.version
+    }
+
+    /// Returns the replicated time of the command, in whole milliseconds. It never decreases, also across restarts,
+    /// restores and recoveries. Commands may have equal times.
+    ///
+    /// It is the latest time that the clocks of a majority of the voters had reached when the command was submitted. A
+    /// minority of clocks that are ahead therefore has no effect. A clock that is behind holds the time back only while
+    /// no majority can be formed without it. The only voter of a cluster is always believed.
+    ///
+    /// While a member runs a release of Synod without this method, the time is [`UNIX_EPOCH`].
+    pub fn time(&self) -> SystemTime {
+        self.time
+    }
+
+    pub(crate) fn ignore(&self) {
+        self.is_ignored.set(true);
+    }
+
+    /// Fails after a call of the machine's own `apply_with`, unless it has declared that. Its time would stand still.
+    pub(crate) fn check_declared(&self, uses_context: bool) -> Result<(), MachineError> {
+        if uses_context || self.is_ignored.get() {
+            return Ok(());
+        }
+        Err("it implements `apply_with`, so it must also declare `const USES_CONTEXT: bool = true;`".into())
+    }
+}
+
+impl fmt::Debug for Context<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Context")
+            .field("index", &self.index)
+            .field("version", &self.version)
+            .field("time", &self.time)
+            .finish_non_exhaustive()
+    }
+}

@@ -1,0 +1,162 @@
+//! The replicated state that the runtime keeps beside a machine in memory.
+//!
+//! Its parts precede the machine's in each snapshot, and so reach the journal, transfers and backups. Until the first
+//! envelope there are none, and earlier releases can read all of these.
+
+use super::application::{Effect, Invocation};
+use super::context::Context;
+use super::journaled::State;
+use super::keys::{self, Keys, Name, Record};
+use crate::runtime::codec::Digest;
+use crate::runtime::env::Tunable;
+use crate::runtime::replica::error::MachineError;
+use crate::runtime::replica::values::encoding::{Blob, RUNTIME, is_of_runtime};
+use crate::runtime::replica::values::envelope::Request;
+use crate::runtime::replica::values::upgrade::Upgrades;
+use serde::{Deserialize, Serialize};
+use std::iter::Peekable;
+use std::mem;
+
+/// The bytes of a part with keys.
+const KEYS_PART: Tunable<u64> = Tunable::new("keys part", 1 << 20, 200..=4 << 10);
+
+#[derive(Default)]
+pub(crate) struct RuntimeState {
+    /// The time of the last command, in milliseconds since the Unix epoch. It is 0 until the first envelope.
+    pub time: u64,
+    pub keys: Keys,
+}
+
+/// Its encoding is postcard, so variants may only be appended.
+#[derive(Serialize, Deserialize)]
+enum Part {
+    Time(u64),
+    /// Records, and the version of the program that has encoded their outputs.
+    Keys(u32, Vec<(Name, Record)>),
+}
+
+impl RuntimeState {
+    /// Applies an entry of the log. Every path does it here: a commit, a transfer and a replay.
+    pub fn apply<S: State>(
+        &mut self,
+        machine: &mut S,
+        invocation: Invocation<'_>,
+    ) -> Result<Effect<S::Output>, MachineError> {
+        let Some(envelope) = invocation.envelope else { return self.run(machine, invocation).map(Effect::Applied) };
+        // A recovered machine may be ahead of its log, and so of the log's time.
+        self.time = self.time.max(envelope.time);
+        self.keys.remove_expired(self.time);
+        match envelope.request {
+            Request::Plain => self.run(machine, invocation).map(Effect::Applied),
+            Request::Keyed { ref key, retention_millis, has_room } => {
+                let name = Name::Key(key.clone());
+                if self.keys.get(&name, self.time).is_some() {
+                    Ok(Effect::Repeated(name))
+                } else if has_room {
+                    self.run_and_keep(machine, invocation, name, retention_millis)
+                } else {
+                    Ok(Effect::KeysFull)
+                }
+            }
+            Request::Session { session, retention_millis } => {
+                self.run_and_keep(machine, invocation, Name::Session(session), retention_millis)
+            }
+        }
+    }
+
+    fn run<S: State>(&self, machine: &mut S, invocation: Invocation<'_>) -> Result<S::Output, MachineError> {
+        let context = Context::on_replica(invocation.index, invocation.version, self.time, Some(self));
+        machine.apply(&context, invocation.command)
+    }
+
+    fn run_and_keep<S: State>(
+        &mut self,
+        machine: &mut S,
+        invocation: Invocation<'_>,
+        name: Name,
+        retention_millis: u64,
+    ) -> Result<Effect<S::Output>, MachineError> {
+        let index = invocation.index;
+        let output = self.run(machine, invocation)?;
+        let encoded = S::OUTPUTS.encode(&output).transpose().unwrap_or_else(|error| {
+            tracing::error!("cannot store the output of command {index} for a retry: {error}");
+            None
+        });
+        let expires = self.time.saturating_add(retention_millis);
+        self.keys.insert(name, Record { index, expires, output: encoded.as_deref().map(Blob::from) });
+        Ok(Effect::Applied(output))
+    }
+
+    /// Returns a number that is equal on all replicas, or `None` before the first envelope.
+    pub fn checksum(&self) -> Option<u64> {
+        (self.time > 0).then(|| self.time.wrapping_add(self.keys.checksum()))
+    }
+
+    /// Before the first envelope this changes nothing, so the digest matches that of an earlier release.
+    pub fn add_to_digest(&self, digest: &mut Digest) {
+        if let Some(checksum) = self.checksum() {
+            digest.insert(RUNTIME.into(), Digest::from_number(checksum));
+        }
+    }
+
+    /// Returns the parts of a snapshot that a program of this version takes.
+    pub fn parts(&self, version: u32) -> Vec<Vec<u8>> {
+        if self.time == 0 {
+            return Vec::new();
+        }
+        let mut parts = vec![Part::Time(self.time).encode()];
+        let mut records = Vec::new();
+        let mut bytes = 0;
+        for (name, record) in self.keys.iter() {
+            records.push((name.clone(), record.clone()));
+            bytes += keys::weight(name, record);
+            if bytes >= KEYS_PART.get() {
+                parts.push(Part::Keys(version, mem::take(&mut records)).encode());
+                bytes = 0;
+            }
+        }
+        if !records.is_empty() {
+            parts.push(Part::Keys(version, records).encode());
+        }
+        parts
+    }
+
+    /// Reads the runtime's parts of a snapshot, and leaves the machine's.
+    pub fn read(
+        parts: &mut Peekable<impl Iterator<Item = Result<Vec<u8>, MachineError>>>,
+        upgrades: &Upgrades,
+    ) -> Result<Self, MachineError> {
+        let mut state = RuntimeState::default();
+        while let Some(part) = parts.next_if(|part| part.as_ref().is_ok_and(|part| is_of_runtime(part))) {
+            match Part::decode(&part?)? {
+                Part::Time(time) => state.time = time,
+                Part::Keys(version, records) => {
+                    for (name, record) in records {
+                        state.keys.insert(name, converted(record, version, upgrades));
+                    }
+                }
+            }
+        }
+        Ok(state)
+    }
+}
+
+/// Converts the output to the program's version. If that fails, the key still keeps its command from being repeated.
+fn converted(record: Record, version: u32, upgrades: &Upgrades) -> Record {
+    let output = record.output.map(|output| upgrades.output(version, output)).transpose().unwrap_or_else(|error| {
+        tracing::error!("cannot convert the output of command {} for a retry: {error}", record.index);
+        None
+    });
+    Record { output, ..record }
+}
+
+impl Part {
+    fn encode(&self) -> Vec<u8> {
+        postcard::to_extend(self, vec![RUNTIME]).expect("it is plain data")
+    }
+
+    fn decode(part: &[u8]) -> Result<Self, MachineError> {
+        postcard::from_bytes(&part[1..])
+            .map_err(|error| format!("cannot decode a snapshot part ({error}); use a newer version of Synod").into())
+    }
+}

@@ -1,0 +1,86 @@
+//! What the runtime adds to a command: the time, and the key or session under which its output is kept.
+//!
+//! No envelope is written before [`Feature::Context`](crate::runtime::host::Feature::Context) has started, or for an
+//! application that needs none.
+
+use super::encoding::{Blob, RUNTIME};
+use super::tag::Tag;
+use crate::runtime::Encoding;
+use crate::runtime::replica::error::MachineError;
+use serde::{Deserialize, Serialize};
+
+/// Its encoding is postcard, so variants may only be appended.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) struct Envelope {
+    /// Milliseconds since the Unix epoch. The driver sets it, and the log raises it to that of the previous command.
+    pub time: u64,
+    pub request: Request,
+}
+
+/// The proposer's options travel with the request, so that all replicas keep the same keys whatever their own are.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(crate) enum Request {
+    /// Applies the command.
+    Plain,
+    /// Applies the command unless the key is known. Without room, an unknown key is refused.
+    Keyed { key: Blob, retention_millis: u64, has_room: bool },
+    /// Applies the command, and keeps its output in place of the session's last one.
+    Session { session: u64, retention_millis: u64 },
+}
+
+impl Envelope {
+    pub fn new(request: Request) -> Self {
+        Envelope { time: 0, request }
+    }
+
+    /// Returns whether a command of the application goes with the envelope. Otherwise its bytes are empty.
+    pub fn has_command(&self) -> bool {
+        matches!(self.request, Request::Plain | Request::Keyed { .. } | Request::Session { .. })
+    }
+
+    /// Returns whether proposing the request again only repeats its answer.
+    pub fn is_repeatable(&self) -> bool {
+        matches!(self.request, Request::Keyed { .. })
+    }
+
+    /// Returns the bytes that the envelope adds to the [weight](Blob::weight) of its command.
+    pub fn weight(&self) -> u64 {
+        match &self.request {
+            Request::Keyed { key, .. } => key.bytes().len() as u64,
+            Request::Plain | Request::Session { .. } => 0,
+        }
+    }
+
+    /// Joins the envelope and an [embedded](Encoding::embed) command, for a journal or a transfer.
+    pub fn wrap(&self, command: &[u8]) -> Vec<u8> {
+        let mut entry = postcard::to_extend(self, vec![RUNTIME]).expect("it is plain data");
+        entry.extend_from_slice(command);
+        entry
+    }
+
+    /// Splits an entry of a journal or a transfer with this tag into its envelope, if it has one, and its command.
+    pub fn split(tag: Tag, entry: &[u8]) -> Result<(Option<Self>, &[u8]), MachineError> {
+        // Postcard may begin with any byte, so a stream of it has no envelopes.
+        let Some(rest) = entry.strip_prefix(&[RUNTIME]).filter(|_| tag.encoding == Encoding::Cbor) else {
+            return Ok((None, entry));
+        };
+        let (envelope, command) = postcard::take_from_bytes(rest)
+            .map_err(|error| format!("cannot decode a command's envelope ({error}); use a newer version of Synod"))?;
+        Ok((Some(envelope), command))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_stored_form_is_stable() {
+        let request = Request::Keyed { key: b"k"[..].into(), retention_millis: 9, has_room: true };
+        let envelope = Envelope { time: 300, request };
+        let entry = [0xfe, 0xac, 0x02, 1, 1, b'k', 9, 1, 7];
+        assert_eq!(envelope.wrap(&[7]), entry);
+        assert_eq!(Envelope::split(Tag::new(0, Encoding::Cbor), &entry).unwrap(), (Some(envelope), &[7][..]));
+        assert_eq!(Envelope::split(Tag::PLAIN, &entry).unwrap(), (None, &entry[..]));
+    }
+}
