@@ -12,3 +12,4 @@ mod orchestrator;
 mod pbft_types;
 mod releases;
 mod restarts;
+mod retries;

@@ -4,10 +4,6 @@
 pub(super) enum Defect {
     /// Every replacement uses up one of 64 IDs.
     IdsRunOut,
-    /// A retry has other bytes, as with a timestamp. The error advises to propose it again, which doubles it.
-    RetryDoubles,
-    /// With more clients than sessions, a first attempt has an unknown outcome.
-    FirstAttemptExpires,
     /// A restored cluster hands out tokens again that the old one has used.
     TokensRepeat,
     /// A dead holder keeps its lock while the replicas restart in turn.
