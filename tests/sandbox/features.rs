@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::time::Duration;
 use synod::runtime::host::{Announcement, Feature, Members};
-use synod::runtime::replica::{Options, Replicated, Sandbox};
+use synod::runtime::replica::{Options, Replicated, Sandbox, Upgrade};
 use synod::runtime::store::Owner;
 use tokio::time::sleep;
 
@@ -38,10 +38,14 @@ impl Cluster {
     }
 
     async fn open<const N: usize>(&self, ids: [usize; N]) -> [Replicated<Chain>; N] {
+        self.open_with(ids, |options| options).await
+    }
+
+    async fn open_with<const N: usize>(&self, ids: [usize; N], set: fn(Options) -> Options) -> [Replicated<Chain>; N] {
         let mut replicas = Vec::new();
         for id in ids {
             let options = Options::new(self.directory(id), id, (0..3).map(|id| self.sandbox.address(id)));
-            let open = Replicated::open(Chain::default(), options.timeout(SETTLE));
+            let open = Replicated::open(Chain::default(), set(options.timeout(SETTLE)));
             replicas.push(self.sandbox.run(id, open).await.unwrap());
         }
         replicas.try_into().ok().unwrap()
@@ -121,6 +125,25 @@ async fn a_feature_starts_with_the_last_upgrade_and_never_stops() {
     let record = cluster.record(0);
     assert!(record.has_started(Feature::Context) && record.peer_has(2, Feature::Context));
     assert_eq!(record.members_without(Feature::Context), [3]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn envelopes_wait_while_a_held_version_may_return_to_an_earlier_synod() {
+    let held = |options: Options| options.upgrade(Upgrade::to(1).hold_until_confirmed());
+    for had_envelopes in [false, true] {
+        let (cluster, replicas) = Cluster::found().await;
+        stop(&replicas).await;
+        for id in (0..3).filter(|_| !had_envelopes) {
+            cluster.set_features(id, None);
+        }
+        let replicas = cluster.open_with([0, 1, 2], held).await;
+        match replicas[0].propose_with_key("key", (2, "second".into())).await {
+            Ok(_) => assert!(had_envelopes),
+            Err(error) => assert!(!had_envelopes && error.to_string().contains("prevent a rollback"), "{error}"),
+        }
+        replicas[1].confirm_version(1).await.unwrap();
+        replicas[2].propose_with_key("key", (2, "second".into())).await.unwrap();
+    }
 }
 
 #[tokio::test(start_paused = true)]

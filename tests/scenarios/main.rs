@@ -8,6 +8,7 @@
 //! | `SYNOD_KEEP_GOING=1` | prints every failure, instead of shrinking the first |
 
 mod chain;
+mod releases;
 mod services;
 
 use serde::{Deserialize, Serialize};

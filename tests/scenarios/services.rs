@@ -1,11 +1,11 @@
 //! The service that a seed simulates, and the sizes of its commands and its state.
 
 use crate::chain::Chain;
-use serde::{Deserialize, Serialize};
+use crate::releases::{Edit, Narrow, Next, Wide, narrow, upgrade, wide};
 use std::sync::LazyLock;
 use synod::random::Random;
 use synod::runtime::Encoding;
-use synod::runtime::replica::{COMMAND_LIMIT, MemoryStateMachine, OutputCodec, Upgrade};
+use synod::runtime::replica::{COMMAND_LIMIT, Upgrade};
 use synod::runtime::scenario::Scenario;
 
 pub fn scenario(seed: u64) -> Scenario {
@@ -26,6 +26,12 @@ pub fn scenario(seed: u64) -> Scenario {
         3 | 4 => Scenario::on_disk(initial, command),
         5 => Scenario::or_set(value),
         6 => Scenario::dynamo(value),
+        7 if random.below(2) == 0 => {
+            let old = Scenario::in_memory(move || Narrow { chain: initial() }, move |number| narrow(command(number)));
+            let new = Scenario::in_memory(move || Wide { urgent: 0, chain: initial() }, move |it| wide(command(it)));
+            // Only CBOR needs no conversions.
+            return old.upgrade(new, hold(Upgrade::to(1)));
+        }
         7 => {
             let next = move || Next { converted_at: 0, chain: initial() };
             let edit = move |number: u64| Edit { is_new: number.is_multiple_of(50), command: command(number) };
@@ -65,38 +71,4 @@ fn command(number: u64, length: usize) -> (u64, String) {
         (0..2 * COMMAND_LIMIT).map(|_| char::from(b'a' + random.below(26) as u8)).collect()
     });
     (number, LETTERS[Random::new(!number).below(COMMAND_LIMIT)..][..length].to_string())
-}
-
-/// The second release of `Chain`. Its state shows the index at which it was converted.
-#[derive(Serialize, Deserialize)]
-struct Next {
-    converted_at: u64,
-    chain: Chain,
-}
-
-#[derive(Serialize, Deserialize)]
-struct Edit {
-    is_new: bool,
-    command: (u64, String),
-}
-
-fn upgrade() -> Upgrade {
-    Upgrade::to(1)
-        .commands(|command| Edit { is_new: false, command }, |edit| (!edit.is_new).then_some(edit.command))
-        .snapshots(|chain: Chain| Next { converted_at: chain.index, chain })
-}
-
-impl MemoryStateMachine for Next {
-    type Command = Edit;
-    type Output = u64;
-    type Query = ();
-    type Answer = ();
-
-    const OUTPUTS: OutputCodec<u64> = OutputCodec::serde();
-
-    fn apply(&mut self, index: u64, edit: Edit) -> u64 {
-        MemoryStateMachine::apply(&mut self.chain, index, edit.command)
-    }
-
-    fn query(&self, (): ()) {}
 }

@@ -10,7 +10,8 @@
 //! # Rollbacks
 //!
 //! The start of a feature changes no data, so a member may still return to a release that lacks it, and is not
-//! rejected. Its peers warn that it cannot follow once the application uses the feature.
+//! rejected. Its peers warn that it cannot follow once the application uses the feature. A program that promises
+//! such a return [defers](Members::defer) the start.
 
 use super::Members;
 use serde::{Deserialize, Serialize};
@@ -80,6 +81,9 @@ impl Announcement {
 pub(super) struct Features {
     /// It includes what a later release has started on this node.
     pub started: BTreeSet<String>,
+    /// The features that this node starts only after a peer has.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    deferred: BTreeSet<String>,
     /// The last announcement of each peer.
     announced: BTreeMap<usize, Announcement>,
 }
@@ -97,7 +101,8 @@ impl Features {
         let is_current = self.announced.values().all(|theirs| theirs.membership <= membership);
         for feature in Feature::ALL {
             let is_reported = self.announced.values().any(|theirs| theirs.started.contains(feature.name()));
-            if is_reported || is_current && others.iter().all(|id| self.peer_has(*id, *feature)) {
+            let is_announced = is_current && others.iter().all(|id| self.peer_has(*id, *feature));
+            if is_reported || is_announced && !self.deferred.contains(feature.name()) {
                 self.started.insert(feature.name().into());
             }
         }
@@ -113,6 +118,18 @@ impl Members {
     /// lock that is never held for long, and allocates nothing.
     pub fn has_started(&self, feature: Feature) -> bool {
         self.live().started.contains(feature.name())
+    }
+
+    /// Sets whether this node leaves the start of a feature to its peers, because it may return to a release without it.
+    pub fn defer(&self, feature: Feature, is_deferred: bool) {
+        let name = feature.name();
+        let has_changed = match &mut self.record().features.deferred {
+            deferred if is_deferred => deferred.insert(name.into()),
+            deferred => deferred.remove(name),
+        };
+        if has_changed {
+            self.notify();
+        }
     }
 
     /// Returns whether the last announcement of node `id` has the feature. This node has them all.

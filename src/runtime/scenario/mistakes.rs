@@ -33,6 +33,8 @@ pub(super) enum Mistake {
     Address(usize, String),
     /// The image of another application is deployed.
     Application,
+    /// The state machine has another initial state.
+    InitialState,
     /// The option `restore` is missing in a restored cluster, or names a backup in another.
     Restore,
     /// The backup to restore has a flipped bit, or is truncated.
@@ -188,6 +190,7 @@ impl<S: Service> Target<S> {
             Mistake::Port(self.id),
             Mistake::Spelling,
             Mistake::Application,
+            Mistake::InitialState,
             Mistake::Restore,
             Mistake::DamagedBackup,
         ];
@@ -213,11 +216,14 @@ impl<S: Service> Target<S> {
         let is_witness = self.id == 0;
         match mistake {
             Mistake::NeverFound | Mistake::DamagedBackup => true,
+            // A release with another version may encode the same state differently.
+            Mistake::InitialState if cluster.service.has_next_release() => false,
             // An ID that no storage has used goes to the first node that claims it.
             Mistake::Id(other) => !is_alone && !cluster.service.is_orchestrated() && cluster.has_founded(*other),
             // A new node is known only by its address, and is admitted under another one as a further member.
             _ if cluster.service.is_orchestrated() => {
-                matches!(mistake, Mistake::ClusterName | Mistake::Application) && self.id >= cluster.service.founders()
+                let is_checked = matches!(mistake, Mistake::ClusterName | Mistake::Application | Mistake::InitialState);
+                is_checked && self.id >= cluster.service.founders()
             }
             _ => !is_alone && !is_witness,
         }

@@ -30,6 +30,10 @@ pub(super) trait Service: Display + Sized + Send + Sync + 'static {
 
     fn founders(&self) -> usize;
 
+    fn has_next_release(&self) -> bool {
+        false
+    }
+
     /// Returns whether the cluster may have data that only the next release reads.
     fn may_need_next_release(&self) -> bool {
         false

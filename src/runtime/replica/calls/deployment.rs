@@ -5,7 +5,7 @@ use crate::runtime::host::Feature;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::log::engine::View;
-use crate::runtime::replica::shared::call::{Action, Task};
+use crate::runtime::replica::shared::call::Action;
 use crate::runtime::replica::versions::program::{PROGRAM, Program};
 use stateright::actor::Id;
 use std::sync::atomic::Ordering::Relaxed;
@@ -28,7 +28,7 @@ impl<C, O> Replica<C, O> {
     /// This method is cancel safe.
     pub async fn ready(&self) -> Result<(), Error> {
         let shared = &self.shared;
-        self.call(Action::Read(Task::Query(Box::new(|_| ())))).await?;
+        self.barrier().await?;
         self.check_files()?;
         if shared.is_out_of_space.load(Relaxed) {
             return Err(Error::Unavailable("the state machine has no room on the disk".into()));
@@ -65,7 +65,7 @@ impl<C, O> Replica<C, O> {
     pub async fn confirm_version(&self, version: u32) -> Result<(), Error> {
         let shared = &self.shared;
         // A replica that has just started has yet to meet the members.
-        self.call(Action::Read(Task::Query(Box::new(|_| ())))).await?;
+        self.barrier().await?;
         if *shared.version.borrow() >= version {
             return Ok(());
         }

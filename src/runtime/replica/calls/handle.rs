@@ -243,6 +243,11 @@ impl<C, O> Replica<C, O> {
         Err(Error::LostState(format!("{} was deleted while in use ({advice})", file.display())))
     }
 
+    /// Waits until the machine has applied every command that was acknowledged before.
+    pub(crate) async fn barrier(&self) -> Result<(), Error> {
+        self.call(Action::Read(Task::Query(Box::new(|_| ())))).await.map(drop)
+    }
+
     pub(crate) async fn call(&self, action: Action) -> Reply<O> {
         let is_read = action.is_read();
         if !is_read {

@@ -1,14 +1,16 @@
 //! Encodes a command in a form that all members can read.
 
 use super::handle::Replica;
+use crate::runtime::Encoding;
 use crate::runtime::host::Feature;
 use crate::runtime::replica::COMMAND_LIMIT;
 use crate::runtime::replica::error::{Error, MachineError};
+use crate::runtime::replica::values::command_type::CommandType;
 use crate::runtime::replica::values::encoding::Blob;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::values::tagged::Tagged;
-use crate::runtime::{Encoding, codec};
 use serde::{Serialize, de::DeserializeOwned};
+use std::sync::atomic::Ordering::Relaxed;
 use tokio::time::timeout;
 
 impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
@@ -24,6 +26,10 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// Converts a command to the version that is in effect, and waits for one that can express it.
     pub(crate) async fn tag(&self, command: Blob, session: u64) -> Result<Tagged, Error> {
         let shared = &self.shared;
+        // A new member learns from its peers what the version in effect can read. A read waits until it has met them.
+        if shared.awaits_state.load(Relaxed) {
+            Box::pin(self.barrier()).await?;
+        }
         if !shared.restrictions.borrow().variants.is_empty() {
             Box::pin(self.wait_for_variants(&command)).await?;
         }
@@ -57,8 +63,12 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         }
         let restrictions = shared.restrictions.borrow();
         let Some(old) = &restrictions.old_command else { return shared.upgrades.downgrade(tag, command) };
-        let reduced = codec::without_new_fields::<C>(command.bytes(), &shared.formats[&own].command, old)?;
+        let reduced = (self.command_type().without_new_fields)(command.bytes(), &shared.formats[&own].command, old)?;
         reduced.map_or(Ok(None), |bytes| shared.upgrades.downgrade(tag, bytes[..].into()))
+    }
+
+    fn command_type(&self) -> CommandType {
+        self.shared.upgrades.command_type.expect("opening the replica has set it")
     }
 
     /// Waits until all members can read an envelope.
@@ -75,18 +85,23 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
         if members.has_started(Feature::Context) {
             return Ok(());
         }
-        Err(Error::Unavailable(format!(
-            "the call needs a release of Synod that the members {:?} are not known to run; upgrade and start them, or \
-             remove them",
-            members.members_without(Feature::Context)
-        )))
+        let lacking = members.members_without(Feature::Context);
+        Err(Error::Unavailable(if lacking.is_empty() {
+            "the call would prevent a rollback to an earlier Synod; complete the deployment, and confirm its version"
+                .into()
+        } else {
+            format!(
+                "the call needs a release of Synod that the members {lacking:?} are not known to run; upgrade and start \
+                 them, or remove them"
+            )
+        }))
     }
 
     async fn wait_for_variants(&self, command: &Blob) -> Result<(), Error> {
         let mut restrictions = self.shared.restrictions.clone();
         loop {
             let names = restrictions.borrow_and_update().variants.clone();
-            let found = codec::decode::<C>(command.bytes()).and_then(|command| codec::find_name(&command, &names));
+            let found = (self.command_type().find_name)(command.bytes(), &names);
             let Some(name) = found.map_err(|error| Error::Invalid(error.to_string()))? else { return Ok(()) };
             match timeout(self.shared.timeout, restrictions.changed()).await {
                 Ok(Ok(())) => {}

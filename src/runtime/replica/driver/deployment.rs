@@ -2,6 +2,7 @@
 
 use crate::quorum::ProcessSet;
 use crate::runtime::env::Tunable;
+use crate::runtime::host::Feature;
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::versions::probe::Peers;
 use crate::runtime::replica::versions::program::{FOUNDING_VERSION, ORIGIN, PROGRAM, Program, adopted_origin};
@@ -65,6 +66,9 @@ impl Deployment {
             program.format_in_effect = None;
             has_changed = true;
             senders.version.send_replace(program.common_version);
+            if program.common_version == version {
+                members.defer(Feature::Context, false);
+            }
         }
         has_changed |= program.learn_format_in_effect(peers.values());
         let is_active = program.common_version == version;

@@ -48,7 +48,8 @@ impl<'a> Context<'a> {
     /// minority of clocks that are ahead therefore has no effect. A clock that is behind holds the time back only while
     /// no majority can be formed without it. The only voter of a cluster is always believed.
     ///
-    /// While a member runs a release of Synod without this method, the time is [`UNIX_EPOCH`].
+    /// While a member runs a release of Synod without this method, or may be rolled back to one, the time is
+    /// [`UNIX_EPOCH`].
     pub fn time(&self) -> SystemTime {
         self.time
     }

@@ -5,7 +5,7 @@ use super::options::Options;
 use super::seed::{self, Seed};
 use crate::consensus::replicated_log::DurableOf;
 use crate::runtime::env::{self, fs};
-use crate::runtime::host::{Members, Site};
+use crate::runtime::host::{Feature, Members, Site};
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::engine::Consensus;
 use crate::runtime::replica::log::stand_in::StandIn;
@@ -90,6 +90,9 @@ pub(crate) fn open<E: Consensus, A: Application>(
         (None, None) => start.first().map(|()| None)?,
     };
     let program = start.finish(first_log.is_some())?;
+    // The release to which a trial may return need not know envelopes. A new cluster has no such release.
+    let is_founding = first_log.is_some() || members.get(FOUNDING_VERSION) == Some(program.version());
+    members.defer(Feature::Context, program.common_version < program.version() && !is_founding);
     // The machine is durable by now, so the log may claim that it has the commands up to its snapshot.
     if let Some(log) = first_log {
         store.save(&log.into()).map_err(Error::store)?;

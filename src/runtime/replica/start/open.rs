@@ -25,7 +25,7 @@ use crate::runtime::replica::machine::memory::{Checkable, MemoryStateMachine, Or
 use crate::runtime::replica::shared::call::Input;
 use crate::runtime::replica::shared::{Senders, Shared};
 use crate::runtime::replica::storage::RECORD;
-use crate::runtime::replica::values::encoding::Blob;
+use crate::runtime::replica::values::command_type::CommandType;
 use crate::runtime::replica::values::tag::Tag;
 use crate::runtime::replica::versions::program::{Exchanges, ORIGIN, Program};
 use crate::runtime::transport::Transport;
@@ -100,7 +100,7 @@ pub(crate) async fn start<C: Serialize + DeserializeOwned, A: Application>(
     if options.config.encoding == Some(Encoding::Postcard) {
         A::check_postcard().map_err(Error::Invalid)?;
     }
-    options.upgrades.recode = Some(Blob::recode::<C>);
+    options.upgrades.command_type.get_or_insert(CommandType::of::<C>());
     let (sandbox, id) = (options.sandbox.clone(), options.config.id);
     let start = Box::pin(start_tasks(machine, options));
     let (inputs, shared) = match sandbox {

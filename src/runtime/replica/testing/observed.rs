@@ -21,6 +21,7 @@ use crate::runtime::replica::start::open;
 use crate::runtime::replica::start::options::Options;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::storage::state_file::{Header, Medium};
+use crate::runtime::replica::values::command_type::CommandType;
 use crate::runtime::replica::values::encoding::{self, Chunks, OwnedChunks, Parts};
 use crate::runtime::replica::values::envelope::Envelope;
 use crate::runtime::replica::values::layout::Layout;
@@ -32,6 +33,7 @@ use std::borrow::Cow;
 use std::cell::Cell;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::UNIX_EPOCH;
 
 const CHUNK: usize = 1 << 16;
 
@@ -84,6 +86,8 @@ pub struct Observer {
     pub on_apply: Box<dyn Fn(u64, Output) + Send>,
     /// Returns the bytes of a command that is applied instead of the next one, to make the state differ.
     pub substitute: Box<dyn Fn() -> Option<Bytes> + Send>,
+    /// A command that is applied to the initial state of a machine in memory, to make that differ.
+    pub initial_command: Option<Bytes>,
     /// Whether commands get the time even if the machine ignores it, and outputs are stored if the machine can do that.
     pub uses_envelopes: bool,
     /// The simulated file that stands for the files of a machine on disk.
@@ -93,18 +97,25 @@ pub struct Observer {
 }
 
 pub fn in_memory<M: MemoryStateMachine>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener {
-    opener(move || Journaled::new(Numbered(Ordinary(new()))))
+    opener::<M::Command, _>(move |observer| journaled(Ordinary(new()), observer))
 }
 
 pub fn checkable<M>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener
 where
     M: StateMachine<Command: Serialize + DeserializeOwned, Part: Serialize + DeserializeOwned>,
 {
-    opener(move || Journaled::new(Numbered(Checkable::new(new()))))
+    opener::<M::Command, _>(move |observer| journaled(Checkable::new(new()), observer))
 }
 
 pub fn on_disk<M: DiskStateMachine>(new: impl Fn() -> M + Send + Sync + 'static) -> Opener {
-    opener(move || OnDisk(new()))
+    opener::<M::Command, _>(move |_| OnDisk(new()))
+}
+
+fn journaled<S: State>(mut initial: S, observer: &Observer) -> Journaled<Numbered<S>> {
+    if let Some(command) = &observer.initial_command {
+        initial.apply(&Context::new(1, 0, UNIX_EPOCH), command).expect("the command is of the machine's type");
+    }
+    Journaled::new(Numbered(initial))
 }
 
 pub fn encode<C: Serialize + DeserializeOwned>(command: &C, encoding: Encoding) -> Bytes {
@@ -124,11 +135,33 @@ pub fn session_limit() -> u64 {
     engine::SESSIONS.get()
 }
 
-fn opener<A: Application>(new: impl Fn() -> A + Send + Sync + 'static) -> Opener {
-    Arc::new(move |options, observer| {
-        let machine = Observed::new(new(), observer, &options.upgrades).map_err(Error::machine);
+fn opener<C, A>(new: impl Fn(&Observer) -> A + Send + Sync + 'static) -> Opener
+where
+    C: Serialize + DeserializeOwned,
+    A: Application,
+{
+    Arc::new(move |mut options, observer| {
+        options.upgrades.command_type = Some(numbered_type::<C>());
+        let machine = Observed::new(new(&observer), observer, &options.upgrades).map_err(Error::machine);
         Box::pin(async { open::start(machine?, options).await })
     })
+}
+
+/// Lets the runtime examine the application's command within a numbered one.
+fn numbered_type<C: Serialize + DeserializeOwned>() -> CommandType {
+    CommandType {
+        recode: |command, encoding| {
+            encoding::decode::<C>(&command.decode::<Command>()?.1)?;
+            command.recode::<Command>(encoding)
+        },
+        find_name: |command, names| (CommandType::of::<C>().find_name)(&encoding::decode::<Command>(command)?.1, names),
+        without_new_fields: |command, new, old| {
+            let (number, inner): Command = encoding::decode(command)?;
+            let reduced = (CommandType::of::<C>().without_new_fields)(&inner, new, old)?;
+            let numbered = |inner| encoding::encode(&(number, Bytes::from(inner)), Encoding::of(command));
+            Ok(reduced.map(numbered).transpose()?)
+        },
+    }
 }
 
 struct Observed<A> {

@@ -4,6 +4,7 @@
 //! - **Invariant:** a value is encoded only if it can be decoded again.
 //! - **Invariant:** bytes in the log, in a file or in a transfer have a [tag](tag::Tag) that says how to read them.
 
+pub mod command_type;
 pub mod encoding;
 pub mod envelope;
 pub mod layout;

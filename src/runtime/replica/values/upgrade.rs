@@ -1,5 +1,6 @@
 //! The versions of an application's commands and snapshots, and the conversions between them.
 
+use super::command_type::CommandType;
 use super::encoding::{self, Blob};
 use super::tag::Tag;
 use crate::runtime::codec::{EMBEDDED, Encoding, Format, Shape};
@@ -150,8 +151,8 @@ fn encode_like<T: Serialize + DeserializeOwned>(source: &[u8], value: &T) -> Res
 pub(crate) struct Upgrades {
     /// In order. The last one gives the application's version.
     steps: Vec<Upgrade>,
-    /// Changes the encoding of a current command, once its type is known.
-    pub recode: Option<fn(&Blob, Encoding) -> Result<Blob, MachineError>>,
+    /// The type of the current commands, which is known once the replica is opened.
+    pub command_type: Option<CommandType>,
     /// A version whose types have changed without a conversion, with the reason to refuse its postcard. Postcard has no
     /// names, so it may decode as another value.
     pub changed_layout: Option<(u32, String)>,
@@ -228,7 +229,7 @@ impl Upgrades {
     /// Fails unless a command with this tag can be converted and decoded.
     pub fn check_command(&self, tag: Tag, command: &Blob) -> Result<(), MachineError> {
         let current = self.command(tag, command)?;
-        self.recode.map_or(Ok(()), |recode| recode(&current, Encoding::Cbor).map(drop))
+        self.command_type.map_or(Ok(()), |command_type| (command_type.recode)(&current, Encoding::Cbor).map(drop))
     }
 
     /// Returns whether the commands of this version have a type of their own in this program.
@@ -263,8 +264,8 @@ impl Upgrades {
     pub fn downgrade(&self, tag: Tag, mut command: Blob) -> Result<Option<Blob>, MachineError> {
         let Ok(upgrades) = self.since(tag) else { return Ok(None) };
         let encoding = tag.encoding;
-        if let Some(recode) = self.recode.filter(|_| Encoding::of(command.bytes()) != encoding) {
-            command = recode(&command, encoding)?;
+        if let Some(command_type) = self.command_type.filter(|_| Encoding::of(command.bytes()) != encoding) {
+            command = (command_type.recode)(&command, encoding)?;
         }
         for conversion in upgrades.iter().rev().filter_map(|upgrade| upgrade.commands.as_ref()) {
             let Some(old) = conversion.down(command.bytes())? else { return Ok(None) };

@@ -3,7 +3,7 @@
 use super::Replicas;
 use crate::runtime::env::lock;
 use crate::runtime::replica::Error;
-use crate::runtime::replica::observed::Query;
+use crate::runtime::replica::observed::{self, Query};
 use crate::runtime::scenario::cluster::within;
 use crate::runtime::scenario::defect::Defect;
 use crate::runtime::scenario::deployment::TIMEOUT;
@@ -151,7 +151,28 @@ impl Target<Replicas> {
                 target.shrink();
             }
             self.must_recover("a deployment on new machines").await;
+            self.propose_unreadable_command().await;
         }
         cluster.service.is_postponed.store(false, Relaxed);
+    }
+
+    /// The old release proposes a command that the next one cannot decode. Every quorum has a member that refuses it.
+    async fn propose_unreadable_command(&self) {
+        /// This byte is reserved in CBOR.
+        const UNREADABLE: [u8; 1] = [0x1c];
+
+        let cluster = &self.cluster;
+        let mut old = cluster.serving();
+        old.retain(|(_, replica)| observed::version(replica) == 0);
+        let Some((id, replica)) = old.first() else { return };
+        let voters = replica.members().iter().filter(|member| member.is_voter).count();
+        if 2 * old.len() > voters {
+            return;
+        }
+        cluster.run.note(format!("propose a command that the next release cannot decode on {}", cluster.name(*id)));
+        match replica.propose((cluster.run.next_number(), UNREADABLE.into())).await {
+            Err(Error::Invalid(_)) => {}
+            result => cluster.run.fail(format!("a command that a majority cannot decode is not refused: {result:?}")),
+        }
     }
 }

@@ -102,7 +102,7 @@ impl Replicas {
 }
 
 impl Cluster<Replicas> {
-    fn observer(&self, id: usize, release: &Release) -> Observer {
+    fn observer(&self, id: usize, release: &Release, mistake: Option<&Mistake>) -> Observer {
         let machine = self.machine(id);
         // In an old copy the member may be the only voter, and then commits alone until a peer reaches it.
         let is_checked = !self.member(id, |member| member.is_old_copy);
@@ -131,7 +131,10 @@ impl Cluster<Replicas> {
             _ => None,
         };
         let uses_envelopes = self.service.uses_envelopes;
-        Observer { on_apply, substitute, uses_envelopes, file: self.directory(id).with_file_name(MACHINE), survivor }
+        let initial_command = (mistake == Some(&Mistake::InitialState))
+            .then(|| (release.command)(self.run.next_number(), Encoding::Cbor));
+        let file = self.directory(id).with_file_name(MACHINE);
+        Observer { on_apply, substitute, initial_command, uses_envelopes, file, survivor }
     }
 
     fn note_deployment(&self) {
@@ -184,6 +187,10 @@ impl Service for Replicas {
 
     fn founders(&self) -> usize {
         self.deployment.founders
+    }
+
+    fn has_next_release(&self) -> bool {
+        self.releases.len() > 1
     }
 
     fn may_need_next_release(&self) -> bool {
@@ -255,7 +262,8 @@ impl Service for Replicas {
         let release = &cluster.service.releases[usize::from(is_next)];
         cluster.member(id, |member| member.was_upgraded |= is_next);
         cluster.note_deployment();
-        Ok((release.opener)(cluster.with_key_options(options), cluster.observer(id, release)).await?)
+        let observer = cluster.observer(id, release, mistake.as_ref());
+        Ok((release.opener)(cluster.with_key_options(options), observer).await?)
     }
 
     async fn watch(cluster: &Cluster<Self>, id: usize, replica: &Handle) -> Exit {
