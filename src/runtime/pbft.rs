@@ -100,7 +100,8 @@ where
     let builder = if may_be_empty { builder.replaceable() } else { builder };
     // Digests and signatures cover the encoding of these types, so like keys they must never change.
     let storage =
-        builder.open_storage::<(M::Command, M::Output, M::Part), ()>(directory, ALGORITHM, replicas, None, |_| false);
+        builder
+            .open_storage::<(M::Command, M::Output, M::Part), ()>(directory, ALGORITHM, replicas, None, |_| Ok(false));
     let (store, members, tcp) = storage.await?;
     members.tolerate_byzantine(faulty);
     // No peer may make this process write postcard, in which some commands cannot be sent.

@@ -27,6 +27,7 @@ mod backups;
 mod calls;
 mod cluster;
 mod deployments;
+mod dropped_values;
 mod earlier;
 mod encodings;
 mod identity;

@@ -1,33 +1,25 @@
 //! A digest of a value that is the same in every process, although hash maps and hash sets iterate in any order.
 //!
-//! serde does not say whether the order of a sequence matters. It counts here only in a `Vec` or `VecDeque` that is
-//! stored in the value, rather than built by a `Serialize` implementation, which may have collected it from a hash map.
+//! serde does not say whether the order of a sequence matters, so digests match whatever the order is.
 
 use super::Error;
 use crate::runtime::env::stack::StackLimit;
-use serde::{Deserialize, Serialize, ser};
-use std::any::type_name;
+use serde::{Serialize, ser};
 
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-pub(in crate::runtime) struct Digest {
-    /// Treats every sequence as a multiset.
-    content: u64,
-    order: u64,
-    /// The number of elements that `order` covers. Type names and addresses can differ between builds.
-    ordered: u64,
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Digest {
+    /// Treats every sequence and map as a multiset. Replicas of all releases compare it.
+    pub content: u64,
+    /// Covers the order in all sequences and maps. If it is equal too, there is no need to ask where
+    /// [the order counts](super::order).
+    pub layout: u64,
+    /// The digest that a machine in memory has supplied.
+    pub application: Option<u64>,
 }
 
 impl Digest {
-    #[inline(never)]
     pub fn of<T: Serialize>(value: &T) -> Result<Self, Error> {
-        // The two frames put `start` between the value and its temporaries.
-        #[inline(never)]
-        fn run<T: Serialize>(hasher: Hasher, value: &T) -> Result<Digest, Error> {
-            value.serialize(hasher)
-        }
-        let limit = StackLimit::for_writing();
-        let (holder, start) = (type_name::<T>(), (&raw const limit).addr());
-        run(Hasher { holder, is_stored: true, start, limit }, value)
+        value.serialize(Hasher { limit: StackLimit::for_writing() })
     }
 
     #[inline]
@@ -35,25 +27,23 @@ impl Digest {
         Digest { content, ..Digest::default() }
     }
 
+    /// Returns whether the values are equal, apart from any order.
     pub fn matches(&self, other: &Self) -> bool {
-        self.content == other.content && (self.order == other.order || self.ordered != other.ordered)
+        self.content == other.content
     }
 
-    /// Adds a child. The order of the calls does not matter.
+    /// Adds a child. The order of the calls matters only for the layout.
     #[inline]
     pub fn insert(&mut self, key: u64, child: Self) {
         let content = mix(mix(key) ^ child.content);
         self.content = self.content.wrapping_add(content);
-        if child.ordered > 0 {
-            self.order = self.order.wrapping_add(mix(content ^ child.order));
-            self.ordered += child.ordered;
-        }
+        self.layout = mix(self.layout ^ content).wrapping_add(child.layout);
     }
 }
 
 /// The output function of SplitMix64.
 #[inline]
-fn mix(value: u64) -> u64 {
+pub(super) fn mix(value: u64) -> u64 {
     let value = value.wrapping_add(0x9e37_79b9_7f4a_7c15);
     let value = (value ^ value >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let value = (value ^ value >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -66,36 +56,18 @@ fn checksum(bytes: &[u8]) -> u64 {
 
 #[derive(Clone, Copy)]
 struct Hasher {
-    /// The type whose `Serialize` is running.
-    holder: &'static str,
-    is_stored: bool,
-    /// The position of the stack when the digest began.
-    start: usize,
     limit: StackLimit,
 }
 
 impl Hasher {
     #[inline]
     fn nested<T: Serialize + ?Sized>(self, value: &T) -> Result<Digest, Error> {
-        if self.limit.is_exceeded() {
-            return Err(Error::TooDeep);
-        }
-        let holder = type_name::<T>();
-        let is_temporary = self.limit.covers(self.start, (&raw const *value).addr()) && holder.as_bytes()[0] != b'&';
-        value.serialize(Hasher { holder, is_stored: self.is_stored && !is_temporary, ..self })
+        if self.limit.is_exceeded() { Err(Error::TooDeep) } else { value.serialize(self) }
     }
 
     fn compound(self, variant: &str) -> Result<Compound, Error> {
         let digest = Digest::from_number(if variant.is_empty() { 0 } else { checksum(variant.as_bytes()) });
-        Ok(Compound { hasher: self, digest, key: 0, is_ordered: false })
-    }
-
-    fn collection(self) -> Result<Compound, Error> {
-        let path = self.holder.trim_start_matches('&').split('<').next().unwrap_or_default();
-        let is_ordered = path.starts_with("alloc::") && (path.ends_with("::Vec") || path.ends_with("::VecDeque"));
-        let is_standard = is_ordered || path.starts_with("alloc::collections") || path.starts_with("std::collections");
-        let hasher = Hasher { is_stored: self.is_stored && is_standard, ..self };
-        Ok(Compound { is_ordered: is_ordered && self.is_stored, ..hasher.compound("")? })
+        Ok(Compound { hasher: self, digest, key: 0 })
     }
 }
 
@@ -151,11 +123,11 @@ impl ser::Serializer for Hasher {
     }
 
     fn serialize_seq(self, _: Option<usize>) -> Result<Compound, Error> {
-        self.collection()
+        self.compound("")
     }
 
     fn serialize_map(self, _: Option<usize>) -> Result<Compound, Error> {
-        self.collection()
+        self.compound("")
     }
 
     fn serialize_tuple(self, _: usize) -> Result<Compound, Error> {
@@ -184,17 +156,11 @@ struct Compound {
     digest: Digest,
     /// The position of the next element, or the digest of the last key.
     key: u64,
-    is_ordered: bool,
 }
 
 impl Compound {
     fn element<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Error> {
-        let child = self.hasher.nested(value)?;
-        self.digest.insert(0, child);
-        if self.is_ordered {
-            self.digest.order = mix(self.digest.order ^ child.content);
-            self.digest.ordered += 1;
-        }
+        self.digest.insert(0, self.hasher.nested(value)?);
         Ok(())
     }
 
@@ -243,56 +209,4 @@ compounds! {
     SerializeMap serialize_key() key serialize_value() positional;
     SerializeStruct serialize_field(name) named;
     SerializeStructVariant serialize_field(name) named;
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::collections::{BTreeMap, BinaryHeap, HashMap, HashSet, VecDeque};
-
-    fn matches<T: Serialize>(one: T, other: T) -> bool {
-        Digest::of(&one).unwrap().matches(&Digest::of(&other).unwrap())
-    }
-
-    #[test]
-    fn values_with_the_same_bytes_in_other_places_differ() {
-        assert!(!matches(HashMap::from([('a', 1), ('b', 2)]), HashMap::from([('a', 2), ('b', 1)])));
-        assert!(!matches((1, 2), (2, 1)) && !matches(1..2, 0..2) && !matches("ab", "ba"));
-        assert!(!matches(None, Some(None::<u8>)) && !matches(Ok(0), Err(0)) && !matches(vec![0], vec![0, 0]));
-        assert!(!matches((vec![1, 2], 0), (vec![2, 1], 0)));
-        let queues = |queue| HashMap::from([(7, Some(VecDeque::from(queue)))]);
-        assert!(!matches(queues([1, 2]), queues([2, 1])));
-    }
-
-    #[test]
-    fn the_order_of_a_hash_set_never_counts() {
-        #[derive(Serialize)]
-        struct Listed(Vec<u8>);
-        #[derive(Clone, Serialize)]
-        #[serde(into = "Listed")]
-        struct Converted(HashSet<u8>);
-        impl From<Converted> for Listed {
-            fn from(set: Converted) -> Self {
-                Listed(Vec::from_iter(set.0))
-            }
-        }
-        struct Grouped(HashSet<u8>);
-        impl Serialize for Grouped {
-            fn serialize<S: ser::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                BTreeMap::from([(0, Vec::from_iter(&self.0))]).serialize(serializer)
-            }
-        }
-        let set = || HashSet::<u8>::from_iter(0..50);
-        let map = || HashMap::<_, _>::from_iter((0..50).map(|key| (key, vec![set()])));
-        let value = || (map(), BinaryHeap::from_iter(set()), vec![Converted(set())], Grouped(set()));
-        assert!(matches(value(), value()) && matches(Converted(set()), Converted(set())));
-        assert!(matches(f64::NAN, -f64::NAN));
-    }
-
-    /// Replicas of different releases compare it. The value was computed from the definition in Python.
-    #[test]
-    fn the_digest_is_stable() {
-        let Digest { content, order, ordered } = Digest::of(&("a", Vec::from_iter(Some(1..2)))).unwrap();
-        assert_eq!((content, order, ordered), (0x342a_0549_56da_ea6e, 0x5617_a596_d12d_19ce, 1));
-    }
 }

@@ -143,7 +143,7 @@ impl<'d> Input<'d> {
     }
 }
 
-fn token(decoder: &mut Decoder<'_>, packed: &mut usize) -> Result<Token, decode::Error> {
+pub(super) fn token(decoder: &mut Decoder<'_>, packed: &mut usize) -> Result<Token, decode::Error> {
     Ok(match decoder.datatype()? {
         Type::Bool => Token::Bool(decoder.bool()?),
         Type::U8 | Type::U16 | Type::U32 | Type::U64 => Token::Unsigned(decoder.u64()?.into()),

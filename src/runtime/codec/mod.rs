@@ -15,15 +15,18 @@
 //! | a value that only postcard can decode, such as one with other names for reading | [`EMBEDDED`], and its postcard |
 
 mod bounded;
-mod census;
 mod de;
 mod defaults;
 mod digest;
+mod dropped;
 mod input;
+mod item;
 mod large;
 mod new_fields;
+mod order;
 mod ser;
 mod shape;
+mod specimen;
 #[cfg(test)]
 mod tests;
 
@@ -32,6 +35,7 @@ pub(super) use digest::Digest;
 pub(super) use large::cbor_length;
 pub(super) use new_fields::without_new_fields;
 pub(super) use shape::{Format, Shape};
+pub(super) use specimen::{Specimen, specimen};
 
 use super::env::stack::StackLimit;
 use super::{round_trip, type_trace};
@@ -69,7 +73,7 @@ pub enum Encoding {
 
 /// The reason why a value cannot be encoded or decoded.
 #[derive(Debug)]
-pub(super) enum Error {
+pub(crate) enum Error {
     TooDeep,
     Other(Box<str>),
 }
@@ -168,16 +172,39 @@ impl Encoder {
     }
 }
 
-/// Decodes CBOR or embedded postcard. Fails if the type would drop a part of the value.
+/// Decodes CBOR or embedded postcard. Fails if the type would [drop](dropped) a part of a value in CBOR.
 pub(super) fn decode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
     if let Some(bytes) = Encoding::Postcard.extract(bytes) {
         return decode_postcard(bytes);
     }
     let (value, may_have_dropped) = de::read::<T>(Input::new(bytes), StackLimit::for_reading())?;
-    if may_have_dropped {
-        census::check_kept(bytes, &Writer::new(Vec::new(), None).for_reading().write(&value)?.0)?;
+    match rewrite(&value, bytes) {
+        Ok(None) => {}
+        Ok(Some(written)) => dropped::check(bytes, &written, &recode::<T>)?,
+        // A variant that is no longer written may still be read.
+        Err(_) if !may_have_dropped => {}
+        Err(error) => return Err(error),
     }
     Ok(value)
+}
+
+/// Returns the CBOR of a value, unless that is `stored`. It then takes no memory.
+fn rewrite<T: Serialize>(value: &T, stored: &[u8]) -> Result<Option<Vec<u8>>, Error> {
+    let mut equal = 0;
+    let mut written: Option<Vec<u8>> = None;
+    let mut sink = |block: &[u8]| match &mut written {
+        Some(written) => written.extend_from_slice(block),
+        None if stored[equal..].starts_with(block) => equal += block.len(),
+        None => written = Some([&stored[..equal], block].concat()),
+    };
+    Writer::new(Vec::with_capacity(stored.len().min(4096)), Some(&mut sink)).for_reading().write(value)?;
+    // No item is the beginning of another.
+    Ok(written)
+}
+
+fn recode<T: Serialize + DeserializeOwned>(bytes: &[u8]) -> Result<Vec<u8>, Error> {
+    let (value, _) = de::read::<T>(Input::new(bytes), StackLimit::for_reading())?;
+    Ok(Writer::new(Vec::with_capacity(bytes.len()), None).for_reading().write(&value)?.0)
 }
 
 /// Returns bytes that identify a value in every process: its CBOR, with the entries of hash containers sorted.

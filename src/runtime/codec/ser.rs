@@ -42,6 +42,7 @@ pub(super) struct Writer<'s> {
     varying: Option<Range<usize>>,
     limit: StackLimit,
     is_canonical: bool,
+    marks_collections: bool,
 }
 
 impl<'s> Writer<'s> {
@@ -59,6 +60,7 @@ impl<'s> Writer<'s> {
             varying: None,
             limit,
             is_canonical: false,
+            marks_collections: false,
         }
     }
 
@@ -70,6 +72,11 @@ impl<'s> Writer<'s> {
     /// Writes a hash container as the sorted encodings of its entries, which cannot be decoded again.
     pub fn canonical(self) -> Self {
         Writer { is_canonical: true, ..self }
+    }
+
+    /// Gives sequences and maps an indefinite length, and only them. No tuple is written as a byte array.
+    pub fn marking_collections(self) -> Self {
+        Writer { marks_collections: true, ..self }
     }
 
     /// Returns the buffer, and the place of the first varying field.
@@ -232,6 +239,7 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
     }
 
     fn serialize_seq(self, length: Option<usize>) -> Result<Compound<'w, 's>, Error> {
+        let length = length.filter(|_| !self.marks_collections);
         self.item()?;
         self.held_length = Some(length);
         Ok(Compound { writer: self, has_length: length.is_some() })
@@ -258,7 +266,11 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
     }
 
     fn serialize_tuple(self, length: usize) -> Result<Compound<'w, 's>, Error> {
-        self.serialize_seq(Some(length))
+        if !self.marks_collections {
+            return self.serialize_seq(Some(length));
+        }
+        self.item()?.array(length as u64)?;
+        Ok(Compound { writer: self, has_length: true })
     }
 
     fn serialize_tuple_struct(self, _: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
@@ -270,6 +282,7 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
     }
 
     fn serialize_map(self, length: Option<usize>) -> Result<Compound<'w, 's>, Error> {
+        let length = length.filter(|_| !self.marks_collections);
         match length {
             Some(length) => self.item()?.map(length as u64)?,
             None => self.item()?.begin_map()?,
@@ -278,11 +291,12 @@ impl<'w, 's> ser::Serializer for &'w mut Writer<'s> {
     }
 
     fn serialize_struct(self, _: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
-        self.serialize_map(Some(length))
+        self.item()?.map(length as u64)?;
+        Ok(Compound { writer: self, has_length: true })
     }
 
     fn serialize_struct_variant(self, _: &str, _: u32, name: &str, length: usize) -> Result<Compound<'w, 's>, Error> {
-        self.variant(name)?.serialize_map(Some(length))
+        self.variant(name)?.serialize_struct("", length)
     }
 }
 

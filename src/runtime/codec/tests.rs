@@ -10,6 +10,10 @@ macro_rules! data {
     ($($item:item)*) => {$(#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)] $item)*};
 }
 
+mod digests;
+mod dropped;
+mod generated;
+
 data! {
     struct Unit;
     struct Newtype(Option<u8>);

@@ -71,12 +71,6 @@ impl StackLimit {
     pub fn reserve_level(self, reached: Option<usize>) -> Option<usize> {
         reached.unwrap_or_else(position).checked_sub(self.level).filter(|address| *address >= self.lowest)
     }
-
-    /// Returns whether an address is on the stack below `start`.
-    #[inline]
-    pub fn covers(self, start: usize, address: usize) -> bool {
-        (self.lowest..start).contains(&address)
-    }
 }
 
 #[inline]

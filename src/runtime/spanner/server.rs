@@ -2,7 +2,7 @@
 
 use super::{Error, Options, Storable, Task};
 use crate::consensus::replicated_log::Piece;
-use crate::replication::group::{self, Codec, Group};
+use crate::replication::group::{self, Codec, CodecOf, Group};
 use crate::runtime::host::{Exporter, Members, Site, blocking, micros};
 use crate::runtime::node::{self, Config as NodeConfig, Peers};
 use crate::runtime::store::{Disk, Owner, disk::CborChanges};
@@ -124,7 +124,7 @@ impl Server {
                         &algorithm,
                         config.servers(),
                         Some(tcp),
-                        has_postcard_snapshot::<K, V>,
+                        check_snapshot::<K, V>,
                     )
                     .await?
             }
@@ -207,10 +207,20 @@ impl<T: Serialize + DeserializeOwned> Codec<T> for Snapshots {
     }
 }
 
-fn has_postcard_snapshot<K: Storable, V: Storable>(storage: &Saved<K, V>) -> bool {
-    let Some(group::Storage::Log(durable)) = storage.log() else { return false };
-    let mut parts = durable.snapshot.iter().flat_map(|snapshot| snapshot.parts());
-    parts.any(|part| matches!(part, Piece::Machine(bytes) if **bytes == *group::POSTCARD_FORMAT))
+/// Fails if the shard could not restore its snapshot in CBOR. Returns whether the snapshot is in postcard instead.
+fn check_snapshot<K: Storable, V: Storable>(storage: &Saved<K, V>) -> Result<bool, String> {
+    let Some(group::Storage::Log(durable)) = storage.log() else { return Ok(false) };
+    let pieces = durable.snapshot.iter().flat_map(|snapshot| snapshot.parts());
+    let mut parts = pieces.filter_map(|piece| if let Piece::Machine(bytes) = piece { Some(&**bytes) } else { None });
+    let Some(format) = parts.next() else { return Ok(false) };
+    if format == group::POSTCARD_FORMAT {
+        return Ok(true);
+    }
+    let codec: CodecOf<Shard<K, V>> = Arc::new(Snapshots::default());
+    match codec.decode(&Vec::from_iter(parts).concat()) {
+        Ok(_) => Ok(false),
+        Err(error) => Err(format!("the shard's snapshot has another type ({error}); run the program that wrote it")),
+    }
 }
 
 /// The layout is part of the owner, because another layout would give the directory to another shard.

@@ -93,7 +93,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
         adapt: impl FnOnce(&mut host::Site),
     ) -> Result<Handle<A::Request, A::Indication>, Error> {
         let (store, members, tcp) =
-            open_site::<A::Storage, F>(self.site(directory, algorithm, adapt)?, tcp, |_| false).await?;
+            open_site::<A::Storage, F>(self.site(directory, algorithm, adapt)?, tcp, |_| Ok(false)).await?;
         self.on_host(members, store, tcp, Policy::NODE, |tcp| tcp).start().await
     }
 
@@ -107,19 +107,21 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
     where
         A::Storage: Patch,
     {
-        let (store, members, tcp) = self.open_storage::<K, V>(directory, algorithm, founders, None, |_| false).await?;
+        let (store, members, tcp) =
+            self.open_storage::<K, V>(directory, algorithm, founders, None, |_| Ok(false)).await?;
         self.start_encoded(members, store, tcp).await
     }
 
     /// The first half of [`open_encoded`](Self::open_encoded). It binds the port unless that is given.
-    /// `embeds_postcard` finds values that a conversion has left in postcard, whose type must not change.
+    /// `check_embedded` decodes the values that the storage holds as bytes, before anything is written. It returns
+    /// whether a conversion has left them in postcard, in which their type must not change.
     pub(in crate::runtime) fn open_storage<K: Serialize + DeserializeOwned, V: Serialize + DeserializeOwned>(
         &self,
         directory: PathBuf,
         algorithm: &str,
         founders: usize,
         tcp: Option<Tcp>,
-        embeds_postcard: fn(&A::Storage) -> bool,
+        check_embedded: fn(&A::Storage) -> Result<bool, String>,
     ) -> impl Future<Output = Result<(Disk<A::Storage, CborChanges>, Arc<Members>, Tcp), Error>> + use<A, K, V>
     where
         A::Storage: Patch,
@@ -131,7 +133,7 @@ impl<A: Module<Wire: Serialize + DeserializeOwned, Storage: Serialize + Deserial
             if site.config.encoding == Some(Encoding::Postcard) {
                 check_postcard::<K>().and(check_postcard::<V>()).map_err(Error::Encoding)?;
             }
-            open_site(site, tcp, embeds_postcard).await
+            open_site(site, tcp, check_embedded).await
         }
     }
 
@@ -220,7 +222,7 @@ fn adopt_settings(config: &mut Config, port: &Tcp) -> Result<(), ConfigError> {
 async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>(
     site: host::Site,
     tcp: Option<Tcp>,
-    embeds_postcard: fn(&S) -> bool,
+    check_embedded: fn(&S) -> Result<bool, String>,
 ) -> Result<(Disk<S, F>, Arc<Members>, Tcp), Error> {
     if !F::SUPPORTS_CBOR && site.config.encoding == Some(Encoding::Cbor) {
         return Err(Error::Encoding(
@@ -236,8 +238,8 @@ async fn open_site<S: Serialize + DeserializeOwned + Send + 'static, F: Form<S>>
         let (mut store, members) = site.open::<S, F>(|_| true)?;
         store.writes_deltas = TypeId::of::<F>() == TypeId::of::<Whole>();
         if let Some(types) = &site.types {
-            let stored =
-                if store.found.as_ref().is_some_and(embeds_postcard) { Encoding::Postcard } else { store.encoding };
+            let embeds_postcard = store.found.as_ref().map_or(Ok(false), check_embedded).map_err(Error::Encoding)?;
+            let stored = if embeds_postcard { Encoding::Postcard } else { store.encoding };
             members.set_types(types, stored).map_err(Error::Encoding)?;
         }
         if F::SUPPORTS_CBOR {

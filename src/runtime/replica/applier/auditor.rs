@@ -1,16 +1,28 @@
 //! Detects that this replica's state differs from the others'.
 //!
 //! The leader puts a [marker](Command::Compare) into the log. Each replica publishes the digest of its state there.
+//!
+//! A replica stops only if its serialized state differs apart from any order, or if the application's digest differs.
+//! A difference in order alone is reported.
+//!
+//! Digests are cheap. If they differ, the replica also examines its state, which takes several decodings: at once if it
+//! has applied nothing since, and otherwise at the next marker.
+
+mod sample;
+#[cfg(test)]
+mod tests;
+
+pub(super) use sample::Sample;
 
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
-use crate::runtime::codec::Digest;
+use crate::runtime::codec::Specimen;
 use crate::runtime::env::{self, Tunable, lock};
 use crate::runtime::host::Comparison;
 use crate::runtime::replica::error::Error;
 use crate::runtime::replica::log::command::Command;
 use crate::runtime::replica::shared::Shared;
-use serde::{Deserialize, Serialize};
+use sample::Publication;
 use stateright::actor::Id;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -28,20 +40,6 @@ const INTERVAL: Tunable<Duration> =
 /// The number of markers whose digests are kept, for a replica that lags.
 const ROUNDS: Tunable<usize> = Tunable::new("comparison rounds", 64, 2..=8);
 
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(super) struct Sample {
-    pub index: u64,
-    /// Digests are comparable only if this checksum of the state's type and version is equal.
-    pub format: u32,
-    /// A state [on trial](crate::runtime::replica::versions::activation) is provisional, so its differences are only
-    /// reported.
-    pub is_on_trial: bool,
-    pub digest: Digest,
-}
-
-/// A random number that changes when the state is loaded or replaced, and the last sample since.
-type Publication = (u32, Option<Sample>);
-
 pub(super) struct Auditor {
     shared: Arc<Shared>,
     pub is_enabled: bool,
@@ -52,12 +50,25 @@ pub(super) struct Auditor {
     next_digest: Instant,
     /// Set while this replica differs from the others, and they do not agree either.
     stop_at: Option<Instant>,
+    /// Whether a peer has the same state with some sequence or map in another order.
+    needs_order: bool,
+    /// Whether this replica would stop if its digest were reproducible.
+    needs_proof: bool,
 }
 
 impl Auditor {
     pub fn new(shared: Arc<Shared>) -> Self {
-        let (is_enabled, now, (latest, rounds, stop_at)) = (shared.compares_states, Instant::now(), Default::default());
-        let mut auditor = Auditor { shared, is_enabled, latest, rounds, next_marker: now, next_digest: now, stop_at };
+        let mut auditor = Auditor {
+            is_enabled: shared.compares_states,
+            shared,
+            latest: BTreeMap::new(),
+            rounds: BTreeMap::new(),
+            next_marker: Instant::now(),
+            next_digest: Instant::now(),
+            stop_at: None,
+            needs_order: false,
+            needs_proof: false,
+        };
         auditor.reset();
         auditor
     }
@@ -76,9 +87,30 @@ impl Auditor {
     }
 
     pub fn record(&mut self, sample: Option<Sample>, cost: Duration) {
-        self.next_digest = Instant::now() + 10 * cost;
-        self.next_marker = Instant::now() + Comparison::interval(INTERVAL.get(), cost);
+        self.next_digest = self.next_digest.max(Instant::now() + 10 * cost);
+        self.next_marker = self.next_marker.max(Instant::now() + Comparison::interval(INTERVAL.get(), cost));
         self.publish((self.latest[&self.shared.id].0, sample));
+    }
+
+    /// Returns the last sample, if its state is still at this index and must be examined.
+    pub fn unexamined(&self, applied: u64) -> Option<Sample> {
+        let sample = self.latest.get(&self.shared.id)?.1.filter(|sample| sample.index == applied)?;
+        let lacks_order = self.needs_order && !sample.is_order_examined;
+        (lacks_order || self.needs_proof && sample.is_reproducible.is_none()).then_some(sample)
+    }
+
+    /// Returns a function that completes an [unexamined](Self::unexamined) sample from its state.
+    pub fn examination(&self, mut sample: Sample) -> impl FnOnce(Option<&dyn Specimen>) -> Sample + use<> {
+        let Auditor { needs_order, needs_proof, .. } = *self;
+        move |state| {
+            if needs_order && !sample.is_order_examined {
+                sample.set_order(state.and_then(|state| state.order().ok()));
+            }
+            if needs_proof && sample.is_reproducible.is_none() {
+                sample.is_reproducible = Some(state.is_none_or(Specimen::is_reproducible));
+            }
+            sample
+        }
     }
 
     /// Compares the digests, and returns a marker if this replica must propose one.
@@ -121,14 +153,26 @@ impl Auditor {
         }
     }
 
-    fn report(&self, configuration: Configuration) {
-        let (id, mut comparison) = (self.shared.id, lock(&self.shared.comparison));
+    fn report(&mut self, configuration: Configuration) {
+        let id = self.shared.id;
+        let mut comparison = lock(&self.shared.comparison);
+        self.needs_order = false;
         for peer in configuration.members().iter().map(usize::from).filter(|peer| *peer != id) {
-            let mut pairs = self.rounds.values().rev().filter_map(|samples| samples.get(&id).zip(samples.get(&peer)));
-            if let Some((own, other)) = pairs.find(|(own, other)| own.format == other.format)
-                && comparison.record(peer, own.digest.matches(&other.digest))
-            {
+            let pairs = self.rounds.values().rev().filter_map(|samples| samples.get(&id).zip(samples.get(&peer)));
+            let mut pairs = pairs.filter(|(own, other)| own.format == other.format).peekable();
+            let Some((own, other)) = pairs.peek() else { continue };
+            if comparison.record(peer, own.matches(other)) {
                 tracing::error!(replica = id, "the state of replica {peer} differs after command {}", own.index);
+            }
+            self.needs_order |= own.has_other_layout(other);
+            if let Some((index, differs)) = pairs.find_map(|(own, it)| Some((own.index, own.has_other_order(it)?)))
+                && comparison.record_order(peer, differs)
+            {
+                tracing::error!(
+                    replica = id,
+                    "the state of replica {peer} has the same elements in another order after command {index}; check \
+                     that `apply` does not depend on the order of a hash map or a hash set"
+                );
             }
         }
         comparison.retain(configuration);
@@ -137,8 +181,16 @@ impl Auditor {
     /// Fails if the last round with a result has gone against this replica.
     fn check(&mut self, configuration: Configuration) -> Result<(), Error> {
         let id = self.shared.id;
-        let last = self.rounds.iter().rev().find_map(|(index, it)| Some((index, reference(id, it, configuration)?)));
-        let Some((index, group)) = last.filter(|(_, group)| !group.contains(id.into())) else {
+        let lost_round = |digest: fn(&Sample) -> Option<u64>| {
+            let mut rounds = self.rounds.values().rev();
+            let last = rounds.find_map(|it| Some((*it.get(&id)?, reference(id, it, configuration, digest)?)));
+            last.filter(|(_, group)| !group.contains(id.into()))
+        };
+        let by_content = lost_round(|sample| Some(sample.content));
+        let proven = by_content.filter(|(own, _)| own.is_reproducible == Some(true));
+        let lost = lost_round(Sample::application).or(proven);
+        self.needs_proof = by_content.is_some();
+        let Some((own, group)) = lost else {
             self.stop_at = None;
             return Ok(());
         };
@@ -149,6 +201,7 @@ impl Auditor {
             return Ok(());
         }
         self.shared.members.set(DIVERGED, true);
+        let index = own.index;
         let group = Vec::from_iter(group.iter().map(usize::from));
         Err(Error::Diverged(format!("after command {index}, its state differs from that of the replicas {group:?}")))
     }
@@ -156,11 +209,17 @@ impl Auditor {
 
 /// Returns the replicas whose state counts: a majority, or else, once all voters have a digest that replica `id` can
 /// compare, the largest group of them. The lowest ID breaks a tie.
-fn reference(id: usize, samples: &BTreeMap<usize, Sample>, configuration: Configuration) -> Option<ProcessSet> {
-    let own = samples.get(&id).filter(|own| !own.is_on_trial)?;
-    let comparable = || samples.iter().filter(|(_, it)| it.format == own.format && !it.is_on_trial);
+fn reference(
+    id: usize,
+    samples: &BTreeMap<usize, Sample>,
+    configuration: Configuration,
+    digest: fn(&Sample) -> Option<u64>,
+) -> Option<ProcessSet> {
+    let counts = |sample: &Sample| !sample.is_on_trial && digest(sample).is_some();
+    let own = samples.get(&id).filter(|own| counts(own))?;
+    let comparable = || samples.iter().filter(|(_, it)| it.format == own.format && counts(it));
     let group_of = |sample: &Sample| -> ProcessSet {
-        comparable().filter(|(_, it)| it.digest.matches(&sample.digest)).map(|(id, _)| Id::from(*id)).collect()
+        comparable().filter(|(_, it)| digest(it) == digest(sample)).map(|(id, _)| Id::from(*id)).collect()
     };
     let voters = configuration.voters();
     let groups = comparable().map(|(_, sample)| group_of(sample));

@@ -139,6 +139,7 @@ impl<A: Application> Thread<A> {
         if let Some(marker) = self.auditor.poll(self.applied)? {
             self.mailbox.send(Input::Propose(marker));
         }
+        self.examine();
         self.poll_upgrade()
     }
 
@@ -259,8 +260,24 @@ impl<A: Application> Thread<A> {
             digest => digest.inspect(|digest| self.auditor.is_enabled = digest.is_some())?,
         };
         let (index, format, is_on_trial) = (self.applied, self.state_format(), self.is_on_trial());
-        self.auditor.record(digest.map(|digest| Sample { index, format, is_on_trial, digest }), start.elapsed());
+        let mut sample = digest.map(|digest| Sample::new(index, format, is_on_trial, digest));
+        if let Some(sample) = sample.as_mut().filter(|_| A::IS_ON_DISK) {
+            // The digest is the application's own.
+            sample.is_reproducible = Some(true);
+        }
+        self.auditor.record(sample, start.elapsed());
+        // The next command changes the state.
+        self.examine();
         Ok(())
+    }
+
+    fn examine(&mut self) {
+        let sample = self.auditor.unexamined(self.applied).filter(|sample| sample.format == self.state_format());
+        if let Some(examination) = sample.map(|sample| self.auditor.examination(sample)) {
+            let start = Instant::now();
+            let sample = self.saving(|machine| examination(machine.specimen().as_deref()));
+            self.auditor.record(Some(sample), start.elapsed());
+        }
     }
 
     /// Calls a method in which a machine in memory may take a snapshot.

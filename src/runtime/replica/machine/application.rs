@@ -3,8 +3,8 @@
 use super::keys::Name;
 use super::runtime_state::RuntimeState;
 use crate::runtime::Encoding;
-use crate::runtime::codec::Digest;
 use crate::runtime::codec::Format;
+use crate::runtime::codec::{Digest, Specimen};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::Journal;
 use crate::runtime::replica::values::encoding::{self, Blob, Chunks, Parts};
@@ -67,6 +67,11 @@ pub(crate) trait Application: Send + 'static {
     fn apply(&mut self, invocation: Invocation<'_>) -> Result<Effect<Self::Output>, MachineError>;
     fn digest(&self) -> Result<Option<Digest>, MachineError>;
     fn clone_output(output: &Self::Output) -> Option<Self::Output>;
+
+    /// Returns the state, if the digest is computed from its serialized form.
+    fn specimen(&self) -> Option<Box<dyn Specimen + '_>> {
+        None
+    }
 
     /// Applies the commands since the last snapshot to a copy of it, if they include the `needed` index.
     fn recompute_outputs(&self, _needed: u64, _each: &mut dyn FnMut(u64, Self::Output)) -> Result<(), MachineError> {

@@ -6,8 +6,8 @@ use super::keys::Name;
 use super::output_codec::OutputCodec;
 use super::runtime_state::RuntimeState;
 use crate::runtime::Encoding;
-use crate::runtime::codec::Digest;
 use crate::runtime::codec::Format;
+use crate::runtime::codec::{Digest, Specimen};
 use crate::runtime::env::invariant;
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::storage::journal::{CHUNK, Journal, Snapshot};
@@ -37,6 +37,7 @@ pub(crate) trait State: Sized + Send + 'static {
     /// Returns a machine with the state of a snapshot.
     fn restored(&self, parts: Parts<'_>) -> Result<Self, MachineError>;
     fn digest(&self) -> Result<Digest, MachineError>;
+    fn specimen(&self) -> Box<dyn Specimen + '_>;
     /// Adds the state to a checksum, which must be the same in every process.
     fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError>;
 }
@@ -227,6 +228,10 @@ impl<S: State> Application for Journaled<S> {
         let mut digest = self.whole.state.digest()?;
         self.whole.runtime.add_to_digest(&mut digest);
         Ok(Some(digest))
+    }
+
+    fn specimen(&self) -> Option<Box<dyn Specimen + '_>> {
+        Some(self.whole.state.specimen())
     }
 
     fn read(&self, query: &[u8]) -> Result<Option<S::Output>, MachineError> {

@@ -6,7 +6,7 @@ use super::output_codec::OutputCodec;
 use crate::consensus::replicated_log::StateMachine;
 use crate::runtime::Encoding;
 use crate::runtime::codec::Format;
-use crate::runtime::codec::{Digest, check_postcard};
+use crate::runtime::codec::{Digest, Specimen, check_postcard, specimen};
 use crate::runtime::replica::error::MachineError;
 use crate::runtime::replica::values::encoding::{self, OwnedChunks, Parts};
 use serde::Serialize;
@@ -91,6 +91,17 @@ pub trait MemoryStateMachine: Serialize + DeserializeOwned + Send + 'static {
     /// Answers a query. A panic fails only that call.
     fn query(&self, query: Self::Query) -> Self::Answer;
 
+    /// Returns a checksum of the state, which replicas [compare](crate::runtime::replica::Options::compare_states) in
+    /// addition to the serialized state. A replica whose checksum differs from the others' stops.
+    ///
+    /// Implement it to make an order count: by default, a queue in another order is only
+    /// [reported](crate::runtime::replica::Status::order_differs). The checksum must be the same in every process and
+    /// build, which `std`'s hashers do not promise. A release that computes it differently needs a new
+    /// [version](crate::runtime::replica::Upgrade). Commands wait while it is computed.
+    fn state_digest(&self) -> Option<u64> {
+        None
+    }
+
     /// Returns a copy of an output, which the replica keeps for a [retry](super::Replica::propose_once). An application
     /// that uses sessions should declare [`OUTPUTS`](Self::OUTPUTS), or else return `Some(output.clone())`.
     ///
@@ -147,7 +158,11 @@ impl<M: MemoryStateMachine> State for Ordinary<M> {
     }
 
     fn digest(&self) -> Result<Digest, MachineError> {
-        Ok(Digest::of(&self.0)?)
+        Ok(Digest { application: self.0.state_digest(), ..Digest::of(&self.0)? })
+    }
+
+    fn specimen(&self) -> Box<dyn Specimen + '_> {
+        specimen::<M>(&self.0, |copy| copy)
     }
 
     /// Counts the bytes of each value, because the order of a hash map differs between processes.
@@ -222,5 +237,13 @@ where
             digest.insert(0, Digest::of(&part)?);
         }
         Ok(digest)
+    }
+
+    fn specimen(&self) -> Box<dyn Specimen + '_> {
+        specimen(Vec::from_iter(self.current.parts()), |parts: Vec<M::Part>| {
+            let mut copy = self.initial.clone();
+            copy.restore(parts.iter());
+            copy.parts().collect()
+        })
     }
 }

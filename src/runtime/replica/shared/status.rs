@@ -55,6 +55,10 @@ pub struct Status {
     /// The version of Synod that each member ran when it last connected to this replica, and this replica's own. It is
     /// `None` for a member that has not connected yet, or that runs a release before 0.1.1.
     pub synod_versions: BTreeMap<usize, Option<String>>,
+    /// The members whose state had the same elements as this replica's, but a queue or a list in another order. That
+    /// stops no replica, unless [`state_digest`](crate::runtime::replica::MemoryStateMachine::state_digest) covers it.
+    /// Their number is the gauge `synod_replica_order_differs`.
+    pub order_differs: BTreeSet<usize>,
 }
 
 pub(crate) struct Reporter {
@@ -79,6 +83,7 @@ impl Reporter {
         let others = figures.matched.iter().filter(|(id, _)| *id != shared.id.into());
         let is_learner = figures.role == Role::Follower && !view.configuration.voters().contains(shared.id.into());
         let version = *shared.version.borrow();
+        let comparison = lock(&shared.comparison).clone();
         let status = Status {
             role: if is_learner { Role::Learner } else { figures.role },
             leader: view.leader.map(usize::from),
@@ -88,8 +93,9 @@ impl Reporter {
             encoding: shared.members.is_admitted().then(|| shared.members.encoding()),
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             last_contact: self.last_contact(shared, &view),
-            state_differs: lock(&shared.comparison).different().clone(),
             synod_versions: shared.members.synod_versions(),
+            state_differs: comparison.different().clone(),
+            order_differs: comparison.reordered().clone(),
             term: figures.term,
             last_log_index: last,
             committed_log_index: figures.committed_log_index,
@@ -130,6 +136,7 @@ impl Reporter {
             ("synod_replica_version", status.version.into()),
             ("synod_replica_oldest_needed_version", status.oldest_needed_version.into()),
             ("synod_replica_state_differs", status.state_differs.len() as u64),
+            ("synod_replica_order_differs", status.order_differs.len() as u64),
         ] {
             gauge!(name, self.labels.clone()).set(value as f64);
         }

@@ -3,8 +3,8 @@
 use crate::bytes::Bytes;
 use crate::consensus::replicated_log::StateMachine;
 use crate::runtime::Encoding;
-use crate::runtime::codec::Digest;
 use crate::runtime::codec::Format;
+use crate::runtime::codec::{Digest, Specimen};
 use crate::runtime::env::{BoxFuture, fs};
 use crate::runtime::replica::calls::handle::Replica;
 use crate::runtime::replica::error::{Error, MachineError};
@@ -279,6 +279,10 @@ impl<A: Application> Application for Observed<A> {
         self.machine.digest()
     }
 
+    fn specimen(&self) -> Option<Box<dyn Specimen + '_>> {
+        self.machine.specimen()
+    }
+
     fn applied(&self) -> Result<u64, MachineError> {
         self.machine.applied()
     }
@@ -391,6 +395,10 @@ impl<S: State> State for Numbered<S> {
 
     fn digest(&self) -> Result<Digest, MachineError> {
         self.0.digest()
+    }
+
+    fn specimen(&self) -> Box<dyn Specimen + '_> {
+        self.0.specimen()
     }
 
     fn hash(&self, checksum: &mut crc32fast::Hasher, encoding: Encoding) -> Result<(), MachineError> {
