@@ -127,8 +127,8 @@ async fn diverged(all: &[Replicated<Player>; 3]) -> Vec<usize> {
     diverged
 }
 
-fn other_orders(all: &[Replicated<Player>; 3]) -> [BTreeSet<usize>; 3] {
-    all.each_ref().map(|replica| replica.status().borrow().order_differs.clone())
+fn reported(all: &[Replicated<Player>; 3]) -> [BTreeSet<usize>; 3] {
+    all.each_ref().map(|replica| replica.status().borrow().state_differs.clone())
 }
 
 #[tokio::test(start_paused = true)]
@@ -137,8 +137,7 @@ async fn hash_containers_are_neither_reported_nor_stop_a_replica() {
     let all = players(&sandbox).await;
     for row in 0..8 {
         play(&all, Move::Mark(row)).await;
-        assert!(other_orders(&all).iter().all(BTreeSet::is_empty));
-        assert!(all.iter().all(|replica| replica.status().borrow().state_differs.is_empty()));
+        assert!(reported(&all).iter().all(BTreeSet::is_empty));
     }
     // From here on the serialized states differ, but so do their own copies.
     for letter in 'a'..'j' {
@@ -154,9 +153,9 @@ async fn another_order_is_reported_and_stops_a_replica_only_by_the_applications_
     let all = players(&sandbox).await;
     play(&all, Move::Mark(0)).await;
     play(&all, Move::Enqueue).await;
-    assert_eq!(other_orders(&all), [[2].into(), [2].into(), [0, 1].into()]);
+    assert_eq!(reported(&all), [[2].into(), [2].into(), [0, 1].into()]);
     play(&all, Move::Clear).await;
-    assert!(other_orders(&all).iter().all(BTreeSet::is_empty));
+    assert!(reported(&all).iter().all(BTreeSet::is_empty));
     play(&all, Move::Enqueue).await;
     assert!(diverged(&all).await.is_empty());
     play(&all, Move::CountOrder).await;
@@ -177,7 +176,7 @@ async fn differences_are_found_under_a_steady_load() {
         }
     };
     load(Move::Enqueue).await;
-    assert_eq!(other_orders(&all)[0], [2].into());
+    assert_eq!(reported(&all)[0], [2].into());
     load(Move::Miscount).await;
     assert_eq!(diverged(&all).await, [2]);
 }

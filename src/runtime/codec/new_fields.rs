@@ -4,7 +4,7 @@
 //! decodes to the same, and the older program still refuses any field that the shapes do not show.
 
 use super::shape::Node;
-use super::{Digest, Encoding, Error, Shape, decode};
+use super::{Encoding, Error, Shape, canonical, decode};
 use crate::runtime::type_trace::{FIELDS, VARIANTS};
 use minicbor::Decoder;
 use minicbor::data::Type;
@@ -27,7 +27,7 @@ pub(in crate::runtime) fn without_new_fields<T: Serialize + DeserializeOwned>(
         return Ok(Some(rest));
     }
     let Ok(reduced) = decode::<T>(&rest) else { return Ok(None) };
-    let is_same = Digest::of(&reduced)?.matches(&Digest::of(&decode::<T>(bytes)?)?);
+    let is_same = canonical(&reduced)? == canonical(&decode::<T>(bytes)?)?;
     Ok(is_same.then_some(rest))
 }
 

@@ -50,15 +50,12 @@ pub struct Status {
     /// leader. It is zero while they exchange heartbeats, and counts from the change of leader at the earliest.
     pub last_contact: BTreeMap<usize, Duration>,
     /// The members whose state differed from this replica's when they were last
-    /// [compared](super::Options::compare_states). Their number is the gauge `synod_replica_state_differs`.
+    /// [compared](super::Options::compare_states), if only in the order of a queue or a list. Their number is the
+    /// gauge `synod_replica_state_differs`.
     pub state_differs: BTreeSet<usize>,
     /// The version of Synod that each member ran when it last connected to this replica, and this replica's own. It is
     /// `None` for a member that has not connected yet, or that runs a release before 0.1.1.
     pub synod_versions: BTreeMap<usize, Option<String>>,
-    /// The members whose state had the same elements as this replica's, but a queue or a list in another order. That
-    /// stops no replica, unless [`state_digest`](crate::runtime::replica::MemoryStateMachine::state_digest) covers it.
-    /// Their number is the gauge `synod_replica_order_differs`.
-    pub order_differs: BTreeSet<usize>,
 }
 
 pub(crate) struct Reporter {
@@ -94,8 +91,7 @@ impl Reporter {
             follower_lag: others.map(|(id, matched)| (usize::from(*id), last.saturating_sub(*matched))).collect(),
             last_contact: self.last_contact(shared, &view),
             synod_versions: shared.members.synod_versions(),
-            state_differs: comparison.different().clone(),
-            order_differs: comparison.reordered().clone(),
+            state_differs: comparison.different() | comparison.reordered(),
             term: figures.term,
             last_log_index: last,
             committed_log_index: figures.committed_log_index,
@@ -136,7 +132,6 @@ impl Reporter {
             ("synod_replica_version", status.version.into()),
             ("synod_replica_oldest_needed_version", status.oldest_needed_version.into()),
             ("synod_replica_state_differs", status.state_differs.len() as u64),
-            ("synod_replica_order_differs", status.order_differs.len() as u64),
         ] {
             gauge!(name, self.labels.clone()).set(value as f64);
         }
