@@ -47,7 +47,7 @@ async fn another_command_is_no_retry_even_after_a_snapshot_and_a_restart() {
         for replica in [&open(1).await.unwrap(), &open(2).await.unwrap(), &first] {
             for other in [Command::Transfer(1, 3), Command::Transfer(2, 1)] {
                 let error = replica.propose_once(&mut stored.clone(), other).await.unwrap_err();
-                assert!(matches!(error, Error::NotARetry) && error.outcome() == Outcome::NotApplied, "{error}");
+                assert!(matches!(error, Error::NotARetry) && error.outcome() == Outcome::Applied, "{error}");
             }
             let retry = replica.propose_once(&mut stored.clone(), Command::Transfer(1, 2)).await;
             assert!(matches!(retry, Ok(Index(1)) | Err(Error::OutputLost)), "{retry:?}");

@@ -108,7 +108,24 @@ impl MemoryStateMachine for Next {
     }
 }
 
-/// It uses nothing that earlier releases lack, except that it implements `apply_with` without declaring that.
+/// The release before [`Jobs`], which has no time and no keys.
+#[derive(Default, Serialize, Deserialize)]
+struct Timeless(Vec<Job>);
+
+impl MemoryStateMachine for Timeless {
+    type Command = String;
+    type Output = ();
+    type Query = ();
+    type Answer = ();
+
+    fn apply(&mut self, index: u64, text: String) {
+        self.0.push(Job { index, time: UNIX_EPOCH, text });
+    }
+
+    fn query(&self, (): ()) {}
+}
+
+/// It implements `apply_with` without declaring that.
 #[derive(Serialize, Deserialize)]
 struct Undeclared;
 
@@ -337,14 +354,27 @@ async fn a_retry_across_an_upgrade_gets_the_converted_output_and_is_never_applie
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_machine_that_declares_nothing_keeps_the_earlier_format_and_is_told_what_it_lacks() {
+async fn files_keep_their_earlier_format_until_a_machine_uses_the_time() {
+    let sandbox = Sandbox::new(1);
+    let directory = tempfile::tempdir().unwrap();
+    let [before, after] = ["before", "after"].map(|name| directory.path().join(name));
+    let old = Replicated::open(Timeless::default(), sandbox.options(0)).await.unwrap();
+    old.propose("plain".into()).await.unwrap();
+    old.propose_once(&mut old.open_session().await.unwrap(), "in a session".into()).await.unwrap();
+    old.backup(&before).await.unwrap();
+    old.shutdown().await.unwrap();
+
+    let new = open(sandbox.options(0).upgrade(Upgrade::to(1))).await;
+    assert_just_before(new.propose("timed".into()).await.unwrap().time, sandbox.date(0));
+    new.backup(&after).await.unwrap();
+    assert_eq!([before, after].map(|file| format_of(&file)), [2, 4]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_machine_is_told_which_declaration_it_lacks() {
     let replica = Replicated::open(Undeclared, Sandbox::new(1).options(0)).await.unwrap();
     let refusal = replica.propose_with_key("a", ()).await.unwrap_err();
     assert!(refusal.to_string().contains("OutputCodec::serde()"), "{refusal}");
-    let directory = tempfile::tempdir().unwrap();
-    let backup = directory.path().join("backup");
-    assert_eq!(replica.backup(&backup).await.unwrap(), 0);
-    assert_eq!(format_of(&backup), 2);
     let error = replica.propose(()).await.unwrap_err();
     assert!(error.to_string().contains("const USES_CONTEXT: bool = true;"), "{error}");
 }

@@ -110,8 +110,8 @@ impl Display for Error {
             Error::Machine(error) => write!(f, "the state machine failed: {error}"),
             Error::QueryPanicked(message) => write!(f, "the query panicked: {message}"),
             Error::SessionExpired => f.write_str(
-                "the session has expired or has moved on, and an earlier attempt may have applied the command; use a new \
-                 session for other commands",
+                "the session has expired or has moved on, and an earlier attempt may have applied the command; use a \
+                 new session for other commands",
             ),
             Error::NotARetry => f.write_str(
                 "the session has already applied this request, with the other bytes of an earlier attempt; before a \

@@ -29,7 +29,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// alone, so an earlier one may have been applied. The errors are those of [`propose`](Self::propose), and:
     ///
     /// - [`Error::Invalid`] if the key does not have 1 to 1,024 bytes, or the machine does not declare `OUTPUTS`.
-    /// - [`Error::TooManyKeys`] if the key is new, and the others have reached their [limit](super::Options::key_bytes).
+    /// - [`Error::TooManyKeys`] if the key is new, and the others fill their [limit](super::Options::key_bytes).
     /// - [`Error::OutputLost`] if the first output could not be stored, or is not of the present type; see
     ///   [`Upgrade::outputs`](super::Upgrade::outputs).
     /// - [`Error::Unavailable`] while a member runs a release of Synod without keys.
@@ -66,8 +66,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     fn check_key(&self, key: &[u8]) -> Result<Blob, Error> {
         if !self.shared.declared.keeps_outputs {
             return Err(Error::Invalid(
-                "keys need a MemoryStateMachine with `const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::serde();`; \
-                 with another kind of machine, use a session"
+                "keys need a MemoryStateMachine that declares \
+                 `const OUTPUTS: OutputCodec<Self::Output> = OutputCodec::serde();`; otherwise use a session"
                     .into(),
             ));
         }

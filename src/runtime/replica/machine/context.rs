@@ -25,7 +25,7 @@ impl<'a> Context<'a> {
         Context { index, version, time, runtime: None, is_ignored: Cell::new(false) }
     }
 
-    pub(crate) fn on_replica(index: u64, version: u32, millis: u64, runtime: Option<&'a RuntimeState>) -> Self {
+    pub(super) fn on_replica(index: u64, version: u32, millis: u64, runtime: Option<&'a RuntimeState>) -> Self {
         Context { runtime, ..Context::new(index, version, UNIX_EPOCH + Duration::from_millis(millis)) }
     }
 

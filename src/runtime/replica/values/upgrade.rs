@@ -70,8 +70,8 @@ impl Upgrade {
         Upgrade { parts: Some(Conversion::new(up, |_| None)), ..self }
     }
 
-    /// Sets the conversion of the outputs that are [stored](super::MemoryStateMachine::OUTPUTS) for retries. Without it,
-    /// a retry fails with [`Error::OutputLost`](super::Error::OutputLost) if the new type cannot read the first output.
+    /// Sets the conversion of the outputs that are [stored](super::MemoryStateMachine::OUTPUTS) for retries. Without
+    /// it, a retry fails with [`Error::OutputLost`](super::Error::OutputLost) if the new type cannot read the output.
     pub fn outputs<Old, New>(self, up: fn(Old) -> New) -> Self
     where
         Old: Serialize + DeserializeOwned + 'static,

@@ -55,7 +55,7 @@ impl Cluster<Replicas> {
         let before = client.session.clone();
         let result =
             timeout(self.run.deadline(), replica.propose_once(&mut client.session, command.clone())).await.ok();
-        // Without the skip, the session takes this command for a retry of the earlier one, and its outcome is that one's.
+        // Without the skip, the session takes this command for a retry of the earlier one, and reports on that.
         if is_ambiguous && matches!(result, Some(Err(Error::NotARetry))) {
             if !is_retry {
                 self.run.check(lock(&self.service.ledger).refuse(number));
