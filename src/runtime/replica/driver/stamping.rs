@@ -36,8 +36,17 @@ impl<O: Send + 'static> Driver<O> {
     pub(super) fn stamp(&mut self) -> Stamp {
         let configuration = self.shared.view.borrow().configuration;
         let time = self.reads_clocks.then(|| self.clocks.time(configuration, now())).flatten();
-        let is_for_all = self.shared.declared.uses_context && self.shared.members.has_started(Feature::Context);
-        Stamp { time, is_for_all }
+        if !self.shared.declared.uses_context {
+            return Stamp { time, is_for_all: false };
+        }
+        let members = &self.shared.members;
+        if members.has_started(Feature::Context) {
+            return Stamp { time, is_for_all: true };
+        }
+        // The feature starts a moment after the version. Commands wait, or that version would see one without a time.
+        let is_active = *self.shared.version.borrow() == self.shared.upgrades.version();
+        let is_imminent = is_active && members.members_without(Feature::Context).is_empty();
+        Stamp { time: time.filter(|_| !is_imminent), is_for_all: is_imminent }
     }
 
     /// A command waits for the time.
